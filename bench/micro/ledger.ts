@@ -87,6 +87,8 @@ export function unitOf({ id }: Account): Unit {
     bestBefore: undefined,
     flag: "none",
     lien: undefined,
+ compromisedSeal: undefined,
+ unsealedSlots: [],
     offer: undefined,
     head: ZERO_DIGEST,
     seq: 1,

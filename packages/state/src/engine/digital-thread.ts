@@ -1,10 +1,22 @@
 /**
  * U-1: digital threads. The state keeps one running hash over all events of a unit or job. Given that hash, a
- * client can verify that a list of events is complete, unchanged and in order. To keep an event private, the
- * list can give only its digest.
+ * client can verify that a list of events is complete, unchanged and in order. To keep an event's fields
+ * private, the list can give only their salted digest.
  */
-import { type Digest, digestSchema, integer, tuple, withEncoded, ZERO_DIGEST } from "@touchmark/core";
-import { type ChainHasher, chainDigest } from "./module.ts";
+import {
+  type Digest,
+  digestSchema,
+  Height,
+  integer,
+  Nanos,
+  type TupleOf,
+  text,
+  tuple,
+  withEncoded,
+  ZERO_DIGEST,
+} from "@touchmark/core";
+import { type ChainHasher, type Context, chainDigest, type EventDefinition } from "./module.ts";
+import { eventDigest, eventSalt } from "./salt.ts";
 
 /** The current hash of a digital thread, as stored in the record of the unit or job. */
 export interface Thread {
@@ -15,24 +27,45 @@ export interface Thread {
 
 export const EMPTY_THREAD: Thread = { head: ZERO_DIGEST, seq: 0 };
 
-const link = tuple({
+/** The data that a digital thread commits to for each event. */
+export const THREAD_LINK_FIELDS = {
+  /** The event's name. */
+  kind: text(1, 64),
+  height: Height.schema,
+  /** The consensus timestamp of the transaction, or the due time of the timer. */
+  time: Nanos.schema,
+  /** The txid or timer id of the receipt that contains the event. */
+  cause: digestSchema,
+  /** L-31: the salted digest of the event. */
+  digest: digestSchema,
+} as const;
+export type ThreadLink = TupleOf<typeof THREAD_LINK_FIELDS>;
+
+const preimage = tuple({
   head: digestSchema,
   seq: integer(0, Number.MAX_SAFE_INTEGER),
-  cause: digestSchema,
-  event: digestSchema,
+  ...THREAD_LINK_FIELDS,
 });
 
-/** The digest of an event in its receipt encoding: its number, then its fields (W-7). */
-export function unsaltedEventDigest(chain: ChainHasher, event: Uint8Array): Digest {
-  return chainDigest(chain, "event", event);
-}
-
-/** Appends an event. `cause` is the txid or timer id of the receipt that contains it. */
 export function appendToThread(
   chain: ChainHasher,
   { head, seq }: Thread,
-  { cause, event }: { readonly cause: Digest; readonly event: Digest },
+  { kind, height, time, cause, digest }: ThreadLink,
 ): Thread {
-  const digestOf = (fields: Uint8Array) => chainDigest(chain, "thread", fields);
-  return { head: withEncoded(link, { head, seq, cause, event }, digestOf), seq: seq + 1 };
+  const digestOf = (bytes: Uint8Array) => chainDigest(chain, "thread", bytes);
+  const fields = { head, seq, kind, height, time, cause, digest };
+  return { head: withEncoded(preimage, fields, digestOf), seq: seq + 1 };
+}
+
+/** Appends an event that the running transaction or timer emitted. */
+export function extendThread(
+  { chain, height, now: time, cause }: Context,
+  thread: Thread,
+  { name: kind, schema }: EventDefinition,
+  fields: object,
+): Thread {
+  const digest = withEncoded(schema, { kind, ...fields }, (bytes) =>
+    eventDigest(chain, eventSalt(chain, cause, bytes), bytes),
+  );
+  return appendToThread(chain, thread, { kind, height, time, cause, digest });
 }

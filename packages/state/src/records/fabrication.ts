@@ -1,6 +1,7 @@
 /** Job records. A job makes units for an order, for the maker's own stock, or to test machine settings. */
 import {
   Amount,
+  boolean,
   digestSchema,
   idSchema,
   integer,
@@ -12,7 +13,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
+import { keyspace, withProjection } from "../store/keyspace.ts";
 import { canRead, isAmong, recordParties } from "../store/visibility.ts";
 import { payoutTable, REQUIRED_STEPS_MAX, versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
@@ -66,8 +67,24 @@ const job = tuple({
   status: choice(["OPEN", "RUNNING", "COMPLETED", "ABORTED"]),
 });
 export type Job = ValueOf<typeof job>;
-export const jobs = entity(
-  keyspace(
+
+/** U-21: the part of a job that anyone may read. */
+const publicJob = tuple({
+  maker: acct,
+  isTest: boolean,
+  version: versionId,
+  kit: optional(idSchema("kit")),
+  machine: idSchema("mach"),
+  lots: list(lotId, 0, JOB_LOTS_MAX),
+});
+export type PublicJob = ValueOf<typeof publicJob>;
+export const publicJobs = keyspace("publicJobs", 124, jobId, publicJob, "public");
+
+function toPublicJob({ maker, type, version, kit, machine, lots }: Job): PublicJob {
+  return { maker, isTest: type === "test", version, kit, machine, lots: lots.map((it) => it.lot) };
+}
+
+const jobSpace = keyspace(
     "jobs",
     120,
     jobId,
@@ -76,17 +93,16 @@ export const jobs = entity(
       "The maker, and the parties to the job's order",
       (member, { maker, order }) => isAmong(member, [maker]) || canRead(member, orders, order),
     ),
-  ),
-  {
-    noun: "job",
-    columns: ["type", "made", "qty", "status", "maker"],
-    linkIndex: 9,
-  },
-);
+  );
+export const jobs = entity(withProjection(jobSpace, publicJobs, toPublicJob), {
+  noun: "job",
+  columns: ["type", "made", "qty", "status", "maker"],
+  linkIndex: 9,
+});
 
 export const fabricationManifest = {
   name: "fabrication",
-  keyspaces: [jobs],
+  keyspaces: [jobs, publicJobs],
   commands: { job: "Run production jobs on machines" },
   refusals: {
     MACHINE_UNSUITABLE: [700, "Machine is unsuitable", "Use an active machine of the right kind and model."],

@@ -11,7 +11,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
+import { keyspace, withProjection } from "../store/keyspace.ts";
 import { isAmong, recordParties } from "../store/visibility.ts";
 import { certificateId, className, programmeId, unitName } from "./certification.ts";
 import { choice, currencyCode } from "./fields.ts";
@@ -57,11 +57,34 @@ const lot = tuple({
   /** Whether the lot has ever changed owner. */
   transferred: boolean,
   offer: optional(offer),
+  /** B-2: also applies to an EXHAUSTED lot, whose material may be in units or in other lots. */
+  isBlocked: boolean,
   status: choice(["OPEN", "OFFERED", "BLOCKED", "EXHAUSTED", "WITHDRAWN"]),
 });
 export type Lot = ValueOf<typeof lot>;
-export const lots = entity(
-  keyspace(
+
+/** U-21: the part of a lot that anyone may read. */
+const publicLot = tuple({
+  /** Absent for a split or merged lot, whose suppliers are those of its parents. */
+  supplier: optional(acct),
+  class: className,
+  programme: optional(programmeId),
+  parents: list(lotId, 0, PARENTS_MAX),
+  certificates: list(certificateId, 0, CERTIFICATES_MAX),
+  findings: list(certificateId, 0, CERTIFICATES_MAX),
+  producedAt: Nanos.schema,
+  bestBefore: optional(Nanos.schema),
+  isBlocked: boolean,
+});
+export type PublicLot = ValueOf<typeof publicLot>;
+export const publicLots = keyspace("publicLots", 41, lotId, publicLot, "public");
+
+/** The producers of a merged lot include its owner, so they are not published. */
+function toPublicLot(record: Lot): PublicLot {
+  return { ...record, supplier: record.parents.length === 0 ? record.producers[0] : undefined };
+}
+
+const lotSpace = keyspace(
     "lots",
     40,
     lotId,
@@ -69,17 +92,16 @@ export const lots = entity(
     recordParties("The owner, and the recipient of a pending offer", (member, it) =>
       isAmong(member, [it.owner, it.offer?.to]),
     ),
-  ),
-  {
-    noun: "lot",
-    columns: ["class", "left", "unit", "status", "owner"],
-    linkIndex: 12,
-  },
-);
+  );
+export const lots = entity(withProjection(lotSpace, publicLots, toPublicLot), {
+  noun: "lot",
+  columns: ["class", "left", "unit", "status", "owner"],
+  linkIndex: 12,
+});
 
 export const materialsManifest = {
   name: "materials",
-  keyspaces: [lots],
+  keyspaces: [lots, publicLots],
   commands: { lot: "Track lots of material" },
   refusals: {
     QUANTITY_ZERO: [300, "Quantity is zero", "Use a positive quantity."],

@@ -16,16 +16,15 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { keyspace, type Member } from "../store/keyspace.ts";
+import { keyspace, type Member, withProjection } from "../store/keyspace.ts";
 import { canRead, isAmong, recordParties } from "../store/visibility.ts";
 import { choice, countSchema } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { slotName, unitId, units } from "./units.ts";
+import { slotName, UNIT_SEALS_MAX, unitId, units } from "./units.ts";
 
 export const sealId = idSchema("seal");
 const VERIFIERS_MAX = 16;
-export const UNIT_SEALS_MAX = 8;
 
 /** The factory-assigned UID: 4, 7 or 10 bytes for NFC chips, and up to 16 for others. */
 export const uidSchema = binary(4, 16);
@@ -86,20 +85,35 @@ const seal = tuple({
   status: choice(SEAL_STATUSES),
 });
 export type Seal = ValueOf<typeof seal>;
-export const seals = entity(
-  keyspace(
+
+/** U-21: the part of a seal that anyone may read. */
+const publicSeal = tuple({
+  profile: choice(["challenge", "counter", "attested"]),
+  uid: uidSchema,
+  issuer: acct,
+  unit: optional(unitId),
+  slot: optional(slotName),
+  status: choice(SEAL_STATUSES),
+});
+export type PublicSeal = ValueOf<typeof publicSeal>;
+export const publicSeals = keyspace("publicSeals", 146, sealId, publicSeal, "public");
+
+function toPublicSeal({ chip, uid, issuer, unit, slot, status }: Seal): PublicSeal {
+  return { profile: chip.kind, uid, issuer, unit, slot, status };
+}
+
+const sealSpace = keyspace(
     "seals",
     140,
     sealId,
     seal,
     recordParties("The readers of its unit, and its verifiers. Any member until it is bound", canReadSeal),
-  ),
-  {
-    noun: "seal",
-    columns: ["status", "counter", "unit"],
-    linkIndex: 11,
-  },
-);
+  );
+export const seals = entity(withProjection(sealSpace, publicSeals, toPublicSeal), {
+  noun: "seal",
+  columns: ["status", "counter", "unit"],
+  linkIndex: 11,
+});
 
 /** A bound seal records who last proved it, which identifies a holder of the unit. */
 function canReadSeal(member: Member, { unit, chip }: Seal): boolean {
@@ -138,7 +152,7 @@ export const sealCases = keyspace("sealCases", 145, sealId, sealCase, {
 
 export const sealsManifest = {
   name: "seals",
-  keyspaces: [seals, sealUids, sealSlots, attestations, sealCases],
+  keyspaces: [seals, sealUids, sealSlots, attestations, sealCases, publicSeals],
   commands: { seal: "Authenticate units with chips" },
   refusals: {
     UID_USED: [900, "A seal with this UID already exists", "Use that seal, or another chip."],

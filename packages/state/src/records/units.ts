@@ -10,7 +10,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace, type Member } from "../store/keyspace.ts";
+import { keyspace, type Member, withProjection } from "../store/keyspace.ts";
 import { canRead, isAmong, recordParties } from "../store/visibility.ts";
 import { versionId } from "./designs.ts";
 import { choice, countSchema } from "./fields.ts";
@@ -25,47 +25,60 @@ export const CHILDREN_MAX = 64;
 export const MADE_CHILDREN_MAX = 16;
 export const ASSEMBLY_DEPTH_MAX = 8;
 export const FINGERPRINTS_MAX = 4;
+export const UNIT_SEALS_MAX = 8;
 export const slotName = text(1, 32);
 export const serialText = text(1, 64);
 
 export const offeredRight = choice(["ownership", "custody", "both"]);
 
-const unit = tuple({
+const publicFields = {
   job: idSchema("job"),
-  order: optional(idSchema("ordr")),
   version: versionId,
   kit: optional(idSchema("kit")),
   maker: acct,
   serial: serialText,
   /** Digests of features that identify this physical unit, such as a surface scan. */
   fingerprints: list(digestSchema, 0, FINGERPRINTS_MAX),
+  quality: choice(["NONE", "PASS", "FAIL", "CONCESSION"]),
+  parent: optional(unitId),
+  slot: optional(slotName),
+  children: list(tuple({ unit: unitId, slot: slotName }), 0, CHILDREN_MAX),
+  bestBefore: optional(Nanos.schema),
+  flag: choice(["none", "stolen", "lost"]),
+  /** U-20: the first seal that was retired while it had this status. Never cleared. */
+  compromisedSeal: optional(tuple({ seal: idSchema("seal"), status: choice(["SUSPECT", "TAMPERED"]) })),
+  /** U-20: the slots whose activated seal was retired, until a new seal is activated there. */
+  unsealedSlots: list(slotName, 0, UNIT_SEALS_MAX),
+  /** U-1: the running hash and count of the unit's events. */
+  head: digestSchema,
+  seq: countSchema,
+  status: choice(["MADE", "LIVE", "INSTALLED", "RETIRED", "SCRAPPED"]),
+} as const;
+
+/** U-21: the part of a unit that anyone may read. */
+const publicUnit = tuple(publicFields);
+export type PublicUnit = ValueOf<typeof publicUnit>;
+export const publicUnits = keyspace("publicUnits", 123, unitId, publicUnit, "public");
+
+const unit = tuple({
+  ...publicFields,
+  order: optional(idSchema("ordr")),
   /** Both are absent while the unit is INSTALLED. `holdersOf` then takes them from the assembly. */
   owner: optional(acct),
   custodian: optional(acct),
   /** Whether the unit's royalty has been paid. DUE changes exactly once, to PAID or VOID. */
   royalty: choice(["DUE", "PAID", "VOID"]),
-  quality: choice(["NONE", "PASS", "FAIL", "CONCESSION"]),
   /** A failed unit passes if designer and buyer both accept its deviation. `by` has accepted it so far. */
   concession: optional(tuple({ digest: digestSchema, by: choice(["designer", "buyer"]) })),
-  parent: optional(unitId),
-  slot: optional(slotName),
-  children: list(tuple({ unit: unitId, slot: slotName }), 0, CHILDREN_MAX),
   /** Levels of parts below this unit. */
   height: integer(0, ASSEMBLY_DEPTH_MAX),
   market: text(0, 32),
-  bestBefore: optional(Nanos.schema),
-  flag: choice(["none", "stolen", "lost"]),
   /** The financier to whom the unit is pledged. The unit cannot be sold until the lien is released. */
   lien: optional(acct),
   offer: optional(tuple({ what: offeredRight, to: acct, price: priceSchema, until: Nanos.schema })),
-  /** U-1: the running hash and count of the unit's events. */
-  head: digestSchema,
-  seq: countSchema,
-  status: choice(["MADE", "LIVE", "INSTALLED", "RETIRED", "SCRAPPED"]),
 });
 export type Unit = ValueOf<typeof unit>;
-export const units = entity(
-  keyspace(
+const unitSpace = keyspace(
     "units",
     121,
     unitId,
@@ -74,13 +87,13 @@ export const units = entity(
       "The owner, custodian, financier and recipient of an offer, and the parties to its order until that is settled. For an installed part, the readers of the assembly",
       canReadUnit,
     ),
-  ),
-  {
-    noun: "unit",
-    columns: ["serial", "status", "quality", "owner"],
-    linkIndex: 10,
-  },
-);
+  );
+// A schema encodes only its own fields, so the projection drops the others.
+export const units = entity(withProjection(unitSpace, publicUnits, (it) => it), {
+  noun: "unit",
+  columns: ["serial", "status", "quality", "owner"],
+  linkIndex: 10,
+});
 
 /** The maker loses access with the sale, so that it does not learn later owners and prices. */
 function canReadUnit(member: Member, it: Unit): boolean {
@@ -102,7 +115,7 @@ export const unitSerials = keyspace(
 
 export const unitsManifest = {
   name: "units",
-  keyspaces: [units, unitSerials],
+  keyspaces: [units, unitSerials, publicUnits],
   commands: { unit: "Track serialised units and their digital threads" },
   refusals: {
     UNIT_FLAGGED: [800, "Unit is flagged as stolen or lost", "Its owner must remove the flag first."],

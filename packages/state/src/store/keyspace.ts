@@ -24,6 +24,13 @@ export interface Keyspace<K, V> {
   readonly key: Schema<K>;
   readonly value: Schema<V>;
   readonly visibility: Visibility<Entry<K, V>>;
+  readonly projection?: Projection<V>;
+}
+
+/** L-36: a second keyspace with the same keys, whose values the engine derives from this keyspace's values. */
+export interface Projection<V> {
+  readonly number: number;
+  encode(value: V): Uint8Array;
 }
 
 /** A key with its value, which is undefined if the entry is absent. */
@@ -62,6 +69,22 @@ export function keyspace<K, V>(
   visibility: NoInfer<Visibility<Entry<K, V>>>,
 ): Keyspace<K, V> {
   return { name, number, key, value, visibility };
+}
+
+/** L-36: publishes part of each record in `target`. Modules must not read or write `target` themselves. */
+export function withProjection<K, V, P>(
+  space: Keyspace<K, V>,
+  target: Keyspace<K, P>,
+  project: (value: V) => NoInfer<P>,
+): Keyspace<K, V> {
+  assert(space.key === target.key, `${target.name} must have the key schema of ${space.name}`);
+  const projection = { number: target.number, encode: (value: V) => encode(target.value, project(value)) };
+  return { ...space, projection };
+}
+
+/** The key of the projection's entry for the record with this store key. */
+export function projectedKey({ number }: Pick<Projection<unknown>, "number">, key: Uint8Array): Uint8Array {
+  return concatBytes(numberPrefix(number), key.subarray(NUMBER_BYTES));
 }
 
 /** The keyspace number (two bytes, big-endian) followed by the encoded key. */

@@ -1,6 +1,6 @@
-import { assert, byteAt, compareBytes, encodeEach, must } from "@touchmark/core";
+import { assert, byteAt, compareBytes, encodeEach, equalBytes, must } from "@touchmark/core";
 import { type HashSecret, KeyBytes, KeyCache, NO_SECRET } from "./key-table.ts";
-import { decodeStored, type Keyspace, type StateView } from "./keyspace.ts";
+import { decodeStored, type Keyspace, projectedKey, type StateView } from "./keyspace.ts";
 import type { Reader, Write } from "./store.ts";
 
 /**
@@ -25,7 +25,7 @@ const EVICTED = Symbol("evicted");
 
 /** The cached entries of one keyspace. */
 class Table {
-  readonly space: Pick<Keyspace<unknown, unknown>, "value">;
+  readonly space: Pick<Keyspace<unknown, unknown>, "value" | "projection">;
   readonly entries = new KeyCache<unknown>();
   /** The last key looked up, compared by identity. A `put` usually follows a `get` of the same key. */
   lastKey: unknown;
@@ -37,7 +37,7 @@ class Table {
   /** The indexes of entries first loaded in this block. `evict` drops their decoded values. */
   firstLoads: number[] = [];
 
-  constructor(space: Pick<Keyspace<unknown, unknown>, "value">) {
+  constructor(space: Table["space"]) {
     this.space = space;
   }
 }
@@ -108,8 +108,18 @@ export class Overlay implements StateView {
    */
   takeChanges(): readonly Write[] {
     assert(this.journal.length === 0, "changes cannot be taken during a transaction");
-    // Tables are indexed by keyspace number, which is also the key prefix, so the result is sorted.
-    return this.tables.flatMap((table) => (table === undefined ? [] : writesOf(table)));
+    // The keyspace number is also the key prefix, so the result is sorted.
+    const byNumber: (readonly Write[])[] = [];
+    for (const [number, table] of this.tables.entries()) {
+      if (table === undefined || table.changed.size === 0) continue;
+      const { writes, projected } = writesOf(table, this.reader);
+      byNumber[number] = writes;
+      const { projection } = table.space;
+      if (projection === undefined) continue;
+      assert(this.tables[projection.number] === undefined, "a module must not access a projection");
+      byNumber[projection.number] = projected;
+    }
+    return byNumber.flat();
   }
 
   /**
@@ -175,21 +185,41 @@ export class Overlay implements StateView {
   }
 }
 
+interface TableWrites {
+  readonly writes: readonly Write[];
+  /** L-36: the writes to the table's projection. */
+  readonly projected: readonly Write[];
+}
+
 /** Encodes and clears the table's pending writes, in ascending key order. */
-function writesOf({ space, entries, changed }: Table): readonly Write[] {
+function writesOf({ space, entries, changed }: Table, reader: Reader): TableWrites {
   const { keys: keyTable, values: current } = entries;
   const indexes: number[] = [];
-  for (const [index, isStored] of changed) if (isStored || current[index] !== undefined) indexes.push(index);
+  for (const [index, wasStored] of changed) if (wasStored || current[index] !== undefined) indexes.push(index);
   changed.clear();
   const keys = encodeEach(indexes, (writer, index) => keyTable.write(writer, index));
   const values = encodeEach(indexes, (writer, index) => {
     const value = current[index];
     if (value !== undefined) space.value.write(writer, value);
   });
-  return sortedIndexes(keys).map((i) => ({
-    key: must(keys[i], "an encoded key"),
-    value: current[indexes[i] ?? 0] === undefined ? undefined : values[i],
-  }));
+  const { projection } = space;
+  const projected: Write[] = [];
+  const writes = sortedIndexes(keys).map((i) => {
+    const key = must(keys[i], "an encoded key");
+    const record = current[indexes[i] ?? 0];
+    if (projection !== undefined) {
+      const value = record === undefined ? undefined : projection.encode(record);
+      const write = { key: projectedKey(projection, key), value };
+      if (!isStored(reader, write)) projected.push(write);
+    }
+    return { key, value: record === undefined ? undefined : values[i] };
+  });
+  return { writes, projected };
+}
+
+function isStored(reader: Reader, { key, value }: Write): boolean {
+  const stored = reader.get(key);
+  return stored === undefined || value === undefined ? stored === value : equalBytes(stored, value);
 }
 
 /** The most keys for which a four-byte key prefix and the key's index fit exactly in one double. */

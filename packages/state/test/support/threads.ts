@@ -1,30 +1,37 @@
 import { createHash } from "node:crypto";
-import { type Digest, encode, type Id, toDigest } from "@touchmark/core";
+import { type Digest, encode, type Height, type Id, Nanos, toDigest } from "@touchmark/core";
 import type { Thread } from "../../src/engine/digital-thread.ts";
-import type { Receipt } from "../../src/engine/receipt.ts";
+import type { AppliedBlock } from "../../src/engine/engine.ts";
+import type { Chain } from "../../src/engine/module.ts";
 import type { Named, Registry } from "../../src/engine/registry.ts";
 
-/** An event and the transaction or timer that emitted it. */
+/** An event, the transaction or timer that emitted it, and when. */
 export interface Entry {
+  readonly height: Height;
+  readonly time: Nanos;
   readonly cause: Digest;
   readonly event: Named;
 }
 
-function entriesOf(receipts: readonly Receipt[], isWanted: (event: Named) => boolean): readonly Entry[] {
-  return receipts.flatMap((receipt) => {
-    const cause = receipt.kind === "timer" ? receipt.id : receipt.txid;
-    return receipt.events.filter(isWanted).map((event) => ({ cause, event }));
-  });
+export type Block = Pick<AppliedBlock, "height" | "receipts">;
+
+export function entriesOf(blocks: readonly Block[]): readonly Entry[] {
+  return blocks.flatMap(({ height, receipts }) =>
+    receipts.flatMap((it) => {
+      const origin = it.kind === "timer" ? { cause: it.id, time: it.due } : { cause: it.txid, time: it.time };
+      return it.events.map((event) => ({ height, ...origin, event }));
+    }),
+  );
 }
 
 /** U-1: the unit's events, in receipt order. */
-export function eventsOfUnit(receipts: readonly Receipt[], id: Id<"unit">): readonly Entry[] {
-  return entriesOf(receipts, ({ unit }) => isSame(unit, id));
+export function eventsOfUnit(blocks: readonly Block[], id: Id<"unit">): readonly Entry[] {
+  return entriesOf(blocks).filter(({ event }) => isSame(event["unit"], id));
 }
 
 /** J-2: the job's events, in receipt order. */
-export function eventsOfJob(receipts: readonly Receipt[], id: Id<"job">): readonly Entry[] {
-  return entriesOf(receipts, ({ kind, job }) => kind.startsWith("job.") && isSame(job, id));
+export function eventsOfJob(blocks: readonly Block[], id: Id<"job">): readonly Entry[] {
+  return entriesOf(blocks).filter(({ event }) => event.kind.startsWith("job.") && isSame(event["job"], id));
 }
 
 function isSame(value: unknown, id: Uint8Array): boolean {
@@ -38,27 +45,37 @@ function digest(type: string, chainId: string, fields: Uint8Array): Uint8Array {
     .digest();
 }
 
-/** Hand-encoded MessagePack: [head, seq, cause, event]. */
-function linkBytes({ head, seq }: Thread, cause: Uint8Array, event: Uint8Array): Uint8Array {
-  const binary = (bytes: Uint8Array) => Buffer.concat([Buffer.of(0xc4, bytes.length), bytes]);
-  const number = seq < 128 ? [seq] : seq < 256 ? [0xcc, seq] : [0xcd, seq >> 8, seq & 255];
-  return Buffer.concat([Buffer.of(0x94), binary(head), Buffer.from(number), binary(cause), binary(event)]);
+/** A MessagePack unsigned integer in its shortest form. */
+function unsigned(value: number): Uint8Array {
+  return value < 128 ? Buffer.of(value) : value < 256 ? Buffer.of(0xcc, value) : Buffer.of(0xcd, value >> 8, value & 255);
 }
+
+/** Hand-encoded MessagePack: [head, seq, kind, height, time, cause, digest]. */
+function linkBytes({ head, seq }: Thread, { event, height, time, cause }: Entry, salted: Uint8Array): Uint8Array {
+  const binary = (bytes: Uint8Array) => Buffer.concat([Buffer.of(0xc4, bytes.length), bytes]);
+  const kind = Buffer.concat([Buffer.of(0xa0 + event.kind.length), Buffer.from(event.kind)]);
+  const when = [unsigned(height), encode(Nanos.schema, time)];
+  return Buffer.concat([Buffer.of(0x97), binary(head), unsigned(seq), kind, ...when, binary(cause), binary(salted)]);
+}
+
+export type ThreadChain = Pick<Chain, "chainId" | "secret">;
 
 /** U-1: an independent implementation of appending an event, written from the specification. */
 export function threadWith(
   { eventSchema }: Pick<Registry, "eventSchema">,
-  chainId: string,
+  { chainId, secret }: ThreadChain,
   thread: Thread,
-  { cause, event }: Entry,
+  entry: Entry,
 ): Thread {
-  const unsaltedEventDigest = digest("event", chainId, encode(eventSchema, event));
-  const head = digest("thread", chainId, linkBytes(thread, cause, unsaltedEventDigest));
+  const event = encode(eventSchema, entry.event);
+  const salt = digest("event-salt", chainId, Buffer.concat([entry.cause, event, secret]));
+  const salted = digest("event", chainId, Buffer.concat([salt, event]));
+  const head = digest("thread", chainId, linkBytes(thread, entry, salted));
   return { head: toDigest(Uint8Array.from(head)), seq: thread.seq + 1 };
 }
 
 export const INITIAL_THREAD: Thread = { head: toDigest(new Uint8Array(32)), seq: 0 };
 
-export function headOf(registry: Registry, chainId: string, entries: readonly Entry[]): Digest {
-  return entries.reduce((thread, it) => threadWith(registry, chainId, thread, it), INITIAL_THREAD).head;
+export function headOf(registry: Registry, chain: ThreadChain, entries: readonly Entry[]): Digest {
+  return entries.reduce((thread, it) => threadWith(registry, chain, thread, it), INITIAL_THREAD).head;
 }

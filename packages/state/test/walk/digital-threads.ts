@@ -1,31 +1,28 @@
 import { bytesToHex } from "@touchmark/core";
 import type { Thread } from "../../src/engine/digital-thread.ts";
-import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Registry } from "../../src/engine/registry.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { units } from "../../src/records/units.ts";
-import { type Entry, INITIAL_THREAD, threadWith } from "../support/threads.ts";
+import { type Block, type Entry, entriesOf, INITIAL_THREAD, type ThreadChain, threadWith } from "../support/threads.ts";
 import type { WalkStore } from "./store.ts";
 
 /** U-1, J-2: recomputes the digital thread of every unit and job from the emitted events. */
 export class DigitalThreadChecker {
   private readonly registry: Registry;
-  private readonly chainId: string;
+  private readonly chain: ThreadChain;
   private readonly threads = new Map<string, Thread>();
 
-  constructor(registry: Registry, chainId: string) {
+  constructor(registry: Registry, chain: ThreadChain) {
     this.registry = registry;
-    this.chainId = chainId;
+    this.chain = chain;
   }
 
   /** Call once per block, in order. Reports stored digital threads that differ from the recomputed ones. */
-  observe(receipts: readonly Receipt[], store: WalkStore): readonly string[] {
-    for (const receipt of receipts) {
-      const cause = receipt.kind === "timer" ? receipt.id : receipt.txid;
-      for (const event of receipt.events) {
-        this.add(event["unit"], { cause, event });
-        if (event.kind.startsWith("job.")) this.add(event["job"], { cause, event });
-      }
+  observe(block: Block, store: WalkStore): readonly string[] {
+    for (const entry of entriesOf([block])) {
+      const { event } = entry;
+      this.add(event["unit"], entry);
+      if (event.kind.startsWith("job.")) this.add(event["job"], entry);
     }
     return this.violations(store);
   }
@@ -34,7 +31,7 @@ export class DigitalThreadChecker {
     if (!(id instanceof Uint8Array)) return;
     const name = bytesToHex(id);
     const before = this.threads.get(name) ?? INITIAL_THREAD;
-    this.threads.set(name, threadWith(this.registry, this.chainId, before, entry));
+    this.threads.set(name, threadWith(this.registry, this.chain, before, entry));
   }
 
   private violations(store: WalkStore): readonly string[] {

@@ -182,7 +182,7 @@ class Walk {
     this.world.theme = seed;
     const blockTimersMax = settings.blockTimersMax ?? BLOCK_TIMERS_MAX;
     this.votes = new VoteChecker(store);
-    this.threads = new DigitalThreadChecker(this.registry, chain.chainId);
+    this.threads = new DigitalThreadChecker(this.registry, chain);
     this.oracle = new Oracle({ chainId: chain.chainId, genesis: store, blockTimersMax });
   }
 
@@ -329,7 +329,7 @@ class Walk {
       ...violationsNamed("lifecycle", lifecycleViolations(changes)),
       ...violationsNamed("oracle", disagreements),
       ...violationsNamed("votes", this.votes.observe(receipts, readValidatorSet(ledger.store.view).current)),
-      ...violationsNamed("threads", this.threads.observe(receipts, ledger.store)),
+      ...violationsNamed("threads", this.threads.observe(applied, ledger.store)),
       ...(height % FRESH_ROOT_EVERY === 0 ? this.rootViolations() : []),
     ];
   }

@@ -475,6 +475,8 @@ function createUnit(ctx: Context, id: Id<"job">, job: Job, { serial, ...submitte
     height: 0,
     market: order === undefined ? "" : ctx.require(orders, order).terms.market,
     flag: "none",
+    compromisedSeal: undefined,
+    unsealedSlots: [],
     lien: undefined,
     offer: undefined,
     ...EMPTY_THREAD,

@@ -2,7 +2,6 @@
 
 import {
   digestSchema,
-  encode,
   type Fields,
   type Id,
   idSchema,
@@ -12,7 +11,7 @@ import {
   type TupleOf,
   text,
 } from "@touchmark/core";
-import { appendToThread, unsaltedEventDigest } from "../../engine/digital-thread.ts";
+import { extendThread } from "../../engine/digital-thread.ts";
 import { type Context, type EventDefinition, event, type TimerName } from "../../engine/module.ts";
 import { verdict } from "../../records/certification.ts";
 import { versionId } from "../../records/designs.ts";
@@ -149,13 +148,8 @@ export function extendJobThread<const F extends Fields>(
   definition: EventDefinition<F>,
   fields: JobEventFields<F>,
 ): void {
-  const digest = unsaltedEventDigest(
-    ctx.chain,
-    encode(definition.schema, { kind: definition.name, ...fields }),
-  );
   const job = ctx.require(jobs, fields.job);
-  const thread = appendToThread(ctx.chain, job, { cause: ctx.cause, event: digest });
-  ctx.put(jobs, fields.job, { ...job, ...thread });
+  ctx.put(jobs, fields.job, { ...job, ...extendThread(ctx, job, definition, fields) });
 }
 
 export function changeJob(ctx: Context, id: Id<"job">, change: Partial<Omit<Job, "head" | "seq">>): void {

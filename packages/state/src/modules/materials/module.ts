@@ -258,7 +258,7 @@ const ZERO = Quantity.of(0);
 
 type Quantities = "registered" | "left" | "reserved" | "consumed" | "moved" | "lost";
 /** The fields that a new lot takes from its registration or its parents. */
-type LotAttributes = Omit<Lot, Quantities | "owner" | "registeredAt" | "transferred" | "offer" | "status">;
+type LotAttributes = Omit<Lot, Quantities | "owner" | "registeredAt" | "transferred" | "offer" | "isBlocked" | "status">;
 
 /** Creates an open lot owned by the acting participant, with all of `quantity` left. */
 function addLot(ctx: Context, quantity: Quantity, attributes: LotAttributes): Id<"lot"> {
@@ -277,6 +277,7 @@ function addLot(ctx: Context, quantity: Quantity, attributes: LotAttributes): Id
     registeredAt: ctx.now,
     transferred: false,
     offer: undefined,
+    isBlocked: false,
     status: "OPEN",
   });
   return lot;
@@ -395,7 +396,7 @@ const block = operation({
   fields: { lot: lotId, reason: digestSchema },
   who: "The certifier of the lot's programme",
   description:
-    "Block an OPEN or OFFERED lot and cancel any offer. A blocked lot cannot be consumed, transferred, split or merged.",
+    "Block a lot, even an EXHAUSTED one, and cancel any offer. A blocked lot cannot be consumed, transferred, split or merged, and units made from it are no longer reported as genuine.",
   events: [lotBlocked, lotRescinded, offerLapsed],
   objects: (fields) => [fields.lot],
   since: 1,
@@ -404,13 +405,14 @@ const block = operation({
     const { certifier } = programmeOf(ctx, lot);
     requireActing(ctx, certifier);
     requireRole(ctx, ctx.acting, "certifier");
-    check(lot.status === "OPEN" || lot.status === "OFFERED", "WRONG_STATUS");
+    check(!lot.isBlocked && lot.status !== "WITHDRAWN", "WRONG_STATUS");
     // Cancel any offer, so that the recipient cannot accept a blocked lot unknowingly.
     if (lot.offer !== undefined) {
       ctx.cancelTimer(offerExpires, lot.offer.until, { lot: id });
       ctx.emit(lotRescinded, { lot: id, by: ctx.acting });
     }
-    ctx.put(lots, id, { ...lot, offer: undefined, status: "BLOCKED" });
+    const status = lot.left === 0 ? "EXHAUSTED" : "BLOCKED";
+    ctx.put(lots, id, { ...lot, offer: undefined, isBlocked: true, status });
     ctx.emit(lotBlocked, { lot: id, by: ctx.acting, reason });
   },
 });
@@ -428,8 +430,8 @@ const unblock = operation({
   run(ctx, { lot: id }) {
     const lot = requireLot(ctx, id);
     requireOverseer(ctx, programmeOf(ctx, lot));
-    check(lot.status === "BLOCKED", "WRONG_STATUS");
-    ctx.put(lots, id, { ...lot, status: "OPEN" });
+    check(lot.isBlocked, "WRONG_STATUS");
+    ctx.put(lots, id, { ...lot, isBlocked: false, status: lot.left === 0 ? "EXHAUSTED" : "OPEN" });
     ctx.emit(lotUnblocked, { lot: id, by: ctx.acting });
   },
 });

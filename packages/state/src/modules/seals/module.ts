@@ -23,10 +23,9 @@ import {
   sealSlots,
   seals,
   sealUids,
-  UNIT_SEALS_MAX,
   uidSchema,
 } from "../../records/seals.ts";
-import { slotName, type Unit, unitId, units } from "../../records/units.ts";
+import { slotName, UNIT_SEALS_MAX, type Unit, unitId, units } from "../../records/units.ts";
 import { requireIndependent, requireRole } from "../identity/guards.ts";
 import { addKey, possessionDigest } from "../identity/key-registry.ts";
 import { isInDelivery, isOrderOpen } from "../orders/hooks.ts";
@@ -159,7 +158,9 @@ export const bind = operation({
     requireNotInDelivery(ctx, unit);
     const slots = ctx.get(sealSlots, targetId) ?? [];
     check(!slots.some((it) => it.slot === slot), "SLOT_TAKEN");
-    check(slots.length < UNIT_SEALS_MAX, "LIST_FULL");
+    // U-20: unsealed slots count too, which bounds their number.
+    const names = new Set([slot, ...slots.map((it) => it.slot), ...unit.unsealedSlots]);
+    check(names.size <= UNIT_SEALS_MAX, "LIST_FULL");
     const digest = bindingDigest(ctx.chain, { seal: id, unit: targetId, slot });
     const verified =
       seal.chip.kind === "attested" && response === undefined
@@ -242,7 +243,7 @@ const retire = operation({
   fields: { seal: sealId },
   who: "The unit's owner or the seal's issuer",
   description:
-    "Retire a seal and free its slot. Not allowed while a `seal.report` is undecided or the unit is in delivery. An issuer cannot retire the seal of a unit with an open order.",
+    "Retire a seal and free its slot. A SUSPECT or TAMPERED seal marks its unit permanently. Not allowed while a `seal.report` is undecided or the unit is in delivery. An issuer cannot retire the seal of a unit with an open order.",
   codes: ["UNIT_IN_DELIVERY"],
   events: [sealRetired, discarded],
   objects: (fields) => [fields.seal],

@@ -60,7 +60,7 @@ import {
   suspected,
   tampered,
 } from "../unit-lifecycle/events.ts";
-import { holdersOf, retireSeal } from "../unit-lifecycle/transitions.ts";
+import { activateSeal, holdersOf, retireSeal } from "../unit-lifecycle/transitions.ts";
 import {
   type ChipResponse,
   chipResponseSchema,
@@ -201,7 +201,7 @@ function applyPurpose(ctx: Context, { seal: id, height, purpose }: ChallengeRequ
   if (purpose.kind === "activate") {
     check(seal.status === "BOUND", "WRONG_STATUS");
     requireActivator(ctx, seal, by);
-    ctx.put(seals, id, { ...seal, status: "ACTIVE" });
+    activateSeal(ctx, id, seal);
     emitUnitEvent(ctx, activated, { seal: id, unit, by });
     return;
   }
@@ -407,7 +407,7 @@ export const caseEnds = timer({
 function restore(ctx: Context, id: Id<"seal">, seal: Seal, by: Id<"acct"> | undefined): void {
   const { unit } = seal;
   if (unit === undefined) return refuse("WRONG_STATUS");
-  ctx.put(seals, id, { ...seal, status: "ACTIVE" });
+  activateSeal(ctx, id, { ...seal, unit });
   emitUnitEvent(ctx, cleared, { seal: id, unit, by });
 }
 

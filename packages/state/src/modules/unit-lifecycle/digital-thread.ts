@@ -2,8 +2,8 @@
  * All writes to a unit go through this file. That guarantees that its digital thread (U-1) covers every event
  * that names the unit, from any module, in receipt order.
  */
-import { type Fields, type Id, type TupleOf, withEncoded } from "@touchmark/core";
-import { appendToThread, unsaltedEventDigest } from "../../engine/digital-thread.ts";
+import type { Fields, Id, TupleOf } from "@touchmark/core";
+import { extendThread } from "../../engine/digital-thread.ts";
 import type { Context, EventDefinition } from "../../engine/module.ts";
 import { type Unit, units } from "../../records/units.ts";
 import { addDependent, removeDependent } from "../identity/guards.ts";
@@ -15,11 +15,8 @@ export function emitUnitEvent<const F extends Fields>(
   fields: TupleOf<F> & { readonly unit: Id<"unit"> },
 ): void {
   ctx.emit(event, fields);
-  const digest = withEncoded(event.schema, { kind: event.name, ...fields }, (it) =>
-    unsaltedEventDigest(ctx.chain, it),
-  );
   const unit = ctx.require(units, fields.unit);
-  const { head, seq } = appendToThread(ctx.chain, unit, { cause: ctx.cause, event: digest });
+  const { head, seq } = extendThread(ctx, unit, event, fields);
   ctx.put(units, fields.unit, { ...unit, head, seq });
 }
 

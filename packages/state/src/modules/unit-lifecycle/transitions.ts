@@ -214,7 +214,32 @@ export function retireSeal(ctx: Context, id: Id<"seal">): void {
   const remainingSlots = (ctx.get(sealSlots, unit) ?? []).filter((it) => !equalBytes(it.seal, id));
   if (remainingSlots.length === 0) ctx.remove(sealSlots, unit);
   else ctx.put(sealSlots, unit, remainingSlots);
+  recordRetirement(ctx, unit, id, seal);
   emitUnitEvent(ctx, sealRetired, { seal: id, unit });
+}
+
+/** U-20: retiring a seal must not hide what the seal showed, or would have shown at its next proof. */
+function recordRetirement(
+  ctx: Context,
+  id: Id<"unit">,
+  seal: Id<"seal">,
+  { status, slot }: Pick<Seal, "status" | "slot">,
+): void {
+  // A seal that was never activated did not vouch for the unit.
+  if (status === "BOUND") return;
+  const { compromisedSeal, unsealedSlots } = ctx.require(units, id);
+  const isCompromised = status === "SUSPECT" || status === "TAMPERED";
+  changeUnit(ctx, id, {
+    compromisedSeal: compromisedSeal ?? (isCompromised ? { seal, status } : undefined),
+    unsealedSlots: [...new Set([...unsealedSlots, must(slot, "the slot of a bound seal")])],
+  });
+}
+
+/** Makes a bound seal ACTIVE. U-20: its slot then counts as sealed. */
+export function activateSeal(ctx: Context, id: Id<"seal">, seal: Seal & { readonly unit: Id<"unit"> }): void {
+  ctx.put(seals, id, { ...seal, status: "ACTIVE" });
+  const { unsealedSlots } = ctx.require(units, seal.unit);
+  changeUnit(ctx, seal.unit, { unsealedSlots: unsealedSlots.filter((it) => it !== seal.slot) });
 }
 
 export function retireSeals(ctx: Context, unit: Id<"unit">): void {

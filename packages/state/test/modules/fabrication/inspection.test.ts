@@ -93,15 +93,12 @@ test("J-2 a job's digital thread covers all of its events, including inspections
   fixture.mustSend("Mia", fixture.inspectOp(unit));
   const { job } = fixture.unit(unit);
   const { registry, chain, blocks } = fixture.ledger;
-  const entries = eventsOfJob(
-    blocks.flatMap((it) => it.receipts),
-    job,
-  );
+  const entries = eventsOfJob(blocks, job);
   const kinds = ["opened", "started", "stepRecorded", "produced", "completed", "inspected"];
   expect(entries.map((it) => it.event.kind)).toEqual(kinds.map((it) => `job.${it}`));
   expect(fixture.job(job)).toMatchObject({
     seq: kinds.length,
-    head: headOf(registry, chain.chainId, entries),
+    head: headOf(registry, chain, entries),
     passed: 1,
   });
 });

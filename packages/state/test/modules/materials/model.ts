@@ -247,7 +247,7 @@ export class MaterialsModel {
     action: Extract<Action, { do: "block" | "unblock" | "rescind" | "withdraw" }>,
     lot: ModelLot,
   ): boolean {
-    if (action.by !== "Cert" || lot.programme === undefined || lot.left === 0n || lot.withdrawn) return false;
+    if (action.by !== "Cert" || lot.programme === undefined || lot.withdrawn) return false;
     if (lot.blocked === (action.do === "block")) return false;
     lot.blocked = action.do === "block";
     lot.offer = undefined;

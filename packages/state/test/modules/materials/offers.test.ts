@@ -225,7 +225,19 @@ describe("blocking", () => {
     for (const op of ops) expect(world.code("Sue", op)).toBe("WRONG_STATUS");
     expect(world.code("Sue", { kind: "lot.offer", lot, ...terms })).toBe("WRONG_STATUS");
     expect(world.code("Sue", { kind: "lot.lose", lot, quantity: quantity(10) })).toBe("ok");
-    expect(world.code("Cert", unblock(lot))).toBe("WRONG_STATUS");
+    world.expectInvariants();
+  });
+
+  test("B-2 a lot stays blocked when it is written off, and an exhausted lot can be blocked and unblocked", () => {
+    const world = new CertificationWorld();
+    const lot = world.register(10, { programme: world.programme() });
+    expect(world.code("Cert", block(lot))).toBe("ok");
+    expect(world.code("Sue", { kind: "lot.lose", lot, quantity: quantity(10) })).toBe("ok");
+    expect(lotOf(world, lot)).toMatchObject({ status: "EXHAUSTED", isBlocked: true });
+    expect(world.code("Cert", unblock(lot))).toBe("ok");
+    expect(lotOf(world, lot)).toMatchObject({ status: "EXHAUSTED", isBlocked: false });
+    expect(world.code("Cert", block(lot))).toBe("ok");
+    expect(lotOf(world, lot)).toMatchObject({ status: "EXHAUSTED", isBlocked: true });
     world.expectInvariants();
   });
 

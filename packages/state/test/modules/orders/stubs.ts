@@ -101,6 +101,8 @@ const UNIT: Omit<Unit, "job" | "order" | "version" | "maker" | "owner" | "custod
   bestBefore: undefined,
   flag: "none",
   lien: undefined,
+ compromisedSeal: undefined,
+ unsealedSlots: [],
   offer: undefined,
   head: ZERO_DIGEST,
   seq: 0,

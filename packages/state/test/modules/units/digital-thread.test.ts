@@ -1,6 +1,6 @@
-import { encode, type Id, must, toId } from "@touchmark/core";
+import { type Id, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { appendToThread, EMPTY_THREAD, unsaltedEventDigest } from "../../../src/engine/digital-thread.ts";
+import { EMPTY_THREAD } from "../../../src/engine/digital-thread.ts";
 import type { Context } from "../../../src/engine/module.ts";
 import { addUnit, changeUnit, emitUnitEvent } from "../../../src/modules/unit-lifecycle/digital-thread.ts";
 import { noted, offerLapsed } from "../../../src/modules/unit-lifecycle/events.ts";
@@ -34,6 +34,8 @@ function unitOf(holder: Id<"acct">): Unit {
     bestBefore: undefined,
     flag: "none",
     lien: undefined,
+ compromisedSeal: undefined,
+ unsealedSlots: [],
     offer: undefined,
     ...EMPTY_THREAD,
     status: "LIVE",
@@ -58,10 +60,7 @@ function notedUnit() {
   return {
     ledger,
     unit,
-    entries: eventsOfUnit(
-      ledger.blocks.flatMap((it) => it.receipts),
-      id,
-    ),
+    entries: eventsOfUnit(ledger.blocks, id),
   };
 }
 
@@ -69,12 +68,12 @@ test("U-1 the head can be recomputed from the unit's events", () => {
   const { ledger, unit, entries } = notedUnit();
   expect(entries.map((it) => it.event.kind)).toEqual(["unit.noted", "unit.noted", "unit.offerLapsed"]);
   expect(unit).toMatchObject({ seq: 3, flag: "lost" });
-  expect(headOf(ledger.registry, ledger.chain.chainId, entries)).toEqual(unit.head);
+  expect(headOf(ledger.registry, ledger.chain, entries)).toEqual(unit.head);
 });
 
 test("U-1 omitting, changing, reordering or reattributing an event changes the head", () => {
   const { ledger, unit, entries } = notedUnit();
-  const head = (changed: typeof entries) => headOf(ledger.registry, ledger.chain.chainId, changed);
+  const head = (changed: typeof entries) => headOf(ledger.registry, ledger.chain, changed);
   const [first, second, third] = entries;
   if (first === undefined || second === undefined || third === undefined)
     throw new Error("expected three events");
@@ -83,14 +82,4 @@ test("U-1 omitting, changing, reordering or reattributing an event changes the h
   expect(head([first, { ...second, cause: third.cause }, third])).not.toEqual(unit.head);
   const forged = { ...first, event: { ...first.event, digest: digestOf("another note") } };
   expect(head([forged, second, third])).not.toEqual(unit.head);
-});
-
-test("U-1 the head can be recomputed from event digests alone", () => {
-  const { ledger, unit, entries } = notedUnit();
-  const { chain, registry } = ledger;
-  const digests = entries.map(({ cause, event }) => {
-    return { cause, event: unsaltedEventDigest(chain, encode(registry.eventSchema, event)) };
-  });
-  const thread = digests.reduce((before, entry) => appendToThread(chain, before, entry), EMPTY_THREAD);
-  expect(thread).toEqual({ head: unit.head, seq: unit.seq });
 });

@@ -191,11 +191,10 @@ test("U-1 a unit's digital thread can be recomputed from the events of its whole
   fixture.ledger.wait(2n * DAY);
   fixture.mustSend("Cy", { kind: "unit.scrap", unit, how: "destroyed" });
   const { ledger } = fixture;
-  const receipts = ledger.blocks.flatMap((it) => it.receipts);
   for (const id of [unit, other]) {
-    const entries = eventsOfUnit(receipts, id);
+    const entries = eventsOfUnit(ledger.blocks, id);
     expect(fixture.unit(id).seq).toBe(entries.length);
-    expect(headOf(ledger.registry, ledger.chain.chainId, entries)).toEqual(fixture.unit(id).head);
+    expect(headOf(ledger.registry, ledger.chain, entries)).toEqual(fixture.unit(id).head);
   }
 });
 
@@ -208,8 +207,7 @@ test("Q-4 a unit's certifier must be independent, and the certificate enters the
   mergeLegalEntities(fixture.ledger, "Cert", "Ada");
   expect(fixture.trySend("Cert", issue)).toBe("NOT_INDEPENDENT");
   expect(fixture.trySend("Otto", issue)).toBe("ok");
-  const receipts = fixture.ledger.blocks.flatMap((it) => it.receipts);
-  expect(eventsOfUnit(receipts, unit).at(-1)?.event).toMatchObject({
+  expect(eventsOfUnit(fixture.ledger.blocks, unit).at(-1)?.event).toMatchObject({
     kind: "unit.certified",
     verdict: "PASS",
   });

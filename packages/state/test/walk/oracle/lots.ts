@@ -82,6 +82,7 @@ function addLot(ctx: OracleContext, quantity: bigint, provenance: Provenance): s
     lost: 0n,
     registeredAt: ctx.now,
     transferred: false,
+    isBlocked: false,
     offer: undefined,
     status: "OPEN",
   });
@@ -304,12 +305,13 @@ function block(ctx: OracleContext, op: OpOf<"lot.block" | "lot.unblock">, bodies
   const isBody = programme !== undefined && bodies.get(programme.standard) === by;
   const isBlock = op.kind === "lot.block";
   ctx.check(isCertifier || (isBody && !isBlock), "NOT_YOURS");
-  const isAllowed = isBlock ? lot.status === "OPEN" || lot.status === "OFFERED" : lot.status === "BLOCKED";
+  const isAllowed = lot.isBlocked !== isBlock && lot.status !== "WITHDRAWN";
   ctx.check(isAllowed, "WRONG_STATUS");
   return () => {
     dropExpiredOffer(ctx, view);
     if (lot.offer !== undefined) ctx.emit("lot.rescinded", { lot: id, by });
-    endOffer(ctx, id, lot, { status: isBlock ? "BLOCKED" : "OPEN" });
+    const status = isBlock ? "BLOCKED" : "OPEN";
+    endOffer(ctx, id, lot, { isBlocked: isBlock, status: lot.left === 0n ? "EXHAUSTED" : status });
     if (op.kind === "lot.block") ctx.emit("lot.blocked", { lot: id, by, reason: op.reason });
     else ctx.emit("lot.unblocked", { lot: id, by });
   };

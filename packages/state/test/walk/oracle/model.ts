@@ -69,6 +69,7 @@ export interface ModelLot {
   readonly offer:
     | { readonly to: string; readonly price: Price | undefined; readonly until: bigint }
     | undefined;
+  readonly isBlocked: boolean;
   readonly status: "OPEN" | "OFFERED" | "BLOCKED" | "EXHAUSTED" | "WITHDRAWN";
 }
 

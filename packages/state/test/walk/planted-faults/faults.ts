@@ -262,6 +262,7 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
         withAlteredReads(ctx, lots, (it) => ({
           ...it,
           transferred: false,
+          isBlocked: false,
           findings: [],
           parents: [],
           registered: it.left,
