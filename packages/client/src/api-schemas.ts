@@ -33,6 +33,7 @@ import {
   reputations,
   stateProof,
   validators,
+  THREAD_LINK_FIELDS,
 } from "@touchmark/state";
 
 export const BATCH_MAX = 1_000;
@@ -256,10 +257,19 @@ export const feedEvent = tuple({
 });
 export type FeedEvent = ValueOf<typeof feedEvent>;
 
+/** N-160: one event of a digital thread. */
+export const threadItem = tuple({
+  cursor: text(3, 40),
+  ...THREAD_LINK_FIELDS,
+  /** Absent if the caller may not see the event's fields. */
+  disclosed: optional(tuple({ salt: digestSchema, event: registry.eventSchema })),
+});
+export type ThreadItem = ValueOf<typeof threadItem>;
+
 /** One page of a unit's digital thread. */
 export const threadResponse = tuple({
   unit: idSchema("unit"),
-  items: list(feedEvent, 0, PAGE_MAX),
+  items: list(threadItem, 0, PAGE_MAX),
   next: nextCursor,
 });
 export type ThreadResponse = ValueOf<typeof threadResponse>;

@@ -38,7 +38,6 @@ export {
   designVersions,
   ENTITIES,
   isListed,
-  jobs,
   type LedgerSecret,
   type ListedEntity,
   ledgerSecretToText,
@@ -49,6 +48,10 @@ export {
   participants,
   ROLES,
   type Role,
+  publicJobs,
+  publicLots,
+  publicSeals,
+  publicUnits,
   units,
 } from "@touchmark/state";
 export * from "./api-schemas.ts";
@@ -67,6 +70,7 @@ export {
   type Wait,
 } from "./http.ts";
 export { keyFromSeed, newKey, newLedgerSecret, SEED_BYTES, signerOf } from "./keys.ts";
+export * from "./light/authenticity.ts";
 export * from "./light/digital-thread.ts";
 export {
   LightClient,

@@ -2,36 +2,22 @@
  * U-1: verifies a unit's digital thread. The unit's state entry holds a running hash (`head`) of all its
  * events, so a proof of that entry authenticates the whole list.
  */
-import {
-  type Digest,
-  encode,
-  equalBytes,
-  type Hasher,
-  type Id,
-  isRejection,
-  portableHasher,
-  validate,
-} from "@touchmark/core";
+import { encode, equalBytes, type Hasher, type Id, isRejection, portableHasher, validate } from "@touchmark/core";
 import {
   appendToThread,
   EMPTY_THREAD,
-  type Named,
+  eventDigest,
+  type PublicUnit,
+  publicUnits,
   registry,
   type Thread,
-  type Unit,
-  units,
-  unsaltedEventDigest,
 } from "@touchmark/state";
-import type { ThreadResponse } from "../api-schemas.ts";
+import type { ThreadItem, ThreadResponse } from "../api-schemas.ts";
 import { ClientError } from "../errors.ts";
 import type { LightClient } from "./light-client.ts";
 
-/** An event and the transaction or timer that caused it. To keep the event private, pass only its digest. */
-export interface ThreadEntry {
-  readonly txid?: Digest | undefined;
-  readonly timer?: Digest | undefined;
-  readonly event: Named | Digest;
-}
+/** The verifiable part of a thread item. The digital thread does not commit to cursors. */
+export type ThreadEntry = Omit<ThreadItem, "cursor">;
 
 /** INCOMPLETE: there are fewer events than the unit has. ALTERED: the events do not match its hash. */
 export type ThreadMismatch = "INCOMPLETE" | "ALTERED";
@@ -51,19 +37,19 @@ export function verifyThread(
 ): ThreadMismatch | undefined {
   if (entries.length < expected.seq) return "INCOMPLETE";
   let thread = EMPTY_THREAD;
-  for (const { txid, timer, event } of entries.slice(0, expected.seq)) {
-    const cause = txid ?? timer;
-    const digest = event instanceof Uint8Array ? event : digestOf({ chainId, hasher }, event);
-    if (cause === undefined || digest === undefined) return "ALTERED";
-    thread = appendToThread({ chainId, hasher }, thread, { cause, event: digest });
+  for (const entry of entries.slice(0, expected.seq)) {
+    if (!matchesDigest({ chainId, hasher }, entry)) return "ALTERED";
+    thread = appendToThread({ chainId, hasher }, thread, entry);
   }
   return equalBytes(thread.head, expected.head) ? undefined : "ALTERED";
 }
 
-/** Returns undefined if the event does not match its schema. */
-function digestOf(chain: Required<ChainContext>, event: Named): Digest | undefined {
-  const valid = validate(registry.eventSchema, event);
-  return isRejection(valid) ? undefined : unsaltedEventDigest(chain, encode(registry.eventSchema, valid));
+/** The digest covers the event's number, so a matching event also has the kind that the thread commits to. */
+function matchesDigest(chain: Required<ChainContext>, { digest, disclosed }: ThreadEntry): boolean {
+  if (disclosed === undefined) return true;
+  const event = validate(registry.eventSchema, disclosed.event);
+  if (isRejection(event)) return false;
+  return equalBytes(eventDigest(chain, disclosed.salt, encode(registry.eventSchema, event)), digest);
 }
 
 /** The part of `Api` that `readThread` uses. */
@@ -75,14 +61,12 @@ export interface ThreadSource {
   ): Promise<ThreadResponse>;
 }
 
-type Item = ThreadResponse["items"][number];
-
 export interface ProvenThread {
-  readonly unit: Unit;
+  readonly unit: PublicUnit;
   /** The height at which the unit's entry was proven. */
   readonly height: number;
   /** Every event of the unit, in order. */
-  readonly items: readonly Item[];
+  readonly items: readonly ThreadEntry[];
 }
 
 const PAGE_SIZE = 1_000;
@@ -102,15 +86,15 @@ export async function readThread(
   unit: Id<"unit">,
 ): Promise<ProvenThread> {
   const unproven = (detail: string) => new ClientError("UNPROVEN", source.url, detail);
-  const items: Item[] = [];
+  const items: ThreadItem[] = [];
   for (let round = 1; ; round++) {
     await readRemaining(source, unit, items);
-    const { value, height } = await light.read(units, unit);
+    const { value, height } = await light.read(publicUnits, unit);
     if (value === undefined) throw unproven("the unit does not exist");
     if (items.length > value.seq) throw unproven(`got ${items.length} events, but the unit has ${value.seq}`);
     if (items.length < value.seq && round < ROUNDS_MAX) continue;
     const fault = verifyThread(light.chain, value, items);
-    if (fault === undefined) return { unit: value, height, items };
+    if (fault === undefined) return { unit: value, height, items: items.map(({ cursor: _, ...it }) => it) };
     const isShort = fault === "INCOMPLETE";
     throw unproven(
       isShort ? "some of the unit's events are missing" : "the events do not match the unit's hash",
@@ -118,7 +102,7 @@ export async function readThread(
   }
 }
 
-async function readRemaining(source: ThreadSource, unit: Id<"unit">, items: Item[]): Promise<void> {
+async function readRemaining(source: ThreadSource, unit: Id<"unit">, items: ThreadItem[]): Promise<void> {
   while (items.length < EVENTS_MAX) {
     const after = items.at(-1)?.cursor;
     const page = await source.thread(unit, { ...(after === undefined ? {} : { after }), limit: PAGE_SIZE });
