@@ -5,7 +5,6 @@ import {
   type LightCrypto,
   proofResponse,
   readThread,
-  type ThreadResponse,
   type TrustPoint,
   threadResponse,
 } from "@touchmark/client";
@@ -15,10 +14,8 @@ import {
   bytesToHex,
   Epoch,
   encode,
-  Height,
   type Id,
   must,
-  Nanos,
   type Prng,
   portableHasher,
   portableVerifier,
@@ -26,21 +23,15 @@ import {
   toDigest,
   toId,
   toJson,
-  toTxid,
 } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import {
-  appendToThread,
-  EMPTY_THREAD,
-  registry,
   storeKey,
-  type Thread,
   TreeCommitment,
-  units,
-  unsaltedEventDigest,
+  publicUnits,
   ZERO_SECRET,
 } from "@touchmark/state";
-import { CHAIN, certify, headEntry, keysOf, validatorsOf } from "../../test/support/signed-chain.ts";
+import { CHAIN, certify, headEntry, keysOf, noted, threadOf, validatorsOf } from "../../test/support/signed-chain.ts";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
 import { median } from "../harness.ts";
 import { drawAccounts, unitOf } from "./ledger.ts";
@@ -65,29 +56,13 @@ interface Fixture {
   readonly signatures: readonly SignedItem[];
 }
 
-function drawEvents(prng: Prng, unit: Id<"unit">, by: Id<"acct">): ThreadResponse["items"] {
-  return Array.from({ length: EVENTS }, (_, at) => {
-    const height = at + 1;
-    const event = { kind: "unit.noted", unit, by, digest: toDigest(prng.bytes(32)), corrects: undefined };
-    const position = { cursor: `${height}.1`, height: Height.of(height), time: Nanos.of(BigInt(height)) };
-    return { ...position, txid: toTxid(prng.bytes(32)), timer: undefined, event };
-  });
-}
-
-function threadOf(events: ThreadResponse["items"]): Thread {
-  return events.reduce((before, { txid, event }) => {
-    const digest = unsaltedEventDigest(CHAIN, encode(registry.eventSchema, event));
-    return appendToThread(CHAIN, before, { cause: must(txid, "a cause"), event: digest });
-  }, EMPTY_THREAD);
-}
-
 function drawFixture(prng: Prng, inputs: number): Fixture {
   const maker = must(drawAccounts(prng, 1)[0], "a maker");
   const unit = toId("unit", prng.bytes(20));
-  const events = drawEvents(prng, unit, maker.id);
+  const events = Array.from({ length: EVENTS }, (_, at) => noted(unit, at + 1));
   const entry = {
-    key: storeKey(units, unit),
-    value: encode(units.value, { ...unitOf(maker), ...threadOf(events) }),
+    key: storeKey(publicUnits, unit),
+    value: encode(publicUnits.value, { ...unitOf(maker), ...threadOf(events) }),
   };
   const others = Array.from({ length: OTHER_ENTRIES * inputs }, () => {
     return { key: prng.bytes(entry.key.length), value: prng.bytes(32) };

@@ -6,3 +6,4 @@ export {
   keysOf,
   validatorsOf,
 } from "../../packages/client/test/light/signed-chain.ts";
+export { noted, threadOf } from "../../packages/client/test/light/thread-items.ts";

@@ -257,13 +257,17 @@ export const feedEvent = tuple({
 });
 export type FeedEvent = ValueOf<typeof feedEvent>;
 
-/** N-160: one event of a digital thread. */
-export const threadItem = tuple({
-  cursor: text(3, 40),
+const threadEntryFields = {
   ...THREAD_LINK_FIELDS,
   /** Absent if the caller may not see the event's fields. */
   disclosed: optional(tuple({ salt: digestSchema, event: registry.eventSchema })),
-});
+} as const;
+
+/** N-160: the verifiable data of one event in a digital thread. */
+export const threadEntry = tuple(threadEntryFields);
+export type ThreadEntry = ValueOf<typeof threadEntry>;
+
+const threadItem = tuple({ cursor: text(3, 40), ...threadEntryFields });
 export type ThreadItem = ValueOf<typeof threadItem>;
 
 /** One page of a unit's digital thread. */

@@ -1,13 +1,14 @@
 import {
   type Api,
   designVersions,
-  feedEvent,
+  threadEntry,
   type Id,
   idFromText,
   idToText,
   isRejection,
   type Json,
-  jobs,
+  publicJobs,
+  publicLots,
   LightClient,
   machines,
   type ProvenThread,
@@ -62,7 +63,7 @@ export class ThreadFormatter {
     const parts: Readonly<Record<string, unknown>>[] = [];
     for (const { unit: part, slot } of depth < DEPTH_MAX ? record.children : [])
       parts.push({ slot, ...(await this.json(part, depth + 1)) });
-    const events = items.map((it) => toJson(feedEvent, it));
+    const events = items.map((it) => toJson(threadEntry, it));
     const { serial, status, quality } = record;
     return { unit: idToText("unit", unit), height, serial, status, quality, events, parts };
   }
@@ -96,7 +97,7 @@ export class ThreadFormatter {
 
   /** The maker, machine, design and material. */
   private async origin({ unit: { maker, version, job } }: ProvenThread): Promise<readonly Branch[]> {
-    const { value: jobRecord } = await this.light.read(jobs, job);
+    const { value: jobRecord } = await this.light.read(publicJobs, job);
     const { value: design } = await this.light.read(designVersions, version);
     const machine = jobRecord && (await this.light.read(machines, jobRecord.machine)).value;
     const authors: string[] = [];
@@ -104,22 +105,31 @@ export class ThreadFormatter {
     const parents = (design?.parents ?? []).map((it) => ({
       text: `remix of ${idToText("vers", it.version)}`,
     }));
+    const materials: Branch[] = [];
+    for (const lot of jobRecord?.lots ?? []) materials.push(await this.material(lot));
     const equipment = machine === undefined ? "" : ` on ${machine.model} (${machine.serial})`;
     return [
       { text: `made by ${await this.nameOf(maker)}${equipment}` },
       { text: `design ${idToText("vers", version)} by ${authors.join(", ")}`, branches: parents },
-      ...(jobRecord?.lots ?? []).map(({ lot }) => ({ text: `material ${idToText("lot", lot)}` })),
+      ...materials,
     ];
+  }
+
+  private async material(id: Id<"lot">): Promise<Branch> {
+    const { value: lot } = await this.light.read(publicLots, id);
+    const supplier = lot?.supplier === undefined ? "" : ` from ${await this.nameOf(lot.supplier)}`;
+    const branches = (lot?.parents ?? []).map((it) => ({ text: `from ${idToText("lot", it)}` }));
+    return { text: `material ${lot?.class ?? ""} ${idToText("lot", id)}${supplier}`, branches };
   }
 
   private async eventLines({ items }: ProvenThread): Promise<readonly Branch[]> {
     const lines: Branch[] = [];
     for (const item of items) {
-      const { time, event } = objectOf(toJson(feedEvent, item));
-      const { kind, unit: _, ...fields } = objectOf(event);
-      const values: string[] = [];
+      const { time, disclosed } = objectOf(toJson(threadEntry, item));
+      const { kind: _, unit: __, ...fields } = objectOf(objectOf(disclosed)["event"]);
+      const values = item.disclosed === undefined ? ["(private)"] : [];
       for (const [name, value] of Object.entries(fields)) values.push(await this.field(name, value));
-      const text = `${formatTime(textOf(time))}  ${textOf(kind)}  ${values.filter(Boolean).join(", ")}`;
+      const text = `${formatTime(textOf(time))}  ${item.kind}  ${values.filter(Boolean).join(", ")}`;
       lines.push({ text });
     }
     return lines;

@@ -12,12 +12,9 @@ import {
   registry,
   type Thread,
 } from "@touchmark/state";
-import type { ThreadItem, ThreadResponse } from "../api-schemas.ts";
+import type { ThreadEntry, ThreadItem, ThreadResponse } from "../api-schemas.ts";
 import { ClientError } from "../errors.ts";
 import type { LightClient } from "./light-client.ts";
-
-/** The verifiable part of a thread item. The digital thread does not commit to cursors. */
-export type ThreadEntry = Omit<ThreadItem, "cursor">;
 
 /** INCOMPLETE: there are fewer events than the unit has. ALTERED: the events do not match its hash. */
 export type ThreadMismatch = "INCOMPLETE" | "ALTERED";

@@ -1,15 +1,11 @@
-import { Epoch, encode, Height, must, Nanos, toId, toTxid, utf8ToBytes } from "@touchmark/core";
+import { Epoch, encode, Height, toId, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import {
-  appendToThread,
-  EMPTY_THREAD,
   MemoryStore,
-  registry,
   StateStore,
   storeKey,
-  type Unit,
-  units,
-  unsaltedEventDigest,
+  type PublicUnit,
+  publicUnits,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
 import {
@@ -17,10 +13,11 @@ import {
   type LightSource,
   newLedgerSecret,
   readThread,
-  type ThreadResponse,
+  type ThreadItem as Item,
   type ThreadSource,
 } from "../../src/index.ts";
 import { CHAIN, certify, headEntry, keysOf, validatorsOf } from "./signed-chain.ts";
+import { noted as notedAt, threadOf } from "./thread-items.ts";
 
 const CRYPTO = { hasher: nativeHasher, verifier: nativeVerifier };
 const VALIDATORS = validatorsOf(1, 2, 3, 4);
@@ -29,36 +26,15 @@ const digestOf = (text: string) => nativeHasher.sha256(utf8ToBytes(text));
 const unit = toId("unit", digestOf("unit").slice(0, 20));
 const by = toId("acct", digestOf("by").slice(0, 20));
 
-type Item = ThreadResponse["items"][number];
+const noted = (at: number, text?: string) => notedAt(unit, at, text);
 
-function noted(at: number, text = `note ${at}`): Item {
-  const event = { kind: "unit.noted", unit, by, digest: digestOf(text), corrects: undefined };
-  const place = { cursor: `${at}.1`, height: Height.of(at), time: Nanos.of(BigInt(at)) };
-  return { ...place, txid: toTxid(digestOf(`cause ${at}`)), timer: undefined, event };
-}
-
-/** The state entry of a unit with these events. */
-function entryOf(items: readonly Item[]): Unit {
-  const thread = items.reduce((before, { txid, event }) => {
-    const bytes = encode(registry.eventSchema, event);
-    return appendToThread(CHAIN, before, {
-      cause: must(txid, "a cause"),
-      event: unsaltedEventDigest(CHAIN, bytes),
-    });
-  }, EMPTY_THREAD);
+/** The public state entry of a unit with these events. */
+function entryOf(items: readonly Item[]): PublicUnit {
   const id = <Kind extends "job" | "vers">(kind: Kind) => toId(kind, digestOf(kind).slice(0, 20));
   return {
-    ...{ job: id("job"), order: undefined, version: id("vers"), kit: undefined, maker: by, serial: "1" },
-    ...{
-      fingerprints: [],
-      owner: by,
-      custodian: by,
-      royalty: "PAID",
-      quality: "PASS",
-      concession: undefined,
-    },
-    ...{ parent: undefined, slot: undefined, children: [], height: 0, market: "", bestBefore: undefined },
-    ...{ flag: "none", lien: undefined, offer: undefined, ...thread, status: "LIVE" },
+    ...{ job: id("job"), version: id("vers"), kit: undefined, maker: by, serial: "1", fingerprints: [] },
+    ...{ quality: "PASS", parent: undefined, slot: undefined, children: [], bestBefore: undefined },
+    ...{ flag: "none", compromisedSeal: undefined, unsealedSlots: [], ...threadOf(items), status: "LIVE" },
   };
 }
 
@@ -68,8 +44,8 @@ function nodeWith(
   actual: readonly Item[],
   signers = VALIDATORS,
 ): LightSource & ThreadSource {
-  const key = storeKey(units, unit);
-  const value = encode(units.value, entryOf(actual));
+  const key = storeKey(publicUnits, unit);
+  const value = encode(publicUnits.value, entryOf(actual));
   const store = new MemoryStore();
   const { commitment, head } = StateStore.create({ ...CRYPTO, secret: newLedgerSecret() }, store, [
     { key, value },
@@ -137,9 +113,9 @@ test("N-123 events that occur during reading are included", async () => {
 
 test("N-87 a valid proof of a different entry is rejected", async () => {
   const node = nodeWith(EVENTS, EVENTS);
-  const other = { ...node, proof: () => node.proof(storeKey(units, unit)) };
+  const other = { ...node, proof: () => node.proof(storeKey(publicUnits, unit)) };
   const point = { chainId: CHAIN.chainId, epoch: Epoch.of(0), validators: keysOf(VALIDATORS) };
   const light = new LightClient(other, point, CRYPTO);
   const wanted = toId("unit", digestOf("another unit").slice(0, 20));
-  await expect(light.read(units, wanted)).rejects.toMatchObject({ code: "UNPROVEN" });
+  await expect(light.read(publicUnits, wanted)).rejects.toMatchObject({ code: "UNPROVEN" });
 });

@@ -1,55 +1,36 @@
-import { encode, Height, must, portableHasher, toDigest, toId, utf8ToBytes } from "@touchmark/core";
-import { appendToThread, EMPTY_THREAD, registry, unsaltedEventDigest } from "@touchmark/state";
+import { Height, must, Nanos, toId, ZERO_DIGEST } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { type ThreadEntry, verifyThread } from "../../src/index.ts";
+import { CHAIN } from "./signed-chain.ts";
+import { noted, threadOf } from "./thread-items.ts";
 
-const chain = { chainId: "story-0123456789abcdef", hasher: portableHasher };
-const digestOf = (text: string) => portableHasher.sha256(utf8ToBytes(text));
-const [unit, by] = [toId("unit", new Uint8Array(20).fill(1)), toId("acct", new Uint8Array(20).fill(2))];
+const unit = toId("unit", new Uint8Array(20).fill(1));
+const [first, second, third] = [noted(unit, 1), noted(unit, 2), noted(unit, 3)];
+const entries = [first, second, third];
+const thread = threadOf(entries);
+const disclosed = must(first.disclosed, "a disclosed event");
 
-/** Three events: the second is caused by a timer, the others by transactions. */
-const entries: readonly ThreadEntry[] = ["one", "two", "three"].map((text, i) => {
-  const event = { kind: "unit.noted", unit, by, digest: digestOf(text), corrects: undefined };
-  const cause = digestOf(`cause of ${text}`);
-  return i === 1 ? { timer: cause, event } : { txid: cause, event };
+test("U-1 only the complete, ordered event list of this chain matches the unit's entry", () => {
+  expect(verifyThread(CHAIN, thread, entries)).toBeUndefined();
+  expect(verifyThread(CHAIN, thread, [first, second])).toBe("INCOMPLETE");
+  expect(verifyThread(CHAIN, thread, [second, first, third])).toBe("ALTERED");
+  expect(verifyThread({ chainId: "another" }, thread, entries)).toBe("ALTERED");
 });
 
-function digestIn({ event }: ThreadEntry) {
-  return event instanceof Uint8Array
-    ? event
-    : unsaltedEventDigest(chain, encode(registry.eventSchema, event));
-}
-
-const unitEntry = entries.reduce((thread, it) => {
-  return appendToThread(chain, thread, { cause: must(it.txid ?? it.timer, "a cause"), event: digestIn(it) });
-}, EMPTY_THREAD);
-
-test("U-1 only the complete, unaltered event list matches the unit's entry", () => {
-  const [first, second, third] = entries;
-  if (first === undefined || second === undefined || third === undefined)
-    throw new Error("expected three entries");
-  expect(verifyThread(chain, unitEntry, entries)).toBeUndefined();
-  expect(verifyThread(chain, unitEntry, [first, second])).toBe("INCOMPLETE");
-  expect(verifyThread(chain, unitEntry, [second, first, third])).toBe("ALTERED");
-  const forged = {
-    ...first,
-    event: { kind: "unit.noted", unit, by, digest: digestOf("won"), corrects: undefined },
-  };
-  expect(verifyThread(chain, unitEntry, [forged, second, third])).toBe("ALTERED");
-  expect(verifyThread(chain, unitEntry, [{ event: first.event }, second, third])).toBe("ALTERED");
-  expect(verifyThread({ chainId: "another" }, unitEntry, entries)).toBe("ALTERED");
+test.each<[string, Partial<ThreadEntry>]>([
+  ["time", { time: Nanos.of(7n) }],
+  ["height", { height: Height.of(7) }],
+  ["kind", { kind: "unit.flagged", disclosed: undefined }],
+  ["cause", { cause: ZERO_DIGEST }],
+  ["digest", { digest: ZERO_DIGEST, disclosed: undefined }],
+  ["salt", { disclosed: { ...disclosed, salt: ZERO_DIGEST } }],
+  ["content", { disclosed: noted(unit, 1, "another note").disclosed }],
+  ["schema", { disclosed: { ...disclosed, event: { kind: "unit.noted", height: 1 } } }],
+])("U-1 an event with another %s is reported as ALTERED", (_, change) => {
+  expect(verifyThread(CHAIN, thread, [{ ...first, ...change }, second, third])).toBe("ALTERED");
 });
 
-test("U-1 an event can be replaced by its digest, and newer events are ignored", () => {
-  const hidden = entries.map((it) => ({ ...it, event: digestIn(it) }));
-  expect(
-    verifyThread(chain, unitEntry, [...hidden.slice(0, 1), ...entries.slice(1), ...hidden]),
-  ).toBeUndefined();
-});
-
-test("U-1 a malformed event is reported as ALTERED", () => {
-  const malformed = { kind: "unit.noted", height: Height.of(1) };
-  const cause = toDigest(new Uint8Array(32));
-  const thread = { ...EMPTY_THREAD, seq: 1 };
-  expect(verifyThread(chain, thread, [{ txid: cause, event: malformed }])).toBe("ALTERED");
+test("U-1 an event's fields can be withheld, and newer events are ignored", () => {
+  const served = [{ ...first, disclosed: undefined }, second, third, noted(unit, 4)];
+  expect(verifyThread(CHAIN, thread, served)).toBeUndefined();
 });

@@ -14,12 +14,15 @@ import { createRateLimiter, type RateLimiter, routeClassOf } from "./rate-limit.
 import { RequestSlots } from "./request-slots.ts";
 import { parameterTexts, type Route } from "./router.ts";
 import { ROUTES } from "./routes/table.ts";
+import type { SaltSource } from "@touchmark/state";
 import { Service } from "./service.ts";
 
 export interface ApiSettings extends HttpSettings {
   /** The final height at startup. */
   readonly finalHeight: Height;
   readonly access: AccessMode;
+  /** L-31: needed to derive salts. No response may contain the secret. */
+  readonly ledger: Omit<SaltSource, "hasher">;
   readonly limits?: ApiLimits;
   /** N-100: Reads per second for each client address. 0 disables rate limiting. */
   readonly readsPerSecond?: number;
@@ -65,7 +68,8 @@ export class ApiServer {
     this.slots = new RequestSlots(limits);
     this.finality = new FinalityTracker(chain, finalHeight);
     const feed = new EventFeed({ chain, finality: this.finality, limits, onFailure });
-    this.service = new Service({ access, chain, link, finality: this.finality, feed, hasher, limits });
+    const salts = { ...options.ledger, hasher };
+    this.service = new Service({ access, chain, link, finality: this.finality, feed, hasher, salts, limits });
     const { metrics, finality } = this;
     this.responses = metrics.counter("api_responses_total", "API responses by HTTP status", ["status"]);
     this.duration = metrics.histogram(

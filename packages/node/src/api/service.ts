@@ -1,6 +1,6 @@
 import { type BatchItem, type SubmitResponse, signedEnvelope } from "@touchmark/client";
 import { bytesToKey, type Hasher, type Height, isRejection, Nanos, type Txid, toTxid } from "@touchmark/core";
-import { decodeTransaction, type Receipt, type Transaction, validUntilOf } from "@touchmark/state";
+import { decodeTransaction, type Receipt, type SaltSource, type Transaction, validUntilOf } from "@touchmark/state";
 import type { ChainReader, FoundTransaction } from "../execution/chain-reader.ts";
 import type { SubmitResult } from "../mempool/ports.ts";
 import { Authenticator } from "./authenticator.ts";
@@ -20,6 +20,7 @@ export interface ServiceOptions {
   readonly finality: FinalityTracker;
   readonly feed: EventFeed;
   readonly hasher: Hasher;
+  readonly salts: SaltSource;
   readonly limits: ApiLimits;
 }
 
@@ -44,11 +45,12 @@ export class Service {
   readonly finality: FinalityTracker;
   readonly feed: EventFeed;
   readonly limits: ApiLimits;
+  readonly salts: SaltSource;
   private readonly hasher: Hasher;
   private readonly shedder: BatchShedder;
   private readonly expired = new Set<string>();
 
-  constructor({ access, chain, link, finality, feed, hasher, limits }: ServiceOptions) {
+  constructor({ access, chain, link, finality, feed, hasher, salts, limits }: ServiceOptions) {
     this.access = access;
     this.authenticator = new Authenticator(access, chain.view);
     this.chain = chain;
@@ -56,6 +58,7 @@ export class Service {
     this.finality = finality;
     this.feed = feed;
     this.hasher = hasher;
+    this.salts = salts;
     this.limits = limits;
     this.shedder = new BatchShedder(limits.batchShedMs, () => performance.now());
   }

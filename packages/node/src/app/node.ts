@@ -350,7 +350,7 @@ export class TouchmarkNode {
   }
 
   private startApi(
-    { paths, config }: OpenedHome,
+    { paths, config, genesis, secret }: OpenedHome,
     { mempool, submit }: Protocol,
     apiKeys: ApiKeyStore,
   ): Promise<ApiThread> {
@@ -363,6 +363,7 @@ export class TouchmarkNode {
       metrics: { host: config["metrics.host"], port: config["metrics.port"] },
       access: config["api.access"],
       apiKeys: apiKeys.digests,
+      ledger: { chainId: genesis.chainId, secret },
       readsPerSecond: config["api.reads-per-second"],
       hosts: splitList(config["api.hosts"]),
       proxies: splitList(config["api.trusted-proxies"]),

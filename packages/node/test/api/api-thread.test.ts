@@ -30,6 +30,11 @@ function hostOf(loop: TestLoop): ApiHost {
   };
 }
 
+function ledgerOf({ builder }: TestLoop) {
+  const { chainId, secret } = builder.start.chain;
+  return { chainId, secret };
+}
+
 async function start(overrides: Partial<ApiHost> = {}): Promise<Started> {
   const path = join(temporaryDirectory(), "chain");
   const loop = new TestLoop(await Driver.start({ path, genesis: GENESIS }));
@@ -38,6 +43,7 @@ async function start(overrides: Partial<ApiHost> = {}): Promise<Started> {
     path,
     finalHeight: Height.of(0),
     access: "public" as const,
+    ledger: ledgerOf(loop),
     api: LOCAL,
     metrics: LOCAL,
     limits: { ...API_LIMITS, linkMs: 2_000 },
@@ -116,6 +122,7 @@ test("N-70 start fails with a specific code when the port is in use or the datab
   const options = {
     finalHeight: Height.of(0),
     access: "public" as const,
+    ledger: ledgerOf(loop),
     metrics: LOCAL,
     host: hostOf(loop),
     onInternalError: () => undefined,

@@ -188,6 +188,7 @@ export async function startNode({
   const nodeLink = link?.(loop, limits) ?? loop;
   const server = await ApiServer.start({
     access: "public",
+    ledger: builder.start.chain,
     listen: LOCAL,
     chain,
     link: nodeLink,

@@ -1,8 +1,7 @@
-import { threadResponse } from "@touchmark/client";
+import { type ThreadItem, threadResponse, verifyThread } from "@touchmark/client";
 import {
   Amount,
   DAY,
-  encode,
   fromJson,
   Height,
   type Id,
@@ -14,14 +13,10 @@ import {
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import {
-  appendToThread,
   claimDigest,
-  EMPTY_THREAD,
   type Op,
   possessionDigest,
-  registry,
   units,
-  unsaltedEventDigest,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { type ChainBuilder, digestOf, keyOf, signerOf } from "../execution/test-chain.ts";
@@ -100,25 +95,20 @@ test("N-78 a unit's digital thread is paginated and hashes to the head in the un
   const unit = await printUnit(node, 4);
   const path = `/v1/units/${idToText("unit", unit)}/thread?limit=2`;
   const chain = { chainId: node.loop.builder.start.chain.chainId, hasher: nativeHasher };
-  let thread = EMPTY_THREAD;
-  const kinds: string[] = [];
+  const items: ThreadItem[] = [];
   let next: string | undefined = "";
   while (next !== undefined) {
     const { body } = await call(node.url, next === "" ? path : `${path}&after=${next}`);
     const page = fromJson(threadResponse, body);
     if (isRejection(page)) throw new Error(`invalid response: ${page}`);
     expect(page.items.length).toBeLessThanOrEqual(2);
-    for (const { txid, timer, event } of page.items) {
-      kinds.push(event.kind);
-      const cause = must(txid ?? timer, "a cause");
-      const digest = unsaltedEventDigest(chain, encode(registry.eventSchema, event));
-      thread = appendToThread(chain, thread, { cause, event: digest });
-    }
+    items.push(...page.items);
     next = page.next;
   }
-  expect(kinds).toEqual(["unit.made", ...Array.from({ length: 4 }, () => "unit.noted")]);
+  expect(items.map((it) => it.disclosed?.event.kind)).toEqual(["unit.made", ...Array.from({ length: 4 }, () => "unit.noted")]);
   const { head, seq } = must(node.chain.view.get(units, unit), "the unit");
-  expect(thread).toEqual({ head, seq });
+  expect(items).toHaveLength(seq);
+  expect(verifyThread(chain, { head, seq }, items)).toBeUndefined();
 });
 
 test("N-78 the digital thread of an unknown unit returns 404", async () => {

@@ -24,6 +24,7 @@ import { identityViolations } from "../invariants/identity.ts";
 import { materialViolations } from "../invariants/materials.ts";
 import { orderViolations } from "../invariants/orders.ts";
 import { moneyViolations } from "../invariants/payments.ts";
+import { projectionViolations } from "../invariants/projections.ts";
 import { rfqViolations } from "../invariants/rfqs.ts";
 import { sealViolations } from "../invariants/seals.ts";
 import { unitViolations } from "../invariants/units.ts";
@@ -52,6 +53,7 @@ export function violationsOf(store: WalkStore, registry: Registry): readonly Vio
     ...violationsNamed("identity", identityViolations(store, registry)),
     ...violationsNamed("fabrication", fabricationViolations(store)),
     ...violationsNamed("units", unitViolations(store)),
+    ...violationsNamed("projections", projectionViolations(store)),
     ...violationsNamed("governance", governanceViolations(store)),
     ...violationsNamed("timers", timerViolations(store, registry)),
     ...violationsNamed("counters", counterViolations(store)),

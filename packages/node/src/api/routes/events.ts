@@ -1,10 +1,11 @@
 import { feedEvent, threadResponse } from "@touchmark/client";
 import { units } from "@touchmark/state";
-import { CURSOR_PATTERN, cursorFromText, toFeedEvent } from "../event-feed.ts";
+import { CURSOR_PATTERN, cursorFromText } from "../event-feed.ts";
 import { idParameter, textParameter } from "../parameters.ts";
 import { Problem } from "../problems.ts";
 import { json, type Route, reply, route } from "../router.ts";
 import { pageLimit } from "../state-queries.ts";
+import { toThreadItem } from "../thread-items.ts";
 
 export const EVENT_ROUTES: readonly Route[] = [
   route({
@@ -35,7 +36,7 @@ export const EVENT_ROUTES: readonly Route[] = [
     method: "GET",
     path: "/v1/units/{id}/thread",
     description:
-      "Returns the digital thread of a unit: all of its events, in order. The `head` field of the unit is the running hash of these events, so a client can verify that none is missing or altered (U-1).",
+      "Returns the digital thread of a unit: all of its events, in order. The `head` field of the unit is the running hash of these events, so a client can verify that none is missing or altered (U-1). An event that the caller may not see has no `disclosed` field.",
     parameters: { id: idParameter("unit") },
     query: {
       after: textParameter("The `next` value of the previous page.", CURSOR_PATTERN),
@@ -43,13 +44,13 @@ export const EVENT_ROUTES: readonly Route[] = [
     },
     responses: { 200: json("A page of events.", threadResponse) },
     problems: ["RECORD_NOT_FOUND"],
-    async handle({ chain }, { path: { id: unit }, query }) {
+    async handle({ chain, salts }, { path: { id: unit }, query }) {
       if (chain.view.get(units, unit) === undefined) throw new Problem("RECORD_NOT_FOUND");
       const cursor = query.after === undefined ? undefined : cursorFromText(query.after);
       // A cursor counts the events already returned, so the last one has index `index - 1`.
       const after = cursor && { height: cursor.height, index: Math.max(0, cursor.index - 1) };
       const found = await chain.thread(unit, after, query.limit + 1);
-      const items = found.slice(0, query.limit).map(toFeedEvent);
+      const items = found.slice(0, query.limit).map((it) => toThreadItem(salts, it));
       const next = found.length > query.limit ? items.at(-1)?.cursor : undefined;
       return reply(threadResponse, { unit, items, next });
     },

@@ -67,6 +67,7 @@ type Provenance = Omit<
   | "registeredAt"
   | "transferred"
   | "offer"
+  | "isBlocked"
   | "status"
 >;
 

@@ -1,0 +1,16 @@
+import type { ThreadItem } from "@touchmark/client";
+import { encode } from "@touchmark/core";
+import { eventDigest, eventSalt, registry, type SaltSource } from "@touchmark/state";
+import type { IndexedEvent } from "../execution/chain-reader.ts";
+import { toFeedEvent } from "./event-feed.ts";
+
+/** N-160: an event as it appears in a digital thread. */
+export function toThreadItem(salts: SaltSource, stored: IndexedEvent): ThreadItem {
+  const { cursor, height, time, event } = toFeedEvent(stored);
+  const { receipt } = stored;
+  const cause = receipt.kind === "transaction" ? receipt.txid : receipt.id;
+  const bytes = encode(registry.eventSchema, event);
+  const salt = eventSalt(salts, cause, bytes);
+  const digest = eventDigest(salts, salt, bytes);
+  return { cursor, kind: event.kind, height, time, cause, digest, disclosed: { salt, event } };
+}

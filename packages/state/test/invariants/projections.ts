@@ -1,0 +1,19 @@
+/** L-36: every record's projection is stored and up to date. */
+import { bytesToHex, equalBytes, must } from "@touchmark/core";
+import { ENTITIES } from "../../src/records/all.ts";
+import { projectedKey, storeKey } from "../../src/store/keyspace.ts";
+import { type Reader, readAll } from "../../src/store/store.ts";
+
+export function projectionViolations(reader: Reader): readonly string[] {
+  const violations: string[] = [];
+  for (const space of ENTITIES.filter((it) => it.projection !== undefined)) {
+    const projection = must(space.projection, "a projection");
+    for (const [id, record] of readAll(reader, space)) {
+      const key = projectedKey(projection, storeKey(space, id));
+      const stored = reader.get(key);
+      if (stored === undefined || !equalBytes(stored, projection.encode(record)))
+        violations.push(`${space.name}: the projection ${bytesToHex(key)} differs from its record`);
+    }
+  }
+  return violations;
+}

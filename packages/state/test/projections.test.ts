@@ -1,0 +1,69 @@
+import { bytesToHex, integer, tuple } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { publicJobs, publicLots, publicSeals, publicUnits } from "../src/records/all.ts";
+import { keyspace, withProjection } from "../src/store/keyspace.ts";
+import { Overlay } from "../src/store/overlay.ts";
+import { MemoryStore } from "../src/store/store.ts";
+import { FabricationFixture } from "./modules/fabrication/fabrication-fixture.ts";
+import { SealFixture } from "./modules/seals/seal-fixture.ts";
+
+const small = integer(0, 100);
+const shown = keyspace("shown", 1, small, small);
+const records = withProjection(
+  keyspace("records", 2, small, tuple({ size: small, price: small })),
+  shown,
+  (it) => it.size,
+);
+
+test("L-36 a projection follows its record, in key order, and is written only if it changes", () => {
+  const store = new MemoryStore();
+  const overlay = new Overlay(store);
+  const endBlock = () => {
+    overlay.commit();
+    const writes = overlay.takeChanges();
+    store.write(writes);
+    return writes.map(({ key, value }) => `${bytesToHex(key)}=${value ? bytesToHex(value) : "removed"}`);
+  };
+  overlay.put(records, 7, { size: 1, price: 5 });
+  expect(endBlock()).toEqual(["000107=01", "000207=920105"]);
+  overlay.put(records, 7, { size: 1, price: 6 });
+  expect(endBlock()).toEqual(["000207=920106"]);
+  overlay.put(records, 7, { size: 2, price: 6 });
+  const mark = overlay.mark();
+  overlay.put(records, 7, { size: 3, price: 6 });
+  overlay.revert(mark);
+  expect(endBlock()).toEqual(["000107=02", "000207=920206"]);
+  overlay.remove(records, 7);
+  expect(endBlock()).toEqual(["000107=removed", "000207=removed"]);
+});
+
+test("L-36 a module that reads a projection fails, because it would see a stale value", () => {
+  const overlay = new Overlay(new MemoryStore());
+  overlay.put(records, 7, { size: 1, price: 5 });
+  overlay.get(shown, 7);
+  overlay.commit();
+  expect(() => overlay.takeChanges()).toThrow("must not access a projection");
+});
+
+test("U-21 the public records of a sold unit name its maker and supplier, but not its owner", () => {
+  const fixture = new FabricationFixture();
+  const unit = fixture.liveUnit();
+  fixture.sell(unit, "Mia", "Cy");
+  const { ledger, view } = fixture;
+  const { job, head, seq } = fixture.unit(unit);
+  const lots = view.get(publicJobs, job)?.lots.map((it) => view.get(publicLots, it));
+  expect(view.get(publicUnits, unit)).toMatchObject({ maker: ledger.id("Mia"), head, seq });
+  expect(lots).toMatchObject([{ supplier: ledger.id("Sue"), class: "PA12" }]);
+  const published = JSON.stringify([view.get(publicUnits, unit), view.get(publicJobs, job), lots]);
+  expect(published).not.toContain(JSON.stringify(ledger.id("Cy")));
+  expect(JSON.stringify(lots)).not.toContain(JSON.stringify(ledger.id("Mia")));
+});
+
+test("U-21 the public record of a seal does not name the participants that bound or scanned it", () => {
+  const fixture = new SealFixture();
+  const { unit, chip, seal } = fixture.sealedOrder();
+  expect(fixture.prove(chip, seal)).toBe("ok");
+  const issuer = fixture.ledger.id("SealIss");
+  const expected = { profile: "counter", uid: chip.uid, issuer, unit, slot: "lid", status: "ACTIVE" };
+  expect(fixture.ledger.view.get(publicSeals, seal)).toEqual(expected);
+});
