@@ -42,7 +42,7 @@ export {
   type ListedEntity,
   ledgerSecretToText,
   MANIFESTS,
-  machines,
+  publicMachines,
   OPS_MAX,
   type Op,
   participants,

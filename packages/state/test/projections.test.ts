@@ -8,9 +8,9 @@ import { FabricationFixture } from "./modules/fabrication/fabrication-fixture.ts
 import { SealFixture } from "./modules/seals/seal-fixture.ts";
 
 const small = integer(0, 100);
-const shown = keyspace("shown", 1, small, small);
+const shown = keyspace("shown", 1, small, small, "public");
 const records = withProjection(
-  keyspace("records", 2, small, tuple({ size: small, price: small })),
+  keyspace("records", 2, small, tuple({ size: small, price: small }), "operator"),
   shown,
   (it) => it.size,
 );

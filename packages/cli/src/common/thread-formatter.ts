@@ -10,7 +10,7 @@ import {
   publicJobs,
   publicLots,
   LightClient,
-  machines,
+  publicMachines,
   type ProvenThread,
   participants,
   readThread,
@@ -99,7 +99,7 @@ export class ThreadFormatter {
   private async origin({ unit: { maker, version, job } }: ProvenThread): Promise<readonly Branch[]> {
     const { value: jobRecord } = await this.light.read(publicJobs, job);
     const { value: design } = await this.light.read(designVersions, version);
-    const machine = jobRecord && (await this.light.read(machines, jobRecord.machine)).value;
+    const machine = jobRecord && (await this.light.read(publicMachines, jobRecord.machine)).value;
     const authors: string[] = [];
     for (const { payee } of design?.authors ?? []) authors.push(await this.nameOf(payee));
     const parents = (design?.parents ?? []).map((it) => ({

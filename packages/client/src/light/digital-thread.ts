@@ -19,6 +19,8 @@ import type { LightClient } from "./light-client.ts";
 /** INCOMPLETE: there are fewer events than the unit has. ALTERED: the events do not match its hash. */
 export type ThreadMismatch = "INCOMPLETE" | "ALTERED";
 
+const PUBLIC_EVENTS = new Set(registry.events.filter((it) => it.visibility === "public").map((it) => it.name));
+
 interface ChainContext {
   readonly chainId: string;
   readonly hasher?: Hasher;
@@ -42,8 +44,9 @@ export function verifyThread(
 }
 
 /** The digest covers the event's number, so a matching event also has the kind that the thread commits to. */
-function matchesDigest(chain: Required<ChainContext>, { digest, disclosed }: ThreadEntry): boolean {
-  if (disclosed === undefined) return true;
+function matchesDigest(chain: Required<ChainContext>, { kind, digest, disclosed }: ThreadEntry): boolean {
+  // N-160: otherwise a node could hide a failed inspection by calling it private.
+  if (disclosed === undefined) return !PUBLIC_EVENTS.has(kind);
   const event = validate(registry.eventSchema, disclosed.event);
   if (isRejection(event)) return false;
   return equalBytes(eventDigest(chain, disclosed.salt, encode(registry.eventSchema, event)), digest);

@@ -20,7 +20,7 @@ test("U-1 only the complete, ordered event list of this chain matches the unit's
 test.each<[string, Partial<ThreadEntry>]>([
   ["time", { time: Nanos.of(7n) }],
   ["height", { height: Height.of(7) }],
-  ["kind", { kind: "unit.flagged", disclosed: undefined }],
+  ["kind", { kind: "unit.paid", disclosed: undefined }],
   ["cause", { cause: ZERO_DIGEST }],
   ["digest", { digest: ZERO_DIGEST, disclosed: undefined }],
   ["salt", { disclosed: { ...disclosed, salt: ZERO_DIGEST } }],
@@ -33,4 +33,9 @@ test.each<[string, Partial<ThreadEntry>]>([
 test("U-1 an event's fields can be withheld, and newer events are ignored", () => {
   const served = [{ ...first, disclosed: undefined }, second, third, noted(unit, 4)];
   expect(verifyThread(CHAIN, thread, served)).toBeUndefined();
+});
+
+test("N-160 a node cannot withhold the fields of a public event", () => {
+  const inspection = { ...first, kind: "job.inspected", disclosed: undefined };
+  expect(verifyThread(CHAIN, threadOf([inspection]), [inspection])).toBe("ALTERED");
 });

@@ -3,14 +3,16 @@ import { encode } from "@touchmark/core";
 import { eventDigest, eventSalt, registry, type SaltSource } from "@touchmark/state";
 import type { IndexedEvent } from "../execution/chain-reader.ts";
 import { toFeedEvent } from "./event-feed.ts";
+import type { Viewer } from "./viewer.ts";
 
 /** N-160: an event as it appears in a digital thread. */
-export function toThreadItem(salts: SaltSource, stored: IndexedEvent): ThreadItem {
+export function toThreadItem(salts: SaltSource, viewer: Viewer, stored: IndexedEvent): ThreadItem {
   const { cursor, height, time, event } = toFeedEvent(stored);
   const { receipt } = stored;
   const cause = receipt.kind === "transaction" ? receipt.txid : receipt.id;
   const bytes = encode(registry.eventSchema, event);
   const salt = eventSalt(salts, cause, bytes);
   const digest = eventDigest(salts, salt, bytes);
-  return { cursor, kind: event.kind, height, time, cause, digest, disclosed: { salt, event } };
+  const disclosed = viewer.canSeeEvent(event) ? { salt, event } : undefined;
+  return { cursor, kind: event.kind, height, time, cause, digest, disclosed };
 }

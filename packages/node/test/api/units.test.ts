@@ -1,4 +1,4 @@
-import { type ThreadItem, threadResponse, verifyThread } from "@touchmark/client";
+import { Api, type ThreadItem, threadResponse, verifyThread } from "@touchmark/client";
 import {
   Amount,
   DAY,
@@ -115,4 +115,14 @@ test("N-78 the digital thread of an unknown unit returns 404", async () => {
   const { url } = await startNode();
   const unknownUnit = idToText("unit", toId("unit", new Uint8Array(20)));
   expect(await problem(call(url, `/v1/units/${unknownUnit}/thread`))).toBe("404 RECORD_NOT_FOUND");
+});
+
+test("N-160 in members mode, an anonymous caller gets only digests of private events, and the thread verifies", async () => {
+  const node = await startNode({ access: "members" });
+  const unit = await printUnit(node, 1);
+  const { items } = await new Api({ url: node.url }).thread(unit);
+  const seen = items.map(({ kind, disclosed }) => [kind, disclosed !== undefined]);
+  expect(seen).toEqual([["unit.made", true], ["unit.noted", false]]);
+  const thread = must(node.chain.view.get(units, unit), "the unit");
+  expect(verifyThread(node.loop.builder.start.chain, thread, items)).toBeUndefined();
 });

@@ -13,7 +13,7 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
+import { keyspace, withProjection } from "../store/keyspace.ts";
 import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { entity, type Manifest } from "./manifest.ts";
@@ -129,12 +129,12 @@ export const keys = keyspace(
 export const MACHINE_KINDS = ["fabricator", "instrument", "reader"] as const;
 const MACHINE_STATUSES = ["ACTIVE", "SUSPENDED", "RETIRED"] as const;
 
+const machineIdentity = { kind: choice(MACHINE_KINDS), model: text(1, 64), serial: text(1, 64) } as const;
+
 /** Factory equipment that makes, measures or reads, with its own key. */
 const machineSchema = tuple({
   owner: acct,
-  kind: choice(MACHINE_KINDS),
-  model: text(1, 64),
-  serial: text(1, 64),
+  ...machineIdentity,
   site: text(0, 64),
   region: text(0, 32),
   tags: list(text(1, 32), 0, 16),
@@ -148,7 +148,15 @@ const machineSchema = tuple({
   status: choice(MACHINE_STATUSES),
 });
 export type Machine = ValueOf<typeof machineSchema>;
-export const machines = entity(keyspace("machines", 22, idSchema("mach"), machineSchema, "members"), {
+
+const machineId = idSchema("mach");
+
+/** U-21: the part of a machine that anyone may read. */
+const publicMachine = tuple(machineIdentity);
+export const publicMachines = keyspace("publicMachines", 125, machineId, publicMachine, "public");
+
+const machineSpace = keyspace("machines", 22, machineId, machineSchema, "members");
+export const machines = entity(withProjection(machineSpace, publicMachines, (it) => it), {
   noun: "machine",
   columns: ["model", "serial", "status", "owner"],
   linkIndex: 13,
@@ -276,7 +284,7 @@ export function newParticipant(fields: NewParticipant): Participant {
 
 export const identityManifest = {
   name: "identity",
-  keyspaces: [participants, keys, machines, machineSerials, sessions, delegations, credentials],
+  keyspaces: [participants, keys, machines, publicMachines, machineSerials, sessions, delegations, credentials],
   commands: {
     participant: "Manage participants and their roles",
     machine: "Manage factory machines and instruments",

@@ -44,13 +44,13 @@ export const EVENT_ROUTES: readonly Route[] = [
     },
     responses: { 200: json("A page of events.", threadResponse) },
     problems: ["RECORD_NOT_FOUND"],
-    async handle({ chain, salts }, { path: { id: unit }, query }) {
+    async handle({ chain, salts }, { path: { id: unit }, query, viewer }) {
       if (chain.view.get(units, unit) === undefined) throw new Problem("RECORD_NOT_FOUND");
       const cursor = query.after === undefined ? undefined : cursorFromText(query.after);
       // A cursor counts the events already returned, so the last one has index `index - 1`.
       const after = cursor && { height: cursor.height, index: Math.max(0, cursor.index - 1) };
       const found = await chain.thread(unit, after, query.limit + 1);
-      const items = found.slice(0, query.limit).map((it) => toThreadItem(salts, it));
+      const items = found.slice(0, query.limit).map((it) => toThreadItem(salts, viewer, it));
       const next = found.length > query.limit ? items.at(-1)?.cursor : undefined;
       return reply(threadResponse, { unit, items, next });
     },
