@@ -1,0 +1,147 @@
+/** The client's authenticity result, on records that the real ledger rules produced. */
+import { type AuthenticitySubject, ClientError, verifyAuthenticity } from "@touchmark/client";
+import { DAY, type Id, must, toId } from "@touchmark/core";
+import { type Keyspace, publicLots, publicUnits, UNIT_SEALS_MAX, units } from "@touchmark/state";
+import { expect, test } from "vitest";
+import { idIn, quantity, REASON } from "../../packages/state/test/modules/certification/world.ts";
+import { PassportFixture } from "../support/passport-fixture.ts";
+
+const fixture = new PassportFixture();
+
+/** The result, followed by the codes of its reasons. */
+async function check(subject: AuthenticitySubject): Promise<string> {
+  const { result, reasons } = await verifyAuthenticity(fixture, subject);
+  return [result, ...reasons.map((it) => it.code)].join(" ");
+}
+
+const checkUnit = ({ unit }: { readonly unit: Id<"unit"> }) => check({ unit });
+const checkSeal = ({ seal }: { readonly seal: Id<"seal"> }) => check({ seal });
+const retire = ({ seal }: { readonly seal: Id<"seal"> }) => fixture.mustSend("Mia", { kind: "seal.retire", seal });
+
+test("N-161 a unit is genuine only while it has a seal that is active", async () => {
+  const unit = fixture.liveUnit();
+  expect(await check({ unit })).toBe("unverified NO_SEAL");
+  const sealed = fixture.bound(unit);
+  expect(await check({ unit })).toBe("unverified SEAL_NOT_ACTIVATED");
+  fixture.prove(sealed, "activate");
+  expect([await check({ unit }), await checkSeal(sealed)]).toEqual(["genuine", "genuine"]);
+  fixture.mustSend("Mia", { kind: "seal.suspend", seal: sealed.seal });
+  expect(await check({ unit })).toBe("unverified SEAL_SUSPENDED");
+});
+
+test("N-161 a cloned seal is a suspected clone until an arbiter clears it", async () => {
+  const sealed = fixture.sealed();
+  fixture.clone(sealed);
+  expect(await checkUnit(sealed)).toBe("suspected clone SEAL_SUSPECT");
+  expect(await checkSeal(sealed)).toBe("suspected clone SEAL_SUSPECT");
+  fixture.mustSend("Arb", { kind: "seal.clear", seal: sealed.seal, isGenuine: true, digest: REASON });
+  expect(await checkUnit(sealed)).toBe("genuine");
+});
+
+test.each([
+  ["clone", "suspected clone SEAL_RETIRED_SUSPECT"],
+  ["tamper", "tampered SEAL_TAMPERED"],
+] as const)("U-20 suspending, retiring or replacing a seal does not hide a %s", async (attack, expected) => {
+  const sealed = fixture.sealed();
+  fixture[attack](sealed);
+  expect(fixture.trySend("Mia", { kind: "seal.suspend", seal: sealed.seal })).toBe("WRONG_STATUS");
+  retire(sealed);
+  const replacement = fixture.sealed(sealed.unit);
+  expect([await checkUnit(sealed), await checkSeal(replacement)]).toEqual([expected, expected]);
+  fixture.mustSend("Mia", { kind: "unit.scrap", unit: sealed.unit, how: "destroyed" });
+  expect(await checkUnit(sealed)).toBe(`${expected} END_OF_LIFE`);
+});
+
+test("U-20 a seal that an arbiter found counterfeit marks its unit", async () => {
+  const sealed = fixture.sealed();
+  fixture.clone(sealed);
+  fixture.mustSend("Arb", { kind: "seal.clear", seal: sealed.seal, isGenuine: false, digest: REASON });
+  expect(await checkUnit(sealed)).toBe("suspected clone SEAL_RETIRED_SUSPECT SEAL_REMOVED");
+});
+
+test("U-20 a seal retired before its next proof leaves the unit unverified until that slot is sealed again", async () => {
+  const lid = fixture.sealed();
+  fixture.sealed(lid.unit, "base");
+  retire(lid);
+  fixture.sealed(lid.unit, "side");
+  retire(fixture.bound(lid.unit));
+  expect(await checkUnit(lid)).toBe("unverified SEAL_REMOVED");
+  fixture.sealed(lid.unit);
+  expect(await checkUnit(lid)).toBe("genuine");
+  // A copy of the old chip must not profit from the new seal.
+  expect(await checkSeal(lid)).toBe("unverified SEAL_RETIRED");
+});
+
+test("U-20 unsealed slots count towards a unit's limit of slots, and can be sealed again", () => {
+  const unit = fixture.liveUnit();
+  const unsealedSlots = Array.from({ length: UNIT_SEALS_MAX }, (_, i) => `slot ${i}`);
+  fixture.ledger.plant(units, unit, { ...fixture.unit(unit), unsealedSlots });
+  expect(() => fixture.bound(unit, "another")).toThrow("LIST_FULL");
+  fixture.sealed(unit, "slot 0");
+  expect(fixture.unit(unit).unsealedSlots).toEqual(unsealedSlots.slice(1));
+});
+
+test("N-161 an assembly inherits the faults of its parts, and a part inherits the flag of its assembly", async () => {
+  const [screw, part, assembly] = [fixture.liveUnit(), fixture.sealed(), fixture.sealed()];
+  fixture.install(screw, part.unit);
+  fixture.install(part.unit, assembly.unit);
+  const { result, notChecked } = await verifyAuthenticity(fixture, { unit: assembly.unit });
+  expect(result).toBe("genuine");
+  expect(notChecked).toContain("Identity of the parts without a seal: 1");
+  fixture.mustSend("Mia", { kind: "unit.flag", unit: assembly.unit, flag: "stolen" });
+  expect(await check({ unit: screw })).toBe("stolen FLAGGED_STOLEN NO_SEAL");
+  fixture.mustSend("Mia", { kind: "unit.flag", unit: screw, flag: "lost" });
+  fixture.tamper(part);
+  expect(await checkUnit(assembly)).toBe("tampered SEAL_TAMPERED FLAGGED_STOLEN FLAGGED_LOST");
+});
+
+test("N-161 blocking an exhausted ancestor of a part's lot affects the assembly", async () => {
+  const barrel = fixture.register(100, { programme: fixture.programme() });
+  const split = fixture.send("Sue", { kind: "lot.split", lot: barrel, quantities: [quantity(100)] });
+  const lot = idIn(split, "lot.split", "lot", "part");
+  const terms = { lot, price: undefined };
+  fixture.mustSend("Sue", { kind: "lot.offer", ...terms, to: fixture.ledger.id("Mia"), until: fixture.after(DAY) });
+  fixture.mustSend("Mia", { kind: "lot.accept", ...terms, quantity: quantity(100) });
+  const part = must(fixture.produce(fixture.running(fixture.stock(), { lot }), 1)[0], "a unit");
+  const assembly = fixture.sealed();
+  fixture.install(part, assembly.unit);
+  expect(await checkUnit(assembly)).toBe("genuine");
+  expect(fixture.view.get(publicLots, lot)).toMatchObject({ supplier: undefined, parents: [barrel] });
+  fixture.mustSend("Cert", { kind: "lot.block", lot: barrel, reason: REASON });
+  expect(await checkUnit(assembly)).toBe("blocked material LOT_BLOCKED");
+});
+
+test("N-161 a test unit, a retired unit and an unknown id are unverified", async () => {
+  const tested = must(fixture.produce(fixture.running(fixture.test()), 1)[0], "a unit");
+  expect(await checkUnit(fixture.sealed(tested))).toBe("unverified TEST_UNIT");
+  const { unit } = fixture.sealed();
+  fixture.mustSend("Mia", { kind: "unit.retire", unit, how: "recycled" });
+  expect(await check({ unit })).toBe("unverified END_OF_LIFE");
+  expect(await check({ unit: toId("unit", new Uint8Array(20)) })).toBe("unverified NOT_FOUND");
+});
+
+test("N-161 a check that cannot read every record is unverified", async () => {
+  const { unit } = fixture.sealed();
+  const firstReason = async (...args: Parameters<typeof verifyAuthenticity>) => {
+    const { result, reasons, checked } = await verifyAuthenticity(...args);
+    return [result, reasons[0]?.code, checked];
+  };
+  // The unit, its slots, its seal, its job and its lot.
+  expect((await verifyAuthenticity(fixture, { unit }, { maxEntries: 5 })).result).toBe("genuine");
+  expect(await firstReason(fixture, { unit }, { maxEntries: 4 })).toEqual(["unverified", "TOO_MANY_RECORDS", []]);
+  expect(await firstReason(undefined, { unit })).toEqual(["unverified", "NO_GENESIS", []]);
+  const read = <K, V>(space: Keyspace<K, V>, key: K) =>
+    space.name === publicUnits.name ? fixture.read(space, key) : Promise.reject(new ClientError("UNPROVEN", "node"));
+  expect(await firstReason({ read }, { unit })).toEqual(["unverified", "NOT_PROVEN", []]);
+});
+
+test("N-162 an item is present only if its record is genuine and its chip answered the caller's challenge", async () => {
+  const sealed = fixture.sealed();
+  const { seal } = sealed;
+  const executed = { seal, challenge: { kind: "executed", height: 1 } } as const;
+  expect(await verifyAuthenticity(fixture, { seal })).toMatchObject({ result: "genuine", isPresent: false });
+  expect(await verifyAuthenticity(fixture, executed)).toMatchObject({ result: "genuine", isPresent: true });
+  expect(await check({ seal, challenge: { kind: "failed", detail: "PROOF_INVALID" } })).toBe("unverified CHALLENGE_FAILED");
+  fixture.clone(sealed);
+  expect(await verifyAuthenticity(fixture, executed)).toMatchObject({ result: "suspected clone", isPresent: false });
+});

@@ -1,0 +1,66 @@
+import { type Id, must } from "@touchmark/core";
+import { blocks, bindingDigest, challengeDigest, deviceAttestationContext, type Keyspace, possessionDigest } from "@touchmark/state";
+import { idIn } from "../../packages/state/test/modules/certification/world.ts";
+import { FabricationFixture } from "../../packages/state/test/modules/fabrication/fabrication-fixture.ts";
+import { TestChip } from "../../packages/state/test/modules/seals/chips.ts";
+
+export interface Sealed {
+  readonly unit: Id<"unit">;
+  readonly seal: Id<"seal">;
+  readonly chip: TestChip;
+}
+
+/** An in-memory ledger on which Mia makes and seals units. */
+export class PassportFixture extends FabricationFixture {
+  private chips = 0;
+
+  /** Reads the current state as a light client would. */
+  readonly read = <K, V>(space: Keyspace<K, V>, key: K) => {
+    if (space.visibility !== "public") throw new Error(`${space.name} is not public`);
+    const { engine, now } = this.ledger;
+    return Promise.resolve({ value: this.view.get(space, key), height: engine.height, time: now });
+  };
+
+  /** Provisions a new seal and binds it. */
+  bound(unit: Id<"unit">, slot = "lid"): Sealed {
+    const { chain } = this.ledger;
+    const chip = new TestChip(`chip ${++this.chips}`);
+    const context = deviceAttestationContext(this.ledger.id("SealIss"), chip.uid);
+    const response = chip.respond(chain, possessionDigest(chain, "seal", chip.publicKey, context));
+    const receipt = this.send("SealIss", { kind: "seal.provision", uid: chip.uid, chip: chip.chip, response });
+    const seal = idIn(receipt, "seal.provisioned", "seal", "seal");
+    const binding = { seal, unit, slot };
+    this.mustSend("Mia", { kind: "seal.bind", ...binding, response: chip.respond(chain, bindingDigest(chain, binding)) });
+    return { unit, seal, chip };
+  }
+
+  sealed(unit = this.liveUnit(), slot = "lid"): Sealed {
+    const sealed = this.bound(unit, slot);
+    this.prove(sealed, "activate");
+    return sealed;
+  }
+
+  prove({ seal, chip }: Sealed, purpose: "check" | "activate" = "check"): void {
+    const { chain, engine } = this.ledger;
+    const request = { seal, height: engine.height, salt: new Uint8Array(16), purpose: { kind: purpose } };
+    const block = must(this.view.get(blocks, request.height), "a block").hash;
+    const challenge = challengeDigest(chain, { ...request, block, by: this.ledger.id("Ivo") });
+    this.mustSend("Ivo", { kind: "seal.prove", ...request, response: chip.respond(chain, challenge) });
+  }
+
+  /** Proves the chip and then a copy of it, which has the same counter. */
+  clone(sealed: Sealed): void {
+    this.prove(sealed);
+    sealed.chip.counter--;
+    this.prove(sealed);
+  }
+
+  tamper(sealed: Sealed): void {
+    sealed.chip.tampered = true;
+    this.prove(sealed);
+  }
+
+  install(unit: Id<"unit">, into: Id<"unit">): void {
+    this.mustSend("Mia", { kind: "unit.install", unit, into, slot: "arm" });
+  }
+}
