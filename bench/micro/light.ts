@@ -25,13 +25,16 @@ import {
   toJson,
 } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import { publicUnits, storeKey, TreeCommitment, ZERO_SECRET } from "@touchmark/state";
 import {
-  storeKey,
-  TreeCommitment,
-  publicUnits,
-  ZERO_SECRET,
-} from "@touchmark/state";
-import { CHAIN, certify, headEntry, keysOf, noted, threadOf, validatorsOf } from "../../test/support/signed-chain.ts";
+  CHAIN,
+  certify,
+  headEntry,
+  keysOf,
+  noted,
+  threadOf,
+  validatorsOf,
+} from "../../test/support/signed-chain.ts";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
 import { median } from "../harness.ts";
 import { drawAccounts, unitOf } from "./ledger.ts";

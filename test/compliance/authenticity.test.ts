@@ -16,7 +16,8 @@ async function check(subject: AuthenticitySubject): Promise<string> {
 
 const checkUnit = ({ unit }: { readonly unit: Id<"unit"> }) => check({ unit });
 const checkSeal = ({ seal }: { readonly seal: Id<"seal"> }) => check({ seal });
-const retire = ({ seal }: { readonly seal: Id<"seal"> }) => fixture.mustSend("Mia", { kind: "seal.retire", seal });
+const retire = ({ seal }: { readonly seal: Id<"seal"> }) =>
+  fixture.mustSend("Mia", { kind: "seal.retire", seal });
 
 test("N-161 a unit is genuine only while it has a seal that is active", async () => {
   const unit = fixture.liveUnit();
@@ -100,7 +101,12 @@ test("N-161 blocking an exhausted ancestor of a part's lot affects the assembly"
   const split = fixture.send("Sue", { kind: "lot.split", lot: barrel, quantities: [quantity(100)] });
   const lot = idIn(split, "lot.split", "lot", "part");
   const terms = { lot, price: undefined };
-  fixture.mustSend("Sue", { kind: "lot.offer", ...terms, to: fixture.ledger.id("Mia"), until: fixture.after(DAY) });
+  fixture.mustSend("Sue", {
+    kind: "lot.offer",
+    ...terms,
+    to: fixture.ledger.id("Mia"),
+    until: fixture.after(DAY),
+  });
   fixture.mustSend("Mia", { kind: "lot.accept", ...terms, quantity: quantity(100) });
   const part = must(fixture.produce(fixture.running(fixture.stock(), { lot }), 1)[0], "a unit");
   const assembly = fixture.sealed();
@@ -128,10 +134,16 @@ test("N-161 a check that cannot read every record is unverified", async () => {
   };
   // The unit, its slots, its seal, its job and its lot.
   expect((await verifyAuthenticity(fixture, { unit }, { maxEntries: 5 })).result).toBe("genuine");
-  expect(await firstReason(fixture, { unit }, { maxEntries: 4 })).toEqual(["unverified", "TOO_MANY_RECORDS", []]);
+  expect(await firstReason(fixture, { unit }, { maxEntries: 4 })).toEqual([
+    "unverified",
+    "TOO_MANY_RECORDS",
+    [],
+  ]);
   expect(await firstReason(undefined, { unit })).toEqual(["unverified", "NO_GENESIS", []]);
   const read = <K, V>(space: Keyspace<K, V>, key: K) =>
-    space.name === publicUnits.name ? fixture.read(space, key) : Promise.reject(new ClientError("UNPROVEN", "node"));
+    space.name === publicUnits.name
+      ? fixture.read(space, key)
+      : Promise.reject(new ClientError("UNPROVEN", "node"));
   expect(await firstReason({ read }, { unit })).toEqual(["unverified", "NOT_PROVEN", []]);
 });
 
@@ -141,7 +153,12 @@ test("N-162 an item is present only if its record is genuine and its chip answer
   const executed = { seal, challenge: { kind: "executed", height: 1 } } as const;
   expect(await verifyAuthenticity(fixture, { seal })).toMatchObject({ result: "genuine", isPresent: false });
   expect(await verifyAuthenticity(fixture, executed)).toMatchObject({ result: "genuine", isPresent: true });
-  expect(await check({ seal, challenge: { kind: "failed", detail: "PROOF_INVALID" } })).toBe("unverified CHALLENGE_FAILED");
+  expect(await check({ seal, challenge: { kind: "failed", detail: "PROOF_INVALID" } })).toBe(
+    "unverified CHALLENGE_FAILED",
+  );
   fixture.clone(sealed);
-  expect(await verifyAuthenticity(fixture, executed)).toMatchObject({ result: "suspected clone", isPresent: false });
+  expect(await verifyAuthenticity(fixture, executed)).toMatchObject({
+    result: "suspected clone",
+    isPresent: false,
+  });
 });

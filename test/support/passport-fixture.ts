@@ -1,5 +1,12 @@
 import { type Id, must } from "@touchmark/core";
-import { blocks, bindingDigest, challengeDigest, deviceAttestationContext, type Keyspace, possessionDigest } from "@touchmark/state";
+import {
+  bindingDigest,
+  blocks,
+  challengeDigest,
+  deviceAttestationContext,
+  type Keyspace,
+  possessionDigest,
+} from "@touchmark/state";
 import { idIn } from "../../packages/state/test/modules/certification/world.ts";
 import { FabricationFixture } from "../../packages/state/test/modules/fabrication/fabrication-fixture.ts";
 import { TestChip } from "../../packages/state/test/modules/seals/chips.ts";
@@ -27,10 +34,19 @@ export class PassportFixture extends FabricationFixture {
     const chip = new TestChip(`chip ${++this.chips}`);
     const context = deviceAttestationContext(this.ledger.id("SealIss"), chip.uid);
     const response = chip.respond(chain, possessionDigest(chain, "seal", chip.publicKey, context));
-    const receipt = this.send("SealIss", { kind: "seal.provision", uid: chip.uid, chip: chip.chip, response });
+    const receipt = this.send("SealIss", {
+      kind: "seal.provision",
+      uid: chip.uid,
+      chip: chip.chip,
+      response,
+    });
     const seal = idIn(receipt, "seal.provisioned", "seal", "seal");
     const binding = { seal, unit, slot };
-    this.mustSend("Mia", { kind: "seal.bind", ...binding, response: chip.respond(chain, bindingDigest(chain, binding)) });
+    this.mustSend("Mia", {
+      kind: "seal.bind",
+      ...binding,
+      response: chip.respond(chain, bindingDigest(chain, binding)),
+    });
     return { unit, seal, chip };
   }
 

@@ -32,8 +32,8 @@ import {
   registry,
   reputations,
   stateProof,
-  validators,
   THREAD_LINK_FIELDS,
+  validators,
 } from "@touchmark/state";
 
 export const BATCH_MAX = 1_000;

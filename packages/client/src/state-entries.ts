@@ -9,7 +9,18 @@ import {
   type Json,
   toJson,
 } from "@touchmark/core";
-import { balances, currencies, ENTITIES, type Keyspace, publicJobs, publicLots, publicMachines, publicSeals, publicUnits, storeKey } from "@touchmark/state";
+import {
+  balances,
+  currencies,
+  ENTITIES,
+  type Keyspace,
+  publicJobs,
+  publicLots,
+  publicMachines,
+  publicSeals,
+  publicUnits,
+  storeKey,
+} from "@touchmark/state";
 
 /** A decoded state entry, for display. */
 export interface EntryDescription {
@@ -22,7 +33,15 @@ export interface EntryDescription {
 
 const NUMBER_BYTES = 2;
 
-const DISPLAYED_KEYSPACES: readonly Keyspace<unknown, unknown>[] = [...ENTITIES, balances, publicUnits, publicSeals, publicJobs, publicLots, publicMachines];
+const DISPLAYED_KEYSPACES: readonly Keyspace<unknown, unknown>[] = [
+  ...ENTITIES,
+  balances,
+  publicUnits,
+  publicSeals,
+  publicJobs,
+  publicLots,
+  publicMachines,
+];
 
 const CURRENCY = /^[A-Z0-9](?:[A-Z0-9.-]{0,10}[A-Z0-9])?$/;
 const BALANCE = /^(acct1[0-9a-z]+)\/([A-Z0-9.-]+)$/;

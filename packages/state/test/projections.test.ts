@@ -54,9 +54,11 @@ test("U-21 the public records of a sold unit name its maker and supplier, but no
   const lots = view.get(publicJobs, job)?.lots.map((it) => view.get(publicLots, it));
   expect(view.get(publicUnits, unit)).toMatchObject({ maker: ledger.id("Mia"), head, seq });
   expect(lots).toMatchObject([{ supplier: ledger.id("Sue"), class: "PA12" }]);
-  const published = JSON.stringify([view.get(publicUnits, unit), view.get(publicJobs, job), lots]);
-  expect(published).not.toContain(JSON.stringify(ledger.id("Cy")));
-  expect(JSON.stringify(lots)).not.toContain(JSON.stringify(ledger.id("Mia")));
+  const textOf = (value: unknown) =>
+    JSON.stringify(value, (_, it) => (typeof it === "bigint" ? `${it}` : it));
+  const published = textOf([view.get(publicUnits, unit), view.get(publicJobs, job), lots]);
+  expect(published).not.toContain(textOf(ledger.id("Cy")));
+  expect(textOf(lots)).not.toContain(textOf(ledger.id("Mia")));
 });
 
 test("U-21 the public record of a seal does not name the participants that bound or scanned it", () => {

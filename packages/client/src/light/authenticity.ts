@@ -154,7 +154,7 @@ class AuthenticityCheck {
 
   report(): Authenticity {
     const { unit, oldest, challenge } = this;
-    const reasons = FAILING_RESULTS.flatMap((result) => this.reasons.filter((it) => it.result === result));
+    const reasons = FAILING_RESULTS.flatMap((name) => this.reasons.filter((it) => it.result === name));
     const result = reasons[0]?.result ?? "genuine";
     const isPresent = result === "genuine" && challenge?.kind === "executed";
     const scope = { checked: this.checked(isPresent), notChecked: this.notChecked() };
@@ -181,7 +181,9 @@ class AuthenticityCheck {
       ...(this.isComplete ? [] : ["The remaining records: the check ended early"]),
       ...(this.challenge === undefined ? [presence] : []),
       ...(unsealedParts > 0 ? [`Identity of the parts without a seal: ${unsealedParts}`] : []),
-      ...(sealsWithoutCounter > 0 ? [`Cloning and tampering of seals without a counter: ${sealsWithoutCounter}`] : []),
+      ...(sealsWithoutCounter > 0
+        ? [`Cloning and tampering of seals without a counter: ${sealsWithoutCounter}`]
+        : []),
       "Quality: inspection results and certificates",
     ];
   }
@@ -267,7 +269,8 @@ class AuthenticityCheck {
   private async read<K, V>(space: Keyspace<K, V>, key: K): Promise<V | undefined> {
     const { light, challenge, maxEntries } = this;
     if (light === undefined) return this.stop("NO_GENESIS", this.subjectId);
-    if (++this.counts.entries > maxEntries) this.stop("TOO_MANY_RECORDS", this.subjectId, `Limit: ${maxEntries} records`);
+    if (++this.counts.entries > maxEntries)
+      this.stop("TOO_MANY_RECORDS", this.subjectId, `Limit: ${maxEntries} records`);
     // N-162: a proof that reveals a clone also succeeds. Only the state after it shows the difference.
     const minHeight = challenge?.kind === "executed" ? challenge.height : undefined;
     const { value, height, time } = await light.read(space, key, { minHeight });

@@ -2,7 +2,15 @@
  * U-1: verifies a unit's digital thread. The unit's state entry holds a running hash (`head`) of all its
  * events, so a proof of that entry authenticates the whole list.
  */
-import { encode, equalBytes, type Hasher, type Id, isRejection, portableHasher, validate } from "@touchmark/core";
+import {
+  encode,
+  equalBytes,
+  type Hasher,
+  type Id,
+  isRejection,
+  portableHasher,
+  validate,
+} from "@touchmark/core";
 import {
   appendToThread,
   EMPTY_THREAD,
@@ -19,7 +27,9 @@ import type { LightClient } from "./light-client.ts";
 /** INCOMPLETE: there are fewer events than the unit has. ALTERED: the events do not match its hash. */
 export type ThreadMismatch = "INCOMPLETE" | "ALTERED";
 
-const PUBLIC_EVENTS = new Set(registry.events.filter((it) => it.visibility === "public").map((it) => it.name));
+const PUBLIC_EVENTS = new Set(
+  registry.events.filter((it) => it.visibility === "public").map((it) => it.name),
+);
 
 interface ChainContext {
   readonly chainId: string;

@@ -1,19 +1,13 @@
 import { Epoch, encode, Height, toId, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import {
-  MemoryStore,
-  StateStore,
-  storeKey,
-  type PublicUnit,
-  publicUnits,
-} from "@touchmark/state";
+import { MemoryStore, type PublicUnit, publicUnits, StateStore, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
 import {
+  type ThreadItem as Item,
   LightClient,
   type LightSource,
   newLedgerSecret,
   readThread,
-  type ThreadItem as Item,
   type ThreadSource,
 } from "../../src/index.ts";
 import { CHAIN, certify, headEntry, keysOf, validatorsOf } from "./signed-chain.ts";

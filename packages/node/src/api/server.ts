@@ -1,4 +1,5 @@
 import type { Hasher, Height } from "@touchmark/core";
+import type { SaltSource } from "@touchmark/state";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { ChainReader } from "../execution/chain-reader.ts";
 import { Metrics } from "../telemetry/metrics.ts";
@@ -14,7 +15,6 @@ import { createRateLimiter, type RateLimiter, routeClassOf } from "./rate-limit.
 import { RequestSlots } from "./request-slots.ts";
 import { parameterTexts, type Route } from "./router.ts";
 import { ROUTES } from "./routes/table.ts";
-import type { SaltSource } from "@touchmark/state";
 import { Service } from "./service.ts";
 
 export interface ApiSettings extends HttpSettings {

@@ -1,6 +1,12 @@
 import { type BatchItem, type SubmitResponse, signedEnvelope } from "@touchmark/client";
 import { bytesToKey, type Hasher, type Height, isRejection, Nanos, type Txid, toTxid } from "@touchmark/core";
-import { decodeTransaction, type Receipt, type SaltSource, type Transaction, validUntilOf } from "@touchmark/state";
+import {
+  decodeTransaction,
+  type Receipt,
+  type SaltSource,
+  type Transaction,
+  validUntilOf,
+} from "@touchmark/state";
 import type { ChainReader, FoundTransaction } from "../execution/chain-reader.ts";
 import type { SubmitResult } from "../mempool/ports.ts";
 import { Authenticator } from "./authenticator.ts";

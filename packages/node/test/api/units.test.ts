@@ -12,12 +12,7 @@ import {
   toId,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import {
-  claimDigest,
-  type Op,
-  possessionDigest,
-  units,
-} from "@touchmark/state";
+import { claimDigest, type Op, possessionDigest, units } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { type ChainBuilder, digestOf, keyOf, signerOf } from "../execution/test-chain.ts";
 import { advanceTime, call, problem, startNode, type TestNode } from "./node.ts";
@@ -105,7 +100,10 @@ test("N-78 a unit's digital thread is paginated and hashes to the head in the un
     items.push(...page.items);
     next = page.next;
   }
-  expect(items.map((it) => it.disclosed?.event.kind)).toEqual(["unit.made", ...Array.from({ length: 4 }, () => "unit.noted")]);
+  expect(items.map((it) => it.disclosed?.event.kind)).toEqual([
+    "unit.made",
+    ...Array.from({ length: 4 }, () => "unit.noted"),
+  ]);
   const { head, seq } = must(node.chain.view.get(units, unit), "the unit");
   expect(items).toHaveLength(seq);
   expect(verifyThread(chain, { head, seq }, items)).toBeUndefined();
@@ -122,7 +120,10 @@ test("N-160 in members mode, an anonymous caller gets only digests of private ev
   const unit = await printUnit(node, 1);
   const { items } = await new Api({ url: node.url }).thread(unit);
   const seen = items.map(({ kind, disclosed }) => [kind, disclosed !== undefined]);
-  expect(seen).toEqual([["unit.made", true], ["unit.noted", false]]);
+  expect(seen).toEqual([
+    ["unit.made", true],
+    ["unit.noted", false],
+  ]);
   const thread = must(node.chain.view.get(units, unit), "the unit");
   expect(verifyThread(node.loop.builder.start.chain, thread, items)).toBeUndefined();
 });

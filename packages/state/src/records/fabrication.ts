@@ -85,15 +85,15 @@ function toPublicJob({ maker, type, version, kit, machine, lots }: Job): PublicJ
 }
 
 const jobSpace = keyspace(
-    "jobs",
-    120,
-    jobId,
-    job,
-    recordParties(
-      "The maker, and the parties to the job's order",
-      (member, { maker, order }) => isAmong(member, [maker]) || canRead(member, orders, order),
-    ),
-  );
+  "jobs",
+  120,
+  jobId,
+  job,
+  recordParties(
+    "The maker, and the parties to the job's order",
+    (member, { maker, order }) => isAmong(member, [maker]) || canRead(member, orders, order),
+  ),
+);
 export const jobs = entity(withProjection(jobSpace, publicJobs, toPublicJob), {
   noun: "job",
   columns: ["type", "made", "qty", "status", "maker"],

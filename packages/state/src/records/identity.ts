@@ -156,11 +156,14 @@ const publicMachine = tuple(machineIdentity);
 export const publicMachines = keyspace("publicMachines", 125, machineId, publicMachine, "public");
 
 const machineSpace = keyspace("machines", 22, machineId, machineSchema, "members");
-export const machines = entity(withProjection(machineSpace, publicMachines, (it) => it), {
-  noun: "machine",
-  columns: ["model", "serial", "status", "owner"],
-  linkIndex: 13,
-});
+export const machines = entity(
+  withProjection(machineSpace, publicMachines, (it) => it),
+  {
+    noun: "machine",
+    columns: ["model", "serial", "status", "owner"],
+    linkIndex: 13,
+  },
+);
 
 /** Maps the registering participant, model and serial number to one machine, permanently. */
 export const machineSerials = keyspace(
@@ -284,7 +287,16 @@ export function newParticipant(fields: NewParticipant): Participant {
 
 export const identityManifest = {
   name: "identity",
-  keyspaces: [participants, keys, machines, publicMachines, machineSerials, sessions, delegations, credentials],
+  keyspaces: [
+    participants,
+    keys,
+    machines,
+    publicMachines,
+    machineSerials,
+    sessions,
+    delegations,
+    credentials,
+  ],
   commands: {
     participant: "Manage participants and their roles",
     machine: "Manage factory machines and instruments",

@@ -85,14 +85,14 @@ function toPublicLot(record: Lot): PublicLot {
 }
 
 const lotSpace = keyspace(
-    "lots",
-    40,
-    lotId,
-    lot,
-    recordParties("The owner, and the recipient of a pending offer", (member, it) =>
-      isAmong(member, [it.owner, it.offer?.to]),
-    ),
-  );
+  "lots",
+  40,
+  lotId,
+  lot,
+  recordParties("The owner, and the recipient of a pending offer", (member, it) =>
+    isAmong(member, [it.owner, it.offer?.to]),
+  ),
+);
 export const lots = entity(withProjection(lotSpace, publicLots, toPublicLot), {
   noun: "lot",
   columns: ["class", "left", "unit", "status", "owner"],

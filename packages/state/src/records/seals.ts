@@ -103,12 +103,12 @@ function toPublicSeal({ chip, uid, issuer, unit, slot, status }: Seal): PublicSe
 }
 
 const sealSpace = keyspace(
-    "seals",
-    140,
-    sealId,
-    seal,
-    recordParties("The readers of its unit, and its verifiers. Any member until it is bound", canReadSeal),
-  );
+  "seals",
+  140,
+  sealId,
+  seal,
+  recordParties("The readers of its unit, and its verifiers. Any member until it is bound", canReadSeal),
+);
 export const seals = entity(withProjection(sealSpace, publicSeals, toPublicSeal), {
   noun: "seal",
   columns: ["status", "counter", "unit"],

@@ -79,21 +79,24 @@ const unit = tuple({
 });
 export type Unit = ValueOf<typeof unit>;
 const unitSpace = keyspace(
-    "units",
-    121,
-    unitId,
-    unit,
-    recordParties(
-      "The owner, custodian, financier and recipient of an offer, and the parties to its order until that is settled. For an installed part, the readers of the assembly",
-      canReadUnit,
-    ),
-  );
+  "units",
+  121,
+  unitId,
+  unit,
+  recordParties(
+    "The owner, custodian, financier and recipient of an offer, and the parties to its order until that is settled. For an installed part, the readers of the assembly",
+    canReadUnit,
+  ),
+);
 // A schema encodes only its own fields, so the projection drops the others.
-export const units = entity(withProjection(unitSpace, publicUnits, (it) => it), {
-  noun: "unit",
-  columns: ["serial", "status", "quality", "owner"],
-  linkIndex: 10,
-});
+export const units = entity(
+  withProjection(unitSpace, publicUnits, (it) => it),
+  {
+    noun: "unit",
+    columns: ["serial", "status", "quality", "owner"],
+    linkIndex: 10,
+  },
+);
 
 /** The maker loses access with the sale, so that it does not learn later owners and prices. */
 function canReadUnit(member: Member, it: Unit): boolean {

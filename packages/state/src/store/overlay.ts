@@ -195,7 +195,8 @@ interface TableWrites {
 function writesOf({ space, entries, changed }: Table, reader: Reader): TableWrites {
   const { keys: keyTable, values: current } = entries;
   const indexes: number[] = [];
-  for (const [index, wasStored] of changed) if (wasStored || current[index] !== undefined) indexes.push(index);
+  for (const [index, wasStored] of changed)
+    if (wasStored || current[index] !== undefined) indexes.push(index);
   changed.clear();
   const keys = encodeEach(indexes, (writer, index) => keyTable.write(writer, index));
   const values = encodeEach(indexes, (writer, index) => {

@@ -56,7 +56,8 @@ function* statusFaults(lot: Lot): Iterable<Violation> {
   if (reserved > 0 && status !== "OPEN" && status !== "BLOCKED") yield `is ${status} but has reservations`;
   const isUnused = left === registered && parents.length === 0 && !transferred && findings.length === 0;
   if (status === "WITHDRAWN" && !isUnused) yield "is withdrawn but was already used";
-  if ((status === "BLOCKED") !== (lot.isBlocked && left > 0)) yield `is ${status}, which contradicts isBlocked`;
+  if ((status === "BLOCKED") !== (lot.isBlocked && left > 0))
+    yield `is ${status}, which contradicts isBlocked`;
   if (lot.isBlocked && lot.programme === undefined) yield "is blocked but has no programme";
 }
 

@@ -47,15 +47,31 @@ function digest(type: string, chainId: string, fields: Uint8Array): Uint8Array {
 
 /** A MessagePack unsigned integer in its shortest form. */
 function unsigned(value: number): Uint8Array {
-  return value < 128 ? Buffer.of(value) : value < 256 ? Buffer.of(0xcc, value) : Buffer.of(0xcd, value >> 8, value & 255);
+  return value < 128
+    ? Buffer.of(value)
+    : value < 256
+      ? Buffer.of(0xcc, value)
+      : Buffer.of(0xcd, value >> 8, value & 255);
 }
 
 /** Hand-encoded MessagePack: [head, seq, kind, height, time, cause, digest]. */
-function linkBytes({ head, seq }: Thread, { event, height, time, cause }: Entry, salted: Uint8Array): Uint8Array {
+function linkBytes(
+  { head, seq }: Thread,
+  { event, height, time, cause }: Entry,
+  salted: Uint8Array,
+): Uint8Array {
   const binary = (bytes: Uint8Array) => Buffer.concat([Buffer.of(0xc4, bytes.length), bytes]);
   const kind = Buffer.concat([Buffer.of(0xa0 + event.kind.length), Buffer.from(event.kind)]);
   const when = [unsigned(height), encode(Nanos.schema, time)];
-  return Buffer.concat([Buffer.of(0x97), binary(head), unsigned(seq), kind, ...when, binary(cause), binary(salted)]);
+  return Buffer.concat([
+    Buffer.of(0x97),
+    binary(head),
+    unsigned(seq),
+    kind,
+    ...when,
+    binary(cause),
+    binary(salted),
+  ]);
 }
 
 export type ThreadChain = Pick<Chain, "chainId" | "secret">;

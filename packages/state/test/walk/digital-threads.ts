@@ -3,7 +3,14 @@ import type { Thread } from "../../src/engine/digital-thread.ts";
 import type { Registry } from "../../src/engine/registry.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { units } from "../../src/records/units.ts";
-import { type Block, type Entry, entriesOf, INITIAL_THREAD, type ThreadChain, threadWith } from "../support/threads.ts";
+import {
+  type Block,
+  type Entry,
+  entriesOf,
+  INITIAL_THREAD,
+  type ThreadChain,
+  threadWith,
+} from "../support/threads.ts";
 import type { WalkStore } from "./store.ts";
 
 /** U-1, J-2: recomputes the digital thread of every unit and job from the emitted events. */

@@ -258,7 +258,10 @@ const ZERO = Quantity.of(0);
 
 type Quantities = "registered" | "left" | "reserved" | "consumed" | "moved" | "lost";
 /** The fields that a new lot takes from its registration or its parents. */
-type LotAttributes = Omit<Lot, Quantities | "owner" | "registeredAt" | "transferred" | "offer" | "isBlocked" | "status">;
+type LotAttributes = Omit<
+  Lot,
+  Quantities | "owner" | "registeredAt" | "transferred" | "offer" | "isBlocked" | "status"
+>;
 
 /** Creates an open lot owned by the acting participant, with all of `quantity` left. */
 function addLot(ctx: Context, quantity: Quantity, attributes: LotAttributes): Id<"lot"> {
