@@ -66,6 +66,8 @@ export class TestNetwork {
   readonly attestor: Signer;
   /** The operator of each validator, plus one spare registrar. */
   readonly registrars: readonly Signer[];
+  /** Set this before `init` to test members mode. */
+  access: "public" | "members" = "public";
   private readonly nodes: NodeProcess[];
   private readonly env = { NODE_COMPILE_CACHE: COMPILE_CACHE, ...process.env };
 
@@ -187,6 +189,8 @@ export class TestNetwork {
       this.secretFile,
       "--port-base",
       String(portBase),
+      "--api-access",
+      this.access,
       ...listed,
       ...text,
     ];

@@ -1,6 +1,7 @@
 import { Command, CommanderError } from "commander";
 import manifest from "../package.json" with { type: "json" };
 import { addAdminCommands } from "./commands/admin.ts";
+import { addAuthCommands, addSignInFlag } from "./commands/auth.ts";
 import { addChipCommands } from "./commands/chip.ts";
 import { addCompletionCommand } from "./commands/completion.ts";
 import { addDevnetCommand } from "./commands/devnet.ts";
@@ -21,6 +22,10 @@ import type { Io } from "./common/io.ts";
 import { type GlobalOptions, Session, type SessionOf } from "./common/session.ts";
 
 const VERSION = manifest.version;
+const QUERY_GROUP = "Query commands:";
+const LEDGER_GROUP = "Ledger commands (run `touchmark COMMAND --help` for subcommands):";
+/** The commands in these groups read from a node, and so may need to sign in. */
+const READING_GROUPS = [QUERY_GROUP, LEDGER_GROUP];
 
 interface ProgramHooks {
   /** Receives commander's error output. */
@@ -43,6 +48,7 @@ export function createProgram(argv: readonly string[], io: Io, { err, setExit }:
     .option("--trust <genesis>", "Genesis file to verify responses against")
     .option("--json", "Print one JSON object per line")
     .option("--passphrase-file <file>", "Read the key passphrase from a file (or set TOUCHMARK_PASSPHRASE)")
+    .option("--api-key-file <file>", "Read as the operator of the first node (or set TOUCHMARK_API_KEY)")
     .option("--timeout <seconds>", "Time to wait for a response", "30")
     .exitOverride()
     .configureOutput({ writeOut: io.out, writeErr: err });
@@ -52,17 +58,18 @@ export function createProgram(argv: readonly string[], io: Io, { err, setExit }:
   addNodeCommands(program, sessionOf, setExit);
   addAdminCommands(program, sessionOf);
   addGenesisCommands(program, sessionOf);
-  program.commandsGroup("Query commands:");
+  program.commandsGroup(QUERY_GROUP);
   addQueryCommands(program, sessionOf);
   addEventsCommand(program, sessionOf);
   addProofCommands(program, sessionOf);
   program.commandsGroup("Client commands:");
   addKeyCommands(program, sessionOf);
+  addAuthCommands(program, sessionOf);
   addChipCommands(program, sessionOf);
   addTransactionCommands(program, sessionOf);
   addLoadCommand(program, sessionOf, setExit);
   addNetworkCommands(program, sessionOf);
-  program.commandsGroup("Ledger commands (run `touchmark COMMAND --help` for subcommands):");
+  program.commandsGroup(LEDGER_GROUP);
   addOperationCommands(program, sessionOf);
   addReadCommands(program, sessionOf);
   addAuditCommand(program, sessionOf, setExit);
@@ -78,6 +85,8 @@ export function createProgram(argv: readonly string[], io: Io, { err, setExit }:
   // Some operations have their own --version flag, so add the global one only when there is no subcommand.
   if (!argv.some((word) => program.commands.some((it) => it.name() === word)))
     program.version(VERSION, "-V, --version", "Show the version");
+  for (const it of program.commands)
+    if (READING_GROUPS.includes(it.helpGroup()) || it.name() === "tx") addSignInFlag(it);
   checkRequiredOptions(program);
   addUsageHints(program);
   return program;

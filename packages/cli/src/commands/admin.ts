@@ -1,14 +1,17 @@
 import { sendAdminRequest } from "@touchmark/client/native";
 import { Argument, type Command } from "commander";
 import { CliError, EXIT } from "../common/errors.ts";
-import { parseInteger, withExample } from "../common/flags.ts";
-import { type JsonObject, objectOf, textOf } from "../common/output.ts";
+import { checkName, parseInteger, withExample } from "../common/flags.ts";
+import { type JsonObject, objectOf, rowsOf, textOf } from "../common/output.ts";
 import type { Session, SessionOf } from "../common/session.ts";
 
 const BAN_SECONDS = "3600";
 const BAN_SECONDS_MAX = 604_800;
 const PROFILE_SECONDS = "10";
 const PROFILE_SECONDS_MAX = 300;
+
+const PEER_ADVICE = "`touchmark peers` lists connected and banned peers.";
+const API_KEY_ADVICE = "`touchmark admin api-key list` lists the API keys.";
 
 type Send = (command: Command, request: JsonObject) => Promise<void>;
 
@@ -19,7 +22,7 @@ export function addAdminCommands(program: Command, sessionOf: SessionOf): void {
     .description("Control the running node in --home (same host, same user)");
   const send: Send = async (command, request) => {
     const session = sessionOf(command);
-    session.out.record({ message: await execute(session, request) });
+    session.out.record({ message: textOf((await execute(session, request, PEER_ADVICE))["message"]) });
   };
   const logLevel = admin
     .command("log-level")
@@ -30,6 +33,7 @@ export function addAdminCommands(program: Command, sessionOf: SessionOf): void {
     .action((level: string, _: object, command: Command) => send(command, { kind: "logLevel", level }));
   withExample(logLevel, "admin log-level debug --home net/node-0");
   addBanCommands(admin, send);
+  addApiKeyCommands(admin, sessionOf);
   const dial = admin
     .command("dial <key> [address]")
     .description("Connect to a peer now, trying the given address first")
@@ -70,7 +74,44 @@ function addBanCommands(admin: Command, send: Send): void {
   withExample(unban, "admin unban 192.0.2.7 --home net/node-0");
 }
 
-async function execute({ home, timeoutMs }: Session, request: JsonObject): Promise<string> {
+/** N-169: An API key reads everything on the node that issued it. */
+function addApiKeyCommands(admin: Command, sessionOf: SessionOf): void {
+  const apiKey = admin.command("api-key").description("Manage the API keys with which your own systems read");
+  const issue = apiKey
+    .command("issue <name>")
+    .description("Print a new API key, which can read every record. It cannot be shown again")
+    .action(async (name: string, _: object, command: Command) => {
+      const session = sessionOf(command);
+      checkName("API key name", name);
+      const result = await execute(session, { kind: "apiKeyIssue", name }, API_KEY_ADVICE);
+      session.out.value("apiKey", textOf(result["apiKey"]));
+    });
+  withExample(issue, "admin api-key issue erp --home net/node-0");
+  const list = apiKey
+    .command("list")
+    .description("List the names of the API keys")
+    .action(async (_: object, command: Command) => {
+      const session = sessionOf(command);
+      const result = await execute(session, { kind: "apiKeyList" }, API_KEY_ADVICE);
+      session.out.list(["name", "issuedAt"], rowsOf(result), "No API keys.");
+    });
+  withExample(list, "admin api-key list --home net/node-0");
+  const revoke = apiKey
+    .command("revoke <name>")
+    .description("Revoke an API key immediately")
+    .action(async (name: string, _: object, command: Command) => {
+      const session = sessionOf(command);
+      await execute(session, { kind: "apiKeyRevoke", name }, API_KEY_ADVICE);
+      session.out.record({ message: `Revoked the API key ${name}.` });
+    });
+  withExample(revoke, "admin api-key revoke erp --home net/node-0");
+}
+
+async function execute(
+  { home, timeoutMs }: Session,
+  request: JsonObject,
+  failureAdvice: string,
+): Promise<JsonObject> {
   const response = await sendAdminRequest(home, request, AbortSignal.timeout(timeoutMs)).catch(() => null);
   if (response === undefined) {
     const advice = "Pass the home of a running node with --home, and run this as the node's user.";
@@ -82,11 +123,8 @@ async function execute({ home, timeoutMs }: Session, request: JsonObject): Promi
   }
   const { result, error } = objectOf(response);
   const { ok, message } = objectOf(result);
-  if (ok === true) return textOf(message);
-  if (ok === false) {
-    const advice = "`touchmark peers` lists connected and banned peers.";
-    throw new CliError("ADMIN_COMMAND_FAILED", EXIT.refused, textOf(message), advice);
-  }
+  if (ok === true) return objectOf(result);
+  if (ok === false) throw new CliError("ADMIN_COMMAND_FAILED", EXIT.refused, textOf(message), failureAdvice);
   const { code, detail } = objectOf(error);
   const advice = "Run `touchmark admin --help` for the accepted values.";
   throw new CliError(textOf(code), EXIT.usage, `The node rejected the request: ${textOf(detail)}`, advice);

@@ -1,13 +1,13 @@
 import { join } from "node:path";
 import { systemTimer } from "@touchmark/client";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { usageError } from "../common/errors.ts";
 import { parseInteger, withExample } from "../common/flags.ts";
 import type { Session, SessionOf } from "../common/session.ts";
 import { Demo } from "../devnet/demo/demo.ts";
 import { runManufacturingDemo } from "../devnet/demo/manufacturing.ts";
 import { runPaymentsDemo } from "../devnet/demo/payments.ts";
-import { openDevnet } from "../devnet/devnet-home.ts";
+import { ACCESS_MODES, type Access, openDevnet } from "../devnet/devnet-home.ts";
 import { NodeProcesses } from "../devnet/node-processes.ts";
 
 const VALIDATORS_MAX = 31;
@@ -17,6 +17,7 @@ const STATUS_INTERVAL_MS = 1_000;
 interface DevnetOptions {
   readonly validators?: string;
   readonly portBase?: string;
+  readonly access?: Access;
   readonly demo?: boolean | string;
   readonly exit?: boolean;
 }
@@ -28,6 +29,11 @@ export function addDevnetCommand(program: Command, sessionOf: SessionOf): void {
     .description("Run a local test network until interrupted")
     .option("--validators <count>", "Number of validators (default: 4)")
     .option("--port-base <port>", "First port of the range that the nodes use (default: 7700)")
+    .addOption(
+      new Option("--access <mode>", "With members, private records need sign-in (default: public)").choices(
+        ACCESS_MODES,
+      ),
+    )
     .option("--demo [name]", "Run all demos, or only the one named (payments)")
     .option("--exit", "Stop after startup and any demo")
     .action(async (options: DevnetOptions, command: Command) => {
@@ -41,7 +47,7 @@ export function addDevnetCommand(program: Command, sessionOf: SessionOf): void {
 async function runDevnet(
   session: Session,
   directory: string,
-  { validators, portBase, demo, exit }: DevnetOptions,
+  { validators, portBase, access, demo, exit }: DevnetOptions,
 ) {
   const { io, out } = session;
   if (typeof demo === "string" && demo !== "payments")
@@ -50,6 +56,7 @@ async function runDevnet(
     text === undefined ? undefined : parseInteger(flag, text, min, max);
   const devnet = await openDevnet(io, {
     directory,
+    access,
     validators: parseOptional("--validators", validators, 1, VALIDATORS_MAX),
     portBase: parseOptional("--port-base", portBase, 1_024, PORT_BASE_MAX),
   });

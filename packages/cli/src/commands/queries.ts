@@ -19,8 +19,9 @@ import {
   toJson,
   validatorsResponse,
 } from "@touchmark/client";
+import { KeyFileError } from "@touchmark/client/native";
 import type { Command } from "commander";
-import { usageError } from "../common/errors.ts";
+import { CliError, usageError } from "../common/errors.ts";
 import { parseInteger, subcommand, withExample } from "../common/flags.ts";
 import {
   formatTime,
@@ -154,6 +155,7 @@ export function addAccountCommands(program: Command, sessionOf: SessionOf): void
       const [only] = session.keys.names();
       const name = text ?? as ?? only;
       if (name === undefined) throw usageError("no account given", ACCOUNT_ADVICE);
+      session.readAccess.prefer(name);
       const account = await resolveAccount(session, name);
       const rows = (await allBalances(session.api, account, asOf(height))).map(({ currency, balance }) => ({
         account: idToText("acct", account),
@@ -211,6 +213,8 @@ export function addEventsCommand(program: Command, sessionOf: SessionOf): void {
       const stop = new AbortController();
       const signal = AbortSignal.any([io.interrupted, stop.signal]);
       const onDisconnect = (cause: unknown) => {
+        // A reconnection cannot fix a missing key or a wrong passphrase.
+        if (cause instanceof CliError || cause instanceof KeyFileError) throw cause;
         const reason = cause instanceof Error ? cause.message : "closed by the node";
         io.err(`Event stream interrupted (${reason}). Reconnecting.\n`);
       };

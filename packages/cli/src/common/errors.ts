@@ -22,6 +22,8 @@ export const EXIT = {
   unproven: 9,
   /** A load test missed a target. */
   missed: 10,
+  /** Sign-in failed, or the caller may not read this. */
+  denied: 12,
 } as const;
 
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
@@ -68,7 +70,23 @@ const CLIENT_ADVICE: Readonly<Partial<Record<ClientErrorCode, string>>> = {
   OUTCOME_PENDING: "Look up the transaction with `touchmark tx get TXID` before trying again.",
 };
 
+const API_ADVICE: ReadonlyMap<string, string> = new Map([
+  [
+    "SIGN_IN_DENIED",
+    "Pass --as with the current key of a participant that is not suspended, or a session key granted with --read true.",
+  ],
+  [
+    "SIGN_IN_SIGNATURE",
+    "Pass the node's published URL with --node. If you did, its proxy changes the Host header.",
+  ],
+  [
+    "API_KEY_INVALID",
+    "An API key works only on the node that issued it, which must be the first --node. Its operator can run `touchmark admin api-key issue NAME`.",
+  ],
+]);
+
 function exitCodeFor(error: ApiError): ExitCode {
+  if (error.status === 401 || error.status === 403) return EXIT.denied;
   if (error.status === 404) return EXIT.notFound;
   return error.isRetryable ? EXIT.unreachable : EXIT.refused;
 }
@@ -81,7 +99,7 @@ export function toCliError(error: unknown): CliError | undefined {
     return new CliError(error.code, CLIENT_EXITS[error.code], error.message, advice);
   }
   if (error instanceof ApiError) {
-    const advice = `See /v1/problems/${error.code} on the node for details.`;
+    const advice = API_ADVICE.get(error.code) ?? `See /v1/problems/${error.code} on the node for details.`;
     return new CliError(error.code, exitCodeFor(error), error.message, advice);
   }
   if (error instanceof KeyFileError) {

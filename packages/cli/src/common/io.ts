@@ -55,7 +55,7 @@ export function promptHidden(
 }
 
 /** Variables that only the CLI reads. The node would reject them as unknown settings. */
-const CLI_VARIABLES: readonly string[] = ["TOUCHMARK_NODE", "TOUCHMARK_NETWORK"];
+const CLI_VARIABLES: readonly string[] = ["TOUCHMARK_API_KEY", "TOUCHMARK_NODE", "TOUCHMARK_NETWORK"];
 
 /**
  * Picks the signal that stops a child node: SIGINT if the CLI received SIGTERM, and SIGTERM otherwise. The

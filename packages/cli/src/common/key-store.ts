@@ -19,6 +19,8 @@ export class KeyStore {
   private readonly directory: string;
   private readonly io: Io;
   private readonly passphraseFile: string | undefined;
+  /** A command can both sign in and sign a transaction, but asks for the passphrase only once. */
+  private readonly unlocked = new Map<string, Promise<SecretKey>>();
 
   constructor(io: Io, { home, passphraseFile }: KeyStoreOptions) {
     this.io = io;
@@ -46,7 +48,11 @@ export class KeyStore {
   }
 
   read(name: string): Promise<SecretKey> {
-    return readKeyFile(this.path(name), () => this.passphrase(`Passphrase for ${name}: `));
+    const key =
+      this.unlocked.get(name) ??
+      readKeyFile(this.path(name), () => this.passphrase(`Passphrase for ${name}: `));
+    this.unlocked.set(name, key);
+    return key;
   }
 
   /** Reads a key file outside the store, such as a node's validator key. */

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import {
-  Api,
+  type Api,
   type Op,
   Submitter,
   signerOf,
@@ -17,6 +17,7 @@ import type { Io } from "./io.ts";
 import { KeyStore } from "./key-store.ts";
 import { type Network, Networks } from "./networks.ts";
 import { Output } from "./output.ts";
+import { ReadAccess } from "./read-access.ts";
 
 export interface GlobalOptions {
   readonly home?: string;
@@ -27,6 +28,9 @@ export interface GlobalOptions {
   readonly json?: boolean;
   readonly passphraseFile?: string;
   readonly timeout?: string;
+  readonly apiKeyFile?: string;
+  /** Not global, but every command that reads from a node has this flag. */
+  readonly as?: string;
 }
 
 const DEFAULT_NODE_URL = "http://127.0.0.1:7702";
@@ -46,7 +50,9 @@ export class Session {
   readonly isJson: boolean;
   readonly timeoutMs: number;
   readonly networks: Networks;
+  readonly readAccess: ReadAccess;
   private readonly urls: readonly string[];
+  private cachedApis: readonly Api[] | undefined;
   private readonly trustFile: string | undefined;
   private readonly network: Network | undefined;
 
@@ -67,16 +73,21 @@ export class Session {
       throw usageError(`more than ${NODES_MAX} nodes given`, "Pass fewer --node flags.");
     this.timeoutMs =
       1_000 * parseInteger("--timeout", timeout ?? `${TIMEOUT_SECONDS}`, 1, TIMEOUT_SECONDS_MAX);
+    const { as, apiKeyFile } = options;
+    const { keys, timeoutMs } = this;
+    this.readAccess = new ReadAccess({ io, home: this.home, keys, timeoutMs, isJson: json, as, apiKeyFile });
   }
 
   get apis(): readonly Api[] {
-    return this.urls.map((url) => new Api({ url, timeoutMs: this.timeoutMs }));
+    this.cachedApis ??= this.readAccess.apisFor(this.urls);
+    return this.cachedApis;
   }
 
   /** The first node, which serves queries. */
   get api(): Api {
-    const [url = DEFAULT_NODE_URL] = this.urls;
-    return new Api({ url, timeoutMs: this.timeoutMs });
+    const [first] = this.apis;
+    if (first === undefined) throw new Error("a session has at least one node");
+    return first;
   }
 
   get submitter(): Submitter {
@@ -107,7 +118,7 @@ export class Session {
   }
 
   /** The given key name, or the only key if no name is given. */
-  private keyName(name: string | undefined): string {
+  keyName(name: string | undefined): string {
     const names = this.keys.names();
     const [only] = names;
     const chosen = name ?? (names.length === 1 ? only : undefined);

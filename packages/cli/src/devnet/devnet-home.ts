@@ -16,6 +16,10 @@ import { writeKeyFile } from "@touchmark/client/native";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { type Io, nodeEnv } from "../common/io.ts";
 
+/** The values of a node's `api.access` setting. */
+export const ACCESS_MODES = ["public", "members"] as const;
+export type Access = (typeof ACCESS_MODES)[number];
+
 /**
  * N-95: a local test network. Its directory holds the genesis, the ledger secret, every participant's
  * unencrypted key and a home directory for each node.
@@ -25,6 +29,7 @@ export interface Devnet {
   readonly chainId: string;
   readonly portBase: number;
   readonly validators: number;
+  readonly access: Access;
   /** Account ids by key name. */
   readonly accounts: Readonly<Record<string, string>>;
 }
@@ -33,6 +38,7 @@ export interface DevnetPlan {
   readonly directory: string;
   readonly validators: number | undefined;
   readonly portBase: number | undefined;
+  readonly access: Access | undefined;
 }
 
 const FILE = "devnet.json";
@@ -97,7 +103,7 @@ export async function openDevnet(io: Io, plan: DevnetPlan): Promise<Devnet> {
   return await createDevnet(io, plan);
 }
 
-function loadDevnet({ directory, validators, portBase }: DevnetPlan): Devnet {
+function loadDevnet({ directory, validators, portBase, access }: DevnetPlan): Devnet {
   const found: unknown = JSON.parse(readFileSync(join(directory, FILE), "utf8"));
   if (!isDevnet(found))
     throw usageError(
@@ -113,6 +119,11 @@ function loadDevnet({ directory, validators, portBase }: DevnetPlan): Devnet {
       "Omit --validators and --port-base, or choose another directory with --home.",
     );
   }
+  if (access !== undefined && access !== found.access)
+    throw usageError(
+      `the devnet in ${directory} already has ${found.access} access`,
+      "Omit --access, or choose another directory with --home.",
+    );
   return { ...found, directory };
 }
 
@@ -124,7 +135,7 @@ function isDevnet(value: unknown): value is Devnet {
 
 async function createDevnet(
   io: Io,
-  { directory, validators = DEFAULT_VALIDATORS, portBase = DEFAULT_PORT_BASE }: DevnetPlan,
+  { directory, validators = DEFAULT_VALIDATORS, portBase = DEFAULT_PORT_BASE, access = "public" }: DevnetPlan,
 ) {
   const marker = join(directory, "nodes.new");
   for (const name of ["keys", "validators", "logs"])
@@ -171,12 +182,12 @@ async function createDevnet(
   });
   writeFileSync(join(directory, "genesis.json"), `${JSON.stringify(genesis.json)}\n`);
   const keys = nodes.map(({ validator }) => bytesToHex(signerOf(validator).publicKey));
-  for (const index of nodes.keys()) initNode(io, { directory, portBase, keys, index });
+  for (const index of nodes.keys()) initNode(io, { directory, portBase, access, keys, index });
 
   const accounts = Object.fromEntries(
     all.map(({ name, signer }) => [name, idToText("acct", genesis.idOf(signer))]),
   );
-  const devnet = { chainId: genesis.chainId, portBase, validators, accounts };
+  const devnet = { chainId: genesis.chainId, portBase, validators, access, accounts };
   writeFileSync(marker, `${JSON.stringify(devnet, undefined, 2)}\n`);
   // The rename marks the devnet as complete.
   renameSync(marker, join(directory, FILE));
@@ -190,11 +201,12 @@ function writePlain(path: string, secret: SecretKey): Promise<void> {
 interface NodePlan {
   readonly directory: string;
   readonly portBase: number;
+  readonly access: Access;
   readonly keys: readonly string[];
   readonly index: number;
 }
 
-function initNode(io: Io, { directory, portBase, keys, index }: NodePlan): void {
+function initNode(io: Io, { directory, portBase, access, keys, index }: NodePlan): void {
   const peers = keys.flatMap((key, i) => {
     const port = portBase + PORT_STRIDE * i + 1;
     return i === index ? [] : ["--peer", `${key}@/ip4/127.0.0.1/tcp/${port}`];
@@ -206,6 +218,7 @@ function initNode(io: Io, { directory, portBase, keys, index }: NodePlan): void 
     ...["--ledger-secret", join(directory, SECRET_FILE)],
     ...["--validator-key", join(directory, "validators", `${index}.json`)],
     ...["--port-base", `${portBase + PORT_STRIDE * index}`],
+    ...["--api-access", access],
     ...peers,
   ];
   const { status, stderr, error } = spawnSync(process.execPath, [io.nodeBinary, ...args], {

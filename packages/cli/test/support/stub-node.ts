@@ -13,6 +13,7 @@ const { values, positionals } = parseArgs({
     "validator-key": { type: "string" },
     peer: { type: "string", multiple: true },
     "port-base": { type: "string" },
+    "api-access": { type: "string" },
     "log-level": { type: "string" },
     from: { type: "string" },
     to: { type: "string" },

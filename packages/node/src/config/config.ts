@@ -143,7 +143,7 @@ function checkVariables(env: ConfigSources["env"]): void {
 }
 
 /** Valid variables that are not settings. */
-const OTHER_VARIABLES = ["TOUCHMARK_API_KEY", "TOUCHMARK_HOME", "TOUCHMARK_PASSPHRASE", "TOUCHMARK_VECTORS"];
+const OTHER_VARIABLES = ["TOUCHMARK_HOME", "TOUCHMARK_PASSPHRASE", "TOUCHMARK_VECTORS"];
 
 function hint(word: string, known: readonly string[]): string {
   const suggestion = closestMatch(word, known);

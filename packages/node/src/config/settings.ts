@@ -67,7 +67,7 @@ export const SETTINGS = {
   "api.port": { kind: "port", offset: 2, description: "Port of the API" },
   "api.access": {
     kind: "choice",
-    defaultValue: "public",
+    defaultValue: "members",
     choices: ["public", "members"],
     description: "Who can read: public (anyone reads everything) or members (private records need sign-in)",
   },

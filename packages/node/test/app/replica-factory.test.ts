@@ -44,7 +44,10 @@ async function createHome(): Promise<string> {
     "--port-base",
     `${await claimPorts()}`,
   ];
-  expect(await run("init", "--home", home, ...flags)).toMatchObject({ code: 0, err: "" });
+  expect(await run("init", "--home", home, "--api-access", "public", ...flags)).toMatchObject({
+    code: 0,
+    err: "",
+  });
   return home;
 }
 
