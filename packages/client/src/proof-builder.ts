@@ -25,6 +25,11 @@ export class ProofBuilder {
     return this.possession("machine", signer, owner);
   }
 
+  /** Proof of possession for `session.grant`. */
+  sessionKey(signer: Signer, grantor: Id<"acct">): Uint8Array {
+    return this.possession("session", signer, grantor);
+  }
+
   /** Proof of possession for `validator.rotate` and for a proposal that adds a validator. */
   validatorKey(signer: Signer, participant: Id<"acct">): Uint8Array {
     return this.possession("validator", signer, participant);
@@ -41,7 +46,7 @@ export class ProofBuilder {
   }
 
   private possession(
-    keyKind: "participant" | "machine" | "validator",
+    keyKind: "participant" | "machine" | "session" | "validator",
     signer: Signer,
     binding: Uint8Array,
   ): Uint8Array {

@@ -1,6 +1,6 @@
 import type { Id } from "@touchmark/core";
 
-/** The value of `api.access`. In `members` mode, what a request may read depends on its caller. */
+/** N-172: The value of `api.access`. In `members` mode, what a request may read depends on its caller. */
 export type AccessMode = "public" | "members";
 
 /** The identity behind a request. An operator is the holder of one of this node's API keys. */
