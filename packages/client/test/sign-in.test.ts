@@ -29,11 +29,13 @@ class MembersNode {
     const token = new Headers(init.headers).get("authorization")?.replace("Bearer ", "");
     if (token !== undefined) this.received.push(token);
     if (token !== undefined && !this.tokens.has(token)) return problem(401, "TOKEN_INVALID");
-    if (pathname === "/v1/auth/challenge") return Response.json({ chainId: "c", node: ZERO, challenge: "01" });
+    if (pathname === "/v1/auth/challenge")
+      return Response.json({ chainId: "c", node: ZERO, challenge: "01" });
     if (pathname === "/v1/auth/token") return this.signIn();
     if (pathname === "/v1/validators") return Response.json({ epoch: 0, items: [] });
     if (pathname === "/v1/transactions") return Response.json({ txid: ZERO, status: "received" });
-    if (token !== undefined) return pathname === "/v1/events" ? this.events(token) : Response.json({ items: [] });
+    if (token !== undefined)
+      return pathname === "/v1/events" ? this.events(token) : Response.json({ items: [] });
     if (pathname === "/v1/clocks") return problem(401, "SIGN_IN_REQUIRED");
     // Not a valid page, so a test fails if the client uses the filtered response.
     return Response.json({}, { headers: ASK });

@@ -31,6 +31,8 @@ test("N-169 a corrupt API key file is an error, and a failed write changes nothi
     expect(() => new ApiKeyStore(path)).toThrow("Cannot read the API key file");
   }
   const unwritable = new ApiKeyStore(join(path, "api_keys.json"));
-  expect(() => unwritable.execute({ kind: "apiKeyIssue", name: "erp" })).toThrow("Cannot read or write a file");
+  expect(() => unwritable.execute({ kind: "apiKeyIssue", name: "erp" })).toThrow(
+    "Cannot read or write a file",
+  );
   expect(unwritable.digests).toEqual([]);
 });

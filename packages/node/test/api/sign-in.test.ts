@@ -143,7 +143,10 @@ test("N-166 neither anonymous callers nor another member can use up a member's s
 
 test("N-167 a validator key cannot sign in", async () => {
   const node = await startMembersNode();
-  await expect(tokenOf(node, validatorName(0))).rejects.toMatchObject({ code: "SIGN_IN_DENIED", status: 403 });
+  await expect(tokenOf(node, validatorName(0))).rejects.toMatchObject({
+    code: "SIGN_IN_DENIED",
+    status: 403,
+  });
 });
 
 test("N-168 key rotation ends a token and its event stream before any later event is sent", async () => {
@@ -152,7 +155,9 @@ test("N-168 key rotation ends a token and its event stream before any later even
   const token = await tokenOf(node, "Ada");
   const stream = await subscribe(node, token);
   const key = keyOf("Ada 2");
-  const proof = signerOf("Ada 2").sign(possessionDigest(builder.start.chain, "participant", key, builder.idOf("Ada")));
+  const proof = signerOf("Ada 2").sign(
+    possessionDigest(builder.start.chain, "participant", key, builder.idOf("Ada")),
+  );
   const rotate = builder.transaction("Ada", [{ kind: "participant.rotate", key, proof }], builder.nextTime);
   await node.loop.commit([payment(node.loop), rotate]);
   expect(await stream.text).not.toContain("data:");
@@ -164,8 +169,19 @@ test("N-168 suspension ends a token, and reinstatement does not revive it", asyn
   const node = await startMembersNode();
   const { builder } = node.loop;
   const legalDigest = digestOf("Nia");
-  const proof = new ProofBuilder(builder.start.chain.chainId).firstKey(signerOf("Nia"), legalDigest, builder.idOf("Reg"));
-  await execute(node, "Reg", { kind: "participant.register", key: keyOf("Nia"), proof, legalDigest, name: "Nia", country: "DE" });
+  const proof = new ProofBuilder(builder.start.chain.chainId).firstKey(
+    signerOf("Nia"),
+    legalDigest,
+    builder.idOf("Reg"),
+  );
+  await execute(node, "Reg", {
+    kind: "participant.register",
+    key: keyOf("Nia"),
+    proof,
+    legalDigest,
+    name: "Nia",
+    country: "DE",
+  });
   const { participant, token } = await new Api({ url: node.url }).signIn(signerOf("Nia"));
   await execute(node, "Reg", { kind: "participant.suspend", participant });
   expect(await readWith(node, bytesToHex(token))).toBe("401 TOKEN_INVALID");
@@ -180,7 +196,10 @@ test("N-168 a session's token ends when the session expires or is revoked", asyn
   const { builder } = node.loop;
   const until = addNanos(START, Duration.of(DAY));
   const untilMs = Number(until / 1_000_000n);
-  const proof = new ProofBuilder(builder.start.chain.chainId).sessionKey(signerOf("erp"), builder.idOf("Ada"));
+  const proof = new ProofBuilder(builder.start.chain.chainId).sessionKey(
+    signerOf("erp"),
+    builder.idOf("Ada"),
+  );
   const scope = { ops: [], objects: undefined, limits: [], until, read: true };
   await execute(node, "Ada", { kind: "session.grant", key: keyOf("erp"), proof, ...scope });
   const now = vi.spyOn(Date, "now").mockReturnValue(untilMs);

@@ -50,7 +50,7 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const init = (...args: readonly string[]) =>
-  run("init", "--home", at("home"), "--genesis", at("genesis.json"), ...args);
+  run("init", "--home", at("home"), "--genesis", at("genesis.json"), "--api-access", "public", ...args);
 
 describe("home directory", () => {
   test("N-11 init writes the genesis, private key files, peers and settings", async () => {
@@ -70,6 +70,18 @@ describe("home directory", () => {
     ]);
     expect(bytesToHex(nativeSigner(must(opened.validatorKey, "a key")).publicKey)).toBe(created.key);
     expect(readFileSync(paths.config, "utf8")).toContain("[api]");
+  });
+
+  test("N-172 init defaults to members mode, which a chain without a ledger secret cannot use", async () => {
+    const result = await run(
+      "init",
+      "--home",
+      at("home"),
+      "--genesis",
+      at("genesis.json"),
+      "--insecure-plain-keys",
+    );
+    expect(result).toMatchObject({ code: 3, err: expect.stringContaining("Pass --api-access public") });
   });
 
   test("N-11 init copies an existing encrypted key unchanged", async () => {
@@ -173,15 +185,7 @@ describe("N-66 recover", () => {
 
   beforeEach(async () => {
     await writeKeyFile(at("key.json"), keyOf(2), undefined);
-    await run(
-      "init",
-      "--home",
-      at("home"),
-      "--genesis",
-      at("genesis.json"),
-      "--validator-key",
-      at("key.json"),
-    );
+    await init("--validator-key", at("key.json"));
   });
 
   test("N-66 recover installs a new key and keeps the old key file", async () => {

@@ -42,7 +42,8 @@ test("N-167 machine, recovery, previous and unregistered keys cannot read", () =
   const mia = ledger.id("Mia");
   sendOk(ledger, "Mia", machineRegistration(ledger, "Mia", "gauge"), recoveryKey(ledger, mia, "vault"));
   ledger.sendAny({ by: "Mia", ops: [rotation(ledger, mia, "Mia 2")], time: later(ledger, 60n * DAY) });
-  for (const key of ["gauge", "vault", "Mia"]) expect([key, readerOf(ledger, key)]).toEqual([key, "NOT_PERMITTED"]);
+  for (const key of ["gauge", "vault", "Mia"])
+    expect([key, readerOf(ledger, key)]).toEqual([key, "NOT_PERMITTED"]);
   expect(readerOf(ledger, "nobody")).toBe("UNKNOWN_SENDER");
   expect(readerOf(ledger, "Mia 2")).toEqual(mia);
 });
