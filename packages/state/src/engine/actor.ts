@@ -29,7 +29,7 @@ import {
 import type { StateView } from "../store/keyspace.ts";
 import { isSameId } from "./checks.ts";
 import { DEFAULT_VIA, type Operation, type Via } from "./module.ts";
-import type { Payer } from "./recent-transactions.ts";
+import type { Payer } from "./quota.ts";
 import { validators } from "./validators.ts";
 
 /** Identifies the session or delegation record whose spending limits apply. */
@@ -59,7 +59,13 @@ export const MACHINE_KEY_OPERATIONS: ReadonlySet<string> = new Set([
 
 const NON_DELEGABLE_GROUPS =
   /^(?:participant|session|delegation|credential|proposal|currency|validator|params)\./;
-const NON_DELEGABLE_OPERATIONS: ReadonlySet<string> = new Set(["machine.rotate", "machine.offer"]);
+/** These decide which machine keys act for a participant. Such a key would outlive the scope. */
+const NON_DELEGABLE_OPERATIONS: ReadonlySet<string> = new Set([
+  "machine.register",
+  "machine.rotate",
+  "machine.offer",
+  "machine.accept",
+]);
 
 /** L-8: sessions and delegations cannot manage keys or take part in governance, whatever their scope. */
 export function isDelegable(operation: string): boolean {

@@ -21,29 +21,16 @@ import {
   list,
   must,
   Nanos,
-  optional,
-  subtractNanos,
   tuple,
   txidSchema,
   type ValueOf,
 } from "@touchmark/core";
 import { ENGINE_KEYSPACES } from "../records/engine.ts";
-import { choice } from "../records/fields.ts";
-import { acct } from "../records/identity.ts";
-import { QUOTA_PERIOD, TIMESTAMP_TTL } from "../records/parameters.ts";
+import { TIMESTAMP_TTL } from "../records/parameters.ts";
 import { type HashSecret, KeyBytes, KeyCache, NO_SECRET } from "../store/key-table.ts";
 import { keyspace } from "../store/keyspace.ts";
 import { type Chain, type ChainHasher, chainDigest } from "./module.ts";
-
-/**
- * L-9: identifies a quota. A participant has one per kind of key, so a stolen session key, for example,
- * cannot use up the quota of the key that would revoke it.
- */
-const payer = tuple({
-  account: acct,
-  by: choice(["key", "recovery", "previous", "session", "machine", "validator"]),
-});
-export type Payer = ValueOf<typeof payer>;
+import { chargedSchema, NO_KEYSPACE, QuotaUsage } from "./quota.ts";
 
 /** The maximum cost of one transaction. */
 export const COST_MAX = 65_535;
@@ -54,7 +41,7 @@ const recentEntry = tuple({
   at: Nanos.schema,
   validUntil: Nanos.schema,
   /** The quota that was charged. Undefined for an unregistered or inactive key. */
-  charged: optional(payer),
+  charged: chargedSchema,
   /** 0 if the transaction was refused for exceeding the quota. */
   cost: integer(0, COST_MAX),
   time: Nanos.schema,
@@ -86,13 +73,8 @@ interface MarkedBlock {
 /** L-4: the replay marker. Only one transaction with this sender and `at` can run. */
 const markerSchema = tuple({ sender: binary(32), at: Nanos.schema });
 
-/** The key prefix for in-memory tables, which belong to no keyspace. */
-const NO_KEYSPACE = 0;
-
-/** All unregistered keys share one quota (`undefined`), because new keys are free to create. */
-export type Charged = Payer | undefined;
-
 export class RecentTransactions {
+  readonly quotas: QuotaUsage;
   private readonly chain: Chain;
   /** For each replay marker, the height of the last block that contained it. */
   private readonly markers = new KeyCache<number>();
@@ -105,12 +87,11 @@ export class RecentTransactions {
   private oldGenerationHeight = 0;
   private blocks: MarkedBlock[] = [];
   private pending: RecentEntry[] = [];
-  private readonly usage: QuotaUsage;
 
   constructor(chain: Chain, secret: HashSecret = NO_SECRET) {
     this.chain = chain;
     this.markerKey = new KeyBytes(secret);
-    this.usage = new QuotaUsage(secret);
+    this.quotas = new QuotaUsage(secret);
   }
 
   isReplay(sender: Uint8Array, at: Nanos): boolean {
@@ -118,22 +99,12 @@ export class RecentTransactions {
     return height !== undefined && height >= this.minHeight;
   }
 
-  /** L-9: moves the quota window forward. This cannot be undone, so a dry run must not call it (L-24). */
-  advance(now: Nanos): void {
-    this.usage.advance(now);
-  }
-
-  /** L-9: the cost charged to this payer within the quota window. */
-  spent(charged: Charged): number {
-    return this.usage.spendingOf(charged).sum;
-  }
-
   add(height: Height, entry: RecentEntry): void {
     this.pending.push(entry);
     const index = this.findMarker(entry.sender, entry.at);
     if (index < 0) this.markers.add(this.markerKey, height);
     else this.markers.values[index] = height;
-    this.usage.add(entry);
+    this.quotas.add(entry.charged, entry.sender, entry.cost, entry.time);
   }
 
   /** Caches the encoded key, because each marker is looked up both before and after its transaction runs. */
@@ -183,74 +154,5 @@ export class RecentTransactions {
     const lastTime = must(entries.at(-1), "the last entry of a recent-transaction list").time;
     this.blocks.push({ height, lastTime });
     this.pending = [];
-  }
-}
-
-/** A payer's total cost within the quota window. */
-interface Spending {
-  sum: number;
-}
-
-interface Charge {
-  readonly spending: Spending;
-  readonly cost: number;
-  readonly time: Nanos;
-}
-
-/** Expired charges are removed from `entries` in bulk, once there are at least this many. */
-const COMPACT_AFTER = 4_096;
-const payerSchema = optional(payer);
-
-/** L-9: per-payer cost totals over a window that slides with consensus time. */
-class QuotaUsage {
-  private readonly lookupKey: KeyBytes;
-  private readonly spendings = new KeyCache<Spending>();
-  private rotatedAt = Nanos.of(0n);
-  private entries: Charge[] = [];
-  private first = 0;
-  private last: { readonly charged: Charged; readonly spending: Spending } | undefined;
-
-  constructor(secret: HashSecret) {
-    this.lookupKey = new KeyBytes(secret);
-  }
-
-  add({ charged, cost, time }: Pick<RecentEntry, "charged" | "cost" | "time">): void {
-    if (cost === 0) return;
-    const spending = this.spendingOf(charged);
-    spending.sum += cost;
-    this.entries.push({ spending, cost, time });
-  }
-
-  advance(now: Nanos): void {
-    const from = subtractNanos(now, QUOTA_PERIOD);
-    this.slide(from);
-    // A payer not looked up since the last `rotate` has no charges left in the window, so it can be evicted.
-    if (from > this.rotatedAt) {
-      this.spendings.rotate();
-      this.rotatedAt = now;
-      this.last = undefined;
-    }
-  }
-
-  /** Remembers the last payer, because a transaction is charged right after its quota is checked. */
-  spendingOf(charged: Charged): Spending {
-    if (this.last !== undefined && this.last.charged === charged) return this.last.spending;
-    this.lookupKey.set(NO_KEYSPACE, payerSchema, charged);
-    let index = this.spendings.find(this.lookupKey);
-    if (index < 0) index = this.spendings.add(this.lookupKey, { sum: 0 });
-    const spending = must(this.spendings.values[index], "a payer's total");
-    this.last = { charged, spending };
-    return spending;
-  }
-
-  private slide(from: Nanos): void {
-    for (let entry = this.entries[this.first]; entry !== undefined && entry.time < from; ) {
-      entry.spending.sum -= entry.cost;
-      this.first++;
-      entry = this.entries[this.first];
-    }
-    if (this.first < COMPACT_AFTER || this.first * 2 < this.entries.length) return;
-    this.entries = this.entries.slice(this.first);
-    this.first = 0;
   }
 }

@@ -11,12 +11,14 @@ import {
   subtractNanos,
 } from "@touchmark/core";
 import type { RefusalCode } from "../records/all.ts";
+import { keys } from "../records/identity.ts";
 import type { Overlay } from "../store/overlay.ts";
 import { type Actor, checkPermission, payerOf, resolveActor } from "./actor.ts";
 import { RunContext } from "./context.ts";
 import type { Chain, Operation, TimerDefinition } from "./module.ts";
+import type { Charged } from "./quota.ts";
 import { type Receipt, toRefusalRecord } from "./receipt.ts";
-import { type Charged, COST_MAX, type RecentTransactions } from "./recent-transactions.ts";
+import { COST_MAX, type RecentTransactions } from "./recent-transactions.ts";
 import { COMMON_CODES, catchRefusal, Refusal, refuse } from "./refusal.ts";
 import type { Named, Registry, TimerKey } from "./registry.ts";
 import type { TimerQueue } from "./timer-queue.ts";
@@ -109,21 +111,22 @@ export class Runner {
     // L-3: a transaction signed for another chain is not charged to its sender.
     if (transaction.chainId !== context.chain.chainId)
       return refusedReceipt(transaction, time, new Refusal("WRONG_CHAIN", {}));
-    recent.advance(time);
+    recent.quotas.advance(time);
     const charged = payerOf(overlay, sender);
     const actor = this.admit(transaction, time, charged);
     const isRefused = actor instanceof Refusal;
     const receipt = isRefused
       ? refusedReceipt(transaction, time, actor)
       : this.runOperations(transaction, time, actor);
-    // L-9: work is charged even if it was rolled back. Only a refusal for exceeding the quota is free.
+    // L-9: work is charged even if it was rolled back.
     const readCost = Math.floor(this.reads / READS_PER_COST_UNIT);
     const workCost = isRefused ? 0 : Math.max(context.cost, costOfEvents(context.events), readCost);
     const minCost = receipt.refusal === undefined ? 0 : this.baseCostOf(ops);
     const cost = Math.min(COST_MAX, Math.max(workCost, minCost));
-    const isOverQuota = isRefused && actor.code === "QUOTA";
+    // A revoked key runs nothing. Charging it would let its thief use up the quota of unregistered keys.
+    const isInactive = isRefused && charged === undefined && overlay.get(keys, sender) !== undefined;
+    const spent = isInactive || (isRefused && actor.code === "QUOTA") ? 0 : cost;
     // L-4: refused transactions also leave a replay marker.
-    const spent = isOverQuota ? 0 : cost;
     recent.add(context.height, { txid, sender, at, validUntil, charged, cost: spent, time });
     return receipt;
   }
@@ -158,8 +161,8 @@ export class Runner {
     const actor = resolveActor(overlay, now, sender, transaction.for);
     if (isRejection(actor)) return new Refusal(actor.code, {});
     const max = context.parameter(charged === undefined ? "unregisteredOps" : "quotaOps");
-    const used = recent.spent(charged);
-    return used + this.baseCostOf(ops) > max ? new Refusal("QUOTA", { used, max }) : actor;
+    const exceeded = recent.quotas.findExceeded(charged, sender, this.baseCostOf(ops), max);
+    return exceeded === undefined ? actor : new Refusal("QUOTA", exceeded);
   }
 
   /** L-9: the cost that is known before the operations run. */

@@ -55,7 +55,7 @@ export const PARAMETERS = {
   window: duration(1, 4n * MINUTE, [10n * SECOND, 4n * MINUTE]),
   /** How far a sender's clock may be ahead of consensus time. */
   skew: duration(2, 30n * SECOND, [SECOND, 30n * SECOND]),
-  /** L-9: the operations allowed per QUOTA_PERIOD for each kind of key of a participant. */
+  /** L-9: the operations allowed per QUOTA_PERIOD for each kind of key. One session or machine gets half. */
   quotaOps: count(4, 20_000, [100, 1_000_000]),
   /** L-9: the operations allowed per QUOTA_PERIOD for all unregistered keys together. */
   unregisteredOps: count(5, 1_000, [0, 100_000]),

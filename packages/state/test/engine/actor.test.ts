@@ -211,7 +211,15 @@ test("L-8 key, permission, governance and currency operations cannot be delegate
     "proposal.vote",
   ];
   expect(
-    [...never, "currency.mint", "machine.rotate", "machine.offer", "validator.ready"].filter(isDelegable),
+    [
+      ...never,
+      "currency.mint",
+      "machine.register",
+      "machine.rotate",
+      "machine.offer",
+      "machine.accept",
+      "validator.ready",
+    ].filter(isDelegable),
   ).toEqual([]);
   const names = MODULES.flatMap((it) => Object.keys(it.operations));
   expect(names.filter(isDelegable)).toContain("pay.transfer");

@@ -10,8 +10,8 @@ when        | who                   | action                                    
 +1 s        | Mia                   | 59 x pay.transfer to=Cy currency=EUR amount=1    | ok
 +1 s        | Mia                   | 40 x pay.transfer to=Cy currency=EUR amount=1000 | INSUFFICIENT_FUNDS
 =           | Mia                   | pay.transfer to=Cy currency=EUR amount=1         | QUOTA
-=           | Mia with session till | 60 x pay.transfer to=Cy currency=EUR amount=1    | ok
-=           | Mia with session till | 41 x pay.transfer to=Cy currency=EUR amount=1    | QUOTA
+=           | Mia with session till | 40 x pay.transfer to=Cy currency=EUR amount=1    | ok
+=           | Mia with session till | 11 x pay.transfer to=Cy currency=EUR amount=1    | QUOTA
 =           | Cy                    | pay.transfer to=Mia currency=EUR amount=1        | ok
 # The first operation leaves the quota window after twenty seconds.
 @1 min 20 s | Mia                   | pay.transfer to=Cy currency=EUR amount=1         | QUOTA

@@ -72,8 +72,8 @@ export const register = operation({
   description:
     "Register a machine with a new key and a proof of possession. You can register each model and serial number only once. The optional `parent` must be a machine that you own and have not retired.",
   events: [machineRegistered],
+  by: ["key"],
   since: 1,
-  objects: ({ parent }) => (parent === undefined ? [] : [parent]),
   run(ctx, { type, proof, ...fields }) {
     const owner = ctx.acting;
     const { model, serial, key, parent, site, region, tags } = fields;
@@ -259,8 +259,8 @@ export const accept = operation({
     "Accept a machine offered to you. It must have no unfinished job. Its parent and calibration are cleared, but it keeps its key until you rotate it.",
   codes: ["MACHINE_BUSY"],
   events: [machineAccepted],
+  by: ["key"],
   since: 1,
-  objects: ({ machine }) => [machine],
   run(ctx, { machine: id }) {
     const machine = ctx.require(machines, id);
     const { owner: from, offer: to } = machine;

@@ -167,11 +167,12 @@ test("L-9 each kind of key has its own quota, so the main key can revoke a sessi
   ledger.wait(MINUTE);
   const pay = { kind: "pay.transfer", to: ledger.id("Cy"), currency: "EUR", amount: amount(1) } as const;
   const flood = Array.from({ length: 50 }, () => pay);
-  const exhaustQuota = (key: string) => {
-    for (let i = 0; i < 2; i++) expect(code(ledger, key, ...flood)).not.toBe("QUOTA");
+  const exhaustQuota = (key: string, floods = 2) => {
+    for (let i = 0; i < floods; i++) expect(code(ledger, key, ...flood)).not.toBe("QUOTA");
     expect(code(ledger, key, pay)).toBe("QUOTA");
   };
-  for (const key of ["gate", "printer", "Mia"]) exhaustQuota(key);
+  for (const key of ["gate", "printer"]) exhaustQuota(key, 1);
+  exhaustQuota("Mia");
   const [session] = [...readAll(ledger.store, sessions)].map(([id]) => id);
   sendOk(ledger, "second", { kind: "session.revoke", session: must(session, "a session") });
   ledger.wait(MINUTE);

@@ -6,7 +6,8 @@ const TIMESTAMP_LIFE = 300n * SECOND;
 const QUOTA_PERIOD = 20n * SECOND;
 
 interface Cost {
-  readonly quotaKey: string;
+  readonly quotaKey: string | undefined;
+  readonly sender: string;
   readonly cost: bigint;
   readonly time: bigint;
   /**
@@ -53,14 +54,14 @@ export class AdmissionModel {
     senderRefusal: string | undefined,
   ): string | undefined {
     if (transaction.chainId !== this.chainId) return "WRONG_CHAIN";
-    const mark = `${show(transaction.sender)} ${transaction.at}`;
+    const sender = show(transaction.sender);
+    const mark = `${sender} ${transaction.at}`;
     const ops = transaction.ops.reduce((sum, { kind }) => sum + minCostOf(kind), 0n);
-    const quotaKey = payer ?? "unregistered";
     const expected =
-      this.checkTimes(transaction, now, mark) ?? senderRefusal ?? this.checkQuota(quotaKey, ops, now);
+      this.checkTimes(transaction, now, mark) ?? senderRefusal ?? this.checkQuota(payer, sender, ops, now);
     this.marks.set(mark, undefined);
     // L-9: a refused transaction is charged its declared cost, unless the quota itself refused it.
-    if (expected !== "QUOTA") this.costs = [...this.costs, { quotaKey, cost: ops, time: now }];
+    if (expected !== "QUOTA") this.costs = [...this.costs, { quotaKey: payer, sender, cost: ops, time: now }];
     return expected;
   }
 
@@ -102,12 +103,21 @@ export class AdmissionModel {
     return now > validUntil ? "EXPIRED" : undefined;
   }
 
-  /** L-9: the quota applies to a sliding 20-second window. */
-  private checkQuota(quotaKey: string, ops: bigint, now: bigint): "QUOTA" | undefined {
+  /** L-9: the quota applies to a sliding 20-second window. One session or machine counts for at most half. */
+  private checkQuota(
+    quotaKey: string | undefined,
+    sender: string,
+    ops: bigint,
+    now: bigint,
+  ): "QUOTA" | undefined {
     this.costs = this.costs.filter((it) => it.time + QUOTA_PERIOD >= now);
-    const spent = this.costs.filter((it) => it.quotaKey === quotaKey).reduce((sum, it) => sum + it.cost, 0n);
+    const bySender = new Map<string, bigint>();
+    for (const it of this.costs)
+      if (it.quotaKey === quotaKey) bySender.set(it.sender, (bySender.get(it.sender) ?? 0n) + it.cost);
     const limit = this.getParameter(quotaKey === "unregistered" ? "unregisteredOps" : "quotaOps");
-    return spent + ops > limit ? "QUOTA" : undefined;
+    const perSender = / (?:session|machine)$/.test(quotaKey ?? "") ? limit / 2n : limit;
+    const spent = [...bySender.values()].reduce((sum, it) => sum + (it < perSender ? it : perSender), 0n);
+    return spent + ops > limit || (bySender.get(sender) ?? 0n) + ops > perSender ? "QUOTA" : undefined;
   }
 
   /** L-4: replay marks expire one timestamp lifetime after their block's last transaction. */

@@ -57,8 +57,9 @@ export class IdentityModel {
     return this.participants.get(id)?.status === "SUSPENDED";
   }
 
-  /** L-9: identifies the quota that this key's transactions are charged to. */
+  /** L-9: identifies the quota that this key's transactions are charged to. An inactive key has none. */
   payerOf(key: string): string | undefined {
+    if (!this.keyOwners.has(key)) return "unregistered";
     const owner = this.ownerOf(key);
     if (owner === undefined) return undefined;
     const kind = this.keyOwners.get(key)?.kind;

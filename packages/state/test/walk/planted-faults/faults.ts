@@ -131,7 +131,7 @@ function overlayOf(engine: Engine): Overlay {
 /** L-9: quotas are not enforced. */
 function withoutQuota(options: EngineOptions): Engine {
   const engine = new Engine(options);
-  recentOf(engine).spent = () => 0;
+  recentOf(engine).quotas.findExceeded = () => undefined;
   return engine;
 }
 
