@@ -162,6 +162,8 @@ export const contentDigests = keyspace("contentDigests", 83, digestSchema, versi
 const contest = tuple({
   contester: acct,
   arbiter: acct,
+  /** Whether `arbiter` replaced a first arbiter that did not decide in time. */
+  isReassigned: boolean,
   bond: idSchema("hold"),
   royalties: optional(idSchema("hold")),
   /** Whether the version was LIVE before the contest. If so, it can still be made meanwhile. */
@@ -170,6 +172,15 @@ const contest = tuple({
 });
 export type Contest = ValueOf<typeof contest>;
 export const contests = keyspace("contests", 84, versionId, contest, "members");
+
+/** How many of a participant's contests of a version ended undecided. Each doubles its next bond. */
+export const lapsedContests = keyspace(
+  "lapsedContests",
+  90,
+  tuple({ version: versionId, contester: acct }),
+  countSchema,
+  "members",
+);
 
 /** Designers who may derive from a version whose `remix` is `approval`. */
 export const remixApprovals = keyspace(
@@ -182,14 +193,18 @@ export const remixApprovals = keyspace(
 
 export const designsManifest = {
   name: "designs",
-  keyspaces: [claims, designs, designVersions, contentDigests, contests, remixApprovals],
+  keyspaces: [claims, designs, designVersions, contentDigests, contests, lapsedContests, remixApprovals],
   commands: { design: "Register designs, versions and remixes" },
   refusals: {
     CLAIM_TOO_RECENT: [400, "Claim is too recent", "Wait a second and register again."],
     INVALID_SHARES: [401, "Shares are invalid", "Divide 10,000 basis points among distinct payees."],
     INVALID_BOUNDS: [402, "A minimum is above its maximum", "Correct the bounds."],
     REMIX_REFUSED: [403, "Parent version does not allow this remix", "Ask the parent's owner to approve it."],
-    PARENT_TERMS_UNMET: [404, "A parent's remix terms are not met", "Raise the price or the parent's share."],
+    PARENT_TERMS_UNMET: [
+      404,
+      "An ancestor's remix terms are not met",
+      "Give each parent at least its `remixBps`, and leave enough of the price for earlier ancestors' shares and minimums.",
+    ],
     LINEAGE_TOO_LARGE: [405, "Version has too many ancestors", "Use parents that have fewer ancestors."],
     CURRENCY_MISMATCH: [406, "Currency differs from the design version's", "Use the version's currency."],
   },

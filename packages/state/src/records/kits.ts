@@ -17,7 +17,7 @@ const kit = tuple({
   currency: currencyCode,
   fee: Amount.schema,
   feeSeq: countSchema,
-  /** Orders placed before this time owe no fee for the settings. */
+  /** Orders, bids and firm offers made up to this time owe no fee for the settings. */
   publishedAt: Nanos.schema,
   /** The number of units for which the fee has been paid. */
   used: countSchema,
@@ -39,11 +39,19 @@ export const kitSettings = keyspace(
   "public",
 );
 
+/** D-9: the maker that first used a settings digest in a job, for any version. Only it can publish a kit. */
+export const settingsAuthors = keyspace("settingsAuthors", 89, digestSchema, acct, "operator");
+
 export const kitsManifest = {
   name: "kits",
-  keyspaces: [kits, kitSettings],
+  keyspaces: [kits, kitSettings, settingsAuthors],
   commands: { kit: "Publish tested machine settings" },
   refusals: {
     TEST_NOT_PASSED: [420, "Job is not a passed test job", "Use a test job whose inspections all passed."],
+    SETTINGS_COPIED: [
+      421,
+      "Another maker used these settings first",
+      "Test and publish settings of your own.",
+    ],
   },
 } as const satisfies Manifest;

@@ -34,6 +34,8 @@ const licence = tuple({
   scrapLeft: countSchema,
   testLeft: countSchema,
   wrappedKey: optional(binary(1, WRAPPED_KEY_BYTES_MAX)),
+  /** When a key was first delivered. */
+  keyDeliveredAt: optional(Nanos.schema),
   until: Nanos.schema,
   status: choice(["ACTIVE", "REVOKED", "EXPIRED"]),
 });

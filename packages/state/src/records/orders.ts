@@ -127,6 +127,8 @@ const order = tuple({
   /** The number of units reserved on the licence for this order and not yet assigned to a job. */
   quota: integer(0, ORDER_UNITS_MAX),
   placedAt: Nanos.schema,
+  /** When the maker became bound: the time of its acceptance, winning bid or firm offer. */
+  committedAt: optional(Nanos.schema),
   /** Open jobs. */
   jobs: list(idSchema("job"), 0, ORDER_JOBS_MAX),
   /** Units made for the order, excluding scrapped ones. */
@@ -181,6 +183,7 @@ const offer = tuple({
   qtyLeft: countSchema,
   /** Orders from a firm offer are accepted automatically. */
   firm: boolean,
+  publishedAt: Nanos.schema,
   until: Nanos.schema,
   status: choice(["OPEN", "CLOSED"]),
 });

@@ -9,7 +9,7 @@ import {
   designVersions,
   type Version,
 } from "../../src/records/designs.ts";
-import { kitSettings, kits } from "../../src/records/kits.ts";
+import { kitSettings, kits, settingsAuthors } from "../../src/records/kits.ts";
 import { licences } from "../../src/records/licences.ts";
 import { holds } from "../../src/records/payments.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
@@ -54,6 +54,7 @@ function* checkVersions(reader: Reader): Iterable<string> {
   for (const [id, version] of readAll(reader, designVersions)) {
     const faults = [
       ...tableFaults(view, id, version),
+      ...ancestorFaults(view, version),
       ...authorFaults(version),
       ...statusFaults(view, id, version),
     ];
@@ -80,6 +81,19 @@ function* tableFaults(
       yield "a parent is missing or its share is below remixBps";
     if (!table.some((it) => equalBytes(it.version, parent.version)))
       yield "a parent is missing from the payout table";
+  }
+}
+
+/** D-3: each ancestor and its own ancestors together receive at least its `remixBps` of the price. */
+function* ancestorFaults(view: StateView, { table, price }: Version): Iterable<string> {
+  for (const { version } of table.slice(1)) {
+    const ancestor = view.get(designVersions, version);
+    const lineage = new Set(ancestor?.table.map((it) => bytesToKey(it.version)));
+    const received = table
+      .filter((it) => lineage.has(bytesToKey(it.version)))
+      .reduce((sum, it) => sum + BigInt(it.amount), 0n);
+    if (received < (BigInt(price) * BigInt(ancestor?.remixBps ?? 0)) / BigInt(BPS))
+      yield "an ancestor receives less than its remixBps of the price";
   }
 }
 
@@ -132,7 +146,10 @@ function* checkContests(reader: Reader): Iterable<string> {
 
 function* checkKits(reader: Reader): Iterable<string> {
   const view = viewOf(reader);
-  for (const [id, { version, settingsDigest }] of readAll(reader, kits)) {
+  for (const [id, { author, version, settingsDigest }] of readAll(reader, kits)) {
+    const firstUser = view.get(settingsAuthors, settingsDigest);
+    if (firstUser === undefined || !equalBytes(firstUser, author))
+      yield `kit ${bytesToHex(id)}: its author was not the first to use the settings`;
     const indexed = view.get(kitSettings, { version, settingsDigest });
     if (indexed === undefined || !equalBytes(indexed, id))
       yield `kit ${bytesToHex(id)}: the settings index points to another kit`;

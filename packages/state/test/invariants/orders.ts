@@ -77,12 +77,17 @@ function* unitFaults(view: StateView, id: Id<"ordr">, order: Order): Iterable<st
     yield `${made.length} made and ${planned} planned exceed the ${terms.qty} ordered`;
   const isComplete = made.length === terms.qty;
   const isMaking = status === "PLACED" || status === "ACCEPTED" || status === "MAKING";
-  if (isMaking === isComplete) yield `status ${status} with ${made.length} of ${terms.qty} units made`;
+  // A-11: an order that was never started can be disputed.
+  const isUnstarted = order.dispute !== undefined && made.length + open.length === 0;
+  if (isMaking === isComplete && !isUnstarted)
+    yield `status ${status} with ${made.length} of ${terms.qty} units made`;
 }
 
 function* statusFaults(order: Order): Iterable<string> {
   const { status, until, dispute, ruling, quota, licence, jobs: open } = order;
   if ((until === undefined) !== isOrderEnded(order)) yield `status ${status} does not match the deadline`;
+  if (!isOrderEnded(order) && (order.committedAt === undefined) !== (status === "PLACED"))
+    yield `status ${status} does not match the time at which the maker committed`;
   if (status === "DISPUTED" && dispute === undefined) yield "DISPUTED without a dispute record";
   if (status === "RULED" && ruling === undefined) yield "RULED without a ruling";
   if (isOrderEnded(order) && (quota > 0 || open.length > 0)) yield "ended but still has jobs or quota";

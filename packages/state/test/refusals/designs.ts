@@ -267,7 +267,7 @@ const CONTESTS = casesOf(setUp, {
     FROZEN: (it) => [freeze(it, "Cy"), contest(it)],
     CURRENCY_PAUSED: (it) => [pause(it), contest(it)],
   },
-  "design.contestLapses": { ok: (it) => [contest(it), it.ledger.wait(31n * DAY)] },
+  "design.contestLapses": { ok: (it) => [contest(it), it.ledger.wait(61n * DAY)] },
   "design.resolve": {
     ok: (it) => {
       const version = it.register("Ada");

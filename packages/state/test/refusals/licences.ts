@@ -145,6 +145,10 @@ const KITS = casesOf(setUp, {
     },
     NOT_FOUND: (it) => publish(it, toId("job", new Uint8Array(20))),
     NOT_YOURS: (it) => publish(it, tested(it), "Mia"),
+    SETTINGS_COPIED: (it) => {
+      tested(it);
+      publish(it, it.testJob("Max", it.register("Ada"), digestOf("settings")), "Max");
+    },
     TEST_NOT_PASSED: (it) =>
       publish(it, it.testJob("Otto", it.register("Ada"), digestOf("settings"), { failed: 1 })),
     WRONG_STATUS: (it) => publish(it, it.testJob("Otto", retired(it), digestOf("settings"))),

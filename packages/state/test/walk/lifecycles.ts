@@ -210,7 +210,7 @@ const LIFECYCLES: readonly Lifecycle[] = [
     statusOf: (it) => it.status,
     transitions: {
       PLACED: ["ACCEPTED", "CANCELLED"],
-      ACCEPTED: ["MAKING", "CANCELLED"],
+      ACCEPTED: ["MAKING", "DISPUTED", "CANCELLED"],
       MAKING: ["READY", "CANCELLED"],
       READY: ["MAKING", "SHIPPED", "DISPUTED", "SETTLED", "CANCELLED"],
       SHIPPED: ["DELIVERED", "DISPUTED", "SETTLED"],

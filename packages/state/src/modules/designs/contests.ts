@@ -2,7 +2,7 @@
  * Contests (D-8): a participant challenges the authorship of a version and deposits a bond.
  *
  *   LIVE, RETIRED → contest → CONTESTED → upheld → RETIRED, with the contester as sole author
- *                                       → dismissed or timed out → previous status
+ *                                       → dismissed, or not decided by two arbiters → previous status
  *
  * The royalties of the version's authors are withheld meanwhile, but the authors of its ancestors are still
  * paid. The arbiter is drawn from the roster (the arbiters that governance appointed), so neither side can
@@ -10,21 +10,14 @@
  *
  * A lost bond goes to the community fund, not to the design's owner. Otherwise the owner's friends could lose
  * contests on purpose, get their money back from the owner, and so raise the bond for real challengers.
+ *
+ * An undecided contest returns the bond. It doubles the next bond of the same contester only: the owner's
+ * friends must not be able to raise everyone's bond without losing their own (ADR 38).
  */
 
-import {
-  Amount,
-  boolean,
-  byteAt,
-  type Digest,
-  digestSchema,
-  Height,
-  type Id,
-  Nanos,
-  optional,
-} from "@touchmark/core";
+import { Amount, boolean, byteAt, type Digest, digestSchema, Height, type Id, Nanos } from "@touchmark/core";
 import { blocks } from "../../engine/block-ring.ts";
-import { fromNow, requireActing } from "../../engine/checks.ts";
+import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import {
@@ -33,6 +26,7 @@ import {
   contests,
   designs,
   designVersions,
+  lapsedContests,
   type Version,
   versionId,
 } from "../../records/designs.ts";
@@ -90,17 +84,31 @@ const contestUpheld = event(
   },
   named("contester"),
 );
-/** `by` is absent if the contest timed out. The bond goes to the fund. */
+/** The bond goes to the fund. */
 const contestDismissed = event(
   "design.contestDismissed",
   414,
   {
     version: versionId,
-    by: optional(acct),
+    by: acct,
     currency: currencyCode,
     bond: Amount.schema,
-    reason: optional(digestSchema),
+    reason: digestSchema,
   },
+  "members",
+);
+/** The first arbiter did not decide in time. `arbiter` replaces it. */
+const contestReassigned = event(
+  "design.contestReassigned",
+  415,
+  { version: versionId, arbiter: acct, until: Nanos.schema },
+  "members",
+);
+/** No arbiter decided. The bond returns to the contester. */
+const contestLapsed = event(
+  "design.contestLapsed",
+  416,
+  { version: versionId, contester: acct, currency: currencyCode, bond: Amount.schema },
   "members",
 );
 
@@ -110,8 +118,9 @@ const ARBITER_CANDIDATES_MAX = 16;
 const MAJOR_AUTHOR_BPS = BPS / 4;
 const BOND_DOUBLINGS_MAX = 16;
 
-export function minContestBond(baseBond: number, { dismissals }: Pick<Version, "dismissals">): number {
-  return baseBond * (1 << Math.min(dismissals, BOND_DOUBLINGS_MAX));
+/** `failures` counts the version's dismissed contests and the contester's own undecided ones. */
+export function minContestBond(baseBond: number, failures: number): number {
+  return baseBond * (1 << Math.min(failures, BOND_DOUBLINGS_MAX));
 }
 
 export const contestLapses = timer({
@@ -119,10 +128,21 @@ export const contestLapses = timer({
   number: 402,
   fields: { version: versionId },
   description:
-    "Dismiss a contest that the arbiter did not decide in time (the `contestTerm` parameter). Withheld royalties go to the authors, and the bond goes to the community fund.",
-  events: [contestDismissed],
+    "Pass a contest that its arbiter did not decide in time (the `contestTerm` parameter) to a second arbiter. If there is none, or it does not decide in time either, end the contest: the authors receive the withheld royalties and the contester gets the bond back.",
+  events: [contestReassigned, contestLapsed],
   run(ctx, { version: id }) {
-    dismiss(ctx, id, ctx.require(contests, id), undefined);
+    const record = ctx.require(contests, id);
+    const arbiter = record.isReassigned
+      ? undefined
+      : drawArbiter(ctx, ctx.require(designVersions, id), record.contester, record.arbiter);
+    if (arbiter === undefined) {
+      lapse(ctx, id, record);
+      return;
+    }
+    const until = fromNow(ctx, "contestTerm");
+    ctx.setTimer(contestLapses, until, { version: id });
+    ctx.put(contests, id, { ...record, arbiter, isReassigned: true, until });
+    ctx.emit(contestReassigned, { version: id, arbiter, until });
   },
 });
 
@@ -132,7 +152,7 @@ export const contest = operation({
   fields: { version: versionId, bond: Amount.schema, reason: digestSchema },
   who: "Any verified participant",
   description:
-    "Challenge the authorship of a version. Its royalties are withheld until an arbiter decides. The contester must be independent of the design's owner. `bond` must be at least the `contestBond` parameter, doubled for each earlier dismissed contest.",
+    "Challenge the authorship of a version. Its royalties are withheld until an arbiter decides. The contester must be independent of the design's owner. `bond` must be at least the `contestBond` parameter, doubled for each dismissed contest of the version and for each of your own that no arbiter decided.",
   codes: [...HOLDING_CODES, "BOND_TOO_LOW"],
   events: [contested],
   objects: (fields) => [fields.version],
@@ -144,16 +164,25 @@ export const contest = operation({
     check(version.status !== "CONTESTED", "WRONG_STATUS");
     const { owner } = ctx.require(designs, version.design);
     requireIndependent(ctx, contester, owner);
-    const min = minContestBond(ctx.parameter("contestBond"), version);
+    const lapses = ctx.get(lapsedContests, { version: id, contester }) ?? 0;
+    const min = minContestBond(ctx.parameter("contestBond"), version.dismissals + lapses);
     check(amount >= min, "BOND_TOO_LOW", { min });
-    const arbiter = drawArbiter(ctx, [contester, owner], version);
+    const arbiter = drawArbiter(ctx, version, contester) ?? refuse("NOT_INDEPENDENT");
     openObject(ctx, contester);
     const { currency } = version;
     const bond = takeHold(ctx, { payer: contester, currency, amount, owner: { kind: "object", id } });
     const until = fromNow(ctx, "contestTerm");
     ctx.setTimer(contestLapses, until, { version: id });
     const wasLive = version.status === "LIVE";
-    ctx.put(contests, id, { contester, arbiter, bond, royalties: undefined, wasLive, until });
+    ctx.put(contests, id, {
+      contester,
+      arbiter,
+      isReassigned: false,
+      bond,
+      royalties: undefined,
+      wasLive,
+      until,
+    });
     ctx.put(designVersions, id, { ...version, status: "CONTESTED" });
     ctx.emit(contested, { version: id, contester, arbiter, currency, bond: amount, reason, until });
   },
@@ -165,7 +194,13 @@ export const contest = operation({
  * candidates. This limit is needed because an owner can name anyone as an author, and could choose authors
  * that rule out every arbiter except a friend.
  */
-function drawArbiter(ctx: Context, sides: readonly Id<"acct">[], { authors }: Version): Id<"acct"> {
+function drawArbiter(
+  ctx: Context,
+  { design, authors }: Version,
+  contester: Id<"acct">,
+  replaced?: Id<"acct">,
+): Id<"acct"> | undefined {
+  const sides = [contester, ctx.require(designs, design).owner];
   const roster = ctx.require(arbiterRoster, SINGLETON_KEY);
   const { hash } = ctx.get(blocks, Height.of(ctx.height - 1)) ?? { hash: ctx.cause };
   const first = byteAt(hash, 0) % roster.length;
@@ -175,12 +210,12 @@ function drawArbiter(ctx: Context, sides: readonly Id<"acct">[], { authors }: Ve
   const eligible = drawn.filter((it) => {
     const participant = ctx.require(participants, it);
     const isArbiter = participant.status === "VERIFIED" && hasRole(participant, "arbiter", ctx.now);
-    return isArbiter && isIndependentOfAll(it, sides);
+    return isArbiter && !isSameId(it, replaced) && isIndependentOfAll(it, sides);
   });
   const majorAuthors = authors.filter((it) => it.bps >= MAJOR_AUTHOR_BPS).map((it) => it.payee);
   const impartial = eligible.filter((it) => isIndependentOfAll(it, majorAuthors));
   const [arbiter] = 2 * impartial.length >= eligible.length ? impartial : eligible;
-  return arbiter ?? refuse("NOT_INDEPENDENT");
+  return arbiter;
 }
 
 export const resolve = operation({
@@ -225,18 +260,28 @@ function uphold(ctx: Context, id: Id<"vers">, record: Contest, reason: Digest): 
   ctx.emit(contestUpheld, { version: id, contester, currency: version.currency, amount, reason });
 }
 
-/** `reason` is undefined when the contest timed out. */
-function dismiss(ctx: Context, id: Id<"vers">, record: Contest, reason: Digest | undefined): void {
+function dismiss(ctx: Context, id: Id<"vers">, record: Contest, reason: Digest): void {
+  const { currency, left: bond } = ctx.require(holds, record.bond);
+  postHold(ctx, record.bond, fundAccount(ctx), bond);
   const version = ctx.require(designVersions, id);
-  const { bond: hold, royalties, wasLive, arbiter } = record;
-  const { currency, left: bond } = ctx.require(holds, hold);
-  postHold(ctx, hold, fundAccount(ctx), bond);
-  if (royalties !== undefined) payWithheldRoyalties(ctx, royalties, version);
-  const status = wasLive ? "LIVE" : "RETIRED";
-  ctx.put(designVersions, id, { ...version, dismissals: version.dismissals + 1, status });
+  restore(ctx, id, record, { ...version, dismissals: version.dismissals + 1 });
+  ctx.emit(contestDismissed, { version: id, by: record.arbiter, currency, bond, reason });
+}
+
+function lapse(ctx: Context, id: Id<"vers">, record: Contest): void {
+  const key = { version: id, contester: record.contester };
+  const bond = releaseHold(ctx, record.bond);
+  ctx.put(lapsedContests, key, (ctx.get(lapsedContests, key) ?? 0) + 1);
+  const version = ctx.require(designVersions, id);
+  restore(ctx, id, record, version);
+  ctx.emit(contestLapsed, { ...key, currency: version.currency, bond });
+}
+
+/** Ends a contest that was not upheld. The version gets its previous status back. */
+function restore(ctx: Context, id: Id<"vers">, record: Contest, version: Version): void {
+  if (record.royalties !== undefined) payWithheldRoyalties(ctx, record.royalties, version);
+  ctx.put(designVersions, id, { ...version, status: record.wasLive ? "LIVE" : "RETIRED" });
   endContest(ctx, id, record);
-  const by = reason === undefined ? undefined : arbiter;
-  ctx.emit(contestDismissed, { version: id, by, currency, bond, reason });
 }
 
 function payWithheldRoyalties(ctx: Context, royalties: Id<"hold">, version: Version): void {

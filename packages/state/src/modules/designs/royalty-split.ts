@@ -53,10 +53,12 @@ export const royaltiesWithheld = event(
   },
 );
 
-export type Derivation = Pick<Version, "parents" | "depth">;
+export type Derivation = Pick<Version, "parents" | "depth" | "currency">;
 
 interface Ancestor extends Derivation {
   readonly version: Id<"vers">;
+  /** The least share of the price that this version must receive. */
+  readonly remixBps: number;
 }
 
 export function depthOf(parents: readonly Pick<Version, "depth">[]): number {
@@ -69,6 +71,9 @@ export function depthOf(parents: readonly Pick<Version, "depth">[]): number {
  * Splits the price among the version and its ancestors. Descendants are processed before their parents, so
  * each version is visited once, after all of its income is known (ADR 19). Refuses with PARENT_TERMS_UNMET if
  * the price does not cover the ancestors' minimums.
+ *
+ * An ancestor that receives less than its `remixBps` of the price gets the difference from the priced version.
+ * Otherwise a remixer could put an empty version in between and give that version no share (ADR 38).
  */
 export function computePayoutTable(
   state: StateView,
@@ -77,10 +82,18 @@ export function computePayoutTable(
   price: Amount,
 ): readonly Payout[] {
   const incoming = new Map([[bytesToKey(version), price]]);
-  return lineageOf(state, { version, ...derivation }).map((it) => {
-    const amount = must(incoming.get(bytesToKey(it.version)), "the income of a version in the lineage");
-    return { version: it.version, amount: creditParents(incoming, it.parents, amount) };
+  let shortfalls = 0;
+  const table = lineageOf(state, { ...derivation, version, remixBps: 0 }).map((it) => {
+    check(it.remixBps === 0 || it.currency === derivation.currency, "CURRENCY_MISMATCH");
+    const received = must(incoming.get(bytesToKey(it.version)), "the income of a version in the lineage");
+    const share = Number((BigInt(price) * BigInt(it.remixBps)) / BigInt(BPS));
+    const income = Amount.of(Math.max(received, share));
+    shortfalls += income - received;
+    return { version: it.version, amount: creditParents(incoming, it.parents, income) };
   });
+  const own = must(table[0], "the priced version's payout").amount - shortfalls;
+  check(own >= 0, "PARENT_TERMS_UNMET", { amount: price, missing: -own });
+  return table.with(0, { version, amount: Amount.of(own) });
 }
 
 /** The version and its ancestors, with every version listed before its parents. */
@@ -91,8 +104,7 @@ function lineageOf(state: StateView, first: Ancestor): readonly Ancestor[] {
       const name = bytesToKey(version);
       if (visited.has(name)) continue;
       if (visited.size > ANCESTORS_MAX) refuse("LINEAGE_TOO_LARGE", { ancestors: visited.size });
-      const { parents: grandparents, depth } = must(state.get(designVersions, version), "the parent version");
-      visited.set(name, { version, parents: grandparents, depth });
+      visited.set(name, { ...must(state.get(designVersions, version), "the parent version"), version });
     }
   }
   return [...visited.values()].sort((a, b) => b.depth - a.depth || compareBytes(a.version, b.version));

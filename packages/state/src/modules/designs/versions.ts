@@ -113,7 +113,7 @@ const versionFields = {
 type VersionFields = TupleOf<typeof versionFields>;
 
 const VERSION_PRECONDITIONS =
-  "Requires the designer role and a `design.claim` for the content that is more than one second old. Author shares must total 10,000 basis points, and `price` must cover what the parent versions charge.";
+  "Requires the designer role and a `design.claim` for the content that is more than one second old. Author shares must total 10,000 basis points, and `price` must cover what the version's ancestors charge.";
 const VERSION_CODES: readonly RefusalCode[] = [
   "CLAIM_TOO_RECENT",
   "INVALID_SHARES",
@@ -168,7 +168,7 @@ function addVersion(ctx: Context, design: Id<"dsgn">, id: Id<"vers">, fields: Ve
   const claimedAt = consumeClaim(ctx, id, { contentDigest, salt });
   const authors = registerAuthors(ctx, fields);
   const { parents, depth, parentsMinIn } = resolveParents(ctx, fields);
-  const table = computePayoutTable(ctx, id, { parents, depth }, price);
+  const table = computePayoutTable(ctx, id, { parents, depth, currency }, price);
   const record = ctx.require(designs, design);
   const seq = record.seq + 1;
   const previous = record.seq === 0 ? undefined : record.head;

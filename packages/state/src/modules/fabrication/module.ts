@@ -74,7 +74,7 @@ import {
   started,
   stepRecorded,
 } from "../job-lifecycle/transitions.ts";
-import { feePaid, findLiveKit } from "../kits/module.ts";
+import { feePaid, findLiveKit, recordSettingsUse } from "../kits/module.ts";
 import {
   isLicenceFree,
   licenceCovers,
@@ -155,6 +155,7 @@ const open = operation({
     reserveLots(ctx, ctx.require(designVersions, version), lots);
     openObject(ctx, maker);
     adjustJobCount(ctx, machine, 1);
+    recordSettingsUse(ctx, settingsDigest);
     ctx.setTimer(JOB_OVERDUE, dueBy, { job });
     const royaltyHold = purpose.kind === "stock" ? holdRoyalties(ctx, job, plan, qty) : undefined;
     ctx.put(jobs, job, {
@@ -210,10 +211,12 @@ function planOfOrder(ctx: Context, id: Id<"ordr">, settings: Digest): Plan {
   return { order: id, version, priceSeq, currency, table, kit, fee, licence: order.licence };
 }
 
-/** Omitting a kit from the order does not avoid its fee, unless the kit was published after the order. */
-function requireNoKitFeeOwed(ctx: Context, { terms, placedAt }: Order, settings: Digest): void {
+/** Omitting a kit from the order does not avoid its fee, unless the price was fixed before the kit existed. */
+function requireNoKitFeeOwed(ctx: Context, { terms, placedAt, committedAt }: Order, settings: Digest): void {
   const kit = findLiveKit(ctx, terms.version, settings);
-  check(kit === undefined || ctx.require(kits, kit).publishedAt > placedAt, "KIT_MISMATCH");
+  // A bid or a firm offer fixes the price before the order is placed.
+  const pricedAt = committedAt !== undefined && committedAt < placedAt ? committedAt : placedAt;
+  check(kit === undefined || ctx.require(kits, kit).publishedAt >= pricedAt, "KIT_MISMATCH");
 }
 
 function reserveLicence(

@@ -5,14 +5,24 @@
  *   publish → LIVE → retire → RETIRED
  */
 
-import { Amount, type Digest, digestSchema, type Id, idSchema, integer, must, text } from "@touchmark/core";
+import {
+  Amount,
+  type Digest,
+  digestSchema,
+  equalBytes,
+  type Id,
+  idSchema,
+  integer,
+  must,
+  text,
+} from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, type Module, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { type Job, jobs } from "../../records/fabrication.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct, machines, participants } from "../../records/identity.ts";
-import { type Kit, kitId, kitSettings, kits } from "../../records/kits.ts";
+import { type Kit, kitId, kitSettings, kits, settingsAuthors } from "../../records/kits.ts";
 import { holds } from "../../records/payments.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { named } from "../../store/visibility.ts";
@@ -49,8 +59,8 @@ const publish = operation({
   fields: { job: idSchema("job"), reportDigest: digestSchema, fee: Amount.schema },
   who: "A maker",
   description:
-    "Publish the settings of a completed test job as a kit with a per-unit fee. The job needs a passed inspection and no failed one, and no other kit for the version may have the same settings.",
-  codes: ["TEST_NOT_PASSED"],
+    "Publish the settings of a completed test job as a kit with a per-unit fee. The job needs a passed inspection and no failed one, you must be the first maker that used the settings in a job, and no other kit for the version may have them.",
+  codes: ["TEST_NOT_PASSED", "SETTINGS_COPIED"],
   events: [published],
   objects: (fields) => [fields.job],
   since: 1,
@@ -63,6 +73,7 @@ const publish = operation({
     const settings = { version, settingsDigest };
     // Settings of a retired kit cannot be republished. They are now free, and nobody may charge for them.
     check(ctx.get(kitSettings, settings) === undefined, "DUPLICATE");
+    check(equalBytes(ctx.require(settingsAuthors, settingsDigest), author), "SETTINGS_COPIED");
     openObject(ctx, author);
     const kit = ctx.newId("kit");
     const { model: machineModel } = ctx.require(machines, job.machine);
@@ -73,6 +84,14 @@ const publish = operation({
     ctx.emit(published, { kit, ...summary });
   },
 });
+
+/**
+ * Records the acting maker as the author of settings that no job has used yet. A job shows its settings digest,
+ * so a rival could otherwise copy the digest into a test job, publish first and charge the real author.
+ */
+export function recordSettingsUse(ctx: Context, settings: Digest): void {
+  if (ctx.get(settingsAuthors, settings) === undefined) ctx.put(settingsAuthors, settings, ctx.acting);
+}
 
 function requirePassedTestJob(ctx: Context, id: Id<"job">): Job {
   const job = ctx.require(jobs, id);

@@ -84,12 +84,13 @@ function licensorOf(ctx: Context, { subject }: Pick<Licence, "subject">): Id<"ac
   return ctx.require(designs, ctx.require(designVersions, subject.id).design).owner;
 }
 
-type NewLicence = Omit<Licence, "used" | "reserved" | "status">;
+type NewLicence = Omit<Licence, "used" | "reserved" | "keyDeliveredAt" | "status">;
 
 function addLicence(ctx: Context, licence: NewLicence): void {
   const { subject, grantor, grantee, taken, quota, until } = licence;
   check(until <= fromNow(ctx, "deadlineMax"), "DEADLINE_OUT_OF_BOUNDS");
-  const record: Licence = { ...licence, used: 0, reserved: 0, status: "ACTIVE" };
+  const keyDeliveredAt = licence.wrappedKey === undefined ? undefined : ctx.now;
+  const record: Licence = { ...licence, used: 0, reserved: 0, keyDeliveredAt, status: "ACTIVE" };
   openObject(ctx, creatorOf(record));
   const id = ctx.newId("licn");
   ctx.setTimer(licenceExpires, until, { licence: id });
@@ -201,7 +202,7 @@ const deliver = operation({
     const licence = requireActiveLicence(ctx, id);
     requireActing(ctx, licensorOf(ctx, licence));
     check(ctx.now <= licence.until, "DEADLINE_PASSED");
-    ctx.put(licences, id, { ...licence, wrappedKey: key });
+    ctx.put(licences, id, { ...licence, wrappedKey: key, keyDeliveredAt: licence.keyDeliveredAt ?? ctx.now });
     ctx.emit(keyDelivered, { licence: id, grantee: licence.grantee });
   },
 });

@@ -169,6 +169,7 @@ const NEW_ORDER = {
   bond: undefined,
   licence: undefined,
   quota: 0,
+  committedAt: undefined,
   jobs: [],
   units: [],
   received: [],
@@ -191,13 +192,15 @@ interface OrderSources {
   readonly offer?: Id<"offr"> | undefined;
   /** Set for the winning bid of an RFQ, whose licence was validated when the bid was made. */
   readonly isAward?: true;
+  /** The time of the bid or firm offer that binds the maker. Without it, the maker must still accept. */
+  readonly committedAt?: Nanos | undefined;
 }
 
 /** Creates an ACCEPTED or PLACED order. The caller must validate the terms and declare the event `placed`. */
 export function openOrder(
   ctx: Context,
   terms: Terms,
-  { budget, offer, accepted, ...makerSources }: OrderSources & { readonly accepted: boolean },
+  { budget, offer, ...makerSources }: OrderSources = {},
 ): Id<"ordr"> {
   const id = ctx.newId("ordr");
   const { buyer, maker, currency, qty } = terms;
@@ -211,7 +214,8 @@ export function openOrder(
     until: terms.acceptBy,
     status: "PLACED",
   };
-  const acceptedFields = accepted ? commitMaker(ctx, id, order, makerSources) : {};
+  const acceptedFields =
+    makerSources.committedAt === undefined ? {} : commitMaker(ctx, id, order, makerSources);
   addOrder(ctx, id, { ...order, ...acceptedFields });
   const { version, unitPrice, dueAt } = terms;
   ctx.emit(placed, { order: id, buyer, maker, version, currency, unitPrice, qty, escrow, dueAt, offer });
@@ -223,8 +227,8 @@ function commitMaker(
   ctx: Context,
   id: Id<"ordr">,
   { terms }: Pick<Order, "terms">,
-  { deposit, licence, isAward }: Pick<OrderSources, "deposit" | "licence" | "isAward">,
-): Pick<Order, "bond" | "licence" | "quota" | "until" | "status"> {
+  { deposit, licence, isAward, committedAt }: Omit<OrderSources, "budget" | "offer">,
+): Pick<Order, "bond" | "licence" | "quota" | "committedAt" | "until" | "status"> {
   const { maker, version, currency, qty } = terms;
   const request = { maker, version, order: id, test: false, isAward };
   if (licence !== undefined) reserveQuota(ctx, licence, request, qty);
@@ -232,6 +236,7 @@ function commitMaker(
     bond: holdForOrder(ctx, id, { payer: maker, currency, amount: terms.bond, from: deposit }),
     licence,
     quota: licence === undefined ? 0 : qty,
+    committedAt,
     until: finalDeadline(terms),
     status: "ACCEPTED",
   };
@@ -258,7 +263,7 @@ export const place = operation({
     const price = priceOf(ctx, { ...agreement, kit });
     const terms = { ...agreement, ...price, buyer: ctx.acting, maker, unitPrice, acceptBy, dueAt };
     checkPlacement(ctx, terms);
-    openOrder(ctx, terms, { accepted: false });
+    openOrder(ctx, terms);
   },
 });
 
@@ -278,7 +283,7 @@ export const accept = operation({
     requireActing(ctx, order.terms.maker);
     requireRole(ctx, ctx.acting, "maker");
     checkIndependenceOnAccept(ctx, ctx.acting, order.terms);
-    changeOrder(ctx, id, commitMaker(ctx, id, order, { licence }));
+    changeOrder(ctx, id, commitMaker(ctx, id, order, { licence, committedAt: ctx.now }));
   },
 });
 
@@ -421,7 +426,7 @@ export const publish = operation({
     // Each order will debit a bond from the maker later, when no session's spending limit can be applied.
     if (firm && agreement.bond > 0) requireOwnKey(ctx);
     const submitted = { agreement, kit, licence, machineModel, region, unitPrice, leadTime, firm, until };
-    const offer = { ...submitted, maker, qtyLeft: qty, status: "OPEN" } as const;
+    const offer = { ...submitted, maker, qtyLeft: qty, publishedAt: ctx.now, status: "OPEN" } as const;
     const terms = termsOf(ctx, offer, { buyer: maker, qty: 1, configDigest: undefined });
     checkTerms(ctx, terms);
     const { version, currency } = agreement;
@@ -489,7 +494,7 @@ export const take = operation({
     openOrder(ctx, terms, {
       licence: offer.firm ? offer.licence : undefined,
       offer: id,
-      accepted: offer.firm,
+      committedAt: offer.firm ? offer.publishedAt : undefined,
     });
     // Only an order on a firm offer reduces the quantity on offer. Other orders can be withdrawn for free, so
     // a rival could use them to empty the offer.

@@ -11,13 +11,16 @@ import {
   digestSchema,
   equalBytes,
   type Id,
+  must,
   type Nanos,
 } from "@touchmark/core";
 import { fromNow, includesId, requireActing } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { certificates, unitCertificates } from "../../records/certification.ts";
+import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
+import { licences } from "../../records/licences.ts";
 import { lots } from "../../records/materials.ts";
 import {
   type Order,
@@ -34,6 +37,7 @@ import { certificateStatus } from "../certification/standing.ts";
 import { postRoyalties } from "../designs/royalty-split.ts";
 import { isIndependent } from "../identity/guards.ts";
 import { postKitFee } from "../kits/module.ts";
+import { isLicenceFree } from "../licences/module.ts";
 import { fundAccount } from "../payments/money.ts";
 import { recordOrderOutcome } from "../reputation/counters.ts";
 import {
@@ -257,15 +261,29 @@ export const productionEnds = timer({
   ...TIMERS.productionEnds,
   number: 611,
   description:
-    "Cancel an order that has not shipped by `dueAt` plus the grace period `lateMax`. The buyer receives a refund and the maker's bond. If the order is in transit, or a third party blocked shipping, open a dispute instead.",
+    "Cancel an order that has not shipped by `dueAt` plus the grace period `lateMax`. The buyer receives a refund and the maker's bond. If the order is in transit, a third party blocked shipping, or the design's owner may have withheld the licence or its key, open a dispute instead.",
   events: [...CANCELLATION_EVENTS, disputed],
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
     const isBlocked = order.status === "READY" && isBlockedByThirdParty(shippingObstacles(ctx, order));
-    if (order.status === "SHIPPED" || isBlocked) openDispute(ctx, id);
+    if (order.status === "SHIPPED" || isBlocked || mayLackLicence(ctx, order)) openDispute(ctx, id);
     else cancelForDefault(ctx, id);
   },
 });
+
+/**
+ * A-11: whether the design's owner may have kept the maker from starting. The owner can be the buyer or its
+ * friend, and the ledger cannot check that a delivered key works, so an arbiter must decide (ADR 38). A maker
+ * that had the key before it committed could check it, and a maker that opened a job declared itself ready.
+ */
+function mayLackLicence(ctx: Context, { status, terms, licence, committedAt }: Order): boolean {
+  if (status !== "ACCEPTED") return false;
+  const version = ctx.require(designVersions, terms.version);
+  if (isLicenceFree(version)) return false;
+  const keyAt = licence === undefined ? undefined : ctx.require(licences, licence).keyDeliveredAt;
+  if (keyAt !== undefined && keyAt < must(committedAt, "the time at which the maker committed")) return false;
+  return isIndependent(ctx, ctx.require(designs, version.design).owner, terms.maker, ctx.now);
+}
 
 /** A-10: the maker forfeits its bond. It keeps the units it made, with their royalties still due. */
 function cancelForDefault(ctx: Context, id: Id<"ordr">): void {

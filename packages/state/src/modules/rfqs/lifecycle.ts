@@ -187,10 +187,10 @@ export function termsOfBid(rfq: Rfq, { bidder, resources, feeSeq, fee }: Bid, qu
 /** Creates the order. It replaces the RFQ among the buyer's open objects, so the limit cannot block it. */
 export function placeOrderForBid(ctx: Context, rfq: Rfq, bid: Bid, quote: Quote): Id<"ordr"> {
   const { budget, buyer } = rfq;
-  const { deposit, bidder, resources } = bid;
+  const { deposit, bidder, resources, priorityAt: committedAt } = bid;
   closeObject(ctx, buyer);
   requireRole(ctx, bidder, "maker");
-  const sources = { budget, deposit, licence: resources.licence, isAward: true, accepted: true } as const;
+  const sources = { budget, deposit, licence: resources.licence, isAward: true, committedAt } as const;
   return openOrder(ctx, termsOfBid(rfq, bid, quote), sources);
 }
 

@@ -52,20 +52,30 @@ describe("D-8 contests", () => {
     fixture.expectInvariants();
   });
 
-  test("D-8 the arbiter can rule at the exact deadline, after which the contest is dismissed automatically", () => {
+  test("D-8 the arbiter can rule at the exact deadline, after which only a second arbiter can", () => {
     for (const late of [0n, 1n]) {
       const fixture = new DesignFixture();
       const version = fixture.register("Ben");
       const arbiter = fixture.contest(version);
       const { until } = must(fixture.ledger.view.get(contests, version), "a contest");
+      const uphold = fixture.resolveOp(version, true);
       const at = addNanos(until, Duration.of(late));
-      expect(fixture.codeAt(at, arbiter, fixture.resolveOp(version, true))).toBe(
-        late === 0n ? "ok" : "NOT_FOUND",
-      );
-      expect(fixture.version(version).status).toBe(late === 0n ? "RETIRED" : "LIVE");
-      expect(free(fixture.ledger, "Fund")).toBe(late === 0n ? 0 : 1_000);
+      expect(fixture.codeAt(at, arbiter, uphold)).toBe(late === 0n ? "ok" : "NOT_YOURS");
+      const second = arbiter === "Arb" ? "Backup" : "Arb";
+      expect(fixture.code(second, uphold)).toBe(late === 0n ? "NOT_FOUND" : "ok");
+      expect([fixture.version(version).status, free(fixture.ledger, "Fund")]).toEqual(["RETIRED", 0]);
       fixture.expectInvariants();
     }
+  });
+
+  test("D-8 an undecided contest pays the withheld royalties to the authors, not to the contester", () => {
+    const fixture = new RoyaltyFixture();
+    const version = fixture.register("Ben", { price: 100 });
+    fixture.contest(version);
+    expect(fixture.sendStub("Mia", { kind: "stub.pay", version, units: 2 })).toBe("ok");
+    fixture.ledger.wait(61n * DAY);
+    expect(["Ben", "Cy", "Fund"].map((it) => free(fixture.ledger, it))).toEqual([200, 100_000, 0]);
+    fixture.expectInvariants();
   });
 
   test("D-8 contesting a retired version does not make it available again", () => {
@@ -82,7 +92,7 @@ describe("D-8 contests", () => {
     expect(fixture.code("Mia", take)).toBe("WRONG_STATUS");
     fixture.contest(version);
     expect(fixture.code("Mia", take)).toBe("WRONG_STATUS");
-    fixture.ledger.wait(31n * DAY);
+    fixture.ledger.wait(61n * DAY);
     expect(fixture.version(version).status).toBe("RETIRED");
     fixture.expectInvariants();
   });

@@ -2,6 +2,7 @@ import { addNanos, DAY, type Digest, Duration, type Id, toId } from "@touchmark/
 import type { Named } from "../../../src/engine/registry.ts";
 import { type Job, jobs } from "../../../src/records/fabrication.ts";
 import { machines } from "../../../src/records/identity.ts";
+import { settingsAuthors } from "../../../src/records/kits.ts";
 import { type Order, orders } from "../../../src/records/orders.ts";
 import { codeOf, type LedgerOptions } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
@@ -39,6 +40,8 @@ export class RoyaltyFixture extends DesignFixture {
       offer: undefined,
       status: "ACTIVE",
     });
+    if (ledger.view.get(settingsAuthors, settingsDigest) === undefined)
+      ledger.plant(settingsAuthors, settingsDigest, maker);
     const job = toId("job", new Uint8Array(20).fill(this.entities));
     const { priceSeq, currency, table } = this.version(version);
     const unset = {
@@ -118,7 +121,13 @@ export class RoyaltyFixture extends DesignFixture {
       isInspectionPaid: false,
     };
     const made = { quota: 0, jobs: [], units: [], received: [] };
-    const initial = { placedAt: ledger.now, until: undefined, ...made, status: "ACCEPTED" } as const;
+    const initial = {
+      placedAt: ledger.now,
+      committedAt: ledger.now,
+      until: undefined,
+      ...made,
+      status: "ACCEPTED",
+    } as const;
     ledger.plant(orders, id, { terms, ...unset, ...undelivered, ...undisputed, ...initial, ...changes });
     return id;
   }

@@ -1,7 +1,8 @@
-import { bytesToHex, Prng, toId } from "@touchmark/core";
+import { bytesToHex, must, Prng, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { splitAmongAuthors } from "../../../src/modules/designs/royalty-split.ts";
 import { DEPTH_MAX, designVersions } from "../../../src/records/designs.ts";
+import { currencies } from "../../../src/records/payments.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { amount } from "../../support/money.ts";
 import { type Ancestor, payoutsOf } from "../../walk/oracle/payouts.ts";
@@ -39,6 +40,40 @@ describe("D-4 hand-computed payout tables", () => {
       bps: byte === 1 ? 3_334 : 3_333,
     }));
     expect(splitAmongAuthors({ authors }, amount(116)).map((it) => it.amount)).toEqual([39, 39, 38]);
+  });
+});
+
+describe("D-3 the shares of distant ancestors", () => {
+  function behindEmptyVersion(fixture: DesignFixture) {
+    const original = fixture.register("Ada", { remixBps: 3_000 });
+    return { original, empty: fixture.register("Ben", { parents: [{ version: original, bps: 3_000 }] }) };
+  }
+
+  test("D-4 the priced version pays an ancestor's shortfall, and the version in between keeps its part", () => {
+    const fixture = new DesignFixture();
+    const { original, empty } = behindEmptyVersion(fixture);
+    const remix = fixture.register("Ben", { price: 1_000, parents: [{ version: empty, bps: 2_000 }] });
+    expect([remix, empty, original].map((it) => fixture.payoutTo(remix, it))).toEqual([560, 140, 300]);
+    fixture.expectInvariants();
+  });
+
+  test("D-4 passing the whole price to a second empty version is refused", () => {
+    const fixture = new DesignFixture();
+    const second = fixture.register("Ben", {
+      parents: [{ version: behindEmptyVersion(fixture).empty, bps: 0 }],
+    });
+    const remix = fixture.registerOp("Ben", { price: 1_000, parents: [{ version: second, bps: 10_000 }] });
+    expect(fixture.code("Ben", remix)).toBe("PARENT_TERMS_UNMET");
+  });
+
+  test("D-3 changing the currency after an empty version is refused", () => {
+    const fixture = new DesignFixture();
+    const { ledger } = fixture;
+    ledger.plant(currencies, "USD", must(ledger.view.get(currencies, "EUR"), "the currency"));
+    const parents = [{ version: behindEmptyVersion(fixture).empty, bps: 0 }];
+    expect(fixture.code("Ben", fixture.registerOp("Ben", { currency: "USD", parents }))).toBe(
+      "CURRENCY_MISMATCH",
+    );
   });
 });
 
@@ -92,13 +127,20 @@ describe("D-4 payout tables compared with the reference model", () => {
       const parents = drawParents(prng, fixture);
       const price = prng.pick([0, 1, 7, 100, 349, 1_000, 99_991, 2 ** 40 + 1]);
       const remixFloor = prng.pick([0, 0, 0, 1, 5, 50]);
+      const remixBps = prng.pick([0, 0, 1, 500, 1_500]);
       const forebears = parents.map(({ version, bps }) => {
-        const { minIn } = fixture.version(version);
-        return { name: bytesToHex(version), bps: BigInt(bps), minimum: BigInt(minIn) };
+        const parent = fixture.version(version);
+        return {
+          name: bytesToHex(version),
+          bps: BigInt(bps),
+          minimum: BigInt(parent.minIn),
+          remixBps: BigInt(parent.remixBps),
+        };
       });
       const expected = payoutsOf((name) => family.get(name) ?? forebears, NEW, BigInt(price));
-      const registration = fixture.registerOp("Ada", { price, remixFloor, parents });
-      if (expected === undefined) {
+      const registration = fixture.registerOp("Ada", { price, remixFloor, remixBps, parents });
+      const isShareTooLow = forebears.some((it) => it.bps < it.remixBps);
+      if (expected === undefined || isShareTooLow) {
         expect(fixture.code("Ada", registration)).toBe("PARENT_TERMS_UNMET");
         refused++;
         continue;

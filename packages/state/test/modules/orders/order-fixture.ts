@@ -131,6 +131,7 @@ export class OrderFixture {
       scrapLeft: 0,
       testLeft: 0,
       wrappedKey: undefined,
+      keyDeliveredAt: undefined,
       until: this.after(30n * DAY),
       status: "ACTIVE",
       ...change,

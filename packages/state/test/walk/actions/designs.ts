@@ -165,7 +165,7 @@ function contest(world: World): WalkAction | undefined {
   const found = world.pickLikely(designVersions, (it) => it.status !== "CONTESTED");
   if (found === undefined) return undefined;
   const [version, record] = found;
-  const minBond = minContestBond(world.parameter("contestBond"), record);
+  const minBond = minContestBond(world.parameter("contestBond"), record.dismissals);
   const funded = world.pickLikely(
     balances,
     (it, key) => it.free >= minBond && key.currency === record.currency,

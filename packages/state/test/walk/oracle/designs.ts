@@ -1,4 +1,5 @@
 /** D-4, D-6 to D-8: the oracle's model of design royalties, sales and contests. */
+import type { Named } from "../../../src/engine/registry.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import { show } from "./encoding.ts";
 import type { Model, ModelVersion, OracleContext } from "./model.ts";
@@ -42,6 +43,7 @@ function addVersion(ctx: OracleContext, op: OpOf<"design.register" | "design.rev
     name,
     bps,
     minimum: versionRecord.minimum,
+    remixBps: versionRecord.remixBps,
   }));
   const parentMinimum = ancestors.reduce((sum, it) => sum + it.minimum, 0n);
   const [ownMinimum, price] = [BigInt(op.remixFloor), BigInt(op.price)];
@@ -175,7 +177,10 @@ function contest(ctx: OracleContext, op: OpOf<"design.contest">): Effect {
   const versionRecord = model.versions.get(id);
   if (versionRecord === undefined) return undefined;
   const { currency } = versionRecord;
-  const doublings = Math.min(model.dismissals.get(id) ?? 0, DOUBLINGS_MAX);
+  const doublings = Math.min(
+    (model.dismissals.get(id) ?? 0) + (model.lapses.get(`${id} ${contester}`) ?? 0),
+    DOUBLINGS_MAX,
+  );
   ctx.check(amount >= ctx.parameter("contestBond") * 2n ** BigInt(doublings), "BOND_TOO_LOW");
   checkNotClosed(ctx);
   checkDebit(ctx, contester, currency, amount);
@@ -184,7 +189,7 @@ function contest(ctx: OracleContext, op: OpOf<"design.contest">): Effect {
     const holdRecord = { payer: contester, currency, left: amount, until: undefined };
     const bond = createHold(ctx, { ...holdRecord, owner: { kind: "object", id } });
     const until = ctx.now + ctx.parameter("contestTerm");
-    model.contests.set(id, { contester, bond, royalties: undefined, until });
+    model.contests.set(id, { contester, bond, royalties: undefined, isReassigned: false, until });
     model.setTimer("design.contestLapses", until, id);
   };
 }
@@ -269,8 +274,23 @@ export function expireDesignOffer(ctx: OracleContext, design: string): void {
   endOffer(ctx.model, design);
 }
 
-/** The arbiter did not decide in time. */
-export function lapseContest(ctx: OracleContext, id: string): void {
-  ctx.check(ctx.model.contests.has(id), "NOT_FOUND");
-  dismiss(ctx, id);
+/** The arbiter did not decide in time. The events say whether a second arbiter was found. */
+export function lapseContest(ctx: OracleContext, id: string, events: readonly Named[]): void {
+  const { model } = ctx;
+  const record = model.contests.get(id);
+  ctx.check(record !== undefined, "NOT_FOUND");
+  if (record === undefined) return;
+  if (!record.isReassigned && events.some((it) => it.kind === "design.contestReassigned")) {
+    const until = ctx.now + ctx.parameter("contestTerm");
+    model.contests.set(id, { ...record, isReassigned: true, until });
+    model.setTimer("design.contestLapses", until, id);
+    return;
+  }
+  const bond = model.holds.get(record.bond);
+  if (bond !== undefined) refundHold(ctx, record.bond, bond);
+  if (record.royalties !== undefined)
+    distributeHold(model, record.royalties, model.versions.get(id)?.authors ?? []);
+  const key = `${id} ${record.contester}`;
+  model.lapses.set(key, (model.lapses.get(key) ?? 0) + 1);
+  endContest(model, id);
 }

@@ -154,6 +154,7 @@ export interface ModelContest {
   readonly contester: string;
   readonly bond: string;
   readonly royalties: string | undefined;
+  readonly isReassigned: boolean;
   readonly until: bigint;
 }
 
@@ -195,6 +196,8 @@ export class Model {
   designOwners = new Map<string, string>();
   designOffers = new Map<string, DesignOffer>();
   contests = new Map<string, ModelContest>();
+  /** The number of undecided contests per version and contester. */
+  lapses = new Map<string, number>();
   /** The number of dismissed contests per version. */
   dismissals = new Map<string, number>();
   jobs = new Map<string, ModelJob>();
@@ -240,6 +243,7 @@ export class Model {
     copy.designOwners = new Map(this.designOwners);
     copy.designOffers = new Map(this.designOffers);
     copy.contests = new Map(this.contests);
+    copy.lapses = new Map(this.lapses);
     copy.dismissals = new Map(this.dismissals);
     copy.jobs = new Map(this.jobs);
     copy.orderCharges = new Map(this.orderCharges);

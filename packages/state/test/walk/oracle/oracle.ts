@@ -383,7 +383,7 @@ export class Oracle {
     );
     this.check(isFirst, `L-10 ${next?.kind} of ${next?.entity} should have run first`, receipt);
     this.model.cancelTimer(timer.kind, entity);
-    this.fireTimer(ctx, timer.kind, entity);
+    this.fireTimer(ctx, timer.kind, entity, events);
     this.follow(ctx, events, []);
     this.check(ctx.isValid(), "the timer's entity does not exist", receipt);
     this.checkEvents(`${timer.kind} due ${due}`, ctx.events, events);
@@ -395,10 +395,15 @@ export class Oracle {
     for (const it of violations) this.report(it);
   }
 
-  private fireTimer(ctx: OracleContext, kind: keyof typeof TIMERS, entity: string): void {
+  private fireTimer(
+    ctx: OracleContext,
+    kind: keyof typeof TIMERS,
+    entity: string,
+    events: readonly Named[],
+  ): void {
     if (kind === "lot.offerExpires") expireLotOffer(ctx, entity);
     else if (kind === "design.offerExpires") expireDesignOffer(ctx, entity);
-    else if (kind === "design.contestLapses") lapseContest(ctx, entity);
+    else if (kind === "design.contestLapses") lapseContest(ctx, entity, events);
     else if (kind === "job.overdue") endJob(ctx, entity);
     else if (kind === "programme.lapses" || kind === "programme.ends") expireProgramme(ctx, kind, entity);
     else expireHold(ctx, kind, entity);

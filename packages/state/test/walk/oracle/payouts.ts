@@ -6,6 +6,8 @@ export interface Ancestor {
   readonly bps: bigint;
   /** The minimum that this parent receives, regardless of its share. */
   readonly minimum: bigint;
+  /** The share of the price that this parent receives, however distant the priced version is. */
+  readonly remixBps: bigint;
 }
 
 /** Looks up a version's parents by name. */
@@ -41,6 +43,7 @@ export function payoutsOf(
 ): ReadonlyMap<string, bigint> | undefined {
   const pending = new Set(lineageOf(parentsOf, name));
   const amounts = new Map([...pending].map((it) => [it, it === name ? price : 0n]));
+  const ancestors = [...pending].flatMap(parentsOf);
   while (pending.size > 0) {
     // Process a version only after all its descendants, when its income is final.
     const blocked = [...pending].flatMap((it) => parentsOf(it).map((parent) => parent.name));
@@ -49,6 +52,12 @@ export function payoutsOf(
       "a version with no unprocessed children",
     );
     pending.delete(next);
+    const share = (price * (ancestors.find((it) => it.name === next)?.remixBps ?? 0n)) / WHOLE;
+    const shortfall = share - must(amounts.get(next), next);
+    if (shortfall > 0n) {
+      amounts.set(next, share);
+      amounts.set(name, must(amounts.get(name), name) - shortfall);
+    }
     const parents = [...parentsOf(next)].sort((a, b) => (a.name < b.name ? -1 : 1));
     const own = WHOLE - parents.reduce((sum, it) => sum + it.bps, 0n);
     const [, ...quotas] = splitByWeight(must(amounts.get(next), next), [own, ...parents.map((it) => it.bps)]);
@@ -60,5 +69,5 @@ export function payoutsOf(
     }
     if (must(amounts.get(next), next) < 0n) return undefined;
   }
-  return amounts;
+  return must(amounts.get(name), name) < 0n ? undefined : amounts;
 }

@@ -98,6 +98,8 @@ export const designSamples: Samples = {
     },
     { kind: "design.contestUpheld", version, contester: cy, currency, amount: SAMPLE_AMOUNT, reason },
     { kind: "design.contestDismissed", version, by: ben, currency, bond: SAMPLE_AMOUNT, reason },
+    { kind: "design.contestReassigned", version, arbiter: ben, until },
+    { kind: "design.contestLapsed", version, contester: cy, currency, bond: SAMPLE_AMOUNT },
     { kind: "design.offered", design, owner: ada, to: cy, price, until },
     { kind: "design.accepted", design, from: ada, to: cy, price: undefined },
     { kind: "design.rescinded", design, by: cy },
