@@ -1,5 +1,5 @@
 /** The client's authenticity result, on records that the real ledger rules produced. */
-import { type AuthenticitySubject, ClientError, verifyAuthenticity } from "@touchmark/client";
+import { ApiError, type ProvenReader, type AuthenticitySubject, ClientError, verifyAuthenticity } from "@touchmark/client";
 import { DAY, type Id, must, toId } from "@touchmark/core";
 import { type Keyspace, publicLots, publicUnits, UNIT_SEALS_MAX, units } from "@touchmark/state";
 import { expect, test } from "vitest";
@@ -161,4 +161,17 @@ test("N-162 an item is present only if its record is genuine and its chip answer
     result: "suspected clone",
     isPresent: false,
   });
+});
+
+test("N-161 a rate-limited check waits and continues, but not for ever", async () => {
+  const { unit } = fixture.sealed();
+  const timer = { sleep: () => Promise.resolve(), random: () => 0 };
+  const limited = new ApiError({ code: "RATE_LIMITED", status: 429, title: "", detail: undefined }, 1_000);
+  const resultAfter = async (rejections: number) => {
+    let requests = 0;
+    const read: ProvenReader["read"] = (space, key) =>
+      requests++ < rejections ? Promise.reject(limited) : fixture.read(space, key);
+    return (await verifyAuthenticity({ read }, { unit }, { timer })).result;
+  };
+  expect([await resultAfter(3), await resultAfter(Number.POSITIVE_INFINITY)]).toEqual(["genuine", "unverified"]);
 });

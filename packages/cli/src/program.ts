@@ -12,9 +12,10 @@ import { addNetworkCommands } from "./commands/network.ts";
 import { addAuditCommand, addNodeCommands } from "./commands/node.ts";
 import { addReadCommands } from "./commands/nouns.ts";
 import { addOperationCommands } from "./commands/operations.ts";
-import { addProofCommands, addThreadCommand } from "./commands/proof.ts";
+import { addProofCommands } from "./commands/proof.ts";
 import { addAccountCommands, addEventsCommand, addQueryCommands } from "./commands/queries.ts";
 import { addTransactionCommands } from "./commands/tx.ts";
+import { addUnitCommands } from "./commands/unit.ts";
 import { addValidatorCommands } from "./commands/validator.ts";
 import { type CliError, EXIT, toCliError, usageError } from "./common/errors.ts";
 import { checkRequiredOptions, collect, commandPath } from "./common/flags.ts";
@@ -75,7 +76,7 @@ export function createProgram(argv: readonly string[], io: Io, { err, setExit }:
   addAuditCommand(program, sessionOf, setExit);
   addValidatorCommands(program, sessionOf);
   addAccountCommands(program, sessionOf);
-  addThreadCommand(program, sessionOf);
+  addUnitCommands(program, sessionOf);
   program.commandsGroup("Additional commands:");
   addCompletionCommand(program, sessionOf);
   program

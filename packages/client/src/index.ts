@@ -87,6 +87,6 @@ export { ProofBuilder } from "./proof-builder.ts";
 export * from "./seals.ts";
 export * from "./sign-in.ts";
 export { SseError, SseParser } from "./sse.ts";
-export { describeEntry, type EntryDescription, parseEntryKey } from "./state-entries.ts";
+export { describeEntry, type EntryDescription, parseEntryKey, projectionKeyOf } from "./state-entries.ts";
 export * from "./submit.ts";
 export * from "./transaction.ts";

@@ -13,7 +13,7 @@ import {
   balances,
   currencies,
   ENTITIES,
-  type Keyspace,
+  type Keyspace, numberOfKey, projectedKey,
   publicJobs,
   publicLots,
   publicMachines,
@@ -64,6 +64,12 @@ export function parseEntryKey(text: string): Uint8Array | undefined {
     return CURRENCY.test(currency) ? storeKey(balances, { account: id, currency }) : undefined;
   if (RAW.test(text)) return hexToBytes(text);
   return CURRENCY.test(text) ? storeKey(currencies, text) : undefined;
+}
+
+/** L-36: the key of the entry that publishes part of this record. Undefined if its keyspace has no projection. */
+export function projectionKeyOf(key: Uint8Array): Uint8Array | undefined {
+  const projection = ENTITIES.find((it) => it.number === numberOfKey(key))?.projection;
+  return projection && projectedKey(projection, key);
 }
 
 /** Decodes a state entry. Falls back to hex if this client does not know its keyspace. */

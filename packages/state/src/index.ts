@@ -105,6 +105,7 @@ export {
   keyspace,
   type Member,
   numberOfKey,
+  projectedKey,
   SINGLETON_KEY,
   type StateView,
   storeKey,

@@ -1,5 +1,10 @@
 import {
+  ApiError,
   describeEntry,
+  projectionKeyOf,
+  publicSeals,
+  publicUnits,
+  verifyAuthenticity,
   ENTITIES,
   isListed,
   LightClient,
@@ -11,6 +16,7 @@ import {
   toJson,
 } from "@touchmark/client";
 import type { Command } from "commander";
+import { authenticityJson, authenticityLines, parseSubject } from "../common/authenticity-output.ts";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { parseInteger, withExample } from "../common/flags.ts";
 import { objectOf, type Row, rowsOf } from "../common/output.ts";
@@ -60,9 +66,16 @@ function addShow(
 async function showEntry(session: Session, id: string, key: Uint8Array): Promise<void> {
   const { api, out, isJson } = session;
   const trusted = await session.trusted();
-  const { value, height } =
-    trusted === undefined ? await api.proof(key) : await new LightClient(api, trusted).readEntry(key);
-  const { record } = describeEntry(key, value);
+  const light = trusted && new LightClient(api, trusted);
+  const read = async (at: Uint8Array) => {
+    const entry = await (light === undefined ? api.proof(at) : light.readEntry(at));
+    return { height: entry.height, record: describeEntry(at, entry.value).record, isPublicPart: at !== key };
+  };
+  const { height, record, isPublicPart } = await read(key).catch((error: unknown) => {
+    const publicPart = isDenial(error) ? projectionKeyOf(key) : undefined;
+    if (publicPart === undefined) throw error;
+    return read(publicPart);
+  });
   if (record === undefined)
     throw new CliError(
       "RECORD_NOT_FOUND",
@@ -71,14 +84,39 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
       "Check the id, and that you are using the right network.",
     );
   const isProven = trusted !== undefined;
-  if (isJson) return out.record({ id, height, isProven, record });
+  const subject = parseSubject(id);
+  const authenticity = subject && (await verifyAuthenticity(light, subject));
+  if (isJson)
+    return out.record({ authenticity: authenticity && authenticityJson(authenticity), id, height, isProven, isPublicPart, record });
+  if (authenticity !== undefined) out.note(...authenticityLines(authenticity));
   out.record({ id });
   out.details(record);
+  if (isPublicPart) out.note("Only the public fields are shown. A party to the record can see the rest with --as NAME.");
   out.note(
     isProven
-      ? `Verified at height ${height}.`
+      ? `Record verified at height ${height}.`
       : "Not verified. Pass --trust GENESIS to verify the node's response.",
   );
+}
+
+function isDenial(error: unknown): boolean {
+  if (error instanceof ApiError) return error.status === 401 || error.status === 403;
+  return error instanceof CliError && error.code === "SIGN_IN_REQUIRED";
+}
+
+/**
+ * N-163: puts the authenticity result first in the row of a unit or seal. The proven fields replace the node's,
+ * which could pair the id of a genuine unit with the serial number of a fake.
+ */
+async function withAuthenticity(light: LightClient | undefined, row: Row): Promise<Row> {
+  const subject = parseSubject(`${row["id"]}`);
+  if (subject === undefined) return row;
+  const { result, unitRecord, sealRecord } = await verifyAuthenticity(light, subject);
+  const proven =
+    "seal" in subject
+      ? sealRecord && toJson(publicSeals.value, sealRecord)
+      : unitRecord && toJson(publicUnits.value, unitRecord);
+  return { authenticity: result, ...row, ...objectOf(proven) };
 }
 
 interface ListOptions {
@@ -104,12 +142,17 @@ function addList(noun: Command, entity: ListedEntity, sessionOf: SessionOf): voi
       .option("--of <id>", "Only records related to this id")
       .option("--status <status>", "Only records with this status");
   command.action(async ({ limit, ...query }: ListOptions, self: Command) => {
-    const { api, out, isJson } = sessionOf(self);
+    const session = sessionOf(self);
+    const { api, out, isJson } = session;
     const count = parseInteger("--limit", limit, 1, LIMIT_MAX);
     const page = toJson(pageOf(recordOf(entity)), await api.list(entity, { ...query, limit: count }));
-    const rows = rowsOf(page).map(({ id, record }): Row => ({ id, ...objectOf(record) }));
+    const hasAuthenticity = name === "unit" || name === "seal";
+    const trusted = hasAuthenticity ? await session.trusted() : undefined;
+    const light = trusted && new LightClient(api, trusted);
+    const rows: Row[] = [];
+    for (const { id, record } of rowsOf(page)) rows.push(await withAuthenticity(light, { id, ...objectOf(record) }));
     const { next } = objectOf(page);
-    out.list(["id", ...columns], rows, `No ${path} found.`);
+    out.list([...(hasAuthenticity ? ["authenticity"] : []), "id", ...columns], rows, `No ${path} found.`);
     if (typeof next !== "string") return;
     if (isJson) out.record({ next });
     else out.note(`More results are available: --after ${next}`);

@@ -2,9 +2,8 @@ import { fetchProof, parseEntryKey, verifyProofFile } from "@touchmark/client";
 import type { Command } from "commander";
 import { usageError } from "../common/errors.ts";
 import { readJson } from "../common/files.ts";
-import { parseId, subcommand, withExample } from "../common/flags.ts";
+import { withExample } from "../common/flags.ts";
 import type { SessionOf } from "../common/session.ts";
-import { ThreadFormatter } from "../common/thread-formatter.ts";
 
 /** N-122: commands that export and verify proof files. */
 export function addProofCommands(program: Command, sessionOf: SessionOf): void {
@@ -44,20 +43,4 @@ export function addProofCommands(program: Command, sessionOf: SessionOf): void {
       if (record !== undefined) session.out.details(record);
     });
   withExample(verify, "proof verify unit.proof --trust genesis.json");
-}
-
-/** N-123: prints the verified digital thread of a unit and its parts. */
-export function addThreadCommand(program: Command, sessionOf: SessionOf): void {
-  const command = subcommand(program, "unit")
-    .command("thread <id>")
-    .summary("Show a unit's verified digital thread")
-    .description("Show the origin, events and parts of a unit, verified against a genesis (see --trust)")
-    .action(async (text: string, _: object, self: Command) => {
-      const session = sessionOf(self);
-      const unit = parseId("unit", text);
-      const formatter = new ThreadFormatter(session.api, await session.requireTrusted());
-      if (session.isJson) return session.out.record(await formatter.json(unit));
-      session.out.note(...(await formatter.lines(unit)));
-    });
-  withExample(command, "unit thread unit1… --trust genesis.json");
 }

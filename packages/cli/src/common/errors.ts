@@ -22,6 +22,8 @@ export const EXIT = {
   unproven: 9,
   /** A load test missed a target. */
   missed: 10,
+  /** The authenticity result of a unit is anything other than genuine. */
+  notGenuine: 11,
   /** Sign-in failed, or the caller may not read this. */
   denied: 12,
 } as const;

@@ -16,7 +16,9 @@ import {
   type TrustPoint,
   threadEntry,
   toJson,
+  verifyAuthenticity,
 } from "@touchmark/client";
+import { authenticityJson, authenticityLines } from "./authenticity-output.ts";
 import { formatTime, isObject, objectOf, textOf } from "./output.ts";
 
 interface Branch {
@@ -58,11 +60,16 @@ export class ThreadFormatter {
     this.light = new LightClient(api, trusted);
   }
 
-  async json(unit: Id<"unit">, depth = 0): Promise<Readonly<Record<string, unknown>>> {
+  async json(unit: Id<"unit">): Promise<Readonly<Record<string, unknown>>> {
+    const thread = await this.threadJson(unit);
+    return { authenticity: authenticityJson(await verifyAuthenticity(this.light, { unit })), ...thread };
+  }
+
+  private async threadJson(unit: Id<"unit">, depth = 0): Promise<Readonly<Record<string, unknown>>> {
     const { unit: record, height, items } = await readThread(this.api, this.light, unit);
     const parts: Readonly<Record<string, unknown>>[] = [];
     for (const { unit: part, slot } of depth < DEPTH_MAX ? record.children : [])
-      parts.push({ slot, ...(await this.json(part, depth + 1)) });
+      parts.push({ slot, ...(await this.threadJson(part, depth + 1)) });
     const events = items.map((it) => toJson(threadEntry, it));
     const { serial, status, quality } = record;
     return { unit: idToText("unit", unit), height, serial, status, quality, events, parts };
@@ -70,8 +77,10 @@ export class ThreadFormatter {
 
   async lines(unit: Id<"unit">): Promise<readonly string[]> {
     const tree = await this.tree(unit);
-    const summary = `Verified all ${tree.events} events against the validators' signatures at height ${tree.height}.`;
-    return [...treeLines(tree), summary];
+    // Checked after the thread, so that the result is no older than any event shown.
+    const authenticity = await verifyAuthenticity(this.light, { unit });
+    const summary = `All ${tree.events} events match the validators' signatures at height ${tree.height}.`;
+    return [...authenticityLines(authenticity), ...treeLines(tree), summary];
   }
 
   private async tree(unit: Id<"unit">, depth = 0): Promise<ThreadTree> {

@@ -13,6 +13,7 @@ import {
   publicUnits,
   sealSlots,
 } from "@touchmark/state";
+import { type RetryTimer, systemTimer } from "../backoff.ts";
 import { ApiError, ClientError } from "../errors.ts";
 import type { LightClient } from "./light-client.ts";
 
@@ -73,6 +74,9 @@ export interface Authenticity {
   readonly notChecked: readonly string[];
   /** Undefined if the subject is a seal whose unit is unknown. */
   readonly unit: Id<"unit"> | undefined;
+  /** The proven records of the unit and, if the subject is a seal, of that seal. */
+  readonly unitRecord: PublicUnit | undefined;
+  readonly sealRecord: PublicSeal | undefined;
   /** Every record is at least as new as this height and time. Undefined if nothing was proven. */
   readonly height: number | undefined;
   readonly time: Nanos | undefined;
@@ -92,11 +96,15 @@ export type AuthenticitySubject =
 export interface AuthenticityOptions {
   /** The maximum number of state entries to read. */
   readonly maxEntries?: number;
+  readonly timer?: RetryTimer;
 }
 
 export type ProvenReader = Pick<LightClient, "read">;
 
 const ENTRIES_MAX = 1_000;
+/** The total time to wait for a busy node. At the default rate limit, ENTRIES_MAX proofs take 20 seconds. */
+const WAIT_MS_MAX = 30_000;
+const WAIT_MS_MIN = 100;
 
 /**
  * Checks a unit, or the unit that a seal is bound to. A node that fails or lies gives the result "unverified",
@@ -105,9 +113,9 @@ const ENTRIES_MAX = 1_000;
 export async function verifyAuthenticity(
   light: ProvenReader | undefined,
   subject: AuthenticitySubject,
-  { maxEntries = ENTRIES_MAX }: AuthenticityOptions = {},
+  { maxEntries = ENTRIES_MAX, timer = systemTimer }: AuthenticityOptions = {},
 ): Promise<Authenticity> {
-  const check = new AuthenticityCheck(light, subject, maxEntries);
+  const check = new AuthenticityCheck(light, subject, { maxEntries, timer });
   await check.run();
   return check.report();
 }
@@ -119,29 +127,34 @@ class AuthenticityCheck {
   private readonly light: ProvenReader | undefined;
   private readonly subject: AuthenticitySubject;
   private readonly challenge: ChipChallenge | undefined;
-  private readonly maxEntries: number;
+  private readonly options: Required<AuthenticityOptions>;
   private readonly reasons: AuthenticityReason[] = [];
   /** The ids of the seals, jobs and lots checked so far. Parts often share jobs and lots. */
   private readonly seen = { seal: new Set<string>(), job: new Set<string>(), lot: new Set<string>() };
   private readonly counts = { entries: 0, parts: 0, assemblies: 0, unsealedParts: 0, sealsWithoutCounter: 0 };
   private unit: Id<"unit"> | undefined;
   private oldest: { readonly height: number; readonly time: Nanos } | undefined;
+  private unitRecord: PublicUnit | undefined;
+  private sealRecord: PublicSeal | undefined;
+  private waitedMs = 0;
   private isComplete = false;
 
-  constructor(light: ProvenReader | undefined, subject: AuthenticitySubject, maxEntries: number) {
+  constructor(light: ProvenReader | undefined, subject: AuthenticitySubject, options: Required<AuthenticityOptions>) {
     this.light = light;
     this.subject = subject;
     this.challenge = "seal" in subject ? subject.challenge : undefined;
-    this.maxEntries = maxEntries;
+    this.options = options;
   }
 
   async run(): Promise<void> {
     const { subject, challenge } = this;
     if (challenge?.kind === "failed") this.add("CHALLENGE_FAILED", this.subjectId, challenge.detail);
     try {
-      this.unit = "unit" in subject ? subject.unit : (await this.checkSeal(subject.seal)).unit;
+      if ("seal" in subject) this.sealRecord = await this.checkSeal(subject.seal);
+      this.unit = "unit" in subject ? subject.unit : this.sealRecord?.unit;
       if (this.unit === undefined) return;
       const record = await this.checkUnit(this.unit, "subject");
+      this.unitRecord = record;
       await this.checkAssemblies(record);
       await this.checkContents(record);
       this.isComplete = true;
@@ -153,12 +166,12 @@ class AuthenticityCheck {
   }
 
   report(): Authenticity {
-    const { unit, oldest, challenge } = this;
+    const { unit, unitRecord, sealRecord, oldest, challenge } = this;
     const reasons = FAILING_RESULTS.flatMap((name) => this.reasons.filter((it) => it.result === name));
     const result = reasons[0]?.result ?? "genuine";
     const isPresent = result === "genuine" && challenge?.kind === "executed";
     const scope = { checked: this.checked(isPresent), notChecked: this.notChecked() };
-    return { result, isPresent, reasons, ...scope, unit, height: oldest?.height, time: oldest?.time };
+    return { result, isPresent, reasons, ...scope, unit, unitRecord, sealRecord, height: oldest?.height, time: oldest?.time };
   }
 
   private checked(isPresent: boolean): readonly string[] {
@@ -267,15 +280,31 @@ class AuthenticityCheck {
   }
 
   private async read<K, V>(space: Keyspace<K, V>, key: K): Promise<V | undefined> {
-    const { light, challenge, maxEntries } = this;
+    const { light, challenge } = this;
+    const { maxEntries } = this.options;
     if (light === undefined) return this.stop("NO_GENESIS", this.subjectId);
     if (++this.counts.entries > maxEntries)
       this.stop("TOO_MANY_RECORDS", this.subjectId, `Limit: ${maxEntries} records`);
     // N-162: a proof that reveals a clone also succeeds. Only the state after it shows the difference.
     const minHeight = challenge?.kind === "executed" ? challenge.height : undefined;
-    const { value, height, time } = await light.read(space, key, { minHeight });
+    const { value, height, time } = await this.whenAvailable(() => light.read(space, key, { minHeight }));
     this.oldest ??= { height, time };
     return value;
+  }
+
+  /** A large assembly needs more proofs than a node's rate limit allows at once. */
+  private async whenAvailable<T>(request: () => Promise<T>): Promise<T> {
+    for (;;) {
+      try {
+        return await request();
+      } catch (error) {
+        if (!(error instanceof ApiError) || error.retryAfterMs === undefined) throw error;
+        const waitMs = Math.max(error.retryAfterMs, WAIT_MS_MIN);
+        this.waitedMs += waitMs;
+        if (this.waitedMs > WAIT_MS_MAX) throw error;
+        await this.options.timer.sleep(waitMs, new AbortController().signal);
+      }
+    }
   }
 
   private get subjectId(): string {

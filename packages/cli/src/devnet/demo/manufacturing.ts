@@ -118,7 +118,7 @@ async function showThread(demo: Demo, units: readonly Id<"unit">[]): Promise<voi
   const lines = await new ThreadFormatter(demo.api(), trustGenesis(genesis)).lines(unit);
   demo.out.note(
     "",
-    "The first hinge's full history (its digital thread), checked against the genesis file:",
+    "The first hinge's authenticity and full history (its digital thread), checked against the genesis file:",
     "",
     ...lines,
   );
