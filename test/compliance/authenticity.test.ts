@@ -1,5 +1,11 @@
 /** The client's authenticity result, on records that the real ledger rules produced. */
-import { ApiError, type ProvenReader, type AuthenticitySubject, ClientError, verifyAuthenticity } from "@touchmark/client";
+import {
+  ApiError,
+  type AuthenticitySubject,
+  ClientError,
+  type ProvenReader,
+  verifyAuthenticity,
+} from "@touchmark/client";
 import { DAY, type Id, must, toId } from "@touchmark/core";
 import { type Keyspace, publicLots, publicUnits, UNIT_SEALS_MAX, units } from "@touchmark/state";
 import { expect, test } from "vitest";
@@ -173,5 +179,8 @@ test("N-161 a rate-limited check waits and continues, but not for ever", async (
       requests++ < rejections ? Promise.reject(limited) : fixture.read(space, key);
     return (await verifyAuthenticity({ read }, { unit }, { timer })).result;
   };
-  expect([await resultAfter(3), await resultAfter(Number.POSITIVE_INFINITY)]).toEqual(["genuine", "unverified"]);
+  expect([await resultAfter(3), await resultAfter(Number.POSITIVE_INFINITY)]).toEqual([
+    "genuine",
+    "unverified",
+  ]);
 });

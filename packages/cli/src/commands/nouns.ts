@@ -1,10 +1,6 @@
 import {
   ApiError,
   describeEntry,
-  projectionKeyOf,
-  publicSeals,
-  publicUnits,
-  verifyAuthenticity,
   ENTITIES,
   isListed,
   LightClient,
@@ -12,8 +8,12 @@ import {
   MANIFESTS,
   pageOf,
   parseEntryKey,
+  projectionKeyOf,
+  publicSeals,
+  publicUnits,
   recordOf,
   toJson,
+  verifyAuthenticity,
 } from "@touchmark/client";
 import type { Command } from "commander";
 import { authenticityJson, authenticityLines, parseSubject } from "../common/authenticity-output.ts";
@@ -87,11 +87,19 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
   const subject = parseSubject(id);
   const authenticity = subject && (await verifyAuthenticity(light, subject));
   if (isJson)
-    return out.record({ authenticity: authenticity && authenticityJson(authenticity), id, height, isProven, isPublicPart, record });
+    return out.record({
+      authenticity: authenticity && authenticityJson(authenticity),
+      id,
+      height,
+      isProven,
+      isPublicPart,
+      record,
+    });
   if (authenticity !== undefined) out.note(...authenticityLines(authenticity));
   out.record({ id });
   out.details(record);
-  if (isPublicPart) out.note("Only the public fields are shown. A party to the record can see the rest with --as NAME.");
+  if (isPublicPart)
+    out.note("Only the public fields are shown. A party to the record can see the rest with --as NAME.");
   out.note(
     isProven
       ? `Record verified at height ${height}.`
@@ -150,7 +158,8 @@ function addList(noun: Command, entity: ListedEntity, sessionOf: SessionOf): voi
     const trusted = hasAuthenticity ? await session.trusted() : undefined;
     const light = trusted && new LightClient(api, trusted);
     const rows: Row[] = [];
-    for (const { id, record } of rowsOf(page)) rows.push(await withAuthenticity(light, { id, ...objectOf(record) }));
+    for (const { id, record } of rowsOf(page))
+      rows.push(await withAuthenticity(light, { id, ...objectOf(record) }));
     const { next } = objectOf(page);
     out.list([...(hasAuthenticity ? ["authenticity"] : []), "id", ...columns], rows, `No ${path} found.`);
     if (typeof next !== "string") return;

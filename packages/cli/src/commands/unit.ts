@@ -25,9 +25,15 @@ export function addUnitCommands(program: Command, sessionOf: SessionOf): void {
       const session = sessionOf(self);
       const subject = parseSubject(text);
       if (subject === undefined)
-        throw usageError(`invalid id ${JSON.stringify(text)}`, "Expected an id that starts with unit1 or seal1.");
+        throw usageError(
+          `invalid id ${JSON.stringify(text)}`,
+          "Expected an id that starts with unit1 or seal1.",
+        );
       const trusted = await session.trusted();
-      const authenticity = await verifyAuthenticity(trusted && new LightClient(session.api, trusted), subject);
+      const authenticity = await verifyAuthenticity(
+        trusted && new LightClient(session.api, trusted),
+        subject,
+      );
       if (session.isJson) session.out.record({ authenticity: authenticityJson(authenticity) });
       session.out.note(...authenticityLines(authenticity), ...scopeLines(authenticity));
       requireGenuine(authenticity);

@@ -18,7 +18,16 @@ export function parseSubject(text: string): AuthenticitySubject | undefined {
 
 export function authenticityJson(authenticity: Authenticity): Row {
   const { result, isPresent, reasons, checked, notChecked, unit, height, time } = authenticity;
-  return { result, isPresent, reasons, checked, notChecked, unit: unit && idToText("unit", unit), height, time };
+  return {
+    result,
+    isPresent,
+    reasons,
+    checked,
+    notChecked,
+    unit: unit && idToText("unit", unit),
+    height,
+    time,
+  };
 }
 
 function headline({ result, isPresent }: Authenticity): string {
@@ -35,10 +44,18 @@ export function authenticityLines(authenticity: Authenticity): readonly string[]
 }
 
 /** The unit, the age of the evidence, and what the result does and does not cover. */
-export function scopeLines({ unit, unitRecord, checked, notChecked, height, time }: Authenticity): readonly string[] {
+export function scopeLines({
+  unit,
+  unitRecord,
+  checked,
+  notChecked,
+  height,
+  time,
+}: Authenticity): readonly string[] {
   const section = (title: string, items: readonly string[]) =>
     items.length === 0 ? [] : [title, ...items.map((it) => `  ${it}`)];
-  const description = unitRecord && `serial ${unitRecord.serial}, ${unitRecord.status}, quality ${unitRecord.quality}`;
+  const description =
+    unitRecord && `serial ${unitRecord.serial}, ${unitRecord.status}, quality ${unitRecord.quality}`;
   return [
     ...(unit === undefined || description === undefined ? [] : [`${idToText("unit", unit)}: ${description}`]),
     ...section(`Checked at height ${height} (${formatTime(`${time}`)}):`, checked),
@@ -55,6 +72,7 @@ const ADVICE: Readonly<Partial<Record<Authenticity["reasons"][number]["code"], s
 /** Gives the command a non-zero exit code unless the result is genuine. */
 export function requireGenuine({ result, reasons: [reason] }: Authenticity): void {
   if (reason === undefined) return;
-  const advice = ADVICE[reason.code] ?? "Do not accept the item as genuine. Contact its maker or the seal's issuer.";
+  const advice =
+    ADVICE[reason.code] ?? "Do not accept the item as genuine. Contact its maker or the seal's issuer.";
   throw new CliError("NOT_GENUINE", EXIT.notGenuine, `the result is "${result}"`, advice);
 }

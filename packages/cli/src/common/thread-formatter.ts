@@ -79,8 +79,11 @@ export class ThreadFormatter {
     const tree = await this.tree(unit);
     // Checked after the thread, so that the result is no older than any event shown.
     const authenticity = await verifyAuthenticity(this.light, { unit });
-    const summary = `All ${tree.events} events match the validators' signatures at height ${tree.height}.`;
-    return [...authenticityLines(authenticity), ...treeLines(tree), summary];
+    const summary = `Verified all ${tree.events} events against the validators' signatures at height ${tree.height}.`;
+    const { result } = authenticity;
+    const warning =
+      result === "genuine" ? [] : [`This does not make the unit genuine. Its result is "${result}".`];
+    return [...authenticityLines(authenticity), ...treeLines(tree), summary, ...warning];
   }
 
   private async tree(unit: Id<"unit">, depth = 0): Promise<ThreadTree> {

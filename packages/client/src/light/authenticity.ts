@@ -139,7 +139,11 @@ class AuthenticityCheck {
   private waitedMs = 0;
   private isComplete = false;
 
-  constructor(light: ProvenReader | undefined, subject: AuthenticitySubject, options: Required<AuthenticityOptions>) {
+  constructor(
+    light: ProvenReader | undefined,
+    subject: AuthenticitySubject,
+    options: Required<AuthenticityOptions>,
+  ) {
     this.light = light;
     this.subject = subject;
     this.challenge = "seal" in subject ? subject.challenge : undefined;
@@ -171,7 +175,17 @@ class AuthenticityCheck {
     const result = reasons[0]?.result ?? "genuine";
     const isPresent = result === "genuine" && challenge?.kind === "executed";
     const scope = { checked: this.checked(isPresent), notChecked: this.notChecked() };
-    return { result, isPresent, reasons, ...scope, unit, unitRecord, sealRecord, height: oldest?.height, time: oldest?.time };
+    return {
+      result,
+      isPresent,
+      reasons,
+      ...scope,
+      unit,
+      unitRecord,
+      sealRecord,
+      height: oldest?.height,
+      time: oldest?.time,
+    };
   }
 
   private checked(isPresent: boolean): readonly string[] {
