@@ -9,6 +9,7 @@ import {
   StateStore,
   snapshotChunk,
   toStateRoot,
+  ZERO_SECRET,
 } from "@touchmark/state";
 import { beforeAll, describe, expect, test } from "vitest";
 import { CHAIN, type History, Ledger, makeHistory } from "./history.ts";
@@ -174,6 +175,14 @@ export function snapshotSuite(name: string, { open, reopen }: StoreUnderTest): v
       const running = unwrap(SnapshotImport.begin(CHAIN, store, { ...head, root }));
       expect(importNext(running, source.snapshot)).toMatchObject({ code: "CHUNK_ROOT" });
       expect([...store.entries(1)]).toEqual([]);
+    });
+
+    test("T-13 chunks and a stored state verify only with the chain's secret", async () => {
+      const [store, withoutSecret] = [await open(), { ...CHAIN, secret: ZERO_SECRET }];
+      const running = unwrap(SnapshotImport.begin(withoutSecret, store, source.snapshot.head));
+      expect(importNext(running, source.snapshot)).toMatchObject({ code: "CHUNK_ROOT" });
+      importAll(CHAIN, store, source.snapshot);
+      expect(StateStore.open(withoutSecret, store)).toMatchObject({ code: "STATE_DAMAGED" });
     });
 
     test("T-11 copying fails for an empty store and for entries that do not match the root", async () => {

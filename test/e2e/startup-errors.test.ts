@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
-import { Api, op, TransactionBuilder } from "@touchmark/client";
+import { Api, ledgerSecretToText, op, TransactionBuilder } from "@touchmark/client";
 import { Amount, Duration, Nanos, SECOND, toDigest } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { TestNetwork } from "../support/network.ts";
@@ -46,10 +46,13 @@ test("N-13, N-40 a mismatched genesis and foreign data are rejected and left unc
   cpSync(genesis, savedGenesis);
   const other = new TestNetwork(1, 2, network.portOf(0));
   cpSync(join(other.directory, "genesis.json"), genesis);
+  const secret = join(network.homeOf(0), "config", "ledger.secret");
+  writeFileSync(secret, ledgerSecretToText(other.secret));
   expect(await network.runUntilExit(0)).toBe(3);
   expect(network.outputOf(0)).toContain("GENESIS_MISMATCH");
   await other.stop();
   cpSync(savedGenesis, genesis);
+  writeFileSync(secret, ledgerSecretToText(network.secret));
   const chain = join(network.homeOf(0), "data", "chain");
   const savedChain = join(network.directory, "chain");
   cpSync(chain, savedChain, { recursive: true });

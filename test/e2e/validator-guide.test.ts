@@ -17,7 +17,7 @@ import { claimPorts } from "../support/ports.ts";
 const ROOT = join(import.meta.dirname, "../..");
 const GUIDE = readFileSync(join(ROOT, "docs/guide/validator.md"), "utf8");
 /** The files that the organisations pass to each other. */
-const SHARED = ["genesis.json", "peers.txt"];
+const SHARED = ["genesis.json", "genesis.secret", "peers.txt"];
 
 const directory = mkdtempSync(join(tmpdir(), "touchmark-guide-"));
 const started: ChildProcess[] = [];

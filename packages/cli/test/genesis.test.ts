@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { EXIT } from "../src/index.ts";
@@ -68,6 +68,26 @@ async function ceremony(file: string): Promise<void> {
     expect(added).toMatchObject({ code: EXIT.ok, err: "" });
   }
 }
+
+test("N-145 genesis new creates a private secret file unless the chain is public, and never overwrites one", async () => {
+  const at = (name: string) => join(user.directory, name);
+  const create = (name: string, ...flags: readonly string[]) =>
+    user.run("genesis", "new", at(name), "--name", "mint", ...flags);
+  const isPublic = async (name: string) =>
+    JSON.parse((await user.run("genesis", "show", at(name), "--json")).out).public;
+  const created = await create("one.json");
+  const secret = readFileSync(at("one.secret"), "utf8");
+  expect(secret).toMatch(/^[0-9a-f]{64}\n$/);
+  expect(statSync(at("one.secret")).mode & 0o777).toBe(0o600);
+  expect(created.out).toContain(`--ledger-secret ${at("one.secret")}`);
+  expect(created.out + readFileSync(at("one.json"), "utf8")).not.toContain(secret.trim());
+  await create("two.json", "--public");
+  expect([await isPublic("one.json"), await isPublic("two.json")]).toEqual([false, true]);
+  expect(existsSync(at("two.secret"))).toBe(false);
+  rmSync(at("one.json"));
+  expect(await create("one.json")).toMatchObject({ code: EXIT.usage });
+  expect(readFileSync(at("one.secret"), "utf8")).toBe(secret);
+});
 
 test("N-120 four organisations build a genesis that a client can trust", async () => {
   const file = join(user.directory, "genesis.json");

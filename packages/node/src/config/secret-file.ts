@@ -1,4 +1,4 @@
-/** N-145: The file that holds a chain's ledger secret. No error message quotes its contents. */
+/** N-145: The file that holds a chain's ledger secret. N-149: No error message quotes its contents. */
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { equalBytes } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";

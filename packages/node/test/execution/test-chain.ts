@@ -37,6 +37,7 @@ import {
   genesisEntryDigest,
   genesisSchema,
   keys,
+  type LedgerSecret,
   MemoryStore,
   type Op,
   type Role,
@@ -134,8 +135,8 @@ export class ChainBuilder {
   private last: Pick<Block, "height" | "blockHash" | "timersUntil">;
   private transactionCount = 0;
 
-  constructor(genesis: Uint8Array) {
-    this.start = readChainGenesis(genesis);
+  constructor(genesis: Uint8Array, secret?: LedgerSecret) {
+    this.start = readChainGenesis(genesis, secret);
     const { digest, time } = this.start.genesis;
     this.last = { height: Height.of(0), blockHash: digest, timersUntil: time };
     const store = new MemoryStore();

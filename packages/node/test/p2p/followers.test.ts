@@ -1,6 +1,7 @@
+import { bytesToHex } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
 import { type Libp2pNode, makeNode, portOf } from "./libp2p-nodes.ts";
-import { until } from "./nodes.ts";
+import { keyOf, until } from "./nodes.ts";
 
 let nodes: Libp2pNode[] = [];
 
@@ -9,8 +10,9 @@ afterEach(async () => {
   nodes = [];
 });
 
-async function started(n: number, followersMax: number): Promise<Libp2pNode> {
-  const node = makeNode(n, { followersMax });
+async function started(n: number, followersMax: number, listed: readonly number[] = []): Promise<Libp2pNode> {
+  const allowedFollowers = new Set(listed.map((it) => bytesToHex(keyOf(it))));
+  const node = makeNode(n, { followersMax, allowedFollowers });
   nodes.push(node);
   await node.transport.start(node.node);
   return node;
@@ -60,4 +62,29 @@ test("N-65 followers are rejected when the limit is zero", async () => {
   follow(other, validator);
   await until(() => other.rejections.some(({ code }) => code === "UNKNOWN_KEY"));
   expect(validator.transport.peers).toHaveLength(0);
+});
+
+test("N-148 a listed follower connects, and an unlisted one can neither receive frames nor make requests", async () => {
+  const [validator, listed, unlisted] = [await started(1, 0, [2]), await started(2, 0), await started(3, 0)];
+  for (const follower of [listed, unlisted]) follow(follower, validator);
+  await until(() => validator.node.sees(listed.node));
+  await until(() => unlisted.rejections.some(({ code }) => code === "UNKNOWN_KEY"));
+  const sends = [listed, unlisted].map(({ node }) =>
+    validator.transport.send(node.key, "content", Uint8Array.of(7)),
+  );
+  expect(sends).toEqual([true, false]);
+  await expect(
+    unlisted.transport.request(validator.node.key, "echo", Uint8Array.of(7), 5_000),
+  ).rejects.toMatchObject({
+    code: "PEER_UNAVAILABLE",
+  });
+});
+
+test("N-148 a listed follower does not take the slot of an unlisted one", async () => {
+  const [validator, listed, unlisted] = [await started(1, 1, [2]), await started(2, 0), await started(3, 0)];
+  for (const follower of [listed, unlisted]) {
+    follow(follower, validator);
+    await until(() => validator.node.sees(follower.node));
+  }
+  expect(validator.transport.peers).toHaveLength(2);
 });

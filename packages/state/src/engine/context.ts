@@ -210,10 +210,13 @@ export class RunContext implements Context {
     return this.registry.operations.find((it) => it.number === number);
   }
 
-  /** L-10: the id depends only on the due time and the fields, so `cancelTimer` can compute it again. */
+  /**
+   * L-10: the id depends only on the due time and the fields, so `cancelTimer` can compute it again.
+   * L-32: ids are public and the fields are easy to guess, so the digest also covers the ledger secret.
+   */
   private timerEntry(name: string, due: Nanos, fields: object): { key: TimerKey; value: Named } {
     const value = { kind: name, ...fields };
-    const bytes = concatBytes(u64ToBytes(due), encode(this.registry.timerSchema, value));
+    const bytes = concatBytes(u64ToBytes(due), encode(this.registry.timerSchema, value), this.chain.secret);
     return { key: { due, id: chainDigest(this.chain, "timer", bytes) }, value };
   }
 }

@@ -12,7 +12,7 @@ first | Std    | accreditation.grant standard=iso holder=Mia office=lab until=en
 +1 s  | Std    | accreditation.suspend accreditation=doubted reason=digest(late)                      | ok
 # Timers due in the same nanosecond run in id order.
 end   | Mia    | certificate.issue subject={lot id=drum} standard=iso verdict=PASS values=[] digest=digest(r) -> cert again
-                 ... | ok; runs accreditation.expires accreditation=doubted; runs accreditation.expires accreditation=short
+                 ... | ok; runs accreditation.expires accreditation=short; runs accreditation.expires accreditation=doubted
       | expect | accreditation short status=EXPIRED                                                   |
       | expect | accreditation doubted status=EXPIRED suspendedAt=@1 d 4 s                            |
 +1 ns | Mia    | certificate.issue subject={lot id=drum} standard=iso verdict=PASS values=[] digest=digest(r) | NOT_ACCREDITED

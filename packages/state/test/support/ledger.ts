@@ -23,18 +23,19 @@ import type { Chain } from "../../src/engine/module.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named, Registry } from "../../src/engine/registry.ts";
 import type { Transaction } from "../../src/engine/transaction.ts";
-import { ZERO_SECRET } from "../../src/merkle/ledger-secret.ts";
+import type { LedgerSecret } from "../../src/merkle/ledger-secret.ts";
 import { registry as ledgerRegistry, type Op } from "../../src/modules/all.ts";
 import { keys } from "../../src/records/identity.ts";
 import { type Keyspace, storeKey } from "../../src/store/keyspace.ts";
 import { MemoryStore, viewOf, type Write } from "../../src/store/store.ts";
-import { genesisBytesOf } from "./genesis.ts";
+import { genesisBytesOf, SECRET } from "./genesis.ts";
 import { digestOf, keyOf } from "./parties.ts";
 import { SumCommitment } from "./sum-commitment.ts";
 import { type Coverage, noteBlock } from "./transition-table.ts";
 
 export interface LedgerOptions {
   readonly genesis?: Partial<GenesisBody>;
+  readonly secret?: LedgerSecret;
   readonly registry?: Registry;
   readonly cacheSize?: number;
   readonly blockTimersMax?: number;
@@ -93,6 +94,7 @@ export class Ledger {
 
   constructor({
     genesis = {},
+    secret = SECRET,
     registry = ledgerRegistry,
     coverage,
     preverifies = true,
@@ -100,7 +102,7 @@ export class Ledger {
   }: LedgerOptions = {}) {
     const ports = { hasher: portableHasher, verifier: portableVerifier, isRegistrableKey };
     const { chainId, writes, time } = initialOf(ports, genesis);
-    this.chain = { ...ports, chainId, secret: ZERO_SECRET };
+    this.chain = { ...ports, chainId, secret };
     this.registry = registry;
     this.limits = limits;
     this.preverifies = preverifies;

@@ -1,4 +1,5 @@
 import { hash } from "node:crypto";
+import { SECRET } from "../support/genesis.ts";
 
 /**
  * A reference implementation of L-10 and L-11 that keeps timers in a plain list and shares no code with the
@@ -27,7 +28,7 @@ function idOf(chainId: string, { due, tag, left }: ToyTimer): string {
   // Hand-encoded MessagePack: [kind number, tag, left].
   const value = Buffer.from([0x93, 1, tag, left]);
   const domain = [lengthPrefixed("touchmark/v1/timer"), lengthPrefixed(chainId), Buffer.alloc(8)];
-  return hash("sha256", Buffer.concat([...domain, dueBytes, value]), "hex");
+  return hash("sha256", Buffer.concat([...domain, dueBytes, value, SECRET]), "hex");
 }
 
 export class ReferenceTimers {

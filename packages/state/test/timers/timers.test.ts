@@ -1,9 +1,11 @@
-import { Nanos } from "@touchmark/core";
+import { must, Nanos } from "@touchmark/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { BLOCK_TIMERS_MAX } from "../../src/engine/engine.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named } from "../../src/engine/registry.ts";
+import { type LedgerSecret, ZERO_SECRET } from "../../src/merkle/ledger-secret.ts";
+import { SECRET } from "../support/genesis.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { HEAVY_READER, rings, toyRegistry } from "../support/toy.ts";
 import { ReferenceTimers, type ToyOp, type ToyTransaction } from "./reference-timers.ts";
@@ -135,6 +137,19 @@ test("L-10 setting a timer that is not in the future is refused", () => {
   const time = Nanos.of(ledger.now + 5n);
   const receipt = ledger.sendAny({ by: "Cy", time, ops: [{ kind: "toy.set", due: time, tag: 1, left: 0 }] });
   expect(codeOf(receipt)).toBe("DEADLINE_PASSED");
+});
+
+test("L-32 guessing a timer's fields reproduces its id only on a chain without a secret", () => {
+  const idOn = (secret: LedgerSecret) => {
+    const ledger = new Ledger({ registry: toyRegistry, secret });
+    const due = Nanos.of(ledger.now + 10_000_000_000n);
+    ledger.sendAny({ by: "Cy", ops: [{ kind: "toy.set", due, tag: 1, left: 0 }] });
+    const [receipt] = ledger.wait(20_000_000_000n).receipts;
+    return must(receipt?.kind === "timer" ? receipt.id : undefined, "a timer's receipt");
+  };
+  const guess = idOn(ZERO_SECRET);
+  expect(idOn(ZERO_SECRET)).toEqual(guess);
+  expect(idOn(SECRET)).not.toEqual(guess);
 });
 
 test("L-10 timers survive a restart", () => {

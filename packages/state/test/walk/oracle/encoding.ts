@@ -1,4 +1,5 @@
 import { hash } from "node:crypto";
+import { SECRET } from "../../support/genesis.ts";
 
 /** Formats a value for comparison: bytes as hex, numbers and bigints alike, and fields sorted by name. */
 export function show(value: unknown): string {
@@ -38,5 +39,5 @@ export function timerIdOf(chainId: string, kind: number, due: bigint, entity: st
   const kindBytes = kind < 256 ? [0xcc, kind] : [0xcd, kind >> 8, kind & 255];
   const value = Buffer.from([0x92, ...kindBytes, 0xc4, 20, ...Buffer.from(entity, "hex")]);
   const domain = [lengthPrefixed("touchmark/v1/timer"), lengthPrefixed(chainId), Buffer.alloc(8)];
-  return hash("sha256", Buffer.concat([...domain, dueBytes, value]), "hex");
+  return hash("sha256", Buffer.concat([...domain, dueBytes, value, SECRET]), "hex");
 }
