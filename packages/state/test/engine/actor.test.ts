@@ -40,6 +40,7 @@ function plantSession(ledger: Ledger, grantor: string, scope: Scope, changes: ob
     key: keyOf("session"),
     generation: 0,
     revoked: false,
+    read: false,
     ...scope,
     ...changes,
   };
