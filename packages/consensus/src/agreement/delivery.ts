@@ -114,6 +114,10 @@ export class Delivery {
     const parentBlockHash = state.delivered.blockHash;
     const hash = blockHash(state.chain, epoch, open.digest, parentBlockHash, point.transactions);
     const { height, horizon } = open.cut;
+    const bytes = this.context.archive.add(open);
+    this.context.open.settle(open, point);
+    state.delivered = { height, digest: open.digest, blockHash: hash, horizon };
+    const isCheckpoint = this.context.checkpoints.delivered(state.delivered, this.context.open.engine, bytes);
     const block: Block = {
       epoch,
       height,
@@ -124,12 +128,9 @@ export class Delivery {
       horizon,
       timersUntil: point.timersUntil,
       transactions: point.transactions,
+      isCheckpoint,
     };
     this.blocks.set(height, block);
-    this.context.archive.add(open);
-    this.context.open.settle(open, point);
-    state.delivered = { height, digest: open.digest, blockHash: hash, horizon };
-    this.context.checkpoints.delivered(state.delivered, this.context.open.engine);
     state.out.push({ kind: "deliver", block });
     state.out.observe({ kind: "delivered", height, transactions: block.transactions.length });
     this.advanceFinalHeight();

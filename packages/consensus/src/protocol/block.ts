@@ -31,6 +31,8 @@ export interface Block {
   /** O-4: ledger timers due up to this time run in this block. */
   readonly timersUntil: Nanos;
   readonly transactions: readonly OrderedTransaction[];
+  /** S-8: validators sign a snapshot at this height, so the host must be able to serve its ledger state. */
+  readonly isCheckpoint: boolean;
 }
 
 /** Y-1: a final height with the data needed to recompute its order from the previous height. */

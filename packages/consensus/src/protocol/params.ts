@@ -51,6 +51,8 @@ export interface Params {
   readonly epochHeights: number;
   /** Y-1: validators sign a snapshot of the consensus state at every height divisible by this. */
   readonly snapshotEvery: number;
+  /** S-8: they also sign one as soon as cuts have covered this many bytes of batches since the last. */
+  readonly snapshotBytes: number;
   /** Y-1: how many recent heights a replica retains for peers that are behind. */
   readonly retainedHeights: number;
   /** Y-1: the byte limit for the batches of those heights. */
@@ -97,6 +99,7 @@ export function defaultParams(n: number): Params {
     pingInterval: Duration.of(3n * SECOND),
     epochHeights: 10_000,
     snapshotEvery: 1_000,
+    snapshotBytes: 64 * 1024 * 1024,
     retainedHeights: 2_000,
     retainedBytes: 128 * 1024 * 1024,
   };

@@ -38,8 +38,11 @@ export class Archive {
     this.context = context;
   }
 
-  /** Retains a delivered cut. Must be called before the lanes drop the batches that it covers. */
-  add(open: { readonly cut: Cut; readonly digest: Digest; readonly from: readonly Tip[] }): void {
+  /**
+   * Retains a delivered cut, and returns the size in bytes of the batches that it covers. Must be called
+   * before the lanes drop those batches.
+   */
+  add(open: { readonly cut: Cut; readonly digest: Digest; readonly from: readonly Tip[] }): number {
     const { state, lanes } = this.context;
     const batches = new Map<string, LaneBatch>();
     let bytes = 0;
@@ -58,6 +61,7 @@ export class Archive {
     this.byHeight.set(cut.height, { cut, digest, epoch, batches, bytes, finality: undefined });
     this.bytes += bytes;
     this.prune(cut.height);
+    return bytes;
   }
 
   /** Drops the oldest heights beyond `retainedHeights` or `retainedBytes`, but keeps 2 × `window` heights. */

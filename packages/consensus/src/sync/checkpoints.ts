@@ -24,9 +24,9 @@ const FETCHED_SERVED = 2;
 const FETCHED_WITHIN = 5_000_000_000n;
 
 /**
- * Y-1: creates a snapshot at every height divisible by `snapshotEvery`. The order state is captured on
- * delivery, the snapshot is completed after execution, and FINAL signs its digest. Once final, it is a
- * starting point for crash recovery and for peers that are behind.
+ * Y-1: creates a snapshot at every checkpoint height (S-8). The order state is captured on delivery, the
+ * snapshot is completed after execution, and FINAL signs its digest. Once final, it is a starting point for
+ * crash recovery and for peers that are behind.
  */
 export class Checkpoints {
   private readonly context: ReplicaContext;
@@ -36,21 +36,31 @@ export class Checkpoints {
   /** In height order. */
   private served: readonly FinalSnapshot[] = [];
   private readonly fetchedAt = new WeakMap<FinalSnapshot, bigint>();
+  /**
+   * S-8: the size of the batches delivered since the last checkpoint height. A replica always starts at such
+   * a height or at genesis, so all replicas have the same count although no snapshot contains it.
+   */
+  private coveredBytes = 0;
 
   constructor(context: ReplicaContext) {
     this.context = context;
     this.maker = new SnapshotMaker(context.state.chain);
   }
 
-  delivered(delivered: Delivered, order: OrderEngine): void {
+  /** Returns whether this is a checkpoint height. `bytes` is the size of the batches that its cut covers. */
+  delivered(delivered: Delivered, order: OrderEngine, bytes: number): boolean {
     const { state, lanes } = this.context;
     const { height, digest, blockHash } = delivered;
     this.maker.prepare(order.completeChunks);
-    if (height % state.params.snapshotEvery !== 0) return;
+    const { snapshotEvery, snapshotBytes } = state.params;
+    this.coveredBytes += bytes;
+    if (height % snapshotEvery !== 0 && this.coveredBytes < snapshotBytes) return false;
+    this.coveredBytes = 0;
     const isDead = (key: ValidatorKey): boolean => lanes.get(key)?.dead === true;
     const orderState = order.exportState({ epoch: state.committee.epoch, digest, blockHash, isDead });
     const running = new Set(orderState.lanes.map(({ key }) => bytesToKey(key)));
     this.drafts.set(height, { order: orderState, past: this.pastLanes(running) });
+    return true;
   }
 
   /**

@@ -1,5 +1,5 @@
 import { randomInt } from "node:crypto";
-import { defaultParams, type FinalityCertificate } from "@touchmark/consensus";
+import type { FinalityCertificate } from "@touchmark/consensus";
 import { assert, type Digest, equalBytes, type Height, must } from "@touchmark/core";
 import {
   type AppliedBlock,
@@ -27,8 +27,6 @@ export interface ExecutorOptions extends ChainStoreOptions {
   readonly genesis: Uint8Array;
   /** L-30: a public chain needs none. */
   readonly secret?: LedgerSecret;
-  /** Y-1: heights between snapshots. Tests lower it; the default comes from the consensus parameters. */
-  readonly snapshotInterval?: number;
   /** N-49: by default, every block is kept. */
   readonly retention?: Retention;
 }
@@ -54,10 +52,7 @@ export class BlockExecutor {
   private constructor(start: ChainGenesis, store: ChainStore, options: ExecutorOptions) {
     this.start = start;
     this.store = store;
-    this.snapshots = new SnapshotServer(start.chain, store.state.store, {
-      directory: `${options.path}.copies`,
-      interval: options.snapshotInterval ?? defaultParams(start.genesis.validators.length).snapshotEvery,
-    });
+    this.snapshots = new SnapshotServer(start.chain, store.state.store, `${options.path}.copies`);
     this.pruner = options.retention && new Pruner(store, this.snapshots, options.retention);
     const { store: reader, commitment, recentList } = store.state;
     this.engine = new Engine({
@@ -79,7 +74,7 @@ export class BlockExecutor {
   }
 
   /** Executes the next block. For a height that is already executed, returns the stored outcome. */
-  execute(block: BlockRecord, bodies: readonly Uint8Array[]): BlockResult {
+  execute(block: BlockRecord, bodies: readonly Uint8Array[], isCheckpoint = false): BlockResult {
     const { height, blockHash } = block;
     if (height <= this.store.height) {
       const outcome = this.store.outcome(height);
@@ -103,7 +98,7 @@ export class BlockExecutor {
     const executedAt = performance.now();
     this.store.append({ block, bodies, applied, outcome });
     const writeMs = performance.now() - executedAt;
-    this.snapshots.written(height);
+    if (isCheckpoint) this.snapshots.pin(height);
     return { outcome, admissionChanges: changes, writeMs };
   }
 

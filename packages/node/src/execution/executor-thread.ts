@@ -138,7 +138,7 @@ export class ExecutorThread implements ExecutorPort {
   }
 
   execute(block: Block, bodies: readonly Uint8Array[]): void {
-    this.send("execute", [encode(blockRecord, block), packList(bodies)]);
+    this.send("execute", [encode(blockRecord, block), packList(bodies), block.isCheckpoint]);
   }
 
   /** Y-1: skips ahead to the state at the certificate's height, without executing the blocks in between. */

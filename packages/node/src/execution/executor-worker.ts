@@ -37,7 +37,7 @@ import { blockRecord, outcomeRecord } from "./tables.ts";
 /** The methods that the main thread calls. Arguments are encoded as bytes, to be moved without copying. */
 export interface ExecutorApi {
   useVerifiers(ports: readonly MessagePort[]): void;
-  execute(block: Uint8Array, bodies: Uint8Array): void;
+  execute(block: Uint8Array, bodies: Uint8Array, isCheckpoint: boolean): void;
   adopt(finality: Uint8Array): void;
   storeFinality(finality: Uint8Array): void;
   archive(cut: Uint8Array, finality: Uint8Array, batches: Uint8Array): void;
@@ -98,10 +98,10 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
     this.attempt(() => this.executor.verifier.useVerifiers(ports));
   }
 
-  execute(block: Uint8Array, packedBodies: Uint8Array): void {
+  execute(block: Uint8Array, packedBodies: Uint8Array, isCheckpoint: boolean): void {
     this.updateChain(() => {
       const bodies = must(unpackList(packedBodies), "the packed list of transaction bodies");
-      this.reportExecuted(this.executor.execute(decodeTrusted(blockRecord, block), bodies));
+      this.reportExecuted(this.executor.execute(decodeTrusted(blockRecord, block), bodies, isCheckpoint));
     });
   }
 

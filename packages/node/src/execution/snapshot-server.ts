@@ -1,6 +1,6 @@
 /**
- * N-46: serves snapshots of the state to peers that run state sync. Consensus saves a checkpoint at regular
- * heights. At each of these, the server "pins" the database: it keeps a cheap, read-only LevelDB view of that
+ * N-46: serves snapshots of the state to peers that run state sync. Consensus saves a checkpoint at some
+ * heights (S-8). At each, the server "pins" the database: it keeps a cheap, read-only LevelDB view of that
  * moment. The pinned state is copied into chunks (T-11) only when a peer first requests it, in small steps
  * between blocks. Until the copy is complete, the response is "preparing".
  */
@@ -22,6 +22,11 @@ import { BOUNDARIES_MAX, type SnapshotRequest, type SnapshotResponse } from "../
 const SNAPSHOTS_RETAINED = 2;
 /** An outdated snapshot is kept until no peer has read it for this long. */
 const IDLE_TIMEOUT_MS = 60_000;
+/**
+ * The limit on copies, whether or not peers read them. Each is as large as the state, and a Byzantine
+ * validator can cause a checkpoint every few seconds (S-8).
+ */
+export const COPIES_MAX = 4;
 
 interface Copy {
   readonly store: LevelStore;
@@ -33,21 +38,15 @@ export class SnapshotServer {
   private readonly chain: SaltSource;
   private readonly source: SnapshotStore;
   private readonly directory: string;
-  private readonly interval: number;
   private readonly pinned = new Map<Height, PinnedReader>();
   private readonly copies = new Map<Height, Copy>();
   private preparing: Height | undefined;
   private isOpen = true;
 
-  constructor(
-    chain: SaltSource,
-    source: SnapshotStore,
-    options: { readonly directory: string; readonly interval: number },
-  ) {
+  constructor(chain: SaltSource, source: SnapshotStore, directory: string) {
     this.chain = chain;
     this.source = source;
-    this.directory = options.directory;
-    this.interval = options.interval;
+    this.directory = directory;
   }
 
   /** Reopens complete snapshots from an earlier run, and deletes incomplete ones. */
@@ -67,9 +66,8 @@ export class SnapshotServer {
     await this.removeOutdated();
   }
 
-  /** Pins the store if this is a checkpoint height. Call after the block's state changes are written. */
-  written(height: Height): void {
-    if (height % this.interval !== 0) return;
+  /** Pins the store at a checkpoint height. Call after the block's state changes are written. */
+  pin(height: Height): void {
     this.pinned.set(height, this.source.pin());
     for (const [old, reader] of this.pinned) {
       if (this.pinned.size <= SNAPSHOTS_RETAINED) break;
@@ -130,6 +128,7 @@ export class SnapshotServer {
       this.remove(`${height}`);
     }
     this.preparing = undefined;
+    if (this.isOpen) void this.removeOutdated();
   }
 
   private open(height: Height): Promise<LevelStore> {
@@ -139,9 +138,12 @@ export class SnapshotServer {
 
   private async removeOutdated(): Promise<void> {
     const heights = [...this.copies.keys()].sort((a, b) => b - a);
+    let retained = SNAPSHOTS_RETAINED;
     for (const height of heights.slice(SNAPSHOTS_RETAINED)) {
       const copy = this.copies.get(height);
-      if (copy === undefined || performance.now() < copy.lastReadAt + IDLE_TIMEOUT_MS) continue;
+      if (copy === undefined) continue;
+      const isInUse = performance.now() < copy.lastReadAt + IDLE_TIMEOUT_MS;
+      if (isInUse && ++retained <= COPIES_MAX) continue;
       this.copies.delete(height);
       await copy.store.close();
       this.remove(`${height}`);

@@ -50,6 +50,8 @@ import { type ChainGenesis, readChainGenesis } from "../../src/execution/chain-g
 
 /** A small deterministic ledger, and blocks of signed payments on it. */
 
+/** S-8: the default of `snapshotEvery`. */
+const CHECKPOINT_EVERY = 1_000;
 export const START = Nanos.of(1_790_000_000_000_000_000n);
 /** The accounts that are funded and pay each other. */
 const PAYERS = ["Ada", "Ben", "Cy"] as const;
@@ -207,6 +209,7 @@ export class ChainBuilder {
       transactions: bodies.map((bytes) => {
         return { txid: toTxid(nativeHasher.sha256(bytes)), time, expired: false };
       }),
+      isCheckpoint: height % CHECKPOINT_EVERY === 0,
       ...changes,
     };
     this.last = block;

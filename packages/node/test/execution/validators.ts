@@ -87,10 +87,7 @@ export class TestValidator {
 
   async start(records: readonly WalRecord[] = []): Promise<void> {
     const params = { ...defaultParams(INDEXES.length), ...this.cluster.params };
-    const thread = await ExecutorThread.start({
-      ...{ path: this.directory, genesis: this.genesis, sync: true },
-      snapshotInterval: params.snapshotEvery,
-    });
+    const thread = await ExecutorThread.start({ path: this.directory, genesis: this.genesis, sync: true });
     this.thread = thread;
     thread.onStateMissing = (height, needs) => void this.syncState(thread, height, needs);
     const { chainId, genesis } = thread;

@@ -132,7 +132,7 @@ function orderBatch(
   const timersUntil = later(horizon, lastTime);
   const at = { epoch, height, cut, digest, parentBlockHash: tip.blockHash, blockHash: hash, horizon };
   return {
-    block: { ...at, timersUntil, transactions },
+    block: { ...at, timersUntil, transactions, isCheckpoint: false },
     tip: { height, digest, blockHash: hash, horizon, lastTime: later(lastTime, horizon) },
   };
 }

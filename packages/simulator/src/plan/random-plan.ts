@@ -125,9 +125,10 @@ export function randomPlan(seed: number, options: PlanOptions): Plan {
   // P-5: f consecutive faulty leaders may each use up the maximum view timeout.
   const leadersMax = maxFaulty(validators + joiners) + 1;
   const isPoisoned = roles.some((it) => it.adversary === LANE_POISON) || sets.joiner === LANE_POISON;
+  const laneParams = isPoisoned ? withShortLanes(prng.fork("lanes"), params) : params;
   return {
     seed,
-    params: isPoisoned ? withShortLanes(prng.fork("lanes"), params) : params,
+    params: withEarlyCheckpoints(prng.fork("checkpoints"), laneParams),
     validators,
     joiners,
     hosts: hosts.map((it) => (it.key === validators ? { ...it, adversary: sets.joiner } : it)),
@@ -224,6 +225,11 @@ function tightened(prng: Prng, params: Params): Params {
   return keepsFew
     ? { ...limited, retainedHeights: Math.max(2 * params.window, limited.snapshotEvery) }
     : limited;
+}
+
+/** S-8: sometimes lowers `snapshotBytes`, so that ordinary traffic causes checkpoints at irregular heights. */
+function withEarlyCheckpoints(prng: Prng, params: Params): Params {
+  return prng.chance(CHANGE_SHARE) ? { ...params, snapshotBytes: prng.between(4_096, 32_768) } : params;
 }
 
 /** E-1, E-2: shortens the epoch and the TTL so that a joiner can enter within one run. */

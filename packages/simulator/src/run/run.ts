@@ -1,5 +1,6 @@
 import { Replica } from "@touchmark/consensus";
 import { Duration } from "@touchmark/core";
+import { ADVERSARIES } from "../adversaries/registry.ts";
 import { LeaderOrdered } from "../baseline/leader-ordered.ts";
 import { Checker } from "../checker/checker.ts";
 import { defaultProgress } from "../checker/progress.ts";
@@ -7,6 +8,7 @@ import { PROPERTY_NAMES, type PropertyName, type RunSetup } from "../checker/pro
 import type { Plan } from "../plan/plan.ts";
 import { type PlanOptions, randomPlan } from "../plan/random-plan.ts";
 import type { PlantedFault } from "../planted-faults/planted-faults.ts";
+import type { CreateAdversary } from "../world/adversary.ts";
 import type { RunListener } from "../world/events.ts";
 import type { CreateReplica } from "../world/host.ts";
 import { SECONDS, type SimTime, toDuration, toNanos, toSimTime } from "../world/time.ts";
@@ -55,6 +57,8 @@ export interface RunOptions {
   readonly plan: PlanOptions;
   readonly plantedFault?: PlantedFault | undefined;
   readonly listeners?: readonly RunListener[];
+  /** Resolves the adversary names in the plan. Defaults to `ADVERSARIES`. */
+  readonly adversaries?: ReadonlyMap<string, CreateAdversary>;
 }
 
 /** A violated checker property, or a failure of a correct host that the simulator observed directly. */
@@ -119,11 +123,9 @@ export function failuresOf(cluster: Cluster): readonly RunViolation[] {
 
 /** Runs a plan to completion and checks the protocol's properties. */
 export function runPlan(plan: Plan, options: Omit<RunOptions, "plan">): RunResult {
-  const { protocol, plantedFault } = options;
-  const { createReplica } = protocol;
-  const cluster = new Cluster(
-    plantedFault === undefined ? { plan, createReplica } : { plan, createReplica, plantedFault },
-  );
+  const { protocol, plantedFault, adversaries = ADVERSARIES } = options;
+  const common = { plan, createReplica: protocol.createReplica, adversaries };
+  const cluster = new Cluster(plantedFault === undefined ? common : { ...common, plantedFault });
   const setup = checkerSetupOf(cluster);
   // Omit `delayMax`: without lanes, validators need not see a transaction within a fixed time of each other.
   const { delayMax: _, ...laneless } = setup;

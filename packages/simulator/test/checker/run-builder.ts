@@ -303,6 +303,7 @@ export class RunBuilder {
       blockHash: blockHash(chain, epoch, blockDigest, parentBlockHash, transactions),
       horizon,
       timersUntil: options.timersUntil ?? laterOf(last, horizon),
+      isCheckpoint: false,
       transactions,
     };
   }
