@@ -1,4 +1,5 @@
-/** Errors and durable writes shared by key files and chip files. */
+/** Errors, directories and durable writes shared by key files and chip files. */
+import { existsSync, mkdirSync, statSync } from "node:fs";
 import { open, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 
@@ -17,6 +18,7 @@ const MESSAGES = {
 } as const;
 
 const OWNER_ONLY = 0o600;
+const OWNER_ONLY_DIRECTORY = 0o700;
 
 export type KeyFileCode = keyof typeof MESSAGES;
 
@@ -58,6 +60,20 @@ export async function createJsonFile<T>(path: string, produce: () => T | Promise
     throw error;
   } finally {
     await handle.close();
+  }
+}
+
+/**
+ * Creates a directory and its missing parents, accessible only to the owner. Node's own `recursive` option
+ * loops forever on a file system that answers ENOENT although the parent exists, such as `/proc`.
+ */
+export function createDirectory(path: string): void {
+  const parent = dirname(path);
+  if (parent !== path && !existsSync(parent)) createDirectory(parent);
+  try {
+    mkdirSync(path, { mode: OWNER_ONLY_DIRECTORY });
+  } catch (error) {
+    if (errnoOf(error) !== "EEXIST" || !statSync(path).isDirectory()) throw error;
   }
 }
 

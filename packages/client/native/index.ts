@@ -3,5 +3,5 @@
 export { nativeSigner } from "@touchmark/core/native";
 export { adminSocketPath, readLine, sendAdminRequest } from "./admin-socket.ts";
 export { ChipFile } from "./chip-file.ts";
-export { type KeyFileCode, KeyFileError } from "./files.ts";
+export { createDirectory, type KeyFileCode, KeyFileError } from "./files.ts";
 export { readKeyFile, readPublicKey, writeKeyFile } from "./key-file.ts";

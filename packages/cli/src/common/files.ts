@@ -1,17 +1,9 @@
 /** Reads input files and writes the CLI's own files durably. */
 
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  writeSync,
-} from "node:fs";
+import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { bytesToHex, hexToBytes, type Json, type Outbox } from "@touchmark/client";
+import { createDirectory } from "@touchmark/client/native";
 import { usageError } from "./errors.ts";
 import { checkName } from "./flags.ts";
 import type { Io } from "./io.ts";
@@ -51,7 +43,7 @@ export async function readJson(io: Pick<Io, "readInput">, file: string): Promise
  */
 export function writeDurably(path: string, text: string): void {
   const directory = dirname(path);
-  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  createDirectory(directory);
   const temporary = `${path}.${process.pid}.new`;
   const file = openSync(temporary, "w", 0o600);
   try {

@@ -1,7 +1,13 @@
-import { mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { bytesToHex, type SecretKey } from "@touchmark/client";
-import { KeyFileError, readKeyFile, readPublicKey, writeKeyFile } from "@touchmark/client/native";
+import {
+  createDirectory,
+  KeyFileError,
+  readKeyFile,
+  readPublicKey,
+  writeKeyFile,
+} from "@touchmark/client/native";
 import { CliError, EXIT, usageError } from "./errors.ts";
 import { checkName } from "./flags.ts";
 import type { Io } from "./io.ts";
@@ -65,7 +71,7 @@ export class KeyStore {
     const path = this.path(name);
     if (this.names().includes(name)) throw new KeyFileError("KEY_FILE_EXISTS", { path });
     const passphrase = isPlain ? undefined : await this.newPassphrase(name);
-    mkdirSync(this.directory, { recursive: true, mode: 0o700 });
+    createDirectory(this.directory);
     await writeKeyFile(path, secret, passphrase);
   }
 

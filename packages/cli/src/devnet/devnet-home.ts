@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
   buildGenesis,
@@ -12,7 +12,7 @@ import {
   type SecretKey,
   signerOf,
 } from "@touchmark/client";
-import { writeKeyFile } from "@touchmark/client/native";
+import { createDirectory, writeKeyFile } from "@touchmark/client/native";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { type Io, nodeEnv } from "../common/io.ts";
 
@@ -138,8 +138,7 @@ async function createDevnet(
   { directory, validators = DEFAULT_VALIDATORS, portBase = DEFAULT_PORT_BASE, access = "public" }: DevnetPlan,
 ) {
   const marker = join(directory, "nodes.new");
-  for (const name of ["keys", "validators", "logs"])
-    mkdirSync(join(directory, name), { recursive: true, mode: 0o700 });
+  for (const name of ["keys", "validators", "logs"]) createDirectory(join(directory, name));
   writeFileSync(marker, "");
   const people = Object.entries(PEOPLE).map(([name, roles]) => ({ name, roles, secret: newKey() }));
   const nodes = Array.from({ length: validators }, (_, index) => ({

@@ -1,6 +1,8 @@
 /** `touchmark-node backup` and `restore`. A checkpoint is a WAL record from which consensus can restart. */
+
 import { copyFileSync, cpSync, existsSync, mkdirSync, renameSync, rmSync, statfsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
+import { createDirectory } from "@touchmark/client/native";
 import type { Height } from "@touchmark/core";
 import { readOverrides } from "../config/config.ts";
 import { type CreatedHome, createHome, type HomePaths, homePaths, readGenesis } from "../config/home.ts";
@@ -46,7 +48,11 @@ export async function createBackup(
   const { chain } = readHomeGenesis(paths);
   try {
     rmSync(tempPath, { recursive: true, force: true });
-    mkdirSync(dirname(copy.config), { recursive: true, mode: 0o700 });
+    createDirectory(dirname(copy.config));
+  } catch (cause) {
+    throw new NodeError("DESTINATION_UNWRITABLE", { at: to, cause });
+  }
+  try {
     mkdirSync(copy.data, { mode: 0o700 });
     const required = directorySize(paths.chain) + directorySize(paths.wal) + HEADROOM_BYTES;
     const free = freeBytesAt(tempPath);

@@ -11,7 +11,13 @@ import {
 } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import { adminSocketPath, readKeyFile, readPublicKey, writeKeyFile } from "@touchmark/client/native";
+import {
+  adminSocketPath,
+  createDirectory,
+  readKeyFile,
+  readPublicKey,
+  writeKeyFile,
+} from "@touchmark/client/native";
 import {
   bytesToHex,
   encode,
@@ -114,7 +120,7 @@ export async function createHome(options: CreateHomeOptions): Promise<CreatedHom
   const tempPath = `${options.home}.new-${process.pid}`;
   const paths = homePaths(tempPath);
   try {
-    mkdirSync(join(tempPath, "config"), { recursive: true, mode: 0o700 });
+    createDirectory(join(tempPath, "config"));
     mkdirSync(paths.data, { mode: 0o700 });
     writeFileSync(paths.config, renderConfig(options));
     // Validate the generated configuration by reading it back.

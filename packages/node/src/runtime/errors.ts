@@ -38,6 +38,8 @@ const SETUP_ERRORS = {
     "The chain has no checkpoint to export yet. Wait until the node has written one, or use `touchmark-node backup`.",
   SNAPSHOT_INVALID: "Snapshot rejected. Export a new snapshot from a node of this chain.",
   DESTINATION_EXISTS: "The destination already exists. Choose a new path.",
+  DESTINATION_UNWRITABLE:
+    "Cannot create the destination. Choose a directory that the node's user can write to.",
   DESTINATION_NOT_VISIBLE:
     "The node wrote the destination, but this process cannot see it. The service probably has a private /tmp. Choose a directory listed under ReadWritePaths in the node's systemd unit.",
   BACKUP_NO_SPACE:

@@ -1,5 +1,4 @@
 /** The manufacturing demo's order. Cy buys, Mia, Max and Moe bid as makers, and Ivo inspects. */
-import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import {
   Amount,
@@ -12,7 +11,7 @@ import {
   provisionSeal,
   Quantity,
 } from "@touchmark/client";
-import { ChipFile } from "@touchmark/client/native";
+import { ChipFile, createDirectory } from "@touchmark/client/native";
 import { CURRENCY } from "../devnet-home.ts";
 import {
   type Demo,
@@ -191,7 +190,7 @@ interface SealedUnit {
 export async function sealUnits(demo: Demo, units: readonly Id<"unit">[]): Promise<readonly SealedUnit[]> {
   const { chainId } = demo.devnet;
   const directory = join(demo.devnet.directory, "chips");
-  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  createDirectory(directory);
   const kind = { profile: "counter", algorithm: "p256" } as const;
   const chips = await Promise.all(
     units.map((_, i) => ChipFile.create(join(directory, `${Date.now()}-${i + 1}.json`), kind)),
