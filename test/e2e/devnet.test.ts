@@ -242,7 +242,7 @@ test("N-128 the load command makes real payments, and its exit code reports miss
   expect(succeeded).toBe(latencies.pay.count + latencies.read.count);
   expect(latencies.pay.count).toBeGreaterThan(0);
   // No network can finalize a payment within one millisecond.
-  const tooSlow = await inProcess(...load.split(" "), "--p50", "1");
+  const tooSlow = await inProcess(...load.split(" "), "--p50", "1ms");
   expect(tooSlow.code).toBe(10);
   expect(JSON.parse(tooSlow.out).missed).toContain("pay: p50 latency exceeded 1 ms");
 });

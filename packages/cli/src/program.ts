@@ -50,7 +50,7 @@ export function createProgram(argv: readonly string[], io: Io, { err, setExit }:
     .option("--json", "Print one JSON object per line")
     .option("--passphrase-file <file>", "Read the key passphrase from a file (or set TOUCHMARK_PASSPHRASE)")
     .option("--api-key-file <file>", "Read as the operator of the first node (or set TOUCHMARK_API_KEY)")
-    .option("--timeout <seconds>", "Time to wait for a response", "30")
+    .option("--timeout <duration>", "How long to wait for a response", "30s")
     .exitOverride()
     .configureOutput({ writeOut: io.out, writeErr: err });
   const sessionOf: SessionOf = (command) => new Session(io, command.optsWithGlobals<GlobalOptions>());

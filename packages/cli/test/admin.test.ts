@@ -36,7 +36,7 @@ test("N-101 each admin command sends one request to the socket in the node's hom
   const key = "ab".repeat(32);
   const commands = [
     ["log-level", "debug"],
-    ["ban", "192.0.2.7", "--for", "60"],
+    ["ban", "192.0.2.7", "--for", "1m"],
     ["unban", "192.0.2.7"],
     ["dial", key],
     ["dial", key, "/ip4/192.0.2.7/tcp/1"],

@@ -6,6 +6,7 @@ import { finalityCertificate, setChange, VALIDATORS_MAX, validatorKey } from "@t
 import {
   binary,
   boolean,
+  Duration,
   digestSchema,
   Epoch,
   Height,
@@ -227,7 +228,7 @@ export type PeersResponse = ValueOf<typeof peersResponse>;
 /** N-23: Offsets are in nanoseconds, and negative when a validator's clock is behind this node's. */
 const clockOffset = integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
 export const clocksResponse = tuple({
-  uncertainty: optional(count),
+  uncertainty: optional(Duration.schema),
   items: list(tuple({ key: publicKey, offset: clockOffset, measuredAt: Nanos.schema }), 0, VALIDATORS_MAX),
 });
 export type ClocksResponse = ValueOf<typeof clocksResponse>;

@@ -89,4 +89,5 @@ export * from "./sign-in.ts";
 export { SseError, SseParser } from "./sse.ts";
 export { describeEntry, type EntryDescription, parseEntryKey, projectionKeyOf } from "./state-entries.ts";
 export * from "./submit.ts";
+export { timeFromText } from "./time-text.ts";
 export * from "./transaction.ts";

@@ -5,7 +5,6 @@ import {
   fromJson,
   isRejection,
   type Json,
-  Nanos,
   type Rejection,
   type Result,
   refine,
@@ -13,6 +12,7 @@ import {
   type Shape,
 } from "@touchmark/core";
 import { type Named, type Op, registry } from "@touchmark/state";
+import { resolveTimes, TIME_FORMAT } from "./time-text.ts";
 
 const DIGEST_BYTES = 32;
 const LONG_BINARY_BYTES = 128;
@@ -24,7 +24,6 @@ const SAMPLES: Readonly<Record<string, string>> = { currency: "EUR", country: "D
 function sampleValue(field: string, shape: Shape): string {
   if (SAMPLES[field] !== undefined) return SAMPLES[field];
   if (shape.kind === "optional") return sampleValue(field, shape.of);
-  if (shape.kind === "u64") return "+30m";
   const json = sampleJson(shape);
   return Array.isArray(json) && shape.kind === "list" && isScalar(shape.of)
     ? json.join(",")
@@ -40,7 +39,7 @@ function sampleJson(shape: Shape): Json {
     case "integer":
       return Math.min(shape.max, Math.max(shape.min, 5));
     case "u64":
-      return "1830297600000000000";
+      return "+30m";
     case "duration":
       return "30d";
     case "boolean":
@@ -113,7 +112,7 @@ function describeShape(shape: Shape): string {
     case "integer":
       return shape.max === Number.MAX_SAFE_INTEGER ? "integer" : `integer from ${shape.min} to ${shape.max}`;
     case "u64":
-      return "time, such as 2027-01-31T12:00:00Z or +30m, or nanoseconds";
+      return TIME_FORMAT;
     case "duration":
       return DURATION_FORMAT;
     case "boolean":
@@ -139,30 +138,6 @@ function describeShape(shape: Shape): string {
 
 export type OperationTextCode = "OPERATION_UNKNOWN" | "FIELD_UNKNOWN" | "FIELD_INVALID";
 
-const DURATION = /^\+(\d{1,6})(s|m|h|d)$/;
-const SECONDS_IN: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600, d: 86_400 };
-const ISO_TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?Z$/;
-const MILLISECOND = 1_000_000n;
-
-/**
- * Converts an absolute or relative time to decimal nanoseconds. Other input is returned unchanged for the
- * schema to check.
- */
-function nanosText(text: string, nowMs: number): string {
-  const [, count, unit] = DURATION.exec(text) ?? [];
-  if (count !== undefined && unit !== undefined) {
-    return String(BigInt(nowMs + Number(count) * (SECONDS_IN[unit] ?? 0) * 1_000) * MILLISECOND);
-  }
-  const at = ISO_TIME.test(text) ? Date.parse(text) : Number.NaN;
-  return Number.isNaN(at) ? text : String(BigInt(at) * MILLISECOND);
-}
-
-/** Parses an ISO time, a relative time such as `+30m`, or nanoseconds. */
-export function timeFromText(text: string, nowMs: number): Nanos | undefined {
-  const time = fromJson(Nanos.schema, nanosText(text, nowMs));
-  return isRejection(time) ? undefined : time;
-}
-
 function parseJsonOrKeep(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -171,21 +146,19 @@ function parseJsonOrKeep(text: string): unknown {
   }
 }
 
-/** Converts a command-line string to the JSON form of its shape. */
-function textToJson(shape: Shape, text: string, nowMs: number): unknown {
+/** Converts a command-line string to the JSON form of its shape, except for the times in it. */
+function textToJson(shape: Shape, text: string): unknown {
   switch (shape.kind) {
     case "integer":
       return /^-?\d{1,16}$/.test(text) ? Number(text) : text;
     case "boolean":
       return text === "true" ? true : text === "false" ? false : text;
-    case "u64":
-      return nanosText(text, nowMs);
     case "optional":
-      return textToJson(shape.of, text, nowMs);
+      return textToJson(shape.of, text);
     case "list": {
       if (!isScalar(shape.of) || text.startsWith("[")) return parseJsonOrKeep(text);
       const { of } = shape;
-      return text === "" ? [] : text.split(",").map((item) => textToJson(of, item.trim(), nowMs));
+      return text === "" ? [] : text.split(",").map((item) => textToJson(of, item.trim()));
     }
     case "tuple":
     case "variant":
@@ -220,9 +193,10 @@ export function opFromTexts(
   if (unknown !== undefined) return reject("FIELD_UNKNOWN", { name: unknown, ...suggest(unknown, known) });
   const json = Object.entries(operation.fields).map(([field, { shape }]): readonly [string, unknown] => {
     const text = texts[field];
-    return [field, text === undefined ? undefined : textToJson(shape, text, nowMs)];
+    return [field, text === undefined ? undefined : textToJson(shape, text)];
   });
-  return opOf({ kind: name, ...Object.fromEntries(json) });
+  const resolved = resolveTimes(operationSchema.shape, { kind: name, ...Object.fromEntries(json) }, nowMs);
+  return isRejection(resolved) ? toFieldRejection(resolved) : opOf(resolved);
 }
 
 /** Parses an operation from its JSON form (W-12). */

@@ -1,12 +1,13 @@
+import { DAY, Duration, SECOND } from "@touchmark/client";
 import { sendAdminRequest } from "@touchmark/client/native";
 import { Argument, type Command } from "commander";
 import { CliError, EXIT } from "../common/errors.ts";
-import { checkName, parseInteger, withExample } from "../common/flags.ts";
+import { checkName, parseDuration, parseInteger, withExample } from "../common/flags.ts";
 import { type JsonObject, objectOf, rowsOf, textOf } from "../common/output.ts";
 import type { Session, SessionOf } from "../common/session.ts";
 
-const BAN_SECONDS = "3600";
-const BAN_SECONDS_MAX = 604_800;
+const DEFAULT_BAN = "1h";
+const BAN_MAX = Duration.of(7n * DAY);
 const PROFILE_SECONDS = "10";
 const PROFILE_SECONDS_MAX = 300;
 
@@ -61,12 +62,12 @@ function addBanCommands(admin: Command, send: Send): void {
   const ban = admin
     .command("ban <target>")
     .description("Temporarily ban a peer key or an IP address")
-    .option("--for <seconds>", "duration in seconds", BAN_SECONDS)
+    .option("--for <duration>", "How long the ban lasts", DEFAULT_BAN)
     .action((target: string, options: { readonly for: string }, command: Command) => {
-      const seconds = parseInteger("--for", options.for, 1, BAN_SECONDS_MAX);
+      const seconds = Number(parseDuration("--for", options.for, SECOND, BAN_MAX) / SECOND);
       return send(command, { kind: "ban", target, seconds });
     });
-  withExample(ban, "admin ban 192.0.2.7 --for 600 --home net/node-0");
+  withExample(ban, "admin ban 192.0.2.7 --for 10m --home net/node-0");
   const unban = admin
     .command("unban <target>")
     .description("Clear the ban and penalty score of a peer key or an IP address")

@@ -1,7 +1,16 @@
-import { type Api, ApiError, bytesToHex, type Id, OPS_MAX } from "@touchmark/client";
+import {
+  type Api,
+  ApiError,
+  bytesToHex,
+  Duration,
+  type Id,
+  MILLISECOND,
+  MINUTE,
+  OPS_MAX,
+} from "@touchmark/client";
 import type { Command } from "commander";
 import { EXIT, usageError } from "../common/errors.ts";
-import { parseInteger, requiredOption, withExample } from "../common/flags.ts";
+import { parseDuration, parseInteger, requiredOption, withExample } from "../common/flags.ts";
 import type { Session, SessionOf } from "../common/session.ts";
 import type { Latencies } from "../load/latencies.ts";
 import { LoadMix, type Party, parseMix } from "../load/load-mix.ts";
@@ -21,7 +30,8 @@ interface LoadOptions {
 }
 
 const PROGRESS_MS = 1_000;
-const [RATE_MAX, SECONDS_MAX, MS_MAX] = [100_000, 604_800, 600_000];
+const [RATE_MAX, SECONDS_MAX] = [100_000, 604_800];
+const LATENCY_MAX = Duration.of(10n * MINUTE);
 
 /** Undefined if the key has no account on this network. */
 async function accountOf(api: Api, publicKey: string): Promise<Id<"acct"> | undefined> {
@@ -69,7 +79,9 @@ function parsePercent(name: string, text: string): number {
 
 function parseLimits({ p50, p99, failed }: LoadOptions): Limits {
   const parseMs = (name: string, text: string | undefined) =>
-    text === undefined ? Number.POSITIVE_INFINITY : parseInteger(name, text, 1, MS_MAX);
+    text === undefined
+      ? Number.POSITIVE_INFINITY
+      : Number(parseDuration(name, text, MILLISECOND, LATENCY_MAX) / MILLISECOND);
   return {
     p50: parseMs("--p50", p50),
     p99: parseMs("--p99", p99),
@@ -153,8 +165,8 @@ export function addLoadCommand(
     .option("--seconds <count>", "Duration of the test", "30")
     .option("--mix <actions>", "Weighted mix of pay, hold and read, such as pay=8,read=2", "pay")
     .option("--ops <count>", "Operations per transaction", "1")
-    .option("--p50 <ms>", "Fail if the median latency of any action exceeds this")
-    .option("--p99 <ms>", "Fail if the 99th percentile latency of any action exceeds this")
+    .option("--p50 <duration>", "Fail if the median latency of any action exceeds this")
+    .option("--p99 <duration>", "Fail if the 99th percentile latency of any action exceeds this")
     .option("--failed <percent>", "Fail if more than this percentage of requests fails", "1")
     .action(async (options: LoadOptions, command: Command) => {
       const session = sessionOf(command);
@@ -199,7 +211,7 @@ export function addLoadCommand(
     });
   withExample(
     load,
-    "load --as alice,bob --currency EUR --rate 200 --seconds 60 --mix pay=8,read=2 --p99 250",
+    "load --as alice,bob --currency EUR --rate 200 --seconds 60 --mix pay=8,read=2 --p99 250ms",
   );
 }
 

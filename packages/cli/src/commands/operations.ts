@@ -1,6 +1,6 @@
 import {
   bytesToHex,
-  Duration,
+  HOUR,
   hexToBytes,
   isRejection,
   OPERATIONS,
@@ -8,6 +8,7 @@ import {
   type OperationText,
   type Outcome,
   opFromTexts,
+  SECOND,
   type SignedTransaction,
   submitOnce,
   type Wait,
@@ -15,7 +16,7 @@ import {
 import { type Command, Option } from "commander";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { FileOutbox } from "../common/files.ts";
-import { parseId, parseInteger, requiredOption, withExample } from "../common/flags.ts";
+import { parseDuration, parseId, parseInteger, requiredOption, withExample } from "../common/flags.ts";
 import type { Session, SessionOf } from "../common/session.ts";
 import { describeNoun } from "./nouns.ts";
 
@@ -35,15 +36,15 @@ export interface SubmitFlags {
 
 type OpFlags = SubmitFlags & { readonly list?: boolean };
 
-const VALID_FOR_MAX = 3_600;
-const NANOS_IN_A_SECOND = 1_000_000_000n;
+const DEFAULT_VALID_FOR = "30s";
+const VALID_FOR_MAX = HOUR;
 
 export function withSigningFlags(command: Command): Command {
   return command
     .option("--as <name>", "Signing key (required if you have several)")
     .option("--for <account>", "Act for this participant under a delegation")
     .option("--chain <id>", "Chain id (default: from the saved network or the node)")
-    .option("--valid-for <seconds>", "Time until the transaction expires", "30");
+    .option("--valid-for <duration>", "How long until the transaction expires", DEFAULT_VALID_FOR);
 }
 
 export function withSubmitFlags(command: Command): Command {
@@ -63,10 +64,10 @@ export function withTransactionFlags(command: Command): Command {
   return withSubmitFlags(withSigningFlags(command)).option("--dry-run", description);
 }
 
-export function parseSigningFlags({ as, for: actor, chain, validFor = "30" }: SubmitFlags) {
+export function parseSigningFlags({ as, for: actor, chain, validFor = DEFAULT_VALID_FOR }: SubmitFlags) {
   const account = actor === undefined ? undefined : parseId("acct", actor);
-  const seconds = parseInteger("--valid-for", validFor, 1, VALID_FOR_MAX);
-  return { as, chain, for: account, validFor: Duration.of(BigInt(seconds) * NANOS_IN_A_SECOND) };
+  const duration = parseDuration("--valid-for", validFor, SECOND, VALID_FOR_MAX);
+  return { as, chain, for: account, validFor: duration };
 }
 
 /** Resolves the chain id and the acting participant. */

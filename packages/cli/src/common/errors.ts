@@ -68,7 +68,7 @@ const CLIENT_EXITS: Readonly<Record<ClientErrorCode, ExitCode>> = {
 
 const CLIENT_ADVICE: Readonly<Partial<Record<ClientErrorCode, string>>> = {
   NODE_UNREACHABLE: "Start a local network with `touchmark devnet`, or choose a node with --node URL.",
-  NODE_TIMEOUT: "Raise the limit with --timeout SECONDS, or choose another node with --node URL.",
+  NODE_TIMEOUT: "Raise the limit, such as with --timeout 2m, or choose another node with --node URL.",
   OUTCOME_PENDING: "Look up the transaction with `touchmark tx get TXID` before trying again.",
 };
 

@@ -1,5 +1,13 @@
 /** Helpers for defining commands and parsing their flags. */
-import { type Id, type IdKind, idFromText, isRejection } from "@touchmark/client";
+import {
+  type Duration,
+  durationFromText,
+  durationToText,
+  type Id,
+  type IdKind,
+  idFromText,
+  isRejection,
+} from "@touchmark/client";
 import { type Command, Option } from "commander";
 import { usageError } from "./errors.ts";
 
@@ -56,6 +64,14 @@ export function parseInteger(name: string, text: string, min: number, max: numbe
   const value = /^\d{1,15}$/.test(text) ? Number(text) : Number.NaN;
   if (value >= min && value <= max) return value;
   throw usageError(`invalid ${name} ${JSON.stringify(text)}`, `Expected an integer from ${min} to ${max}.`);
+}
+
+/** W-30: parses a duration flag such as `--timeout 30s`. */
+export function parseDuration(name: string, text: string, min: Duration, max: Duration): Duration {
+  const value = durationFromText(text);
+  if (value !== undefined && value >= min && value <= max) return value;
+  const advice = `Expected a duration with a unit, from ${durationToText(min)} to ${durationToText(max)}.`;
+  throw usageError(`invalid ${name} ${JSON.stringify(text)}`, advice);
 }
 
 export function parseId<Kind extends IdKind>(kind: Kind, text: string): Id<Kind> {

@@ -2,7 +2,10 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import {
   type Api,
+  HOUR,
+  MILLISECOND,
   type Op,
+  SECOND,
   Submitter,
   signerOf,
   TransactionBuilder,
@@ -12,7 +15,7 @@ import {
 import type { Command } from "commander";
 import { usageError } from "./errors.ts";
 import { readJson } from "./files.ts";
-import { parseInteger } from "./flags.ts";
+import { parseDuration } from "./flags.ts";
 import type { Io } from "./io.ts";
 import { KeyStore } from "./key-store.ts";
 import { type Network, Networks } from "./networks.ts";
@@ -35,8 +38,8 @@ export interface GlobalOptions {
 
 const DEFAULT_NODE_URL = "http://127.0.0.1:7702";
 const NODES_MAX = 32;
-const TIMEOUT_SECONDS = 30;
-const TIMEOUT_SECONDS_MAX = 3_600;
+const DEFAULT_TIMEOUT = "30s";
+const TIMEOUT_MAX = HOUR;
 
 /**
  * N-90: the settings and services of one command. Flags override environment variables, which override
@@ -71,8 +74,9 @@ export class Session {
     this.urls = configured.length === 0 ? [DEFAULT_NODE_URL] : configured;
     if (this.urls.length > NODES_MAX)
       throw usageError(`more than ${NODES_MAX} nodes given`, "Pass fewer --node flags.");
-    this.timeoutMs =
-      1_000 * parseInteger("--timeout", timeout ?? `${TIMEOUT_SECONDS}`, 1, TIMEOUT_SECONDS_MAX);
+    this.timeoutMs = Number(
+      parseDuration("--timeout", timeout ?? DEFAULT_TIMEOUT, SECOND, TIMEOUT_MAX) / MILLISECOND,
+    );
     const { as, apiKeyFile } = options;
     const { keys, timeoutMs } = this;
     this.readAccess = new ReadAccess({ io, home: this.home, keys, timeoutMs, isJson: json, as, apiKeyFile });

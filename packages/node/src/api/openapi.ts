@@ -101,7 +101,7 @@ export function openApi(routes: readonly Route[]): JsonSchema {
       title: "Touchmark node",
       version: "1",
       description:
-        "Integers are JSON numbers, times are decimal strings of Unix nanoseconds, bytes are hex strings, and ids are bech32m strings. Absent values are omitted.",
+        "Integers are JSON numbers, times are decimal strings of Unix nanoseconds, durations are strings such as 30d or 1h30m, bytes are hex strings, and ids are bech32m strings. Absent values are omitted.",
     },
     paths: Object.fromEntries(paths),
     components: { schemas: Object.fromEntries(schemas) },

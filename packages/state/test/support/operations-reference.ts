@@ -1,5 +1,5 @@
 /** Generates docs/reference/operations.md from the modules and their manifests. */
-import { DAY, HOUR, MINUTE, SECOND } from "@touchmark/core";
+import { type Duration, durationToText, type Fields } from "@touchmark/core";
 import { DEFAULT_VIA, type Module, type Operation, type TimerDefinition } from "../../src/engine/module.ts";
 import { MODULES, registry } from "../../src/modules/all.ts";
 import { MANIFESTS } from "../../src/records/all.ts";
@@ -12,6 +12,7 @@ This page lists every operation, timer, event, refusal code and parameter of the
 
 - An operation accepts the participant's current key, sessions and delegations, unless **Sender** lists other keys. Keys and governance cannot be delegated (L-8).
 - An *always allowed* operation is open to suspended participants and cannot be withdrawn.
+- A field marked *duration* is a length of time, such as \`30d\` (W-30).
 - **Codes** omits the [engine's codes](#engine), which apply to every operation.
 
 The page is generated. To update it, run \`TOUCHMARK_WRITE_SPEC=1 pnpm vitest run packages/state/test/operations-reference.test.ts\`.`;
@@ -27,8 +28,12 @@ function code(...names: readonly string[]): string {
   return [...new Set(names)].map((it) => `\`${it}\``).join(" ") || "–";
 }
 
-function fieldsOf({ fields }: { readonly fields: object }): string {
-  return Object.keys(fields).join(", ") || "–";
+function fieldsOf({ fields }: { readonly fields: Fields }): string {
+  const names = Object.entries(fields).map(([name, { shape }]) => {
+    const { kind } = shape.kind === "optional" ? shape.of : shape;
+    return kind === "duration" ? `${name} (duration)` : name;
+  });
+  return names.join(", ") || "–";
 }
 
 function senderOf({ who, by = DEFAULT_VIA, alwaysAllowed }: Operation): string {
@@ -83,17 +88,8 @@ function sectionOf({ name, refusals }: Manifest): readonly string[] {
   return tables.length === 0 ? [] : [`## ${title}`, ...tables];
 }
 
-const UNITS = [
-  [DAY, "d"],
-  [HOUR, "h"],
-  [MINUTE, "min"],
-  [SECOND, "s"],
-] as const;
-
-function formatValue(value: number | bigint): string {
-  if (typeof value === "number") return `${value}`;
-  const unit = UNITS.find(([nanos]) => value >= nanos && value % nanos === 0n);
-  return unit === undefined ? `${value} ns` : `${value / unit[0]} ${unit[1]}`;
+function formatValue(value: number | Duration): string {
+  return typeof value === "number" ? `${value}` : durationToText(value);
 }
 
 export function operationsReference(): string {

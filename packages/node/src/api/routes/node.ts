@@ -8,7 +8,7 @@ import {
   statusResponse,
   validatorsResponse,
 } from "@touchmark/client";
-import { bytesToHex, Epoch, MILLISECOND, must, Nanos, toDigest } from "@touchmark/core";
+import { bytesToHex, Duration, Epoch, MILLISECOND, must, Nanos, toDigest } from "@touchmark/core";
 import { SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
 import { hexParameter, integerParameter } from "../parameters.ts";
 import { Problem, RETRY_AFTER } from "../problems.ts";
@@ -116,7 +116,8 @@ export const NODE_ROUTES: readonly Route[] = [
     problems: ["NODE_UNRESPONSIVE"],
     async handle({ link }) {
       const { uncertainty, lanes } = await link.clocks();
-      return reply(clocksResponse, { uncertainty, items: lanes });
+      const duration = uncertainty === undefined ? undefined : Duration.of(BigInt(uncertainty));
+      return reply(clocksResponse, { uncertainty: duration, items: lanes });
     },
   }),
   route({
