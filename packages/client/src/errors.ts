@@ -4,6 +4,10 @@ import { utf8Length } from "@touchmark/core";
 const MESSAGES = {
   NODE_UNREACHABLE: ["cannot connect to the node", "Check the URL and that the node is running."],
   NODE_TIMEOUT: ["the node did not respond in time", "Retry, or use another node."],
+  TLS_CERTIFICATE: [
+    "the node's TLS certificate is not trusted",
+    "Check the URL. If the node uses a private CA, set NODE_EXTRA_CA_CERTS to the CA's PEM file.",
+  ],
   RESPONSE_MALFORMED: ["unexpected response", "Check that the URL is a Touchmark node of this version."],
   RESPONSE_TOO_LARGE: ["the response is too large", "Request a smaller page, or use another node."],
   ADDRESS_INVALID: ["invalid node URL", "Use a URL without a path, such as http://127.0.0.1:7702."],

@@ -350,6 +350,8 @@ export class Api {
     const signal =
       accepts === STREAM_TYPE ? caller : AbortSignal.any([caller, AbortSignal.timeout(timeoutMs)]);
     const networkError = (cause: unknown) => {
+      const fault = certificateFaultOf(cause);
+      if (fault !== undefined) return new ClientError("TLS_CERTIFICATE", this.url, fault, { cause });
       const code = signal.aborted ? "NODE_TIMEOUT" : "NODE_UNREACHABLE";
       return new ClientError(caller.aborted ? "ABORTED" : code, this.url, undefined, { cause });
     };
@@ -420,6 +422,13 @@ export class Api {
   private malformed(detail: string, cause?: unknown): ClientError {
     return new ClientError("RESPONSE_MALFORMED", this.url, detail, { cause });
   }
+}
+
+/** N-143: the OpenSSL code if `fetch` rejected the server's certificate. Browsers do not reveal the reason. */
+function certificateFaultOf(error: unknown): string | undefined {
+  const cause = error instanceof Error ? error.cause : undefined;
+  const code = cause instanceof Error && "code" in cause ? String(cause.code) : "";
+  return /CERT|UNABLE_TO_VERIFY/.test(code) ? code : undefined;
 }
 
 /** Truncates an untrusted content type for an error message. */

@@ -53,6 +53,7 @@ export function usageError(message: string, advice: string, cause?: unknown): Cl
 const CLIENT_EXITS: Readonly<Record<ClientErrorCode, ExitCode>> = {
   NODE_UNREACHABLE: EXIT.unreachable,
   NODE_TIMEOUT: EXIT.unreachable,
+  TLS_CERTIFICATE: EXIT.unreachable,
   RESPONSE_MALFORMED: EXIT.unreachable,
   RESPONSE_TOO_LARGE: EXIT.unreachable,
   ADDRESS_INVALID: EXIT.usage,

@@ -4,6 +4,7 @@ import { createServer as createTlsServer } from "node:https";
 import { isIP, type Socket } from "node:net";
 import cors from "@fastify/cors";
 import { errorCodes, type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from "fastify";
+import type { TlsFiles } from "../config/tls.ts";
 import { isLoopback, normalizeAddress, sourceOf } from "../p2p/addresses.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { ConnectionLimiter } from "./connections.ts";
@@ -19,8 +20,8 @@ export interface HttpSettings {
   readonly proxies?: readonly string[];
   /** N-129: Allowed CORS origins, or `*` for all. */
   readonly origins?: readonly string[];
-  /** N-143: The certificate chain and its private key, in PEM format. */
-  readonly tls?: { readonly cert: string; readonly key: string } | undefined;
+  /** N-143: Undefined serves plain HTTP. */
+  readonly tls?: TlsFiles | undefined;
 }
 
 interface HttpServerOptions extends HttpSettings {

@@ -1,26 +1,59 @@
-import type { Schema, Shape } from "@touchmark/core";
-import { participants, proposals, registry } from "@touchmark/state";
-import { inlineSchemaOf, type JsonSchema, jsonSchemaOf } from "./json-schema.ts";
+import { feedEvent, signedEnvelope, submitResponse } from "@touchmark/client";
+import { finalityCertificate } from "@touchmark/consensus";
+import { assert, type Schema, type Shape } from "@touchmark/core";
+import { balances, ENTITIES, isListed, registry, reputations, stateProof } from "@touchmark/state";
+import { inlineSchemaOf, type JsonSchema, jsonSchemaOf, type ShapeNames } from "./json-schema.ts";
 import type { Parameters } from "./parameters.ts";
 import { PROBLEMS, problemDocument } from "./problems.ts";
 import type { BodyFormats, ResponseSpec, Route } from "./router.ts";
 
-/** Schemas shared by several responses. */
-const COMPONENTS: Readonly<Record<string, Schema<unknown>>> = {
+/** Converts words with any separators to PascalCase. */
+function pascalCase(text: string): string {
+  return text.replaceAll(/(?:^|[^A-Za-z0-9]+)([A-Za-z0-9]?)/g, (_, first: string) => first.toUpperCase());
+}
+
+/** N-144: For example, `GET /v1/blocks/{height}` is `getBlocksByHeight`. */
+function operationIdOf({ method, path }: Route): string {
+  return method.toLowerCase() + pascalCase(path.replace("/v1/", "").replaceAll("{", "by-"));
+}
+
+/** Schemas that appear in several requests or responses. */
+const SHARED_SCHEMAS: Readonly<Record<string, Schema<unknown>>> = {
   Problem: problemDocument,
   Operation: registry.operationSchema,
   Event: registry.eventSchema,
-  Participant: participants.value,
-  Proposal: proposals.value,
+  FeedEvent: feedEvent,
+  Transaction: signedEnvelope,
+  Submission: submitResponse,
+  FinalityCertificate: finalityCertificate,
+  StateProof: stateProof,
+  Balance: balances.value,
+  Reputation: reputations.value,
+  ...Object.fromEntries(ENTITIES.filter(isListed).map(({ noun, value }) => [pascalCase(noun), value])),
 };
 
-const NAMES: ReadonlyMap<Shape, string> = new Map(
-  Object.entries(COMPONENTS).map(([name, { shape }]) => [shape, name] as const),
-);
+/** N-144: Names the shared schemas, and every other body after the first operation that uses it. */
+function componentNames(routes: readonly Route[]): ShapeNames {
+  const names = new Map<Shape, string>();
+  const add = (name: string, schema: Schema<unknown> | undefined): void => {
+    if (schema === undefined || names.has(schema.shape)) return;
+    assert(![...names.values()].includes(name), `two schemas are named ${name}`);
+    names.set(schema.shape, name);
+  };
+  for (const [name, schema] of Object.entries(SHARED_SCHEMAS)) add(name, schema);
+  for (const route of routes) {
+    const operation = pascalCase(operationIdOf(route));
+    add(`${operation}Request`, route.body?.json.schema);
+    for (const [status, { schema }] of Object.entries(route.responses))
+      add(`${operation}${status === "200" ? "" : status}Response`, schema);
+  }
+  return names;
+}
 
 /** Problems that any route can return. */
 const COMMON_PROBLEMS = [
   "REQUEST_MALFORMED",
+  "HOST_NOT_ALLOWED",
   "PARAMETER_UNKNOWN",
   "PARAMETER_REPEATED",
   "PARAMETER_INVALID",
@@ -43,23 +76,26 @@ function parametersOf(parameters: Parameters, location: "path" | "query"): reado
   });
 }
 
-function bodyOf({ description, json }: BodyFormats<unknown>): JsonSchema {
+function bodyOf({ description, json }: BodyFormats<unknown>, names: ShapeNames): JsonSchema {
   return {
     description,
     required: true,
     content: {
       "application/octet-stream": {},
-      "application/json": { schema: jsonSchemaOf(json.schema.shape, NAMES) },
+      "application/json": { schema: jsonSchemaOf(json.schema.shape, names) },
     },
   };
 }
 
-function responseOf({ description, type, schema }: ResponseSpec): JsonSchema {
-  const jsonSchema = schema === undefined ? { type: "object" } : jsonSchemaOf(schema.shape, NAMES);
+function responseOf({ description, type, schema }: ResponseSpec, names: ShapeNames): JsonSchema {
+  const jsonSchema = schema === undefined ? { type: "object" } : jsonSchemaOf(schema.shape, names);
   return { description, content: { [type]: { schema: jsonSchema } } };
 }
 
-function problemResponses({ problems, body, method, path }: Route): Readonly<Record<string, JsonSchema>> {
+function problemResponses(
+  { problems, body, method, path }: Route,
+  names: ShapeNames,
+): Readonly<Record<string, JsonSchema>> {
   const codes = [
     ...new Set([...COMMON_PROBLEMS, ...(body === undefined ? NO_BODY_PROBLEMS : BODY_PROBLEMS), ...problems]),
   ];
@@ -70,31 +106,36 @@ function problemResponses({ problems, body, method, path }: Route): Readonly<Rec
   return Object.fromEntries(
     [...byStatus].map(([status, all]) => {
       const description = all.map(({ code, title }) => `${code}: ${title}`).join("; ");
-      const schema = jsonSchemaOf(problemDocument.shape, NAMES);
+      const schema = jsonSchemaOf(problemDocument.shape, names);
       return [status, { description, content: { "application/problem+json": { schema } } }] as const;
     }),
   );
 }
 
-function operationOf(route: Route): JsonSchema {
-  const successes = Object.entries(route.responses).map(([status, it]) => [status, responseOf(it)] as const);
+function operationOf(route: Route, names: ShapeNames): JsonSchema {
+  const successes = Object.entries(route.responses).map(
+    ([status, it]) => [status, responseOf(it, names)] as const,
+  );
   const operation = {
+    operationId: operationIdOf(route),
     description: route.description,
     parameters: [...parametersOf(route.parameters, "path"), ...parametersOf(route.query, "query")],
-    responses: { ...Object.fromEntries(successes), ...problemResponses(route) },
+    responses: { ...Object.fromEntries(successes), ...problemResponses(route, names) },
   };
-  return route.body === undefined ? operation : { ...operation, requestBody: bodyOf(route.body) };
+  return route.body === undefined ? operation : { ...operation, requestBody: bodyOf(route.body, names) };
 }
 
 /** N-74: Generates the OpenAPI document from the route table. */
 export function openApi(routes: readonly Route[]): JsonSchema {
+  const names = componentNames(routes);
   const byPath = Map.groupBy(routes, ({ path }) => path);
   const paths = [...byPath].map(([path, all]) => {
-    return [path, Object.fromEntries(all.map((it) => [it.method.toLowerCase(), operationOf(it)]))] as const;
+    return [
+      path,
+      Object.fromEntries(all.map((it) => [it.method.toLowerCase(), operationOf(it, names)])),
+    ] as const;
   });
-  const schemas = Object.entries(COMPONENTS).map(
-    ([name, { shape }]) => [name, inlineSchemaOf(shape, NAMES)] as const,
-  );
+  const schemas = [...names].map(([shape, name]) => [name, inlineSchemaOf(shape, names)] as const);
   return {
     openapi: "3.1.0",
     info: {
@@ -104,6 +145,17 @@ export function openApi(routes: readonly Route[]): JsonSchema {
         "Integers are JSON numbers, times are decimal strings of Unix nanoseconds, durations are strings such as 30d or 1h30m, bytes are hex strings, and ids are bech32m strings. Absent values are omitted.",
     },
     paths: Object.fromEntries(paths),
-    components: { schemas: Object.fromEntries(schemas) },
+    // The empty alternative makes credentials optional: a node in public mode needs none.
+    security: [{}, { bearer: [] }],
+    components: {
+      schemas: Object.fromEntries(schemas),
+      securitySchemes: {
+        bearer: {
+          type: "http",
+          scheme: "bearer",
+          description: "A token from POST /v1/auth/token, or an API key from the node's operator.",
+        },
+      },
+    },
   };
 }

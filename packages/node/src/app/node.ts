@@ -350,7 +350,7 @@ export class TouchmarkNode {
   }
 
   private startApi(
-    { paths, config, genesis, secret }: OpenedHome,
+    { paths, config, genesis, secret, tls }: OpenedHome,
     { mempool, submit }: Protocol,
     apiKeys: ApiKeyStore,
   ): Promise<ApiThread> {
@@ -365,6 +365,7 @@ export class TouchmarkNode {
       apiKeys: apiKeys.digests,
       ledger: { chainId: genesis.chainId, secret },
       readsPerSecond: config["api.reads-per-second"],
+      tls,
       hosts: splitList(config["api.hosts"]),
       proxies: splitList(config["api.trusted-proxies"]),
       origins: splitList(config["api.cors-origins"]),

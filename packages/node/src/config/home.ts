@@ -38,6 +38,7 @@ import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
 import { signerPublicKey } from "../signer/remote-signer.ts";
 import { type Config, type ConfigOverrides, type ConfigSources, readConfig, renderConfig } from "./config.ts";
 import { readSecretFile, requireOwnerOnly, requireSecretForMembers, writeSecretFile } from "./secret-file.ts";
+import { checkTransport, readTlsFiles, type TlsFiles } from "./tls.ts";
 
 /** N-11: The layout of a node's home directory. */
 export interface HomePaths {
@@ -203,6 +204,7 @@ export interface OpenedHome {
   /** Undefined if a remote signer holds the key (N-102). */
   readonly validatorKey: SecretKey | undefined;
   readonly nodeKey: SecretKey;
+  readonly tls: TlsFiles | undefined;
 }
 
 export interface OpenHomeOptions extends Omit<ConfigSources, "path"> {
@@ -222,8 +224,10 @@ export async function openHome(
   const secret = readSecretFile(paths.secret, genesis);
   requireOwnerOnly(paths.secret);
   requireSecretForMembers(config, secret, paths.genesis);
+  checkTransport(config);
+  const tls = readTlsFiles(home, config);
   const nodeKey = await readKeyFile(paths.nodeKey, passphrase);
   const usesSigner = config["signer.socket"] !== "";
   const validatorKey = usesSigner ? undefined : await readKeyFile(paths.validatorKey, passphrase);
-  return { paths, config, genesis, secret, nodeKey, validatorKey };
+  return { paths, config, genesis, secret, nodeKey, validatorKey, tls };
 }

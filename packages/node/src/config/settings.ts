@@ -20,6 +20,7 @@ export type Setting = SettingKind & { readonly description: string };
 
 const HOST = /^[0-9A-Za-z.:-]{1,255}$/;
 const host = { kind: "text", pattern: HOST, expected: "a host name or IP address" } as const;
+const file = { kind: "text", pattern: /^.{0,4096}$/, expected: "a file path", defaultValue: "" } as const;
 
 const PORT_BASE = 7_700;
 const PORT_MAX = 65_535;
@@ -78,6 +79,18 @@ export const SETTINGS = {
     defaultValue: "",
     description:
       "Comma-separated names by which clients reach the API and metrics ports. The address that a port listens on is always accepted",
+  },
+  "api.tls-cert": {
+    ...file,
+    description:
+      "PEM file with the API's TLS certificate chain, relative to the home. Empty serves plain HTTP",
+  },
+  "api.tls-key": { ...file, description: "PEM file with the unencrypted private key of api.tls-cert" },
+  "api.allow-insecure": {
+    kind: "switch",
+    defaultValue: false,
+    description:
+      "Serve plain HTTP on a non-loopback address without a trusted proxy. Anyone on the network path can then steal tokens",
   },
   "api.reads-per-second": {
     kind: "integer",

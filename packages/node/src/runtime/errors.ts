@@ -6,6 +6,10 @@
 const SETUP_ERRORS = {
   CONFIG_MISSING: "Cannot read the configuration file. Run `touchmark-node init`, or pass another --home.",
   CONFIG_INVALID: "Invalid configuration. Correct it and try again.",
+  API_INSECURE:
+    "The API would serve other hosts without encryption. Set api.tls-cert and api.tls-key, or list a TLS proxy in api.trusted-proxies. On a trusted network, set api.allow-insecure instead.",
+  TLS_INVALID:
+    "Cannot use the TLS certificate. api.tls-cert must be a PEM certificate chain, and api.tls-key its unencrypted private key.",
   HOME_EXISTS: "The home directory already exists. Choose another directory, or start the existing node.",
   HOME_MISSING: "Home directory not found. Create it with `touchmark-node init`.",
   HOME_IO: "Cannot read or write a file. Check that the path exists and that this user can access it.",

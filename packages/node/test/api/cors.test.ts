@@ -1,4 +1,3 @@
-import { request } from "node:http";
 import { expect, test } from "vitest";
 import { startNode } from "./node.ts";
 
@@ -23,26 +22,13 @@ test("N-129 CORS headers are sent only to configured origins", async () => {
   const outgoing = await preflight(url, SHOP);
   expect([outgoing.status, outgoing.headers.get(ALLOWED)]).toEqual([204, SHOP]);
   expect(outgoing.headers.get("access-control-allow-headers")).toContain("content-type");
+  for (const path of ["/v1/events", "/v1/unknown"]) {
+    const other = await fetch(`${url}${path}`, { headers: { origin: SHOP } });
+    await other.body?.cancel();
+    expect([path, other.headers.get(ALLOWED)]).toEqual([path, SHOP]);
+  }
   for (const rejected of [await fetchFrom(url, OTHER), await preflight(url, OTHER)])
     expect([rejected.headers.get(ALLOWED), rejected.headers.get("vary")]).toEqual([null, "Origin"]);
-});
-
-/** Uses `node:http` because `fetch` does not allow setting the Host header. */
-function statusFor(url: string, host: string): Promise<number | undefined> {
-  return new Promise((resolve, reject) => {
-    const outgoing = request(`${url}/v1/status`, { headers: { host } }, (response) => {
-      response.resume();
-      resolve(response.statusCode);
-    });
-    outgoing.on("error", reject).end();
-  });
-}
-
-test("N-129 a local request with an external host name is rejected as DNS rebinding", async () => {
-  const { url } = await startNode();
-  expect(await statusFor(url, "elsewhere.example:7702")).toBe(421);
-  for (const host of ["127.0.0.1:7702", "[::1]:7702", "localhost:7702"])
-    expect([host, await statusFor(url, host)]).toEqual([host, 200]);
 });
 
 test("N-129 * allows every origin, and the default sends no CORS headers", async () => {

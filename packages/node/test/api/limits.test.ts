@@ -2,6 +2,7 @@ import { connect } from "node:net";
 import { packList } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { call, payment, post, problem, startNode } from "./node.ts";
+import { EVENTUALLY, head, openRaw } from "./raw-http.ts";
 
 /** Sends raw text and returns everything received until the connection closes. */
 function sendRaw(port: number, text: string): Promise<string> {
@@ -28,6 +29,7 @@ test("N-71 unknown paths, methods and parameters are rejected with specific code
     status: 400,
     body: { code: "PARAMETER_UNKNOWN", detail: "limt (did you mean limit?)" },
   });
+  expect(await problem(call(url, "/v1/status", { method: "PROPFIND" }))).toBe("405 METHOD_NOT_ALLOWED");
   expect(await problem(call(url, "/v1/blocks/%zz"))).toBe("400 REQUEST_MALFORMED");
 });
 
@@ -140,4 +142,44 @@ test("N-73 a waiter is cleaned up after its client disconnects", async () => {
   controller.abort();
   expect(await aborted).toBe("gone");
   await expect.poll(() => server.finality.waiting).toBe(0);
+});
+
+test("N-73 slow bodies cannot block small transactions, and their share of the budget is freed on disconnect", async () => {
+  const size = 20_000;
+  const { loop, server, url, failures } = await startNode({
+    limits: { bodyBytes: 2 * size, bodyBytesPerClient: size },
+  });
+  const headers = [
+    "content-type: application/octet-stream",
+    `content-length: ${size}`,
+    "expect: 100-continue",
+  ];
+  const startUpload = async (address: string) => {
+    const upload = await openRaw(server.port, address, head("POST /v1/transactions", ...headers));
+    await expect.poll(() => upload.received, EVENTUALLY).toContain("100 Continue");
+    return upload;
+  };
+  const large = () => problem(post(url, "/v1/transactions", new Uint8Array(size)));
+  const first = await startUpload("127.0.0.2");
+  const overShare = await startUpload("127.0.0.2");
+  await expect.poll(() => overShare.received, EVENTUALLY).toContain("NODE_BUSY");
+  expect(await large()).toMatch(/^422/);
+  await startUpload("127.0.0.3");
+  expect(await large()).toBe("503 NODE_BUSY");
+  expect((await post(url, "/v1/transactions", payment(loop))).status).toBe(202);
+  first.socket.destroy();
+  await expect.poll(large, EVENTUALLY).toMatch(/^422/);
+  expect(failures).toEqual([]);
+});
+
+test("N-73 pipelined requests hold no slot or subscription after the client disconnects", async () => {
+  const { server, failures } = await startNode({ limits: { requestsPerClient: 4 } });
+  const pipeline = head("GET /v1/events").repeat(2) + head("GET /v1/status").repeat(2);
+  const client = await openRaw(server.port, "127.0.0.1", pipeline);
+  await expect.poll(() => client.isClosed || client.received !== "", EVENTUALLY).toBe(true);
+  client.socket.destroy();
+  await expect.poll(() => server.metrics.toText(), EVENTUALLY).toContain("api_event_subscribers 0");
+  const again = await openRaw(server.port, "127.0.0.1", head("GET /v1/status").repeat(4));
+  await expect.poll(() => again.received.match(/HTTP\/1\.1 200/g)?.length, EVENTUALLY).toBe(4);
+  expect(failures).toEqual([]);
 });

@@ -209,3 +209,24 @@ test("N-74 every problem that a route declares appears in the OpenAPI document",
   const text = JSON.stringify(DOCUMENT);
   for (const { problems } of ROUTES) for (const code of problems) expect(text).toContain(`${code}: `);
 });
+
+type Operations = Readonly<Record<string, { readonly operationId: string }>>;
+
+test("N-144 every operation has a unique operationId", () => {
+  const paths = Object.values(DOCUMENT["paths"] as Readonly<Record<string, Operations>>);
+  const ids = paths.flatMap((it) => Object.values(it)).map(({ operationId }) => operationId);
+  expect(new Set(ids).size).toBe(ROUTES.length);
+  for (const id of ids) expect(id).toMatch(/^(?:get|post)[A-Z][A-Za-z0-9]+$/);
+  expect(ids).toEqual(expect.arrayContaining(["getBlocksByHeight", "postTransactionsBatch"]));
+});
+
+test("N-144 bodies refer to component schemas, which all exist, and bearer tokens are declared", () => {
+  const { schemas, securitySchemes } = DOCUMENT["components"] as Readonly<Record<string, Doc>>;
+  const referenced = (json: unknown) =>
+    [...JSON.stringify(json).matchAll(/#\/components\/schemas\/(\w+)/g)].map(([, name]) => name);
+  expect(JSON.stringify(DOCUMENT["paths"])).not.toContain('"properties"');
+  expect(new Set(referenced(DOCUMENT))).toEqual(new Set(Object.keys(schemas ?? {})));
+  expect(referenced(schemas?.["GetOrdersByIdResponse"])).toEqual(["Order"]);
+  expect(securitySchemes).toMatchObject({ bearer: { type: "http", scheme: "bearer" } });
+  expect(DOCUMENT["security"]).toContainEqual({ bearer: [] });
+});

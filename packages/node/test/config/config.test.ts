@@ -4,6 +4,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { type ConfigSources, readConfig } from "../../src/config/config.ts";
 import { flagOf, SETTING_NAMES, variableOf } from "../../src/config/settings.ts";
+import { checkTransport, readTlsFiles } from "../../src/config/tls.ts";
+import { issueCertificate } from "../api/certificate.ts";
 
 const KEY = "ab".repeat(32);
 let directory = "";
@@ -96,5 +98,41 @@ describe("configuration", () => {
 
   test("N-10 a missing file suggests running init", () => {
     expect(() => readConfig({ path: path(), flags: {}, env: {} })).toThrow("Run `touchmark-node init`");
+  });
+});
+
+describe("transport", () => {
+  test("N-143 a non-loopback API address needs TLS, a trusted proxy or api.allow-insecure", () => {
+    const check =
+      (host: string, more = "") =>
+      () =>
+        checkTransport(read(`[api]\nhost = "${host}"\n${more}`));
+    for (const host of ["0.0.0.0", "::", "192.0.2.7", "127.0.0.1.example.com"])
+      expect(check(host)).toThrow(/without encryption: api.host is .*api.tls-cert.*api.allow-insecure/);
+    expect(check("0.0.0.0", 'trusted-proxies = ","')).toThrow("without encryption");
+    expect(check("0.0.0.0", 'tls-cert = "a"')).toThrow("must be set together");
+    for (const host of ["127.0.0.2", "::1", "localhost"]) expect(check(host)).not.toThrow();
+    for (const fix of [
+      'tls-cert = "a"\ntls-key = "b"',
+      'trusted-proxies = "10.0.0.1"',
+      "allow-insecure = true",
+    ])
+      expect(check("0.0.0.0", fix)).not.toThrow();
+  });
+
+  test("N-143 TLS files are relative to the home, and a missing file or a key of another certificate is an error", () => {
+    issueCertificate(directory);
+    const withKey = (key: string) =>
+      readTlsFiles(directory, read(`[api]\ntls-cert = "cert.pem"\ntls-key = "${key}"`));
+    expect(withKey("key.pem")?.cert).toContain("BEGIN CERTIFICATE");
+    expect(() => withKey("none.pem")).toThrow("none.pem: api.tls-key");
+    expect(() => withKey("ca-key.pem")).toThrow("Cannot use the TLS certificate");
+  });
+
+  test("N-140 api.hosts takes names and addresses, but no URLs or ports", () => {
+    const hosts = (value: string) => errorOf("", { flags: { "api.hosts": value } });
+    expect(hosts("api.example.com,192.0.2.7,2001:db8::7")).toBe("");
+    for (const value of ["https://api.example.com", "api.example.com:443", "*"])
+      expect(hosts(value)).toContain("without a port");
   });
 });
