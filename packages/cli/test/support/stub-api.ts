@@ -186,7 +186,7 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
 function participantOf(key: string): object {
   const id = idToText("acct", toId("acct", Uint8Array.from(Buffer.from(key.slice(0, 40), "hex"))));
   const lists = { roles: [], affiliates: [], delegates: [] };
-  const counts = { openObjects: 0, sessionGeneration: 0, balances: 0, dependents: 0 };
+  const counts = { sessionGeneration: 0 };
   return { id, record: { legalDigest: ZERO, country: "DE", key, status: "VERIFIED", ...lists, ...counts } };
 }
 

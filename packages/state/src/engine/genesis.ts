@@ -39,8 +39,10 @@ import { ENGINE_KEYSPACES, VALIDATORS_MAX } from "../records/engine.ts";
 import { currencyCode } from "../records/fields.ts";
 import { arbiterRoster } from "../records/governance.ts";
 import {
+  accountUsage,
   acct,
   keys,
+  NO_USAGE,
   newParticipant,
   type Participant,
   participants,
@@ -311,7 +313,8 @@ function writeState({ hasher }: GenesisPorts, body: GenesisBody, digest: Digest,
     // I-12: the fund, currency issuers, attestors and arbiters cannot close their accounts.
     const dependents = officeHolders.filter((key) => equalBytes(key, entry.key)).length;
     const status = equalBytes(entry.key, body.fund) ? "FUND" : "VERIFIED";
-    overlay.put(participants, id, { ...participantOf(entry, body.time), status, dependents });
+    overlay.put(participants, id, { ...participantOf(entry, body.time), status });
+    if (dependents > 0) overlay.put(accountUsage, id, { ...NO_USAGE, dependents });
     overlay.put(keys, entry.key, { kind: "participant", id });
     if (entry.recoveryKey !== undefined) overlay.put(keys, entry.recoveryKey, { kind: "participant", id });
   }

@@ -7,6 +7,7 @@ import {
   boolean,
   Duration,
   digestSchema,
+  type Id,
   idSchema,
   integer,
   list,
@@ -18,8 +19,8 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
-import { keyParties } from "../store/visibility.ts";
+import { keyspace, type Parties } from "../store/keyspace.ts";
+import { isAmong, keyParties } from "../store/visibility.ts";
 import { className, unitName } from "./certification.ts";
 import { choice, countSchema, currencyCode, measureSchema } from "./fields.ts";
 import { acct } from "./identity.ts";
@@ -63,7 +64,6 @@ const design = tuple({
   seq: countSchema,
   /** The number of versions that can still be made. While there are any, the design is an open object. */
   current: countSchema,
-  offer: optional(tuple({ to: acct, price: priceSchema, until: Nanos.schema })),
 });
 export type Design = ValueOf<typeof design>;
 export const designs = entity(keyspace("designs", 81, designId, design, "public"), {
@@ -71,6 +71,24 @@ export const designs = entity(keyspace("designs", 81, designId, design, "public"
   columns: ["seq", "owner", "head"],
   linkIndex: 1,
 });
+
+/** The pending offer to transfer a design. It is separate from the public record because it has a price. */
+export const designOffers = keyspace(
+  "designOffers",
+  79,
+  designId,
+  tuple({ to: acct, price: priceSchema, until: Nanos.schema }),
+  {
+    who: "The design's owner and the recipient",
+    includes: (member, { key, value }) => isAmong(member, [member.state.get(designs, key)?.owner, value?.to]),
+  },
+);
+
+/** The current owner of the design that an event names. */
+export const designOwner: Parties<{ readonly design: Id<"dsgn"> }> = {
+  who: "the design's owner",
+  includes: (member, event) => isAmong(member, [member.state.get(designs, event.design)?.owner]),
+};
 
 export const author = tuple({ payee: acct, bps });
 const versionParent = tuple({ version: versionId, bps, minIn: Amount.schema });
@@ -193,7 +211,16 @@ export const remixApprovals = keyspace(
 
 export const designsManifest = {
   name: "designs",
-  keyspaces: [claims, designs, designVersions, contentDigests, contests, lapsedContests, remixApprovals],
+  keyspaces: [
+    claims,
+    designs,
+    designOffers,
+    designVersions,
+    contentDigests,
+    contests,
+    lapsedContests,
+    remixApprovals,
+  ],
   commands: { design: "Register designs, versions and remixes" },
   refusals: {
     CLAIM_TOO_RECENT: [400, "Claim is too recent", "Wait a second and register again."],

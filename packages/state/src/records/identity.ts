@@ -3,6 +3,7 @@ import {
   binary,
   boolean,
   digestSchema,
+  type Id,
   idSchema,
   integer,
   list,
@@ -13,7 +14,7 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { keyspace, withProjection } from "../store/keyspace.ts";
+import { keyspace, type StateView, withProjection } from "../store/keyspace.ts";
 import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { entity, type Manifest } from "./manifest.ts";
@@ -85,17 +86,11 @@ const participantSchema = tuple({
   suspendedUntil: optional(Nanos.schema),
   /** The registrar cannot suspend the participant again until after this time. */
   suspensionBarredUntil: optional(Nanos.schema),
-  /** The number of unfinished records (lots, holds, orders and so on), limited by `openObjectsMax`. */
-  openObjects: countSchema,
   /** Incremented to revoke all sessions at once: a session is valid only while its `generation` matches. */
   sessionGeneration: countSchema,
   recovery: optional(recovery),
   /** No new recovery can start until after this time. */
   recoveryBarredUntil: optional(Nanos.schema),
-  /** The number of currencies in which the participant has a balance. Must be zero to close the account. */
-  balances: countSchema,
-  /** How many records need this account, such as holds payable to it. Must be zero to close the account. */
-  dependents: countSchema,
   /** When the participant was first verified. It can vote to veto proposals opened after that (G-3). */
   memberSince: optional(Nanos.schema),
 });
@@ -108,6 +103,34 @@ export const participants = entity(keyspace("participants", 21, acct, participan
 /** Whether the participant has the role at `now`. The expiry time is inclusive. */
 export function hasRole(participant: Participant, role: Role, now: Nanos): boolean {
   return participant.roles.some((it) => it.role === role && (it.until === undefined || now <= it.until));
+}
+
+const accountUsageSchema = tuple({
+  /** The number of unfinished records (lots, holds, orders and so on), limited by `openObjectsMax`. */
+  openObjects: countSchema,
+  /** The number of currencies in which the participant has a balance. */
+  balances: countSchema,
+  /** How many records need this account, such as holds payable to it. */
+  dependents: countSchema,
+});
+export type AccountUsage = ValueOf<typeof accountUsageSchema>;
+
+/**
+ * I-12: the counts that must be zero to close an account. They are not in the public participant record,
+ * because a change would show who placed a bid or an order in a block (L-38).
+ */
+export const accountUsage = keyspace(
+  "accountUsage",
+  19,
+  acct,
+  accountUsageSchema,
+  keyParties("The participant", (id) => [id]),
+);
+
+export const NO_USAGE: AccountUsage = { openObjects: 0, balances: 0, dependents: 0 };
+
+export function usageOf(state: StateView, id: Id<"acct">): AccountUsage {
+  return state.get(accountUsage, id) ?? NO_USAGE;
 }
 
 /** Every key ever registered, and its holder. Entries are never removed, so keys cannot be reused. */
@@ -275,12 +298,9 @@ export function newParticipant(fields: NewParticipant): Participant {
     suspendedFrom: undefined,
     suspendedUntil: undefined,
     suspensionBarredUntil: undefined,
-    openObjects: 0,
     sessionGeneration: 0,
     recovery: undefined,
     recoveryBarredUntil: undefined,
-    balances: 0,
-    dependents: 0,
     memberSince: fields.memberSince,
   };
 }
@@ -289,6 +309,7 @@ export const identityManifest = {
   name: "identity",
   keyspaces: [
     participants,
+    accountUsage,
     keys,
     machines,
     publicMachines,

@@ -11,6 +11,7 @@ import {
   type Participant,
   participants,
   sessions,
+  usageOf,
 } from "../../src/records/identity.ts";
 import { balances } from "../../src/records/payments.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
@@ -119,6 +120,7 @@ function participantViolations(scan: Scan, id: Id<"acct">, participant: Particip
   const name = bytesToHex(id);
   const open = counts.open.get(name) ?? 0;
   const roles = new Set(participant.roles.map(({ role }) => role));
+  const usage = usageOf(view, id);
   const isSuspended = participant.status === "SUSPENDED";
   const isClosed = participant.status === "CLOSED";
   const isKnown = (other: Id<"acct">) => view.get(participants, other) !== undefined;
@@ -148,12 +150,11 @@ function participantViolations(scan: Scan, id: Id<"acct">, participant: Particip
     participant.recovery?.second !== undefined &&
       !participant.recovery.objected &&
       "recovery has a second registrar but no objection",
-    participant.openObjects < open &&
-      `has ${open} open objects, but openObjects is ${participant.openObjects}`,
-    participant.balances !== (counts.balances.get(name) ?? 0) && "balance count does not match its balances",
-    participant.dependents < 0 && "dependent count is negative",
+    usage.openObjects < open && `has ${open} open objects, but openObjects is ${usage.openObjects}`,
+    usage.balances !== (counts.balances.get(name) ?? 0) && "balance count does not match its balances",
+    usage.dependents < 0 && "dependent count is negative",
     isClosed &&
-      (participant.openObjects > 0 || participant.balances > 0 || participant.dependents > 0) &&
+      (usage.openObjects > 0 || usage.balances > 0 || usage.dependents > 0) &&
       "is closed but has open objects, balances or dependents",
     isClosed &&
       (participant.delegates.length > 0 || participant.recovery !== undefined) &&

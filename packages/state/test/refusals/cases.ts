@@ -1,8 +1,9 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import type { RefusalCode } from "../../src/records/all.ts";
-import { type Participant, participants } from "../../src/records/identity.ts";
+import { participants } from "../../src/records/identity.ts";
 import { parameters } from "../../src/records/parameters.ts";
 import { later, proofOf, sendOk } from "../modules/identity/world.ts";
+import { type Account, plantAccount } from "../support/accounts.ts";
 import type { Ledger, LedgerOptions } from "../support/ledger.ts";
 import { keyOf } from "../support/parties.ts";
 import type { Coverage } from "../support/transition-table.ts";
@@ -34,9 +35,8 @@ export function casesOf<World>(
   );
 }
 
-export function change(ledger: Ledger, name: string, changes: Partial<Participant>): void {
-  const id = ledger.id(name);
-  ledger.plant(participants, id, { ...must(ledger.view.get(participants, id), name), ...changes });
+export function change(ledger: Ledger, name: string, changes: Partial<Account>): void {
+  plantAccount(ledger, ledger.id(name), changes);
 }
 
 export function close(ledger: Ledger, name: string): void {

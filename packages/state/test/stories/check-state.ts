@@ -38,6 +38,7 @@ function lookupsOf(ledger: Ledger, names: Names): Readonly<Record<string, Lookup
   }
   return {
     participant: byKey(identity.participants),
+    usage: byKey(identity.accountUsage),
     machine: byKey(identity.machines),
     session: byKey(identity.sessions),
     delegation: byKey(identity.delegations),
@@ -54,6 +55,7 @@ function lookupsOf(ledger: Ledger, names: Names): Readonly<Record<string, Lookup
     },
     lot: byKey(lots),
     design: byKey(designs.designs),
+    designOffer: byKey(designs.designOffers),
     version: byKey(designs.designVersions),
     contest: byKey(designs.contests),
     licence: byKey(licences),

@@ -17,9 +17,9 @@ when  | who    | action                                                         
                  ... | ok; design.registered design=brackets seq=2
 +1 s  | Ada    | design.retire version=d1                                         | ok; design.retired version=d1
       | expect | design brackets head=lighter seq=2 current=1                     |
-      | expect | participant Ada openObjects=2 dependents=2                       |
+      | expect | usage Ada openObjects=2 dependents=2                             |
 +1 s  | Ada    | design.assign version=d1 to=Otto                                 | ok; design.shareAssigned from=Ada to=Otto bps=10000
       | expect | version d1 authors=[{payee=Otto bps=10000}] status=RETIRED       |
-      | expect | participant Ada dependents=1                                     |
+      | expect | usage Ada dependents=1                                           |
 @31 d | clock  | waits                                                            | runs design.claimLapses by=Ada; design.claimLapsed
-      | expect | participant Ada openObjects=1                                    |
+      | expect | usage Ada openObjects=1                                          |

@@ -3,10 +3,17 @@ import { chainSpace } from "../../src/engine/genesis.ts";
 import type { Registry } from "../../src/engine/registry.ts";
 import { validators } from "../../src/engine/validators.ts";
 import { accreditations, programmes, standards } from "../../src/records/certification.ts";
-import { claims, contests, designs, designVersions } from "../../src/records/designs.ts";
+import { claims, contests, designOffers, designs, designVersions } from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { arbiterRoster, deposits, proposals } from "../../src/records/governance.ts";
-import { delegations, machines, participants, sessions } from "../../src/records/identity.ts";
+import {
+  accountUsage,
+  delegations,
+  machines,
+  NO_USAGE,
+  participants,
+  sessions,
+} from "../../src/records/identity.ts";
 import { kits } from "../../src/records/kits.ts";
 import { licences } from "../../src/records/licences.ts";
 import { lots } from "../../src/records/materials.ts";
@@ -147,7 +154,8 @@ function countDependents(store: WalkStore): Tally {
 /** I-12: each participant's stored counters match a recount from the state. */
 function counterViolations(store: WalkStore): readonly string[] {
   const [open, dependents] = [countOpenEntities(store), countDependents(store)];
-  return store.all(participants).flatMap(([id, { openObjects, dependents: counted }]) => {
+  return store.all(participants).flatMap(([id]) => {
+    const { openObjects, dependents: counted } = store.find(accountUsage, id) ?? NO_USAGE;
     const name = `participant ${bytesToHex(id)}`;
     return [
       ...(openObjects === open.of(id)
@@ -209,8 +217,7 @@ function* expectedTimers(store: WalkStore): Iterable<string> {
     if (offer !== undefined) yield timerName("lot.offerExpires", offer.until, id);
   for (const [{ by, claim }, { until }] of store.all(claims))
     yield timerName("design.claimLapses", until, by, claim);
-  for (const [id, { offer }] of store.all(designs))
-    if (offer !== undefined) yield timerName("design.offerExpires", offer.until, id);
+  for (const [id, { until }] of store.all(designOffers)) yield timerName("design.offerExpires", until, id);
   for (const [id, { until }] of store.all(contests)) yield timerName("design.contestLapses", until, id);
   for (const [id, { status, until }] of store.all(licences))
     if (status === "ACTIVE") yield timerName("licence.expires", until, id);

@@ -7,11 +7,20 @@ import { compareBytes, equalBytes, type Id, Nanos } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { bps, designId, designs, designVersions, type Version, versionId } from "../../records/designs.ts";
+import {
+  bps,
+  designId,
+  designOffers,
+  designOwner,
+  designs,
+  designVersions,
+  type Version,
+  versionId,
+} from "../../records/designs.ts";
 import { countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { priceSchema } from "../../records/materials.ts";
-import { named } from "../../store/visibility.ts";
+import { either, named } from "../../store/visibility.ts";
 import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
 import { checkTransferOffer, isSamePrice, payPrice } from "../materials/module.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
@@ -36,7 +45,12 @@ const accepted = event(
   { design: designId, from: acct, to: acct, price: priceSchema },
   named("from", "to"),
 );
-const rescinded = event("design.rescinded", 422, { design: designId, by: acct }, "members");
+const rescinded = event(
+  "design.rescinded",
+  422,
+  { design: designId, by: acct },
+  either(named("by"), designOwner),
+);
 
 export const offer = operation({
   name: "design.offer",
@@ -53,7 +67,7 @@ export const offer = operation({
     const design = requireOwnDesign(ctx, id);
     checkTransferOffer(ctx, to, price, until);
     ctx.setTimer(offerExpires, until, { design: id });
-    ctx.put(designs, id, { ...design, offer: { to, price, until } });
+    ctx.put(designOffers, id, { to, price, until });
     ctx.emit(offered, { design: id, owner: design.owner, to, price, until });
   },
 });
@@ -72,7 +86,8 @@ export const accept = operation({
   since: 1,
   run(ctx, { design: id, head, current, price }) {
     const design = requireDesign(ctx, id);
-    const { offer: terms, owner: from } = design;
+    const from = design.owner;
+    const terms = ctx.get(designOffers, id);
     if (terms === undefined) return refuse("WRONG_STATUS");
     const to = ctx.acting;
     requireActing(ctx, terms.to);
@@ -84,7 +99,8 @@ export const accept = operation({
       openObject(ctx, to);
     }
     ctx.cancelTimer(offerExpires, terms.until, { design: id });
-    ctx.put(designs, id, { ...design, owner: to, offer: undefined });
+    ctx.put(designs, id, { ...design, owner: to });
+    ctx.remove(designOffers, id);
     ctx.emit(accepted, { design: id, from, to, price });
   },
 });
@@ -99,12 +115,12 @@ export const rescind = operation({
   objects: (fields) => [fields.design],
   since: 1,
   run(ctx, { design: id }) {
-    const design = requireDesign(ctx, id);
-    const { offer: terms, owner } = design;
+    const { owner } = requireDesign(ctx, id);
+    const terms = ctx.get(designOffers, id);
     if (terms === undefined) return refuse("WRONG_STATUS");
     requireActing(ctx, owner, terms.to);
     ctx.cancelTimer(offerExpires, terms.until, { design: id });
-    ctx.put(designs, id, { ...design, offer: undefined });
+    ctx.remove(designOffers, id);
     ctx.emit(rescinded, { design: id, by: ctx.acting });
   },
 });

@@ -37,6 +37,8 @@ import {
   contests,
   type Design,
   designId,
+  designOffers,
+  designOwner,
   designs,
   designVersions,
   policySchema,
@@ -97,7 +99,7 @@ const representationAdded = event(
 );
 const remixApproved = event("design.remixApproved", 405, { version: versionId, designer: acct }, "members");
 const retired = event("design.retired", 407, { version: versionId }, "public");
-export const offerLapsed = event("design.offerLapsed", 423, { design: designId }, "members");
+export const offerLapsed = event("design.offerLapsed", 423, { design: designId }, designOwner);
 
 const versionFields = {
   contentDigest: digestSchema,
@@ -137,7 +139,7 @@ export const register = operation({
   run(ctx, fields) {
     const design = ctx.newId("dsgn");
     const version = ctx.newId("vers");
-    const emptyDesign = { owner: ctx.acting, head: version, seq: 0, current: 0, offer: undefined };
+    const emptyDesign = { owner: ctx.acting, head: version, seq: 0, current: 0 };
     ctx.put(designs, design, emptyDesign);
     addVersion(ctx, design, version, fields);
   },
@@ -417,32 +419,32 @@ export const offerExpires = timer({
   description: "Remove a design's transfer offer when it expires. The owner keeps the design.",
   events: [offerLapsed],
   run(ctx, { design: id }) {
-    expireOffer(ctx, id, ctx.require(designs, id));
+    expireOffer(ctx, id);
   },
 });
 
-function expireOffer(ctx: Context, id: Id<"dsgn">, design: Design): Design {
-  const updated: Design = { ...design, offer: undefined };
-  ctx.put(designs, id, updated);
+function expireOffer(ctx: Context, id: Id<"dsgn">): void {
+  ctx.remove(designOffers, id);
   ctx.emit(offerLapsed, { design: id });
-  return updated;
 }
 
 /**
  * Returns the design, first removing any expired offer whose timer is late (L-11). Can emit `offerLapsed`.
  */
 export function requireDesign(ctx: Context, id: Id<"dsgn">): Design {
-  const design = ctx.require(designs, id);
-  if (design.offer === undefined || ctx.now <= design.offer.until) return design;
-  ctx.cancelTimer(offerExpires, design.offer.until, { design: id });
-  return expireOffer(ctx, id, design);
+  const offer = ctx.get(designOffers, id);
+  if (offer !== undefined && ctx.now > offer.until) {
+    ctx.cancelTimer(offerExpires, offer.until, { design: id });
+    expireOffer(ctx, id);
+  }
+  return ctx.require(designs, id);
 }
 
 /** Requires ownership and no pending offer: an offered design must stay as the receiver saw it. */
 export function requireOwnDesign(ctx: Context, id: Id<"dsgn">): Design {
   const design = requireDesign(ctx, id);
   requireActing(ctx, design.owner);
-  check(design.offer === undefined, "WRONG_STATUS");
+  check(ctx.get(designOffers, id) === undefined, "WRONG_STATUS");
   return design;
 }
 

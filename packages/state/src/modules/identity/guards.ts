@@ -11,6 +11,8 @@ import {
   type Office,
 } from "../../records/certification.ts";
 import {
+  type AccountUsage,
+  accountUsage,
   delegations,
   hasRole,
   type Machine,
@@ -19,6 +21,7 @@ import {
   participants,
   type Role,
   type Scope,
+  usageOf,
 } from "../../records/identity.ts";
 import type { StateView } from "../../store/keyspace.ts";
 
@@ -51,25 +54,28 @@ export function requireVerified(ctx: Context, id: Id<"acct">): Participant {
 
 /** Counts one more unfinished record, such as a lot or a hold, against the `openObjectsMax` limit. */
 export function openObject(ctx: Context, id: Id<"acct">): void {
-  const participant = requireNotClosed(ctx, id);
-  check(participant.openObjects < ctx.parameter("openObjectsMax"), "TOO_MANY_OPEN");
-  ctx.put(participants, id, { ...participant, openObjects: participant.openObjects + 1 });
+  requireNotClosed(ctx, id);
+  check(usageOf(ctx, id).openObjects < ctx.parameter("openObjectsMax"), "TOO_MANY_OPEN");
+  changeUsage(ctx, id, "openObjects", 1);
 }
 
 export function closeObject(ctx: Context, id: Id<"acct">): void {
-  const participant = ctx.require(participants, id);
-  ctx.put(participants, id, { ...participant, openObjects: participant.openObjects - 1 });
+  changeUsage(ctx, id, "openObjects", -1);
 }
 
 /** I-12: counts one more record that needs the account to stay open, such as a hold payable to it. */
 export function addDependent(ctx: Context, id: Id<"acct">): void {
-  const participant = requireNotClosed(ctx, id);
-  ctx.put(participants, id, { ...participant, dependents: participant.dependents + 1 });
+  requireNotClosed(ctx, id);
+  changeUsage(ctx, id, "dependents", 1);
 }
 
 export function removeDependent(ctx: Context, id: Id<"acct">): void {
-  const participant = ctx.require(participants, id);
-  ctx.put(participants, id, { ...participant, dependents: participant.dependents - 1 });
+  changeUsage(ctx, id, "dependents", -1);
+}
+
+export function changeUsage(ctx: Context, id: Id<"acct">, count: keyof AccountUsage, change: number): void {
+  const usage = usageOf(ctx, id);
+  ctx.put(accountUsage, id, { ...usage, [count]: usage[count] + change });
 }
 
 /** The participant's group for independence checks: itself, its affiliates and its active delegates. */

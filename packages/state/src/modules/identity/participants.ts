@@ -36,6 +36,7 @@ import {
   publicKey,
   type Role,
   roleSchema,
+  usageOf,
 } from "../../records/identity.ts";
 import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
 import {
@@ -471,7 +472,8 @@ export const closeParticipant = operation({
   since: 1,
   run(ctx) {
     const id = ctx.acting;
-    const { openObjects, balances, dependents, recovery } = requireNotClosed(ctx, id);
+    const { recovery } = requireNotClosed(ctx, id);
+    const { openObjects, balances, dependents } = usageOf(ctx, id);
     const isUnused = openObjects === 0 && balances === 0 && dependents === 0 && recovery === undefined;
     const isValidator = readMembers(ctx).some((it) => equalBytes(it.participant, id));
     check(isUnused && !isValidator, "STILL_OPEN", { openObjects, balances, dependents });

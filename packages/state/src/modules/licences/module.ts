@@ -271,7 +271,9 @@ export function reserveQuota(ctx: Context, id: Id<"licn">, request: QuotaRequest
   }
   check(licenceCovers(licence, request), "LICENCE_MISMATCH");
   const left = request.test ? licence.testLeft : quotaLeft(licence);
-  if (units > left) refuse("LICENCE_EXHAUSTED", { left, units });
+  // L-38: a buyer reserves quota by taking an offer, and must not learn how much the maker has left.
+  const isGrantee = ctx.via !== "timer" && equalBytes(ctx.acting, licence.grantee);
+  if (units > left) refuse("LICENCE_EXHAUSTED", isGrantee ? { left, units } : { units });
   if (request.test) ctx.put(licences, id, { ...licence, testLeft: licence.testLeft - units });
   else ctx.put(licences, id, { ...licence, reserved: licence.reserved + units });
 }

@@ -231,6 +231,11 @@ export const placed = event(
     escrow: Amount.schema,
     dueAt: Nanos.schema,
     offer: optional(offerId),
+    /** N-48: naming the third parties lets each of them list its orders. */
+    inspector: optional(acct),
+    carrier: optional(acct),
+    arbiter: acct,
+    backupArbiter: acct,
   },
   readersOf(orders, "order"),
 );

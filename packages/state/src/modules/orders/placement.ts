@@ -217,8 +217,9 @@ export function openOrder(
   const acceptedFields =
     makerSources.committedAt === undefined ? {} : commitMaker(ctx, id, order, makerSources);
   addOrder(ctx, id, { ...order, ...acceptedFields });
-  const { version, unitPrice, dueAt } = terms;
-  ctx.emit(placed, { order: id, buyer, maker, version, currency, unitPrice, qty, escrow, dueAt, offer });
+  const { version, unitPrice, dueAt, inspector, carrier, arbiter, backupArbiter } = terms;
+  const everyParty = { buyer, maker, inspector, carrier, arbiter, backupArbiter };
+  ctx.emit(placed, { order: id, ...everyParty, version, currency, unitPrice, qty, escrow, dueAt, offer });
   return id;
 }
 

@@ -13,7 +13,6 @@ import type { Context } from "../../engine/module.ts";
 import { refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { currencyCode } from "../../records/fields.ts";
-import { participants } from "../../records/identity.ts";
 import {
   type Balance,
   balances,
@@ -23,7 +22,7 @@ import {
   holds,
 } from "../../records/payments.ts";
 import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
-import { requireNotClosed } from "../identity/guards.ts";
+import { changeUsage, requireNotClosed } from "../identity/guards.ts";
 
 export const moneyFields = { currency: currencyCode, amount: Amount.schema } as const;
 
@@ -68,9 +67,7 @@ export function putBalance(ctx: Context, key: BalanceKey, before: Balance, after
   if (isEmpty) ctx.remove(balances, key);
   else ctx.put(balances, key, after);
   const change = Number(!isEmpty) - Number(before !== EMPTY_BALANCE);
-  if (change === 0) return;
-  const participant = ctx.require(participants, key.account);
-  ctx.put(participants, key.account, { ...participant, balances: participant.balances + change });
+  if (change !== 0) changeUsage(ctx, key.account, "balances", change);
 }
 
 /** Adds two amounts. Refuses with OVERFLOW rather than lose precision. */
@@ -90,9 +87,14 @@ function requireDebitable(ctx: Context, key: BalanceKey, amount: Amount): Balanc
   if (ctx.require(currencies, currency).paused) refuse("CURRENCY_PAUSED");
   const balance = balanceAt(ctx, key);
   if (balance.frozen !== undefined) refuse("FROZEN");
-  if (balance.free < amount) refuse("INSUFFICIENT_FUNDS", { free: balance.free, amount });
+  const isOwn = ctx.via !== "timer" && equalBytes(ctx.acting, account);
+  if (balance.free < amount) {
+    // L-38: the sender reads the details. It may be a delegate, or a buyer that triggers a maker's bond.
+    const isHolder = isOwn && ctx.delegate === undefined;
+    refuse("INSUFFICIENT_FUNDS", isHolder ? { free: balance.free, amount } : { account, amount });
+  }
   // L-8: spending limits apply only to the sender's own account. Other debits were authorised earlier.
-  if (ctx.via !== "timer" && equalBytes(ctx.acting, account)) ctx.spend(currency, amount);
+  if (isOwn) ctx.spend(currency, amount);
   return balance;
 }
 

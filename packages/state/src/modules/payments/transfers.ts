@@ -34,8 +34,8 @@ const holdCreated = event(
 const holdPosted = event(
   "pay.posted",
   522,
-  { ...moneyFields, hold: idSchema("hold"), payee: acct },
-  named("payee"),
+  { ...moneyFields, hold: idSchema("hold"), payer: acct, payee: acct },
+  named("payer", "payee"),
 );
 const holdReleased = event(
   "pay.released",
@@ -151,7 +151,7 @@ export const post = operation({
       removeDependent(ctx, owner.payee);
       ctx.cancelTimer(holdExpires, until, { hold: id });
     }
-    ctx.emit(holdPosted, { currency, amount, hold: id, payee: owner.payee });
+    ctx.emit(holdPosted, { currency, amount, hold: id, payer, payee: owner.payee });
   },
 });
 

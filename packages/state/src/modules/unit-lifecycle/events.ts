@@ -107,7 +107,12 @@ export const accepted = event(
   { unit: unitId, what: offeredRight, from: acct, to: acct, price: priceSchema },
   named("from", "to"),
 );
-export const rescinded = event("unit.rescinded", 803, { unit: unitId, by: acct }, named("by"));
+export const rescinded = event(
+  "unit.rescinded",
+  803,
+  { unit: unitId, by: acct },
+  either(named("by"), readersOf(units, "unit")),
+);
 export const offerLapsed = event("unit.offerLapsed", 804, { unit: unitId }, readersOf(units, "unit"));
 /** The unit's royalties were paid and it is now LIVE. */
 export const paid = event("unit.paid", 805, { unit: unitId, owner: acct }, named("owner"));

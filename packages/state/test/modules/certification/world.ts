@@ -13,12 +13,13 @@ import {
 import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import { accreditations, programmes, standards } from "../../../src/records/certification.ts";
-import { participants, type Role } from "../../../src/records/identity.ts";
+import { accountUsage, type Role } from "../../../src/records/identity.ts";
 import { lots } from "../../../src/records/materials.ts";
 import type { StateView } from "../../../src/store/keyspace.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { certificationViolations } from "../../invariants/certification.ts";
 import { materialViolations } from "../../invariants/materials.ts";
+import { type Account, accountOf, plantAccount } from "../../support/accounts.ts";
 import { codeOf, type Ledger, type LedgerOptions } from "../../support/ledger.ts";
 import { expectMoneyConserved, fundedLedger } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -52,14 +53,13 @@ export function idIn<Kind extends IdKind>(
 export function plantParticipant(
   ledger: Ledger,
   name: string,
-  changes: (record: NonNullable<ReturnType<typeof participantOf>>) => object,
+  changes: (record: Account) => Partial<Account>,
 ): void {
-  const record = must(participantOf(ledger, name), name);
-  ledger.plant(participants, ledger.id(name), { ...record, ...changes(record) });
+  plantAccount(ledger, ledger.id(name), changes(participantOf(ledger, name)));
 }
 
-export function participantOf(ledger: Ledger, name: string) {
-  return ledger.view.get(participants, ledger.id(name));
+export function participantOf(ledger: Ledger, name: string): Account {
+  return accountOf(ledger.view, ledger.id(name));
 }
 
 export function plantRole(ledger: Ledger, name: string, role: Role): void {
@@ -242,7 +242,7 @@ export class CertificationWorld {
     for (const [, it] of readAll(store, lots)) {
       if (["OPEN", "OFFERED", "BLOCKED"].includes(it.status)) add(it.owner);
     }
-    const open = [...readAll(store, participants)].filter(([, it]) => it.openObjects > 0);
+    const open = [...readAll(store, accountUsage)].filter(([, it]) => it.openObjects > 0);
     expect(new Map(open.map(([id, it]) => [bytesToHex(id), it.openObjects]))).toEqual(counts);
   }
 }

@@ -105,7 +105,6 @@ export class FabricationFixture extends CertificationWorld {
       head: this.version,
       seq: 1,
       current: 1,
-      offer: undefined,
     });
   }
 

@@ -20,7 +20,7 @@ import {
 } from "../../../src/modules/governance/consensus-messages.ts";
 import { DEPOSIT_TERM } from "../../../src/modules/governance/validators.ts";
 import { deposits } from "../../../src/records/governance.ts";
-import { participants } from "../../../src/records/identity.ts";
+import { usageOf } from "../../../src/records/identity.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
@@ -179,7 +179,7 @@ describe("deposits", () => {
     expect(eventsOf(deposit(ledger, a))).toEqual(["evidence.deposited"]);
     expect(eventsOf(submitBatch(ledger, b))).toEqual(["validator.suspended"]);
     expect([...readAll(ledger.store, deposits)]).toEqual([]);
-    expect(ledger.view.get(participants, ledger.id("Cy"))?.openObjects).toBe(0);
+    expect(usageOf(ledger.view, ledger.id("Cy")).openObjects).toBe(0);
   });
 
   test("G-6 a new deposit replaces only the submitter's own", () => {
@@ -190,7 +190,7 @@ describe("deposits", () => {
     deposit(ledger, signedBatch(ledger, REG, { seq: Seq.of(9) }), "Ada");
     expect(codeOf(submitBatch(ledger, b, "Ada"))).toBe("EVIDENCE_INVALID");
     deposit(ledger, signedBatch(ledger, REG, { seq: Seq.of(10) }), "Ada");
-    expect(ledger.view.get(participants, ledger.id("Ada"))?.openObjects).toBe(1);
+    expect(usageOf(ledger.view, ledger.id("Ada")).openObjects).toBe(1);
     expect(codeOf(submitBatch(ledger, a))).toBe("EVIDENCE_INVALID");
     expect(codeOf(submitBatch(ledger, b))).toBe("ok");
   });
@@ -208,7 +208,7 @@ describe("deposits", () => {
     deposit(late, signedBatch(late, REG));
     const time = Nanos.of(until + 1n);
     expect(codeOf(late.sendAny({ by: "Cy", time, ops: [op] }))).toBe("EVIDENCE_INVALID");
-    expect(late.view.get(participants, late.id("Cy"))?.openObjects).toBe(0);
+    expect(usageOf(late.view, late.id("Cy")).openObjects).toBe(0);
   });
 
   test("G-6 an expired deposit is not evidence even if its timer has not run", () => {

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { validatorSet } from "../../../src/engine/validators.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
 import { type Action, openProposals, proposals } from "../../../src/records/governance.ts";
-import { participants } from "../../../src/records/identity.ts";
+import { usageOf } from "../../../src/records/identity.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { genesisBodyOf } from "../../support/genesis.ts";
@@ -106,7 +106,7 @@ test("G-1 open proposals count towards openObjectsMax until they close", () => {
   expect(codes.filter((it) => it === "ok")).toHaveLength(100);
   expect(codes.at(-1)).toBe("TOO_MANY_OPEN");
   ledger.wait(HOUR);
-  expect(ledger.view.get(participants, ledger.id("Reg"))?.openObjects).toBe(0);
+  expect(usageOf(ledger.view, ledger.id("Reg")).openObjects).toBe(0);
 });
 
 describe("counting", () => {

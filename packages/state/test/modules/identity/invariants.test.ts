@@ -6,11 +6,10 @@ import {
   keys,
   machineSerials,
   machines,
-  type Participant,
-  participants,
   sessions,
 } from "../../../src/records/identity.ts";
 import { identityViolations } from "../../invariants/identity.ts";
+import { type Account, plantAccount } from "../../support/accounts.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import { createdId, later, machineRegistration, sendOk, sessionGrant } from "./world.ts";
@@ -34,8 +33,8 @@ function populatedWorld() {
 
 type World = ReturnType<typeof populatedWorld>;
 
-function change({ ledger, mia }: World, changes: Partial<Participant>): void {
-  ledger.plant(participants, mia, { ...must(ledger.view.get(participants, mia), "Mia"), ...changes });
+function change({ ledger, mia }: World, changes: Partial<Account>): void {
+  plantAccount(ledger, mia, changes);
 }
 
 const unknownAccount = toId("acct", new Uint8Array(20).fill(1));

@@ -1,4 +1,4 @@
-import { addNanos, Duration, type Id, must, type Nanos } from "@touchmark/core";
+import { addNanos, Duration, type Id, type Nanos } from "@touchmark/core";
 import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Op } from "../../../src/modules/all.ts";
@@ -7,8 +7,8 @@ import {
   possessionDigest,
   recoveryKeyBinding,
 } from "../../../src/modules/identity/key-registry.ts";
-import { type Participant, participants } from "../../../src/records/identity.ts";
 import { identityViolations } from "../../invariants/identity.ts";
+import { type Account, accountOf } from "../../support/accounts.ts";
 import { codeOf, eventsOf, type Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 
@@ -97,8 +97,8 @@ export function sendOk(ledger: Ledger, by: string, ...ops: readonly Op[]): void 
   expect(code(ledger, by, ...ops)).toBe("ok");
 }
 
-export function participantOf(ledger: Ledger, id: Id<"acct">): Participant {
-  return must(ledger.view.get(participants, id), "a participant");
+export function participantOf(ledger: Ledger, id: Id<"acct">): Account {
+  return accountOf(ledger.view, id);
 }
 
 /** The event names of the last block's transactions. */

@@ -1,6 +1,6 @@
 import { addNanos, DAY, Duration, must, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { participants } from "../../../src/records/identity.ts";
+import { participants, usageOf } from "../../../src/records/identity.ts";
 import { PARAMETERS } from "../../../src/records/parameters.ts";
 import { currencies, holds } from "../../../src/records/payments.ts";
 import { readAll } from "../../../src/store/store.ts";
@@ -117,7 +117,7 @@ test("L-22 honouring a redemption burns the money", () => {
   expect([codeOf(receipt), eventsOf(receipt)]).toEqual(["ok", ["currency.honoured"]]);
   expect([supplyOf(ledger), free(ledger, "Cy"), held(ledger, "Cy")]).toEqual([40, 40, 0]);
   expect(ledger.wait(10n * DAY).receipts).toEqual([]);
-  expect(must(ledger.view.get(participants, ledger.id("Cy")), "Cy").openObjects).toBe(0);
+  expect(usageOf(ledger.view, ledger.id("Cy")).openObjects).toBe(0);
   expectMoneyConserved(ledger);
 });
 

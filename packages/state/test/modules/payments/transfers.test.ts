@@ -1,9 +1,10 @@
 import { addNanos, Duration, HOUR, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { participants } from "../../../src/records/identity.ts";
+import { participants, usageOf } from "../../../src/records/identity.ts";
 import { PARAMETERS } from "../../../src/records/parameters.ts";
 import { balances, holds } from "../../../src/records/payments.ts";
 import { readAll } from "../../../src/store/store.ts";
+import { plantAccount } from "../../support/accounts.ts";
 import { codeOf, eventsOf, type Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -164,7 +165,7 @@ test("L-22 a post must be positive and within the hold, and posting the rest del
     "NOT_FOUND",
   ]);
   expect(free(ledger, "Mia")).toBe(50);
-  expect(must(ledger.view.get(participants, ledger.id("Cy")), "Cy").openObjects).toBe(0);
+  expect(usageOf(ledger.view, ledger.id("Cy")).openObjects).toBe(0);
   expect(ledger.wait(2n * HOUR).receipts).toEqual([]);
 });
 
@@ -174,7 +175,7 @@ test("L-22 holds count towards openObjectsMax", () => {
   ];
   const ledger = fundedLedger({ Cy: 1_000 }, { genesis: { parameters } });
   const id = ledger.id("Cy");
-  ledger.plant(participants, id, { ...must(ledger.view.get(participants, id), "Cy"), openObjects: 99 });
+  plantAccount(ledger, id, { openObjects: 99 });
   expect(codeOf(ledger.send("Cy", holdOp(ledger)))).toBe("ok");
   expect(codeOf(ledger.send("Cy", holdOp(ledger)))).toBe("TOO_MANY_OPEN");
 });

@@ -2,7 +2,7 @@ import { DAY, encode, type Id, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { unitCertificates } from "../../../src/records/certification.ts";
 import { JOB_UNITS_MAX } from "../../../src/records/fabrication.ts";
-import { participants } from "../../../src/records/identity.ts";
+import { usageOf } from "../../../src/records/identity.ts";
 import { MADE_CHILDREN_MAX, units as unitSpace } from "../../../src/records/units.ts";
 import { storeKey } from "../../../src/store/keyspace.ts";
 import { mergeLegalEntities } from "../../refusals/cases.ts";
@@ -67,8 +67,7 @@ test("U-2 an offer can be accepted at its exact deadline and no later", () => {
 
 test("U-2 owning or holding a unit keeps an account from being closed", () => {
   const fixture = new FabricationFixture();
-  const ties = (name: string) =>
-    must(fixture.view.get(participants, fixture.ledger.id(name)), name).dependents;
+  const ties = (name: string) => usageOf(fixture.view, fixture.ledger.id(name)).dependents;
   const unit = fixture.liveUnit();
   expect([ties("Mia"), ties("Cy")]).toEqual([2, 0]);
   fixture.sell(unit, "Mia", "Cy");

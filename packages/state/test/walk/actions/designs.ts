@@ -8,6 +8,7 @@ import {
   claims,
   contests,
   type Design,
+  designOffers,
   designs,
   designVersions,
   type Version,
@@ -124,7 +125,7 @@ function register(world: World): WalkAction | undefined {
 function revise(world: World): WalkAction | undefined {
   const found = pickClaim(world);
   if (found === undefined) return undefined;
-  const design = world.pickLikely(designs, (it) => isSame(it.owner, found.by) && it.offer === undefined);
+  const design = world.pickLikely(designs, (it, id) => isSame(it.owner, found.by) && !isOffered(world, id));
   const fields = drawVersion(world, found.by, found.content);
   return design && world.by(found.by, { kind: "design.revise", design: design[0], ...fields });
 }
@@ -149,14 +150,19 @@ function addRepresentation(world: World): WalkAction | undefined {
   return world.by(other.by, { kind: "design.addRepresentation", version: found[0], digest, salt });
 }
 
+function isOffered(world: World, id: Id<"dsgn">): boolean {
+  return world.find(designOffers, id) !== undefined;
+}
+
 function offeredDesign(world: World): readonly [Id<"dsgn">, Design] | undefined {
-  return world.pickLikely(designs, (it) => it.offer !== undefined);
+  return world.pickLikely(designs, (_, id) => isOffered(world, id));
 }
 
 function accept(world: World): WalkAction | undefined {
   const found = offeredDesign(world);
   if (found === undefined) return undefined;
-  const [design, { head, current, offer }] = found;
+  const [design, { head, current }] = found;
+  const offer = world.find(designOffers, design);
   const to = offer === undefined || world.chance(0.1) ? world.anyParticipant() : offer.to;
   return world.by(to, { kind: "design.accept", design, head, current, price: offer?.price });
 }
@@ -215,7 +221,7 @@ export const designActions: ActionTable<DesignOperation> = {
   "design.offer": [
     1.5,
     (world) => {
-      const found = world.pickLikely(designs, (it) => it.offer === undefined);
+      const found = world.pickLikely(designs, (_, id) => !isOffered(world, id));
       if (found === undefined) return undefined;
       const [design, { owner }] = found;
       const price = world.chance(0.5)
@@ -231,7 +237,8 @@ export const designActions: ActionTable<DesignOperation> = {
     (world) => {
       const found = offeredDesign(world);
       if (found === undefined) return undefined;
-      const [design, { owner, offer }] = found;
+      const [design, { owner }] = found;
+      const offer = world.find(designOffers, design);
       return world.by(world.pick([owner, offer?.to ?? owner]), { kind: "design.rescind", design });
     },
   ],

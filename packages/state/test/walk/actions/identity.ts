@@ -4,6 +4,7 @@ import { firstKeyBinding, recoveryKeyBinding } from "../../../src/modules/identi
 import type { identityModule } from "../../../src/modules/identity/module.ts";
 import { consentDigest } from "../../../src/modules/identity/participants.ts";
 import {
+  accountUsage,
   credentials,
   delegations,
   hasRole,
@@ -168,11 +169,9 @@ function confirmRecovery(world: World): WalkAction | undefined {
 }
 
 function closeParticipant(world: World): WalkAction {
-  const isFree = (it: Participant) =>
+  const isFree = (it: Participant, key: Id<"acct">) =>
     it.status === "VERIFIED" &&
-    it.openObjects === 0 &&
-    it.balances === 0 &&
-    it.dependents === 0 &&
+    Object.values(world.find(accountUsage, key) ?? {}).every((count) => count === 0) &&
     it.roles.length === 0;
   const id = pickParticipant(world, isFree) ?? world.anyParticipant();
   return world.by(id, { kind: "participant.close" });

@@ -27,7 +27,7 @@ import { accept as acceptUnit } from "../../../src/modules/units/module.ts";
 import { accreditationHolders, audits, programmes } from "../../../src/records/certification.ts";
 import { contentDigests, designVersions } from "../../../src/records/designs.ts";
 import { memberVotes, openProposals, proposals } from "../../../src/records/governance.ts";
-import { keys, participants } from "../../../src/records/identity.ts";
+import { accountUsage, keys, NO_USAGE, participants } from "../../../src/records/identity.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { balances, currencies, holds } from "../../../src/records/payments.ts";
@@ -170,9 +170,8 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
   [
     "identity-close",
     withOperation(closeParticipant, (ctx, fields) => {
-      const cleared = { openObjects: 0, balances: 0, dependents: 0, recovery: undefined };
       closeParticipant.run(
-        withAlteredReads(ctx, participants, (it) => ({ ...it, ...cleared })),
+        withAlteredReads(ctx, accountUsage, () => NO_USAGE),
         fields,
       );
     }),

@@ -35,7 +35,7 @@ export const paymentsSamples: Samples = {
     { kind: "currency.resumed", currency: "EUR" },
     { kind: "pay.transferred", ...money, from: ada, to: ben },
     { kind: "pay.held", ...money, hold, payer: ada, payee: ben, until },
-    { kind: "pay.posted", ...money, hold, payee: ben },
+    { kind: "pay.posted", ...money, hold, payer: ada, payee: ben },
     { kind: "pay.released", ...money, hold, payer: ada },
     { kind: "pay.redeeming", ...money, hold, holder: ada, until },
     { kind: "pay.frozen", currency: "EUR", account: ada, order: digest },

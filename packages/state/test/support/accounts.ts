@@ -1,0 +1,23 @@
+/** Reads and plants a participant's record together with its usage counts. */
+import { type Id, must } from "@touchmark/core";
+import {
+  type AccountUsage,
+  accountUsage,
+  type Participant,
+  participants,
+  usageOf,
+} from "../../src/records/identity.ts";
+import type { StateView } from "../../src/store/keyspace.ts";
+import type { Ledger } from "./ledger.ts";
+
+export type Account = Participant & AccountUsage;
+
+export function accountOf(state: StateView, id: Id<"acct">): Account {
+  return { ...must(state.get(participants, id), "a participant"), ...usageOf(state, id) };
+}
+
+export function plantAccount(ledger: Ledger, id: Id<"acct">, changes: Partial<Account>): void {
+  const { openObjects, balances, dependents, ...participant } = { ...accountOf(ledger.view, id), ...changes };
+  ledger.plant(participants, id, participant);
+  ledger.plant(accountUsage, id, { openObjects, balances, dependents });
+}
