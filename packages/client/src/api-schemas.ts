@@ -4,6 +4,7 @@
  */
 import { finalityCertificate, setChange, VALIDATORS_MAX, validatorKey } from "@touchmark/consensus";
 import {
+  Amount,
   binary,
   boolean,
   Duration,
@@ -25,6 +26,7 @@ import {
   balances,
   choice,
   currencies,
+  currencyCode,
   envelopeSchema,
   type Keyspace,
   OPS_MAX,
@@ -178,6 +180,16 @@ export const participantsResponse = pageOf(participantResponse);
 export type ParticipantsResponse = ValueOf<typeof participantsResponse>;
 export const proposalResponse = recordOf(proposals);
 export const currencyResponse = recordOf(currencies);
+
+/** N-177: the type of a feed message whose cursor covers events that the caller may not read. */
+export const WITHHELD_EVENTS = "withheld";
+
+/** N-178: `unitPrice` is absent unless open bidding is in progress and there is a bid. */
+export const bestPriceResponse = tuple({
+  rfq: idSchema("rfq"),
+  currency: currencyCode,
+  unitPrice: optional(Amount.schema),
+});
 
 export const balancesResponse = tuple({
   account: idSchema("acct"),

@@ -3,7 +3,7 @@
  * the form `height.index` and points just after its event, so a reader can store it and resume later.
  */
 import { fromJson, isRejection } from "@touchmark/core";
-import { type FeedEvent, feedEvent } from "./api-schemas.ts";
+import { type FeedEvent, feedEvent, WITHHELD_EVENTS } from "./api-schemas.ts";
 import { backoffMs, type RetryTimer, systemTimer } from "./backoff.ts";
 import { ApiError, ClientError } from "./errors.ts";
 import type { Api } from "./http.ts";
@@ -66,9 +66,9 @@ class FeedTracker {
   }
 
   /** Returns the event if it is new. Throws if an earlier event of the same block is missing. */
-  accept({ id, data }: SseEvent): FeedEvent | undefined {
+  accept({ id, type, data }: SseEvent): FeedEvent | undefined {
     if (data === undefined) {
-      this.skipTo(id ?? "");
+      this.skipTo(id ?? "", type === WITHHELD_EVENTS);
       return undefined;
     }
     const event = fromJson(feedEvent, parse(data));
@@ -90,13 +90,18 @@ class FeedTracker {
   }
 
   /** Handles a server-sent event that has only an id, which moves the cursor past blocks without events. */
-  private skipTo(cursor: string): void {
+  private skipTo(cursor: string, isWithheld: boolean): void {
     const position = parseCursor(cursor);
     if (position === undefined) throw new SseError("event id is not a cursor");
     const previous = this.position;
     if (previous !== undefined && !isAfter(position, previous)) return;
-    // The cursor may only move to the start of a later block. Any other move would skip events.
-    if (previous !== undefined && (position.height === previous.height || position.index !== 0))
+    // The cursor may only move to the start of a later block, or past events that the node says it withheld
+    // (N-177). Any other move would lose events.
+    if (
+      previous !== undefined &&
+      !isWithheld &&
+      (position.height === previous.height || position.index !== 0)
+    )
       throw this.gap(cursor);
     this.advance(position, cursor);
   }

@@ -4,6 +4,8 @@
  */
 export interface SseEvent {
   readonly id: string | undefined;
+  /** The `event` field, if the message has one. */
+  readonly type?: string;
   /** Undefined for an event that carries only an id. */
   readonly data: string | undefined;
 }
@@ -20,6 +22,7 @@ export class SseParser {
   private readonly decoder = new TextDecoder("utf-8", { fatal: true });
   private rest = "";
   private id: string | undefined;
+  private type: string | undefined;
   private data: string[] = [];
   private length = 0;
 
@@ -55,16 +58,19 @@ export class SseParser {
     this.length += value.length;
     if (this.length > EVENT_CHARACTERS_MAX) throw new SseError("an event in the stream is too long");
     if (name === "data") this.data.push(value);
+    if (name === "event") this.type = value;
     if (name === "id") this.id = value;
     return [];
   }
 
   private finishEvent(): readonly SseEvent[] {
     const { id, data } = this;
+    const type = this.type === undefined ? {} : { type: this.type };
+    this.type = undefined;
     this.id = undefined;
     this.data = [];
     this.length = 0;
-    if (data.length === 0) return id === undefined ? [] : [{ id, data: undefined }];
-    return [{ id, data: data.join("\n") }];
+    if (data.length === 0) return id === undefined ? [] : [{ id, ...type, data: undefined }];
+    return [{ id, ...type, data: data.join("\n") }];
   }
 }

@@ -66,7 +66,7 @@ export {
   verifyProof,
 } from "./merkle/proof.ts";
 export { StateTree } from "./merkle/tree.ts";
-export { MODULES, type Op, registry } from "./modules/all.ts";
+export { KEYSPACE_DEFINITIONS, MODULES, type Op, registry } from "./modules/all.ts";
 export { type CertificateStatus, certificateStatus } from "./modules/certification/standing.ts";
 export { claimDigest } from "./modules/designs/versions.ts";
 export * from "./modules/governance/consensus-messages.ts";
@@ -100,7 +100,8 @@ export { copySnapshot, Snapshot, type SnapshotCode } from "./snapshot/export.ts"
 export { type ImportCode, SnapshotImport } from "./snapshot/import.ts";
 export { type Commitment, TreeCommitment } from "./store/commitment.ts";
 export {
-  type Entry,
+  decodeStored,
+  KEYSPACE_NUMBER_BYTES,
   type Keyspace,
   keyspace,
   type Member,

@@ -1,13 +1,15 @@
 /** The server-sent event feed and its cursors. */
 
 import type { Writable } from "node:stream";
-import { feedEvent } from "@touchmark/client";
+import { feedEvent, WITHHELD_EVENTS } from "@touchmark/client";
 import { Height, toJson, type ValueOf } from "@touchmark/core";
+import type { Named } from "@touchmark/state";
 import type { ChainReader, IndexedEvent } from "../execution/chain-reader.ts";
 import { isBlocksPruned } from "../runtime/errors.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
 import type { ApiLimits } from "./limits.ts";
 import { Problem, RETRY_AFTER } from "./problems.ts";
+import type { Viewer } from "./viewer.ts";
 
 /** N-73: A position in the feed: after the first `index` events of `height`. */
 export interface Cursor {
@@ -51,15 +53,35 @@ export function toFeedEvent({ height, index, event, receipt }: IndexedEvent): Va
   };
 }
 
-function toSseMessage(stored: IndexedEvent): string {
+interface Message {
+  readonly event: Named;
+  readonly cursor: string;
+  readonly text: string;
+}
+
+/**
+ * N-177: Replaces each run of events that the viewer may not read with one message that has the run's last
+ * cursor and no data. The client can then tell withheld events from lost ones.
+ */
+function textFor(viewer: FeedViewer, messages: readonly Message[]): string {
+  const isShown = messages.map(({ event }) => viewer.canSeeEvent(event));
+  const texts = messages.map(({ text, cursor }, at) => {
+    if (isShown[at] === true) return text;
+    return isShown[at + 1] === false ? "" : `event: ${WITHHELD_EVENTS}\nid: ${cursor}\n\n`;
+  });
+  return texts.join("");
+}
+
+function toMessage(stored: IndexedEvent): Message {
   const event = toFeedEvent(stored);
-  return `id: ${event.cursor}\ndata: ${JSON.stringify(toJson(feedEvent, event))}\n\n`;
+  const text = `id: ${event.cursor}\ndata: ${JSON.stringify(toJson(feedEvent, event))}\n\n`;
+  return { event: stored.event, cursor: event.cursor, text };
 }
 
 /** N-73: Caches pages of serialised events, so recent events are encoded once for all subscribers. */
 export class EventPageCache {
   private readonly chain: EventStore;
-  private readonly pages = new Map<string, readonly string[]>();
+  private readonly pages = new Map<string, readonly Message[]>();
   /** The iterator of the last page read. Reusing it avoids rescanning the block for each page. */
   private scan: Scan | undefined;
 
@@ -73,12 +95,12 @@ export class EventPageCache {
   }
 
   /** The events from `index` to the end of its page. */
-  from(height: Height, index: number): readonly string[] {
+  from(height: Height, index: number): readonly Message[] {
     const first = index - (index % PAGE_EVENTS);
     return this.page(height, first).slice(index - first);
   }
 
-  private page(height: Height, first: number): readonly string[] {
+  private page(height: Height, first: number): readonly Message[] {
     const name = `${height}.${first}`;
     const cached = this.pages.get(name);
     if (cached !== undefined) return cached;
@@ -89,15 +111,15 @@ export class EventPageCache {
     return page;
   }
 
-  private read(height: Height, first: number): readonly string[] {
+  private read(height: Height, first: number): readonly Message[] {
     const { scan } = this;
     const canResume = scan?.height === height && scan.next === first;
     const events = canResume ? scan.events : this.chain.events(height, first)[Symbol.iterator]();
-    const page: string[] = [];
+    const page: Message[] = [];
     while (page.length < PAGE_EVENTS) {
       const { value, done } = events.next();
       if (done === true) break;
-      page.push(toSseMessage(value));
+      page.push(toMessage(value));
     }
     this.scan = { height, events, next: first + page.length };
     return page;
@@ -168,9 +190,9 @@ export class EventFeed {
       throw new Problem("TOO_MANY_SUBSCRIBERS", "", RETRY_AFTER);
   }
 
-  open(response: FeedSink, cursor: Cursor, address: string, isAllowed: () => boolean): void {
+  open(response: FeedSink, cursor: Cursor, client: FeedClient): void {
     const { options, pages, subscribers } = this;
-    const subscriber = new Subscriber({ ...options, response, address, pages, isAllowed }, cursor);
+    const subscriber = new Subscriber({ ...options, ...client, response, pages }, cursor);
     subscribers.add(subscriber);
     response.once("close", () => {
       subscribers.delete(subscriber);
@@ -185,12 +207,18 @@ export class EventFeed {
   }
 }
 
-interface SubscriberOptions extends EventFeedOptions {
-  readonly response: FeedSink;
+type FeedViewer = Pick<Viewer, "canSeeEvent">;
+
+interface FeedClient {
   readonly address: string;
-  readonly pages: EventPageCache;
+  readonly viewer: FeedViewer;
   /** N-168: Checked before every write. The stream ends once it returns false. */
   readonly isAllowed: () => boolean;
+}
+
+interface SubscriberOptions extends EventFeedOptions, FeedClient {
+  readonly response: FeedSink;
+  readonly pages: EventPageCache;
 }
 
 class Subscriber {
@@ -277,9 +305,9 @@ class Subscriber {
         return undefined;
       }
       if (this.index < count) {
-        const texts = pages.from(this.height, this.index);
-        this.index += texts.length;
-        return texts.join("");
+        const messages = pages.from(this.height, this.index);
+        this.index += messages.length;
+        return textFor(this.options.viewer, messages);
       }
       if (this.height >= finality.finalHeight) return undefined;
       this.height = Height.of(this.height + 1);

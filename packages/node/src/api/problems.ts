@@ -60,6 +60,16 @@ const API_PROBLEMS = {
     "This key cannot sign in",
     "Sign in with the current key of a participant that is not suspended, or with a session key that has the read scope.",
   ],
+  SIGN_IN_REQUIRED: [
+    401,
+    "This node serves this data only to signed-in callers",
+    "Send a bearer token from `touchmark auth token`, or an API key from the node's operator.",
+  ],
+  ACCESS_DENIED: [
+    403,
+    "The signed-in participant may not read this data",
+    "Sign in as one of its parties, or use an API key from the node's operator. See docs/reference/visibility.md.",
+  ],
   TOKEN_INVALID: [
     401,
     "The token is invalid or has expired",
@@ -75,7 +85,7 @@ const API_PROBLEMS = {
   RECORD_NOT_FOUND: [
     404,
     "Record not found",
-    "Check the id. A transaction that was just submitted may not have been executed yet.",
+    "Check the id. A transaction that was just submitted may not have been executed yet. In members mode, a record is found only by its parties.",
   ],
   HEIGHT_NOT_FOUND: [404, "Height not found", "See /v1/status for the latest height."],
   BLOCK_PRUNED: [410, "The block has been pruned", "Query a node that keeps all blocks."],

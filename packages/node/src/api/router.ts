@@ -1,6 +1,7 @@
 /** Route definitions. server.ts registers them with Fastify. */
 import type { ServerResponse } from "node:http";
 import { closestMatch, type Schema, toJson } from "@touchmark/core";
+import type { Keyspace } from "@touchmark/state";
 import type { Caller } from "./caller.ts";
 import type { Parameter, Parameters, ValuesOf } from "./parameters.ts";
 import { type ApiCode, Problem } from "./problems.ts";
@@ -44,11 +45,32 @@ interface Call<P extends Parameters, Q extends Parameters, B> {
   readonly client: Client;
 }
 
+/** N-173: who may call a route in members mode. In public mode, every route is open. */
+export type RouteVisibility =
+  /** No sign-in is needed. */
+  | "public"
+  /** No sign-in is needed, and the handler leaves out what `viewer` may not read. */
+  | "filtered"
+  | "members"
+  /** Sign-in is needed, and the handler returns only what `viewer` may read. */
+  | "parties"
+  | "operator";
+
+/** The visibility of a route that serves the entries of one keyspace. */
+export function visibilityOf({ visibility }: Keyspace<unknown, unknown>): RouteVisibility {
+  return typeof visibility === "string" ? visibility : "parties";
+}
+
+function mayCall(viewer: Viewer, visibility: RouteVisibility): boolean {
+  return visibility === "filtered" || viewer.canSeeAll(visibility === "parties" ? "members" : visibility);
+}
+
 interface RouteDefinition<P extends Parameters, Q extends Parameters, B> {
   readonly method: "GET" | "POST";
   /** An OpenAPI path template, such as `/v1/blocks/{height}`. */
   readonly path: string;
   readonly description: string;
+  readonly visibility: RouteVisibility;
   readonly parameters?: P;
   readonly query?: Q;
   readonly body?: BodyFormats<B>;
@@ -110,13 +132,15 @@ export function route<const P extends Parameters, const Q extends Parameters, B 
     ...spec,
     body: definition.body,
     run(service, { path, query, body, client }) {
+      const viewer = service.viewerOf(client.caller);
+      if (!mayCall(viewer, spec.visibility)) throw viewer.denial();
       return handle(service, {
         path: parseParameters(definition.parameters, path),
         query: parseParameters(definition.query, query),
         // biome-ignore lint/nursery/noUnsafeTypeAssertion: the server decoded the body with this route's formats
         body: body as B,
         client,
-        viewer: service.viewerOf(client.caller),
+        viewer,
       });
     },
   };

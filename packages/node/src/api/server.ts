@@ -3,6 +3,7 @@ import type { SaltSource } from "@touchmark/state";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { ChainReader } from "../execution/chain-reader.ts";
 import { Metrics } from "../telemetry/metrics.ts";
+import { ASK_FOR_TOKEN } from "./authenticator.ts";
 import { addRawBodyParser, bodyLimitOf, checkBodyHeaders, decodeBody } from "./body.ts";
 import type { AccessMode } from "./caller.ts";
 import { EventFeed } from "./event-feed.ts";
@@ -159,6 +160,13 @@ export class ApiServer {
     };
     const [path, query] = [parameterTexts(request.params), parameterTexts(request.query)];
     const result = await route.run(this.service, { path, query, body, client });
+    // N-173: tells the SDK that a signed-in caller may get more.
+    if (
+      route.visibility === "filtered" &&
+      this.service.access === "members" &&
+      client.caller.kind === "anonymous"
+    )
+      reply.headers(ASK_FOR_TOKEN);
     if (result.kind === "json") {
       sendText(reply, result.status, "application/json", JSON.stringify(result.json));
       return;

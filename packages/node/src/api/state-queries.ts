@@ -1,29 +1,12 @@
-/** State queries for the ledger routes: pages, filtered entity lists and reads at a past height. */
+/** State queries for the ledger routes: pages of a keyspace and reads at a past height. */
 
 import { PAGE_MAX } from "@touchmark/client";
-import {
-  assert,
-  bytesToHex,
-  concatBytes,
-  decode,
-  encode,
-  fromBech32m,
-  type Height,
-  hexToBytes,
-  ID_BYTES,
-  type Id,
-  type IdKind,
-  isRejection,
-  type Schema,
-  toId,
-} from "@touchmark/core";
-import { type Keyspace, type LinkedEntity, storeKey } from "@touchmark/state";
+import { bytesToHex, concatBytes, type Height, hexToBytes } from "@touchmark/core";
+import { decodeStored, KEYSPACE_NUMBER_BYTES, type Keyspace, storeKey } from "@touchmark/state";
 import type { ChainReader } from "../execution/chain-reader.ts";
 import { firstKeyOf } from "../storage/level-store.ts";
 import { integerParameter, optionalHeight, textParameter } from "./parameters.ts";
 import { type ApiCode, Problem } from "./problems.ts";
-
-const NUMBER_BYTES = 2;
 
 export interface EntryPage<K, V> {
   readonly items: readonly { readonly id: K; readonly record: V }[];
@@ -49,13 +32,6 @@ export interface PageQuery {
   readonly keyPrefix?: Uint8Array;
 }
 
-/** Decodes data that this node wrote. A failure means that the database is corrupt. */
-function decodeStored<T>(schema: Schema<T>, bytes: Uint8Array): T {
-  const value = decode(schema, bytes);
-  assert(!isRejection(value), "a stored state entry must decode");
-  return value;
-}
-
 /** One page of a keyspace, ordered by store key. The order is stable but has no meaning. */
 export async function entryPage<K, V>(
   chain: ChainReader,
@@ -75,77 +51,14 @@ export async function entryPage<K, V>(
   const last = page.at(-1);
   return {
     items: page.map(({ key, value }) => ({
-      id: decodeStored(space.key, key.subarray(NUMBER_BYTES)),
-      record: decodeStored(space.value, value),
+      id: decodeStored(space.key, key.subarray(KEYSPACE_NUMBER_BYTES), space.name),
+      record: decodeStored(space.value, value, space.name),
     })),
     next:
-      found.length > limit && last !== undefined ? bytesToHex(last.key.subarray(NUMBER_BYTES)) : undefined,
+      found.length > limit && last !== undefined
+        ? bytesToHex(last.key.subarray(KEYSPACE_NUMBER_BYTES))
+        : undefined,
   };
-}
-
-export interface EntityQuery extends PageQuery {
-  /** Only return entities linked to this id, which can be of any kind. */
-  readonly of: string | undefined;
-  readonly status: string | undefined;
-}
-
-type EntityPage = EntryPage<Id<IdKind>, unknown>;
-
-function statusOf(record: unknown): unknown {
-  return typeof record === "object" && record !== null && "status" in record ? record.status : undefined;
-}
-
-/**
- * N-48: One page of entities. A status filter scans at most PAGE_MAX entities, so a page can be short or
- * empty and still have a `next` cursor.
- */
-export async function entityPage(
-  chain: ChainReader,
-  entity: LinkedEntity,
-  { of, status, after, limit }: EntityQuery,
-): Promise<EntityPage> {
-  const query = { after, limit: status === undefined ? limit : PAGE_MAX };
-  const page =
-    of === undefined ? await entryPage(chain, entity, query) : await linkedPage(chain, entity, of, query);
-  const found = page.items.filter(({ record }) => status === undefined || statusOf(record) === status);
-  const items = found.slice(0, limit);
-  const last = items.at(-1);
-  return { items, next: found.length > limit && last ? cursorOf(entity, last) : page.next };
-}
-
-function cursorOf(entity: LinkedEntity, { id }: EntityPage["items"][number]): string {
-  return bytesToHex(encode(entity.key, id));
-}
-
-async function linkedPage(
-  chain: ChainReader,
-  entity: LinkedEntity,
-  text: string,
-  { after, limit }: PageQuery,
-): Promise<EntityPage> {
-  const of = fromBech32m(text);
-  if (isRejection(of) || of.bytes.length !== ID_BYTES)
-    throw new Problem("PARAMETER_INVALID", "`of` must be a valid id.");
-  const afterId = after === undefined ? undefined : idFromCursor(entity, after);
-  const found = await chain.linked(
-    { of: of.bytes, kind: entity.linkIndex },
-    { after: afterId, limit: limit + 1 },
-  );
-  const items = found.slice(0, limit).flatMap((bytes) => {
-    const id = toId(entity.idKind, bytes);
-    const record = chain.view.get(entity, id);
-    return record === undefined ? [] : [{ id, record }];
-  });
-  const last = items.at(-1);
-  return { items, next: found.length > limit && last ? cursorOf(entity, last) : undefined };
-}
-
-function idFromCursor(entity: LinkedEntity, after: string): Id<IdKind> {
-  const bytes = hexToBytes(after);
-  const id = bytes && decode(entity.key, bytes);
-  if (id === undefined || isRejection(id))
-    throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
-  return id;
 }
 
 /** N-115: The `height` query parameter of routes that return a single record. */
@@ -170,5 +83,5 @@ export async function recordAt<K, V>(
   if (height > chain.height) throw new Problem("HEIGHT_NOT_FOUND", `The latest height is ${chain.height}.`);
   if (earliestState === undefined || height < earliestState) throw new Problem("STATE_PRUNED");
   const bytes = await chain.entryAt(storeKey(space, key), height);
-  return bytes && decodeStored(space.value, bytes);
+  return bytes && decodeStored(space.value, bytes, space.name);
 }

@@ -1,17 +1,35 @@
 /** N-173: decides which state entries and events a request may read. */
-import type { Id, Nanos } from "@touchmark/core";
+import { decode, equalBytes, type Id, isRejection, type Nanos } from "@touchmark/core";
 import {
   allows,
+  decodeStored,
+  KEYSPACE_DEFINITIONS,
+  KEYSPACE_NUMBER_BYTES,
   type Keyspace,
+  keys,
   type Member,
+  machines,
   type Named,
+  numberOfKey,
   registry,
   type StateView,
+  sessions,
+  type Transaction,
   type Visibility,
 } from "@touchmark/state";
+import { ASK_FOR_TOKEN } from "./authenticator.ts";
 import type { AccessMode, Caller } from "./caller.ts";
+import { Problem } from "./problems.ts";
 
 const EVENT_VISIBILITY = new Map(registry.events.map((it) => [it.name, it.visibility]));
+const KEYSPACES_BY_NUMBER = new Map(KEYSPACE_DEFINITIONS.map((it) => [it.number, it]));
+
+function holderOfKey(state: StateView, key: Uint8Array): Id<"acct"> | undefined {
+  const holder = state.get(keys, key);
+  if (holder?.kind === "machine") return state.get(machines, holder.id)?.owner;
+  if (holder?.kind === "session") return state.get(sessions, holder.id)?.grantor;
+  return holder?.kind === "seal" ? undefined : holder?.id;
+}
 
 /** The latest state and time. Access is always decided against them, also for past records and events. */
 interface Present {
@@ -39,6 +57,37 @@ export class Viewer {
 
   canSeeEvent(event: Named): boolean {
     return this.canSee(EVENT_VISIBILITY.get(event.kind) ?? "operator", event);
+  }
+
+  /** Whether the viewer may read every subject that has this visibility. */
+  canSeeAll(visibility: Visibility<never>): boolean {
+    return typeof visibility === "string" ? this.canSee(visibility, undefined) : this.seesEverything;
+  }
+
+  /** N-176: decides a raw store key. An unknown keyspace or a malformed key is for the operator only. */
+  canSeeStored(key: Uint8Array, value: Uint8Array | undefined): boolean {
+    const space = KEYSPACES_BY_NUMBER.get(numberOfKey(key));
+    if (space === undefined) return this.seesEverything;
+    if (typeof space.visibility === "string" || this.seesEverything) return this.canSeeAll(space.visibility);
+    const decodedKey = decode(space.key, key.subarray(KEYSPACE_NUMBER_BYTES));
+    if (isRejection(decodedKey)) return false;
+    return this.canSeeEntry(space, decodedKey, value && decodeStored(space.value, value, space.name));
+  }
+
+  /** N-175: whether the viewer is the participant that holds the signing key, or that the sender acted for. */
+  isSenderOf(transaction: Pick<Transaction, "sender" | "for">): boolean {
+    return this.is(transaction.for) || this.is(holderOfKey(this.present.state, transaction.sender));
+  }
+
+  is(id: Uint8Array | undefined): boolean {
+    return id !== undefined && this.participant !== undefined && equalBytes(id, this.participant);
+  }
+
+  /** The error for data that this viewer may not read. It must not depend on the data. */
+  denial(): Problem {
+    return this.participant === undefined
+      ? new Problem("SIGN_IN_REQUIRED", "", ASK_FOR_TOKEN)
+      : new Problem("ACCESS_DENIED");
   }
 
   private canSee<Subject>(visibility: Visibility<Subject>, subject: Subject): boolean {

@@ -1,6 +1,6 @@
 /** N-40: the records and indexes that are written with each block, and deleted with it. */
 import type { LaneBatch } from "@touchmark/consensus";
-import { bytesToKey, type Fields, type Height, must, type Shape, type Txid, toId } from "@touchmark/core";
+import { bytesToKey, type Height, must, type Shape, type Txid, toId } from "@touchmark/core";
 import {
   type AppliedBlock,
   ENTITIES,
@@ -19,6 +19,7 @@ import {
   chunkWrites,
   decodeRecord,
   type LaneTimestamp,
+  type LinkAudience,
   type RecordSource,
   readItems,
   readRecord,
@@ -150,6 +151,7 @@ export interface Link {
   readonly of: Uint8Array;
   /** The number that stands for the entity's kind in the index (`linkIndex`). */
   readonly kind: number;
+  readonly audience: LinkAudience;
   readonly entity: Uint8Array;
 }
 
@@ -163,7 +165,7 @@ function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
 }
 
 /** Yields every id in a value, guided by its shape. */
-function* idsIn(shape: Shape, value: unknown): Iterable<FoundId> {
+export function* idsIn(shape: Shape, value: unknown): Iterable<FoundId> {
   if (shape.kind === "id" && value instanceof Uint8Array) yield { kind: shape.of, id: value };
   else if (shape.kind === "optional" && value !== undefined) yield* idsIn(shape.of, value);
   else if (shape.kind === "list" && Array.isArray(value)) for (const it of value) yield* idsIn(shape.of, it);
@@ -174,20 +176,28 @@ function* idsIn(shape: Shape, value: unknown): Iterable<FoundId> {
       yield* idsIn(of, value[name]);
 }
 
-const FIELDS: ReadonlyMap<string, Fields> = new Map(registry.events.map((it) => [it.name, it.fields]));
+const EVENTS = new Map(registry.events.map((it) => [it.name, it]));
 
 /** Links each entity in a top-level field of an event to every other id in that event. */
 function linksOf(events: Iterable<Named>): readonly Link[] {
   const links = new Map<string, Link>();
   for (const event of events) {
-    const fields = Object.entries(FIELDS.get(event.kind) ?? {});
+    const { visibility, fields: schemas } = must(EVENTS.get(event.kind), "the definition of an event");
+    const audience = visibility === "public" || visibility === "members" ? visibility : "private";
+    const fields = Object.entries(schemas);
     const ids = fields.flatMap(([name, { shape }]) => [...idsIn(shape, event[name])]);
     for (const [name, { shape }] of fields) {
       const { kind, id: entity } = [...idsIn(shape, event[name])][0] ?? {};
       const linked = LINK_INDEXES.get(kind ?? "");
       if (linked === undefined || entity === undefined || shape.kind === "list") continue;
       for (const { id: of } of ids) {
-        if (of !== entity) links.set(`${bytesToKey(of)}${bytesToKey(entity)}`, { of, kind: linked, entity });
+        if (of !== entity)
+          links.set(`${bytesToKey(of)}${bytesToKey(entity)}${audience}`, {
+            of,
+            kind: linked,
+            audience,
+            entity,
+          });
       }
     }
   }

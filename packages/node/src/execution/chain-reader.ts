@@ -4,6 +4,7 @@ import type { Cut, FinalityCertificate, LaneBatch, SetChange } from "@touchmark/
 import {
   AssertionFailed,
   bytesToKey,
+  compareBytes,
   type Digest,
   Epoch,
   equalBytes,
@@ -266,13 +267,17 @@ export class ChainReader {
 
   /** N-48: a page of the ids of one kind that appear in an event together with the id `of`, ascending. */
   async linked(
-    { of, kind }: Pick<Link, "of" | "kind">,
+    { of, kind, audiences }: Pick<Link, "of" | "kind"> & { readonly audiences: readonly Link["audience"][] },
     { after, limit }: PageRange,
   ): Promise<readonly Uint8Array[]> {
-    const first = { of, kind, entity: after ?? new Uint8Array(ID_BYTES) };
-    const last = { of, kind, entity: new Uint8Array(ID_BYTES).fill(0xff) };
-    const ids = await this.scan(tables.links, first, last, { limit: limit + 1 });
-    return ids.filter((id) => after === undefined || !equalBytes(id, after)).slice(0, limit);
+    const scans = audiences.map((audience) => {
+      const first = { of, kind, audience, entity: after ?? new Uint8Array(ID_BYTES) };
+      const last = { of, kind, audience, entity: new Uint8Array(ID_BYTES).fill(0xff) };
+      return this.scan(tables.links, first, last, { limit: limit + 1 });
+    });
+    const ids = new Map((await Promise.all(scans)).flat().map((id) => [bytesToKey(id), id]));
+    if (after !== undefined) ids.delete(bytesToKey(after));
+    return [...ids.values()].sort(compareBytes).slice(0, limit);
   }
 
   archived(height: Height): ArchivedHeight | undefined {

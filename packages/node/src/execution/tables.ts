@@ -36,6 +36,7 @@ import {
 } from "@touchmark/core";
 import {
   chainSpace,
+  choice,
   ENTRY_KEY_BYTES_MAX,
   ENTRY_VALUE_BYTES_MAX,
   KEYSPACE_NUMBERS,
@@ -125,6 +126,10 @@ const archivedRecord = tuple({
 const laneTimestamp = tuple({ lane: validatorKey, timestamp: Nanos.schema });
 export type LaneTimestamp = ValueOf<typeof laneTimestamp>;
 
+/** N-174: who may read the event that a link comes from. */
+export const LINK_AUDIENCES = ["public", "members", "private"] as const;
+export type LinkAudience = (typeof LINK_AUDIENCES)[number];
+
 /**
  * N-40: table numbers are higher than all keyspace numbers, so these records are in neither the Merkle tree
  * nor snapshots. Never reuse a number. Keys are encoded canonically, which preserves numeric order.
@@ -149,7 +154,12 @@ export const tables = {
   links: {
     name: "link",
     number: 0x8010,
-    key: tuple({ of: binary(ID_BYTES), kind: integer(1, 65_535), entity: binary(ID_BYTES) }),
+    key: tuple({
+      of: binary(ID_BYTES),
+      kind: integer(1, 65_535),
+      audience: choice(LINK_AUDIENCES),
+      entity: binary(ID_BYTES),
+    }),
     value: binary(ID_BYTES),
   },
   /** E-1: for each epoch that ended with a validator set change, its last height and the new set. */

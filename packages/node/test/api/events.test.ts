@@ -8,6 +8,8 @@ import { FeedClient } from "./feed-client.ts";
 import { readAllWithDisconnects } from "./feed-scenario.ts";
 import { advanceTime, call, EUR, hexTxid, payment, problem, startNode } from "./node.ts";
 
+const CLIENT = { address: "192.0.2.7", viewer: { canSeeEvent: () => true }, isAllowed: () => true };
+
 test("N-73 subscribers that reconnect at random receive each of 5,000 events exactly once", {
   timeout: 60_000,
 }, async () => {
@@ -76,7 +78,7 @@ test("N-73 a stalled subscriber is disconnected without affecting the others", a
   // Accepts one write and never completes it.
   const stuck = new Writable({ highWaterMark: 1, write: () => (chunks += 1) });
   const closed = new Promise<void>((resolve) => stuck.once("close", () => resolve()));
-  feed.open(stuck, { height: Height.of(0), index: 0 }, "192.0.2.7", () => true);
+  feed.open(stuck, { height: Height.of(0), index: 0 }, CLIENT);
   expect(feed.size).toBe(1);
   const fastClient = new FeedClient(url, "2.0");
   await fastClient.read(() => fastClient.received.length === 10);
@@ -107,7 +109,7 @@ test("N-73 the feed ends at a missing or unreadable height instead of skipping i
     const sink = new PassThrough();
     const chunks: string[] = [];
     sink.on("data", (chunk) => chunks.push(`${chunk}`));
-    feed.open(sink, { height: Height.of(height), index: 0 }, "192.0.2.7", () => true);
+    feed.open(sink, { height: Height.of(height), index: 0 }, CLIENT);
     await new Promise<void>((resolve) => sink.once("close", () => resolve()));
     return [...chunks.join("").matchAll(/"cursor":"([\d.]+)"/g)].map(([, cursor]) => cursor).join(" ");
   };

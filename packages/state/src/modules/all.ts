@@ -1,6 +1,15 @@
 import type { VariantOf } from "@touchmark/core";
+import { blocks } from "../engine/block-ring.ts";
+import { chainSpace } from "../engine/genesis.ts";
+import { ledgerHead } from "../engine/ledger-header.ts";
 import type { Module, Operation } from "../engine/module.ts";
+import { recent } from "../engine/recent-transactions.ts";
 import { createRegistry, type Registry } from "../engine/registry.ts";
+import { validatorSet, validators } from "../engine/validators.ts";
+import { versions, withdrawn } from "../engine/versions.ts";
+import { KEYSPACES } from "../records/all.ts";
+import { parameters } from "../records/parameters.ts";
+import type { Keyspace } from "../store/keyspace.ts";
 import { certificationModule } from "./certification/module.ts";
 import { designsModule } from "./designs/module.ts";
 import { fabricationModule } from "./fabrication/module.ts";
@@ -50,3 +59,18 @@ type OpsOf<M> = M extends Module ? VariantOf<KindsOf<M["operations"]>> : never;
 export type Op = OpsOf<(typeof MODULES)[number]>;
 
 export const registry: Registry = createRegistry(MODULES);
+
+/** Every keyspace with its schemas and visibility. The engine's manifest lists only names and numbers. */
+export const KEYSPACE_DEFINITIONS: readonly Keyspace<unknown, unknown>[] = [
+  chainSpace,
+  registry.timerSpace,
+  recent,
+  blocks,
+  parameters,
+  versions,
+  withdrawn,
+  validators,
+  validatorSet,
+  ledgerHead,
+  ...KEYSPACES.filter((it): it is Keyspace<unknown, unknown> => "visibility" in it),
+];

@@ -105,7 +105,7 @@ export const rfqs = entity(
     rfqId,
     rfq,
     recordParties(
-      "The buyer, the bidders, the named inspector, carrier and arbiters, and makers that have the required invitation and role",
+      "The buyer, the named inspector, carrier and arbiters, and makers that have the required invitation and role",
       canReadRfq,
     ),
   ),
@@ -156,16 +156,14 @@ export const bids = entity(
 );
 
 /** Criteria on machines and standards do not restrict reading, because they depend on what a bid names. */
-function canReadRfq(member: Member, { buyer, agreement, eligibility, bids: ids }: Rfq): boolean {
+function canReadRfq(member: Member, { buyer, agreement, eligibility }: Rfq): boolean {
   const { inspector, carrier, arbiter, backupArbiter } = agreement;
   if (isAmong(member, [buyer, inspector, carrier, arbiter, backupArbiter])) return true;
   const { invited, role = "maker" } = eligibility;
   const { id, state, now } = member;
   const self = state.get(participants, id);
   const isInvited = invited.length === 0 || isAmong(member, invited);
-  if (self === undefined || !isInvited) return false;
-  if (hasRole(self, "maker", now) && hasRole(self, role, now)) return true;
-  return ids.some((it) => isAmong(member, [state.get(bids, it)?.bidder]));
+  return self !== undefined && isInvited && hasRole(self, "maker", now) && hasRole(self, role, now);
 }
 
 export const rfqsManifest = {

@@ -11,7 +11,7 @@ import {
   type Schema,
 } from "@touchmark/core";
 
-const NUMBER_BYTES = 2;
+export const KEYSPACE_NUMBER_BYTES = 2;
 const NUMBER_MAX = 0xffff;
 
 /**
@@ -98,7 +98,7 @@ export function numberPrefix(number: number): Uint8Array {
 }
 
 export function numberOfKey(bytes: Uint8Array): number {
-  assert(bytes.length > NUMBER_BYTES, "a store key must be longer than its keyspace number");
+  assert(bytes.length > KEYSPACE_NUMBER_BYTES, "a store key must be longer than its keyspace number");
   return byteAt(bytes, 0) * 256 + byteAt(bytes, 1);
 }
 
@@ -111,7 +111,7 @@ export function decodeStored<T>(schema: Schema<T>, bytes: Uint8Array, label: str
 
 export function keyOf<K>(space: Keyspace<K, unknown>, bytes: Uint8Array): K {
   assert(numberOfKey(bytes) === space.number, `a key of ${space.name} must start with its number`);
-  return decodeStored(space.key, bytes.subarray(NUMBER_BYTES), `a key of ${space.name}`);
+  return decodeStored(space.key, bytes.subarray(KEYSPACE_NUMBER_BYTES), `a key of ${space.name}`);
 }
 
 /** Typed read access to the state, provided by Context, Overlay and `viewOf`. */

@@ -14,6 +14,7 @@ export const AUTH_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/auth/challenge",
+    visibility: "public",
     description: "Returns a challenge for signing in. It can be used once, within 60 seconds.",
     responses: { 200: json("The challenge.", challengeResponse) },
     problems: ["NODE_UNRESPONSIVE"],
@@ -25,6 +26,7 @@ export const AUTH_ROUTES: readonly Route[] = [
   route({
     method: "POST",
     path: "/v1/auth/token",
+    visibility: "public",
     description:
       "Exchanges a signed challenge for a bearer token, which is valid on this node for 15 minutes. The signature covers the chain id, the node's key, the host name in the URL and the challenge (N-165).",
     body: {

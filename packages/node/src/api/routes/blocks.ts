@@ -28,6 +28,7 @@ export const BLOCK_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/blocks",
+    visibility: "public",
     description: "Lists blocks, newest first. Pass `next` as `before` to fetch the next page.",
     query: {
       before: integerParameter("Only return blocks below this height.", {
@@ -54,6 +55,7 @@ export const BLOCK_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/blocks/{height}",
+    visibility: "public",
     description: "Returns a block, its finality certificate and a page of its transactions.",
     parameters: { height: heightParameter },
     query: {

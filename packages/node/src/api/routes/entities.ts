@@ -1,13 +1,14 @@
 import { pageOf, recordOf } from "@touchmark/client";
 import { ENTITIES, isLinked, type LinkedEntity } from "@touchmark/state";
+import { entityPage } from "../entity-lists.ts";
 import { idParameter, textParameter } from "../parameters.ts";
 import { Problem } from "../problems.ts";
-import { json, type Route, reply, route } from "../router.ts";
-import { AS_OF_PROBLEMS, asOf, entityPage, pageQuery, recordAt } from "../state-queries.ts";
+import { json, type Route, reply, route, visibilityOf } from "../router.ts";
+import { AS_OF_PROBLEMS, asOf, pageQuery, recordAt } from "../state-queries.ts";
 
 const query = {
   of: textParameter(
-    "Only return entities that appear in an event together with this id, which can be of any kind.",
+    "Only return entities that appear in an event together with this id, which can be of any kind. In members mode, pass your own id to list your records quickly.",
     /^[a-z]{3,5}1[02-9ac-hj-np-z]{6,80}$/,
   ),
   status: textParameter("Only return entities with this status, in upper case.", /^[A-Z]{1,16}$/),
@@ -23,24 +24,28 @@ function routesOf(entity: LinkedEntity): readonly Route[] {
     route({
       method: "GET",
       path: `/v1/${path}`,
+      visibility: visibilityOf(entity),
       description: `List ${path}, ordered by id, optionally filtered by a linked id or a status.`,
       query,
       responses: { 200: json("A page of results.", page) },
-      async handle({ chain }, { query: filter }) {
-        return reply(page, await entityPage(chain, entity, filter));
+      async handle({ chain }, { query: filter, viewer }) {
+        return reply(page, await entityPage(chain, viewer, entity, filter));
       },
     }),
     route({
       method: "GET",
       path: `/v1/${path}/{id}`,
+      visibility: visibilityOf(entity),
       description: `Get one ${noun}, in the latest state or at a given height.`,
       parameters: { id: idParameter(idKind) },
       query: asOf,
       responses: { 200: json("The record.", item) },
       problems: ["RECORD_NOT_FOUND", ...AS_OF_PROBLEMS],
-      async handle({ chain }, { path: { id }, query: at }) {
+      async handle({ chain }, { path: { id }, query: at, viewer }) {
         const record = await recordAt(chain, entity, id, at);
-        if (record === undefined) throw new Problem("RECORD_NOT_FOUND");
+        // N-174: a hidden record gets the same response as a missing one.
+        if (record === undefined || !viewer.canSeeEntry(entity, id, record))
+          throw new Problem("RECORD_NOT_FOUND");
         return reply(item, { id, record });
       },
     }),

@@ -11,8 +11,9 @@ export const EVENT_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/events",
+    visibility: "filtered",
     description:
-      "Streams the events of all final heights in order, as server-sent events. The id of each event is a cursor. Reconnect with the last cursor in `from` or Last-Event-ID to resume without gaps or duplicates. `0.0` starts at genesis. Without a cursor, the stream starts at the current height.",
+      "Streams the events of all final heights in order, as server-sent events. The id of each event is a cursor. Reconnect with the last cursor in `from` or Last-Event-ID to resume without gaps or duplicates. `0.0` starts at genesis. Without a cursor, the stream starts at the current height. In members mode, a `withheld` message with an id and no data replaces events that the caller may not read.",
     query: { from: textParameter("A cursor in the form height.index.", CURSOR_PATTERN) },
     responses: {
       200: {
@@ -22,19 +23,23 @@ export const EVENT_ROUTES: readonly Route[] = [
       },
     },
     problems: ["CURSOR_AHEAD", "CURSOR_PRUNED", "TOO_MANY_SUBSCRIBERS"],
-    handle({ feed, authenticator }, { query, client: { address, authorization, lastEventId } }) {
+    handle({ feed, authenticator }, { query, viewer, client: { address, authorization, lastEventId } }) {
       const text = lastEventId === undefined || lastEventId === "" ? query.from : lastEventId;
       const cursor = text === undefined ? feed.latest : cursorFromText(text);
       if (cursor === undefined)
         throw new Problem("PARAMETER_INVALID", "A cursor must have the form height.index.");
       feed.check(cursor, address);
       const isAllowed = () => authenticator.accepts(authorization);
-      return { kind: "stream", start: (response) => feed.open(response, cursor, address, isAllowed) };
+      return {
+        kind: "stream",
+        start: (response) => feed.open(response, cursor, { address, viewer, isAllowed }),
+      };
     },
   }),
   route({
     method: "GET",
     path: "/v1/units/{id}/thread",
+    visibility: "filtered",
     description:
       "Returns the digital thread of a unit: all of its events, in order. The `head` field of the unit is the running hash of these events, so a client can verify that none is missing or altered (U-1). An event that the caller may not see has no `disclosed` field.",
     parameters: { id: idParameter("unit") },

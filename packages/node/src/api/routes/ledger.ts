@@ -7,7 +7,16 @@ import {
   recordOf,
   reputationResponse,
 } from "@touchmark/client";
-import { concatBytes, encode, hexToBytes, type Id, idFromText, idSchema, isRejection } from "@touchmark/core";
+import {
+  assert,
+  concatBytes,
+  encode,
+  hexToBytes,
+  type Id,
+  idFromText,
+  idSchema,
+  isRejection,
+} from "@touchmark/core";
 import {
   balances,
   currencies,
@@ -22,7 +31,7 @@ import {
 import type { ChainReader } from "../../execution/chain-reader.ts";
 import { idParameter, requiredText } from "../parameters.ts";
 import { Problem } from "../problems.ts";
-import { json, type Route, reply, route } from "../router.ts";
+import { json, type Route, reply, route, visibilityOf } from "../router.ts";
 import type { Service } from "../service.ts";
 import {
   AS_OF_PROBLEMS,
@@ -70,10 +79,12 @@ async function historicalBalances(chain: ChainReader, account: Id<"acct">, query
 }
 
 function listRoute<K, V>(path: string, description: string, space: Keyspace<K, V>): Route {
+  assert(visibilityOf(space) !== "parties", `${path} does not filter its entries`);
   const response = pageOf(recordOf(space));
   return route({
     method: "GET",
     path,
+    visibility: visibilityOf(space),
     description,
     query: pageQuery,
     responses: { 200: json("A page of results.", response) },
@@ -86,6 +97,7 @@ export const LEDGER_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/participants/{id}",
+    visibility: visibilityOf(participants),
     description: "Returns a participant by id or public key.",
     parameters: { id: requiredText("An id that starts with acct1, or a public key in hex.", ID_OR_KEY) },
     query: asOf,
@@ -101,6 +113,7 @@ export const LEDGER_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/participants/{id}/reputation",
+    visibility: visibilityOf(reputations),
     description:
       "Returns the reputation of a participant as a maker and as a buyer. Each figure counts distinct legal entities.",
     parameters: { id: idParameter("acct") },
@@ -122,13 +135,16 @@ export const LEDGER_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/balances/{id}",
+    visibility: visibilityOf(balances),
     description:
       "Lists the balances of a participant by currency. The list is empty for an unknown participant. With `height`, a page can be short or empty and still have a `next` cursor.",
     parameters: { id: idParameter("acct") },
     query: { ...pageQuery, ...asOf },
     responses: { 200: json("A page of results.", balancesResponse) },
     problems: AS_OF_PROBLEMS,
-    async handle({ chain }, { path: { id }, query }) {
+    async handle({ chain }, { path: { id }, query, viewer }) {
+      // An empty list would look like a balance of zero.
+      if (!viewer.seesEverything && !viewer.is(id)) throw viewer.denial();
       const read = query.height === undefined ? latestBalances : historicalBalances;
       const { items, next } = await read(chain, id, query);
       return reply(balancesResponse, { account: id, items, next });
@@ -138,6 +154,7 @@ export const LEDGER_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/currencies/{code}",
+    visibility: visibilityOf(currencies),
     description: "Returns a currency.",
     parameters: { code: requiredText("A currency code, such as EUR.", CURRENCY) },
     query: asOf,
@@ -153,6 +170,7 @@ export const LEDGER_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/proposals/{id}",
+    visibility: visibilityOf(proposals),
     description: "Returns a proposal with its votes.",
     parameters: { id: idParameter("prop") },
     query: asOf,

@@ -37,6 +37,7 @@ export const NODE_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/status",
+    visibility: "public",
     description: "Returns the chain id, the current heights and the state of this node.",
     responses: { 200: json("The node status.", statusResponse) },
     problems: ["NODE_UNRESPONSIVE"],
@@ -64,6 +65,7 @@ export const NODE_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/validators",
+    visibility: "public",
     description: "Lists the validators of the current epoch, and those that are joining or leaving.",
     responses: { 200: json("The validators.", validatorsResponse) },
     handle({ chain: { view } }) {
@@ -79,6 +81,7 @@ export const NODE_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/validators/changes",
+    visibility: "public",
     description:
       "Lists validator set changes from an epoch on, each with its certificate. A client that trusts the set of that epoch can follow them to the current set. To continue, request the epoch after the last item. An empty list means that there are no more changes.",
     query: {
@@ -95,6 +98,7 @@ export const NODE_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/peers",
+    visibility: "operator",
     description: "Lists connected peers with their penalty score (0 to 100), and active bans.",
     responses: { 200: json("The peers and bans.", peersResponse) },
     problems: ["NODE_UNRESPONSIVE"],
@@ -110,6 +114,7 @@ export const NODE_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/clocks",
+    visibility: "operator",
     description:
       "Returns how many nanoseconds each validator's clock is ahead of this node's, measured from signed ping responses. Includes the uncertainty of the local clock if chrony reports it.",
     responses: { 200: json("The clock offsets.", clocksResponse) },
@@ -123,17 +128,24 @@ export const NODE_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/proofs/{key}",
+    visibility: "public",
     description:
-      "Returns a Merkle proof that a key has a value or is absent, with the certificate that signs the state root. The key is the two-byte keyspace number followed by the encoded key.",
+      "Returns a Merkle proof that a key has a value or is absent, with the certificate that signs the state root. The key is the two-byte keyspace number followed by the encoded key. In members mode, only callers that may read the entry get a proof.",
     parameters: {
       key: hexParameter("A store key in hex.", PROOF_KEY_MIN, PROOF_KEY_MAX),
     },
     responses: { 200: json("The proof.", proofResponse) },
-    problems: ["PROOF_PENDING", "NODE_UNRESPONSIVE"],
-    async handle(service, { path: { key } }) {
+    problems: ["SIGN_IN_REQUIRED", "ACCESS_DENIED", "PROOF_PENDING", "NODE_UNRESPONSIVE"],
+    async handle(service, { path: { key }, viewer }) {
+      // N-176: a hidden entry and an absent one fail alike, and before any work on a proof.
+      const mayProve = () => service.chain.withSnapshot(({ entry }) => viewer.canSeeStored(key, entry(key)));
+      if (!viewer.seesEverything && !mayProve()) throw viewer.denial();
       for (let attempt = 0; attempt < PROOF_ATTEMPTS; attempt++) {
         const proof = await certifiedProof(service, key);
-        if (proof !== undefined) return reply(proofResponse, { key, ...proof });
+        if (proof === undefined) continue;
+        // The entry may have changed hands while the proof was built.
+        if (!viewer.canSeeStored(key, proof.value)) throw viewer.denial();
+        return reply(proofResponse, { key, ...proof });
       }
       throw new Problem("PROOF_PENDING", "", RETRY_AFTER);
     },

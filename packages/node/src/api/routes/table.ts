@@ -8,6 +8,7 @@ import { ENTITY_ROUTES } from "./entities.ts";
 import { EVENT_ROUTES } from "./events.ts";
 import { LEDGER_ROUTES } from "./ledger.ts";
 import { NODE_ROUTES } from "./node.ts";
+import { TRADE_ROUTES } from "./trade.ts";
 import { SUBMIT_ROUTES, TRANSACTION_ROUTES } from "./transactions.ts";
 
 /** N-70: The route table. */
@@ -18,6 +19,7 @@ export const ROUTES: readonly Route[] = [
   ...BLOCK_ROUTES,
   ...LEDGER_ROUTES,
   ...ENTITY_ROUTES,
+  ...TRADE_ROUTES,
   ...NODE_ROUTES,
   ...EVENT_ROUTES,
   ...metaRoutes(() => ROUTES),
@@ -30,6 +32,7 @@ function metaRoutes(all: () => readonly Route[]): readonly Route[] {
     route({
       method: "GET",
       path: "/v1/openapi.json",
+      visibility: "public",
       description: "Returns this OpenAPI document.",
       responses: {
         200: { description: "An OpenAPI 3.1 document.", type: "application/json", schema: undefined },
@@ -42,6 +45,7 @@ function metaRoutes(all: () => readonly Route[]): readonly Route[] {
     route({
       method: "GET",
       path: "/v1/problems",
+      visibility: "public",
       description: "Lists every error code with its title and advice.",
       responses: { 200: json("All error codes.", problemList) },
       handle() {
@@ -51,6 +55,7 @@ function metaRoutes(all: () => readonly Route[]): readonly Route[] {
     route({
       method: "GET",
       path: "/v1/problems/{code}",
+      visibility: "public",
       description: "Describes one error code. The `type` of a problem document links here.",
       parameters: { code: requiredText("An error code in upper case.", /^[A-Z][A-Z0-9_]{0,63}$/) },
       responses: { 200: json("The error code.", problemEntry) },

@@ -15,6 +15,7 @@ import { choiceParameter, txidParameter } from "../parameters.ts";
 import { busy, detailOf, Problem, SubmitRejection } from "../problems.ts";
 import { json, type Route, reply, route } from "../router.ts";
 import { type Service, statusOf, titleOf } from "../service.ts";
+import type { Viewer } from "../viewer.ts";
 
 const wait = choiceParameter(
   "`received` responds once the transaction is durable on this node. `final` responds once it is final or expired, or after 30 seconds.",
@@ -58,6 +59,7 @@ export const SUBMIT_ROUTES: readonly Route[] = [
   route({
     method: "POST",
     path: "/v1/transactions",
+    visibility: "public",
     description:
       "Submits a signed transaction. The request is idempotent: resubmitting the same bytes returns the same outcome.",
     query: { wait },
@@ -86,6 +88,7 @@ export const SUBMIT_ROUTES: readonly Route[] = [
   route({
     method: "POST",
     path: "/v1/transactions/batch",
+    visibility: "public",
     description: "Submits up to 1000 signed transactions. The results are in the same order.",
     query: { wait },
     body: {
@@ -116,7 +119,12 @@ function envelopeOf({ chainId, sender, for: actsFor, at, validUntil, ops, signat
   return { chainId, sender, for: actsFor, at, validUntil, ops, signature };
 }
 
-function includedResponse(service: Service, txid: Txid, found: FoundTransaction): TransactionResponse {
+function includedResponse(
+  service: Service,
+  viewer: Viewer,
+  txid: Txid,
+  found: FoundTransaction,
+): TransactionResponse {
   const { height, index, time, body, receipt, timestamps } = found;
   const transaction = service.decode(body);
   const common = {
@@ -129,7 +137,8 @@ function includedResponse(service: Service, txid: Txid, found: FoundTransaction)
   };
   // Withhold the result until the block is final: before that, no quorum has confirmed this node's execution.
   if (!service.isFinal(found)) return { ...common, status: "received", failure: undefined, events: [] };
-  const events = receipt.events.slice(0, TRANSACTION_EVENTS_MAX);
+  // Even the sender may not read every event: settling an order also pays royalties to others.
+  const events = receipt.events.filter((it) => viewer.canSeeEvent(it)).slice(0, TRANSACTION_EVENTS_MAX);
   const failure = receipt.refusal && failureOf(receipt.refusal);
   return { ...common, status: statusOf(receipt), failure, events };
 }
@@ -155,20 +164,34 @@ async function pendingResponse(service: Service, txid: Txid): Promise<Transactio
   };
 }
 
+/** N-175: the signed transaction and the refusal details are for the sender only. */
+function redacted(response: TransactionResponse, viewer: Viewer): TransactionResponse {
+  const { transaction, failure } = response;
+  if (viewer.seesEverything || (transaction !== undefined && viewer.isSenderOf(transaction))) return response;
+  return {
+    ...response,
+    transaction: undefined,
+    failure: failure && { ...failure, opIndex: undefined, details: [] },
+  };
+}
+
 export const TRANSACTION_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/transactions/{txid}",
+    visibility: "filtered",
     description:
-      "Returns a transaction with its status, consensus timestamp and each validator's receive timestamp.",
+      "Returns a transaction with its status, consensus timestamp and each validator's receive timestamp. In members mode, only the sender gets the operations and refusal details, and each caller gets only the events that it may read.",
     parameters: { txid: txidParameter },
     responses: { 200: json("The transaction.", transactionResponse) },
     problems: ["TRANSACTION_NOT_FOUND", "NODE_UNRESPONSIVE"],
-    async handle(service, { path: { txid } }) {
+    async handle(service, { path: { txid }, viewer }) {
       const found = await service.chain.transaction(txid);
       const response =
-        found === undefined ? await pendingResponse(service, txid) : includedResponse(service, txid, found);
-      return reply(transactionResponse, response);
+        found === undefined
+          ? await pendingResponse(service, txid)
+          : includedResponse(service, viewer, txid, found);
+      return reply(transactionResponse, redacted(response, viewer));
     },
   }),
 ];

@@ -175,7 +175,7 @@ function post(ctx: OracleContext, op: OpOf<"pay.post">): Effect {
   return () => {
     deductFromHold(ctx.model, id, holdRecord, amount);
     addFree(ctx.model, payee, currency, amount);
-    ctx.emit("pay.posted", { currency, amount, hold: id, payee });
+    ctx.emit("pay.posted", { currency, amount, hold: id, payer: holdRecord.payer, payee });
   };
 }
 
