@@ -147,6 +147,16 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
       404,
     ),
     get("/v1/units/{id}/thread", `/v1/units/${ada}/thread`, 400),
+    get(
+      "/v1/rfqs/{id}/best-price",
+      `/v1/rfqs/${idToText("rfq", toId("rfq", new Uint8Array(20)))}/best-price`,
+      404,
+    ),
+    get(
+      "/v1/designs/{id}/offer",
+      `/v1/designs/${idToText("dsgn", toId("dsgn", new Uint8Array(20)))}/offer`,
+      404,
+    ),
     get("/v1/status", "/v1/status"),
     get("/v1/status", "/v1/status?full", 400),
     get("/v1/validators", "/v1/validators"),
