@@ -84,7 +84,7 @@ export function withProjection<K, V, P>(
 
 /** The key of the projection's entry for the record with this store key. */
 export function projectedKey({ number }: Pick<Projection<unknown>, "number">, key: Uint8Array): Uint8Array {
-  return concatBytes(numberPrefix(number), key.subarray(NUMBER_BYTES));
+  return concatBytes(numberPrefix(number), key.subarray(KEYSPACE_NUMBER_BYTES));
 }
 
 /** The keyspace number (two bytes, big-endian) followed by the encoded key. */
