@@ -55,7 +55,7 @@ declare module "fastify" {
 export class ApiServer {
   readonly finality: FinalityTracker;
   readonly metrics: Metrics = new Metrics();
-  private readonly service: Service;
+  readonly service: Service;
   private readonly http: HttpServer;
   private readonly slots: RequestSlots;
   private readonly rateLimiter: RateLimiter | undefined;

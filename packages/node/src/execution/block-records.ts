@@ -43,7 +43,7 @@ export function blockWrites(
     ...chunkWrites(tables.receipts, height, encodedReceipts),
     ...locationWrites(block, receipts),
     ...threadWrites(height, receipts),
-    ...linksOf(receipts.flatMap((it) => it.events)).map((it) => recordWrite(tables.links, it, it.entity)),
+    ...linkWrites(receipts),
   ];
 }
 
@@ -202,4 +202,8 @@ function linksOf(events: Iterable<Named>): readonly Link[] {
     }
   }
   return [...links.values()];
+}
+
+export function linkWrites(receipts: readonly Receipt[]): readonly Write[] {
+  return linksOf(receipts.flatMap((it) => it.events)).map((it) => recordWrite(tables.links, it, it.entity));
 }

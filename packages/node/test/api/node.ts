@@ -153,6 +153,8 @@ export interface TestNode {
   readonly loop: TestLoop;
   readonly server: ApiServer;
   readonly chain: ChainReader;
+  /** The directory of the chain database. */
+  readonly path: string;
   readonly url: string;
   readonly metricsUrl: string;
   readonly failures: unknown[];
@@ -217,6 +219,7 @@ export async function startNode({
     loop,
     server,
     chain,
+    path,
     url: `http://127.0.0.1:${server.port}`,
     metricsUrl: `http://127.0.0.1:${metricsServer.port}`,
     failures,

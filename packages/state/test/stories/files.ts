@@ -11,6 +11,10 @@ export function readStoryText(file: string): string {
   return readFileSync(join(import.meta.dirname, file), "utf8");
 }
 
-export function load(file: string): Story {
-  return parseStory(file, readStoryText(file));
+/** With `stopAt`, the story ends before the first line that contains that text. */
+export function load(file: string, stopAt?: string): Story {
+  const lines = readStoryText(file).split("\n");
+  const end = stopAt === undefined ? lines.length : lines.findIndex((it) => it.includes(stopAt));
+  if (end < 0) throw new Error(`${file} does not contain ${stopAt}`);
+  return parseStory(file, lines.slice(0, end).join("\n"));
 }

@@ -236,3 +236,14 @@ export function runStory(
   }
   return undefined;
 }
+
+/** Runs a story that must pass, and returns its ledger and names for further checks. */
+export function playStory(story: Story, load: Load): Setup {
+  const stories = chainOf(story, load);
+  const setup = setUpStory(stories);
+  for (const it of stories) {
+    const mismatch = new Run(it, setup).run();
+    if (mismatch !== undefined) throw new Error(mismatch);
+  }
+  return setup;
+}

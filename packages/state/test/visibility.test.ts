@@ -1,0 +1,65 @@
+import { Amount, must, type Shape } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { KEYSPACE_DEFINITIONS, registry } from "../src/modules/all.ts";
+import { KEYSPACE_NUMBERS } from "../src/records/all.ts";
+import { allows } from "../src/store/visibility.ts";
+import { Ledger } from "./support/ledger.ts";
+import { SAMPLES } from "./wire/samples/all.ts";
+
+function childrenOf(shape: Shape): readonly Shape[] {
+  if (shape.kind === "optional" || shape.kind === "list") return [shape.of];
+  if (shape.kind === "tuple") return Object.values(shape.fields);
+  return shape.kind === "variant" ? Object.values(shape.kinds).flatMap((it) => Object.values(it)) : [];
+}
+
+function hasAmount(shape: Shape): boolean {
+  return shape === Amount.schema.shape || childrenOf(shape).some(hasAmount);
+}
+
+test("L-37 every keyspace number has a definition with a visibility", () => {
+  expect(KEYSPACE_DEFINITIONS.map((it) => it.number).sort((a, b) => a - b)).toEqual(KEYSPACE_NUMBERS);
+});
+
+test("L-37 a participant that an event does not concern cannot read it, even if its records are missing", () => {
+  const ledger = new Ledger();
+  const member = { id: ledger.id("Ada"), state: ledger.view, now: ledger.now };
+  for (const event of SAMPLES.flatMap((it) => it.events)) {
+    const { visibility } = must(
+      registry.events.find((it) => it.name === event.kind),
+      event.kind,
+    );
+    if (typeof visibility !== "string") expect(allows(visibility, member, event), event.kind).toBe(false);
+  }
+});
+
+test("L-38 outside its parties, an amount appears only in list prices, currency totals, contest bonds and governance", () => {
+  const subjects = [
+    ...KEYSPACE_DEFINITIONS.map(({ name, visibility, value }) => ({ name, visibility, shape: value.shape })),
+    ...registry.events.map(({ name, visibility, schema }) => ({ name, visibility, shape: schema.shape })),
+  ];
+  const withAmounts = (level: string) =>
+    subjects
+      .filter((it) => it.visibility === level && hasAmount(it.shape))
+      .map((it) => it.name)
+      .sort();
+  expect(withAmounts("public")).toEqual([
+    "currencies",
+    "currency.attested",
+    "design.registered",
+    "design.repriced",
+    "designVersions",
+    "kit.published",
+    "kit.repriced",
+    "kits",
+  ]);
+  expect(withAmounts("members")).toEqual([
+    "design.contestDismissed",
+    "design.contestLapsed",
+    "design.contested",
+    "fund.spent",
+    "offer.published",
+    "offers",
+    "proposal.opened",
+    "proposals",
+  ]);
+});

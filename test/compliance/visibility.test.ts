@@ -1,0 +1,279 @@
+import { Api, PAGE_MAX, readEvents } from "@touchmark/client";
+import { bytesToHex, bytesToKey, encode, type Id, type IdKind, idToText, must, toId } from "@touchmark/core";
+import {
+  balances,
+  KEYSPACE_DEFINITIONS,
+  KEYSPACE_NUMBERS,
+  numberOfKey,
+  orders,
+  participants,
+  publicUnits,
+  storeKey,
+  type Write,
+} from "@touchmark/state";
+import { describe, expect, test } from "vitest";
+import { ANONYMOUS, type Caller } from "../../packages/node/src/api/caller.ts";
+import { Problem } from "../../packages/node/src/api/problems.ts";
+import { ROUTES } from "../../packages/node/src/api/routes/table.ts";
+import { linkWrites } from "../../packages/node/src/execution/block-records.ts";
+import { attachLevel } from "../../packages/node/src/storage/open-level.ts";
+import { hexTxid, payment, startNode, type TestNode, txidOf } from "../../packages/node/test/api/node.ts";
+import { digestOf, signerOf } from "../../packages/node/test/execution/test-chain.ts";
+import { ENGINE_KEYSPACES } from "../../packages/state/src/records/engine.ts";
+import { load } from "../../packages/state/test/stories/files.ts";
+import { playStory } from "../../packages/state/test/stories/run.ts";
+
+type Json = Readonly<Record<string, unknown>>;
+type Query = Readonly<Record<string, string>>;
+interface Page {
+  readonly items: readonly { readonly id: string }[];
+  readonly next?: string;
+}
+
+const OPERATOR: Caller = { kind: "operator" };
+
+function member(participant: Id<"acct">): Caller {
+  return { kind: "member", participant };
+}
+
+/** The JSON of a response, or the problem's code and detail. `value` fills the route's path parameter. */
+async function get({ server }: TestNode, caller: Caller, template: string, value = "", query: Query = {}) {
+  const route = must(
+    ROUTES.find((it) => it.method === "GET" && it.path === template),
+    template,
+  );
+  const path = new Map(Object.keys(route.parameters).map((name) => [name, value]));
+  const client = { address: "", host: "", caller, authorization: undefined, lastEventId: undefined };
+  try {
+    const call = { path, query: new Map(Object.entries(query)), body: undefined, client };
+    const reply = await route.run(server.service, call);
+    return (reply.kind === "json" ? reply.json : {}) as Json;
+  } catch (error) {
+    if (error instanceof Problem) return { code: error.code, detail: error.detail };
+    throw error;
+  }
+}
+
+/** A node whose database also holds the module records and links of a story, up to the row that contains `stopAt`. */
+async function serveStory(file: string, stopAt?: string) {
+  const story = load(file, stopAt);
+  const { ledger, names } = playStory(story, load);
+  const node = await startNode({ access: "members" });
+  const plant = async (writes: readonly Write[]) => {
+    const db = await attachLevel(node.path);
+    await db.batch(writes.map(({ key, value }) => ({ type: "put", key, value: must(value, "a value") })));
+    await db.close();
+  };
+  const numbers = KEYSPACE_NUMBERS.filter((it) => it > Math.max(...Object.values(ENGINE_KEYSPACES)));
+  await plant([
+    ...numbers.flatMap((it) => [...ledger.store.entries(it)]),
+    ...linkWrites(ledger.blocks.flatMap((it) => it.receipts)),
+  ]);
+  const as = (name: string) => member(ledger.id(name));
+  const id = <Kind extends IdKind>(kind: Kind, label: string) =>
+    toId(kind, must(names.ids.get(label), label));
+  const text = (kind: IdKind, label: string) => idToText(kind, id(kind, label));
+  const list = async (caller: Caller, path: string, query: Query = {}) =>
+    (await get(node, caller, `/v1/${path}`, "", query)) as unknown as Page;
+  const ids = async (caller: Caller, path: string, of?: string) =>
+    (await list(caller, path, of === undefined ? {} : { of })).items.map((it) => it.id);
+  /** The story's participants for whom the route finds the record. */
+  const readers = async (template: string, value: string) => {
+    const everyone = [...names.ids].filter(([, it]) => ledger.view.get(participants, toId("acct", it)));
+    const results = await Promise.all(everyone.map(([name]) => get(node, as(name), template, value)));
+    return everyone.flatMap(([name], at) => (results[at]?.["code"] === undefined ? [name] : [])).sort();
+  };
+  return { node, ledger, plant, as, id, text, list, ids, readers };
+}
+
+describe("records and lists", () => {
+  test("N-173 N-174 an order, a bid and a sold unit are found only by their parties", async () => {
+    const { node, as, text, readers } = await serveStory("bracket-tendered.story");
+    const order = text("ordr", "three");
+    expect(await readers("/v1/orders/{id}", order)).toEqual(["Arb", "Backup", "Cy", "Ivo", "Mia"]);
+    expect(await readers("/v1/bids/{id}", text("bid", "maxs"))).toEqual(["Cy", "Max"]);
+    expect(await readers("/v1/units/{id}", text("unit", "b1"))).toEqual(["Cy"]);
+    expect(await readers("/v1/seals/{id}", text("seal", "s1"))).toEqual(["Cy"]);
+    expect(await readers("/v1/licences/{id}", text("licn", "ten"))).toEqual(["Ben", "Mia"]);
+    const missing = idToText("ordr", toId("ordr", new Uint8Array(20)));
+    for (const query of [{}, { height: "1" }, { height: "99" }])
+      expect(await get(node, as("Max"), "/v1/orders/{id}", order, query)).toEqual(
+        await get(node, as("Max"), "/v1/orders/{id}", missing, query),
+      );
+  });
+
+  test("N-174 each party lists its orders by its own id, and a rival's id reveals no bid, order or licence", async () => {
+    const { as, text, ids } = await serveStory("bracket-tendered.story");
+    for (const name of ["Cy", "Mia", "Ivo", "Arb", "Backup"])
+      expect(await ids(as(name), "orders", text("acct", name)), name).toEqual([text("ordr", "three")]);
+    const [max, rfq] = [text("acct", "Max"), text("rfq", "brackets3")];
+    // Moe can read the RFQ, and anyone can read the version. Only their links to a rival are private.
+    expect(await ids(as("Moe"), "rfqs")).toEqual([rfq]);
+    const probes = [
+      ["rfqs", max],
+      ["bids", max],
+      ["orders", text("acct", "Mia")],
+      ["versions", text("acct", "Cy")],
+      ["versions", max],
+    ] as const;
+    for (const [path, of] of probes) {
+      expect(await ids(OPERATOR, path, of), path).toHaveLength(1);
+      expect(await ids(as("Moe"), path, of), path).toEqual([]);
+    }
+    expect(await ids(as("Moe"), "bids", rfq)).toEqual([text("bid", "moes")]);
+    expect(await ids(as("Cy"), "bids", rfq)).toHaveLength(3);
+    expect(await ids(as("Cy"), "orders", text("acct", "Mia"))).toHaveLength(1);
+    expect(await ids(ANONYMOUS, "versions", text("acct", "Ben"))).toEqual([text("vers", "d2")]);
+  });
+
+  test("N-174 among thousands of hidden orders, pages are bounded and complete, and no cursor is a hidden id", async () => {
+    const { ledger, plant, as, id, text, list } = await serveStory("bracket-tendered.story");
+    const order = must(ledger.view.get(orders, id("ordr", "three")), "the order");
+    const own = encode(orders.value, { ...order, terms: { ...order.terms, maker: ledger.id("Max") } });
+    const hidden = encode(orders.value, order);
+    const planted = Array.from({ length: 2.5 * PAGE_MAX }, (_, at) =>
+      toId("ordr", digestOf(`order ${at}`).slice(0, 20)),
+    );
+    const isOwn = (at: number) => at % 50 === 0;
+    await plant(planted.map((it, at) => ({ key: storeKey(orders, it), value: isOwn(at) ? own : hidden })));
+    const pages = [await list(as("Max"), "orders")];
+    for (let after = pages[0]?.next; after !== undefined; after = pages.at(-1)?.next)
+      pages.push(await list(as("Max"), "orders", { after }));
+    expect(pages.length).toBe(3);
+    const expected = planted.filter((_, at) => isOwn(at)).map((it) => idToText("ordr", it));
+    expect(pages.flatMap((it) => it.items.map((item) => item.id)).sort()).toEqual(expected.sort());
+    for (const { next } of pages.slice(0, -1)) expect(next).toMatch(/^c414[0-9a-f]{2}0{38}$/);
+    const byIndex = await list(as("Cy"), "orders", { of: text("acct", "Cy") });
+    expect(byIndex).toEqual({ items: [expect.objectContaining({ id: text("ordr", "three") })] });
+  });
+
+  test("N-178 invited makers see an RFQ and its best open price while bidding lasts, and others see neither", async () => {
+    const { node, as, text, readers } = await serveStory("open-bids.story", "unitPrice=491");
+    const [route, rfq] = ["/v1/rfqs/{id}/best-price", text("rfq", "one")];
+    for (const template of ["/v1/rfqs/{id}", route])
+      expect(await readers(template, rfq)).toEqual(["Arb", "Backup", "Cy", "Max", "Moe"]);
+    expect(await get(node, as("Max"), route, rfq)).toEqual({ rfq, currency: "EUR", unitPrice: 495 });
+    expect(await readers("/v1/bids/{id}", text("bid", "moes2"))).toEqual(["Cy", "Moe"]);
+  });
+
+  test.each([
+    ["open bidding has closed", "open-bids.story", "rfq.choose", "one"],
+    ["a sealed bid has been revealed", "bracket-tendered.story", "rfq.reveal bid=mias", "brackets3"],
+  ])("N-178 there is no best price once %s", async (_, file, stopAt, label) => {
+    const { node, as, text } = await serveStory(file, stopAt);
+    const rfq = text("rfq", label);
+    expect(await get(node, as("Max"), "/v1/rfqs/{id}/best-price", rfq)).toEqual({ rfq, currency: "EUR" });
+  });
+
+  test("L-38 the price at which a design is offered is not in its public record", async () => {
+    const { node, as, text, readers } = await serveStory("design-sold.story", "design.rescind");
+    const design = text("dsgn", "strong");
+    expect(await readers("/v1/designs/{id}/offer", design)).toEqual(["Ben", "Cy"]);
+    expect(await get(node, as("Cy"), "/v1/designs/{id}/offer", design)).toMatchObject({
+      record: { price: { amount: 400 } },
+    });
+    expect(JSON.stringify(await get(node, ANONYMOUS, "/v1/designs/{id}", design))).not.toContain("amount");
+  });
+
+  test("L-38 placing a bid changes no record that a rival can read, other than the RFQ", () => {
+    const { ledger } = playStory(load("bracket-bids.story"), load);
+    const { writes } = must(ledger.blocks.at(-1), "the block with the last bid");
+    const written = KEYSPACE_DEFINITIONS.filter(({ number }) =>
+      writes.some(({ key }) => numberOfKey(key) === number),
+    );
+    const shared = written.filter(({ visibility }) => visibility === "public" || visibility === "members");
+    expect(written.map((it) => it.name)).toContain("bids");
+    expect(shared.map((it) => it.name)).toEqual(["blocks", "ledgerHead"]);
+  });
+
+  test("L-38 a refusal does not show a buyer the maker's balance or remaining licence quota", () => {
+    const { ledger } = playStory(load("private-details.story"), load);
+    const refusals = ledger.blocks.flatMap((it) => it.receipts).flatMap((it) => it.refusal ?? []);
+    expect(refusals.slice(-3).map(({ data }) => data.map((it) => it.name))).toEqual([
+      ["units"],
+      ["account", "amount"],
+      ["free", "amount"],
+    ]);
+  });
+
+  test("N-176 a proof of a hidden entry and of an absent one fail with the same error", async () => {
+    const { node, ledger, as, id } = await serveStory("bracket-tendered.story");
+    const prove = (caller: Caller, key: Uint8Array) => get(node, caller, "/v1/proofs/{key}", bytesToHex(key));
+    const keys = [
+      storeKey(orders, id("ordr", "three")),
+      storeKey(orders, toId("ordr", new Uint8Array(20))),
+      storeKey(balances, { account: ledger.id("Cy"), currency: "EUR" }),
+      storeKey(balances, { account: ledger.id("Cy"), currency: "USD" }),
+      Uint8Array.of(0, balances.number, 0xff),
+      Uint8Array.of(0x80, 0x10, 0),
+    ];
+    for (const key of keys) {
+      expect(await prove(as("Max"), key)).toMatchObject({ code: "ACCESS_DENIED" });
+      expect(await prove(ANONYMOUS, key)).toMatchObject({ code: "SIGN_IN_REQUIRED" });
+    }
+    // A proof needs a block with a certificate.
+    await node.loop.commit([]);
+    const ownAbsent = storeKey(balances, { account: ledger.id("Max"), currency: "USD" });
+    expect(await prove(as("Max"), ownAbsent)).toHaveProperty("proof");
+    expect(await prove(ANONYMOUS, storeKey(publicUnits, toId("unit", new Uint8Array(20))))).toHaveProperty(
+      "proof",
+    );
+  });
+});
+
+describe("transactions and events", () => {
+  test("N-175 only the sender reads a transaction's operations and refusal details, and the payee reads its event", async () => {
+    const node = await startNode({ access: "members" });
+    const { loop } = node;
+    const [paid, refused, pending] = [payment(loop, 4_321), payment(loop, 900_000_000), payment(loop, 4_321)];
+    await loop.commit([paid, refused]);
+    loop.waiting.set(bytesToKey(txidOf(pending)), pending);
+    const [ada, ben, cy] = ["Ada", "Ben", "Cy"].map((it) => member(loop.builder.idOf(it)));
+    const read = (caller: Caller | undefined, bytes: Uint8Array) =>
+      get(node, must(caller, "a caller"), "/v1/transactions/{txid}", hexTxid(bytes));
+    for (const caller of [ada, OPERATOR]) {
+      for (const bytes of [paid, refused, pending])
+        expect(await read(caller, bytes)).toHaveProperty("transaction.ops");
+      expect(await read(caller, refused)).toHaveProperty("failure.details.0.name", "free");
+    }
+    for (const caller of [ben, cy, ANONYMOUS]) {
+      for (const bytes of [paid, refused, pending])
+        expect(await read(caller, bytes)).not.toHaveProperty("transaction");
+      expect(await read(caller, refused)).toMatchObject({ status: "failed", failure: { details: [] } });
+      expect(await read(caller, paid)).toMatchObject({
+        status: "ok",
+        events: caller === ben ? [{ amount: 4_321 }] : [],
+      });
+    }
+  });
+
+  test("N-177 a member's feed has only its events, and the reader passes withheld ones without reconnecting", async () => {
+    const { loop, url } = await startNode({ access: "members" });
+    const { builder } = loop;
+    const pay = (from: string, to: string, amount: number) =>
+      builder.transfer(from, to, amount, builder.nextTime);
+    await loop.commit([
+      pay("Ada", "Ben", 1),
+      pay("Ada", "Cy", 2),
+      pay("Ada", "Ben", 3),
+      pay("Ben", "Ada", 4),
+      pay("Cy", "Ben", 5),
+      pay("Ada", "Ben", 6),
+    ]);
+    await loop.commit([pay("Ada", "Ben", 7)]);
+    await loop.commit([pay("Ben", "Cy", 8)]);
+    const disconnections: unknown[] = [];
+    const apis = [new Api({ url, credentials: { signer: signerOf("Cy") } })];
+    const seen: string[] = [];
+    for await (const { cursor, event } of readEvents({
+      apis,
+      from: "1.4",
+      onDisconnect: (it) => disconnections.push(it),
+    })) {
+      seen.push(`${cursor} ${event["amount"]}`);
+      if (cursor === "4.1") break;
+    }
+    expect(seen).toEqual(["2.2 2", "2.5 5", "4.1 8"]);
+    expect(disconnections).toEqual([]);
+  });
+});
