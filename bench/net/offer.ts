@@ -80,7 +80,7 @@ export async function offer(load: Load, { rate, ms, make, retries }: Offer): Pro
    */
   const sendAlone = async (transfer: SignedTransaction, turn: number, dueAt: number): Promise<void> => {
     const response = await load.apiOf(turn).submit(transfer, WAIT).catch(onBusy(1));
-    record(countOfFinal(response && { transactions: [response] }), dueAt);
+    record(countOfFinal(response && { transactions: [{ ...response, mayExecute: undefined }] }), dueAt);
   };
   const record = (count: number, dueAt: number): void => {
     const at = performance.now();

@@ -68,7 +68,7 @@ export class Cluster {
 
   async submitTo(api: Api, transaction: SignedTransaction): Promise<string> {
     const outcome = await new Submitter({ apis: [api] }).submit(transaction, { timeoutMs: TIMEOUT_MS });
-    return outcome.kind === "rejected" ? `refused ${outcome.error.code}` : outcome.kind;
+    return outcome.kind;
   }
 
   sign(signer: Signer, operation: Op): SignedTransaction {
@@ -83,7 +83,7 @@ export class Cluster {
   async submitWithFailover(transaction: SignedTransaction, first: number): Promise<string> {
     const apis = this.apis.map((_, i) => must(this.apis[(first + i) % NODES], "api"));
     const outcome = await new Submitter({ apis }).submit(transaction, { timeoutMs: TIMEOUT_MS });
-    return outcome.kind === "rejected" ? `refused ${outcome.error.code}` : outcome.kind;
+    return outcome.kind;
   }
 
   /** Gives every party a starting balance. */

@@ -20,6 +20,7 @@ import { addValidatorCommands } from "./commands/validator.ts";
 import { type CliError, EXIT, toCliError, usageError } from "./common/errors.ts";
 import { checkRequiredOptions, collect, commandPath } from "./common/flags.ts";
 import type { Io } from "./common/io.ts";
+import { printable } from "./common/output.ts";
 import { type GlobalOptions, Session, type SessionOf } from "./common/session.ts";
 
 const VERSION = manifest.version;
@@ -137,5 +138,5 @@ function fromCommanderError({ code, message }: CommanderError, commanderOutput: 
 
 function printError(io: Io, { code, message, advice }: CliError, isJson: boolean): void {
   if (isJson) return io.err(`${JSON.stringify({ error: code, message, advice })}\n`);
-  io.err(`${code}: ${message}\n${advice === "" ? "" : `  ${advice}\n`}`);
+  io.err(`${printable(`${code}: ${message}`)}\n${advice === "" ? "" : `  ${advice}\n`}`);
 }

@@ -169,7 +169,7 @@ test("N-120 invalid input is rejected and leaves the genesis file unchanged", as
 });
 
 test("N-125 networks are saved by name, and --network overrides the current one", async () => {
-  const add = (name: string, url: string) => user.run("network", "add", name, "--node", url);
+  const add = (name: string, url: string) => user.run("network", "add", name, "--node", url, "--unverified");
   expect((await user.run("network", "list")).out).toContain("touchmark network add");
   await add("mint", "http://127.0.0.1:1");
   await add("test", "http://127.0.0.1:2");
@@ -188,6 +188,7 @@ test("N-125 networks are saved by name, and --network overrides the current one"
   expect((await user.run("network", "use", "tset")).err).toContain("did you mean test?");
   await user.run("network", "remove", "test");
   expect((await user.run("network", "list")).out).not.toContain("test");
+  expect((await user.run("network", "add", "bare", "--node", "http://127.0.0.1:1")).err).toContain("--trust");
   expect(await user.run("network", "add", "none")).toMatchObject({ code: EXIT.usage });
 });
 

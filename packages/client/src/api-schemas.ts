@@ -84,13 +84,15 @@ export const submitResponse = tuple({
 export type SubmitResponse = ValueOf<typeof submitResponse>;
 
 /**
- * Here `refused` means that the node did not admit the transaction to its mempool. `busy` means retry later.
+ * Here `rejected` means that the node did not admit the transaction to its mempool. `busy` means retry later.
  */
 const batchItem = tuple({
-  status: choice([...TRANSACTION_STATUSES, "refused", "busy"]),
+  status: choice([...TRANSACTION_STATUSES, "rejected", "busy"]),
   txid: optional(txidSchema),
   height: optional(Height.schema),
   failure: optional(tuple(failureFields)),
+  /** N-155: Set for `rejected` and `busy`. If true, the transaction may execute anyway or may have executed. */
+  mayExecute: optional(boolean),
 });
 export type BatchItem = ValueOf<typeof batchItem>;
 export const batchRequest = tuple({ transactions: list(transactionBytes, 1, BATCH_MAX) });

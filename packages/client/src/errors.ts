@@ -16,7 +16,19 @@ const MESSAGES = {
     "invalid transaction",
     "Check that the outbox holds the complete signed transaction for this idempotency key.",
   ],
-  OUTCOME_PENDING: ["the transaction's outcome is not known yet", "Look up the transaction by id."],
+  OUTCOME_PENDING: [
+    "the transaction's outcome is not known yet",
+    "It may still execute, so do not sign it again. Submit the same bytes later.",
+  ],
+  IDEMPOTENCY_KEY_REUSED: [
+    "the idempotency key belongs to a different request",
+    "Use a new key for a new request.",
+  ],
+  CURSOR_INVALID: ["invalid cursor", "Use the form height.index, such as 12.1."],
+  EVENTS_WITHHELD: [
+    "the node withheld events",
+    "Sign in as a reader who may see them, use another node, or accept withheld events with `onWithheld`.",
+  ],
   FEED_GAP: ["the event feed skipped events", "Use another node."],
   UNPROVEN: ["verification failed", "Do not trust this data. Check the genesis file, or use another node."],
   STALE: ["the node's state is out of date", "Use another node, and check this computer's clock."],
@@ -52,11 +64,14 @@ export class ApiError extends Error {
   readonly status: number;
   /** From the Retry-After header. */
   readonly retryAfterMs: number | undefined;
+  /** N-155: false if the node claims that the submitted bytes can never execute. A node can lie about this. */
+  readonly mayExecute: boolean;
 
-  constructor({ code, status, title, detail }: ProblemDetails, retryAfterMs?: number) {
+  constructor({ code, status, title, detail, mayExecute = true }: ProblemDetails, retryAfterMs?: number) {
     super([title, ...(detail === undefined ? [] : [detail])].join(": "));
     this.code = code;
     this.status = status;
+    this.mayExecute = mayExecute;
     this.retryAfterMs = retryAfterMs;
   }
 
@@ -71,6 +86,7 @@ export interface ProblemDetails {
   readonly status: number;
   readonly title: string;
   readonly detail: string | undefined;
+  readonly mayExecute?: boolean;
 }
 
 /** Request Timeout, Too Early, Too Many Requests. */
@@ -95,5 +111,5 @@ export function parseProblemDetails(json: unknown, status: number): ProblemDetai
   const detail = "detail" in json ? json.detail : undefined;
   if (typeof code !== "string" || !CODE.test(code) || !isText(title)) return undefined;
   if (detail !== undefined && !isText(detail)) return undefined;
-  return { code, status, title, detail };
+  return { code, status, title, detail, mayExecute: !("mayExecute" in json && json.mayExecute === false) };
 }

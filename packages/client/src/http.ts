@@ -14,6 +14,7 @@ import {
   type Id,
   idToText,
   isRejection,
+  type Nanos,
   packList,
   portableHasher,
   type Schema,
@@ -25,6 +26,7 @@ import {
 import type { ListedEntity } from "@touchmark/state";
 import * as schemas from "./api-schemas.ts";
 import { Authorizer, discard, type TokenSource } from "./authorizer.ts";
+import * as blockProofs from "./block-proof-schemas.ts";
 import { ApiError, ClientError, parseProblemDetails } from "./errors.ts";
 import {
   challengeResponse,
@@ -75,7 +77,7 @@ export interface AsOfOptions {
 interface Request {
   readonly method?: "GET" | "POST";
   readonly path: string;
-  readonly query?: Readonly<Record<string, string | number | undefined>>;
+  readonly query?: Readonly<Record<string, string | number | bigint | undefined>>;
   readonly body?: { readonly type: string; readonly content: Uint8Array<ArrayBuffer> | string };
   readonly timeoutMs?: number;
   /** Sends no credentials. Submissions set this, so that invalid credentials cannot block a transaction. */
@@ -304,6 +306,33 @@ export class Api {
     return result;
   }
 
+  /** Returns the unverified proof of a transaction's receipt. Use `proveOutcome` to verify it. */
+  receiptProof(txid: Txid, { signal }: CallOptions = {}): Promise<blockProofs.ReceiptProofResponse> {
+    const path = `/v1/proofs/receipts/${bytesToHex(txid)}`;
+    return this.json(blockProofs.receiptProofResponse, { path, signal, isAnonymous: true });
+  }
+
+  /** Returns the unverified txids of the blocks from a height, or from the last block before a time. */
+  txidsProof({
+    signal,
+    ...query
+  }: CallOptions & { from?: number; since?: Nanos }): Promise<blockProofs.TxidsProofResponse> {
+    return this.json(blockProofs.txidsProofResponse, {
+      path: "/v1/proofs/txids",
+      query,
+      signal,
+      isAnonymous: true,
+    });
+  }
+
+  /** Returns one unverified page of events with their proof. Use `readVerifiedEvents` to verify it. */
+  eventsProof({
+    signal,
+    ...query
+  }: CallOptions & { from: number; receipt: number }): Promise<blockProofs.EventsProofResponse> {
+    return this.json(blockProofs.eventsProofResponse, { path: "/v1/proofs/events", query, signal });
+  }
+
   /** Opens the raw event stream. Use `readEvents` to parse it. */
   async feed(from: string | undefined, signal: AbortSignal): Promise<ReadableStream<Uint8Array>> {
     const { response } = await this.send({ path: "/v1/events", query: { from }, signal }, STREAM_TYPE);
@@ -342,7 +371,7 @@ export class Api {
   private async attempt(request: Request, accepts: string, token: string | undefined): Promise<OpenResponse> {
     const { method = "GET", path, query = {}, body, timeoutMs = this.timeoutMs } = request;
     const parameters = Object.entries(query).flatMap(([name, value]) =>
-      value === undefined ? [] : [`${name}=${encodeURIComponent(value)}`],
+      value === undefined ? [] : [`${name}=${encodeURIComponent(`${value}`)}`],
     );
     const url = `${this.url}${path}${parameters.length === 0 ? "" : `?${parameters.join("&")}`}`;
     const caller = request.signal ?? NO_SIGNAL;

@@ -11,6 +11,7 @@ export {
   Duration,
   durationFromText,
   durationToText,
+  encode,
   Height,
   HOUR,
   hexToBytes,
@@ -35,9 +36,11 @@ export {
   toTxid,
 } from "@touchmark/core";
 export {
+  balances,
   designVersions,
   ENTITIES,
   isListed,
+  keys,
   type LedgerSecret,
   type ListedEntity,
   ledgerSecretToText,
@@ -53,10 +56,12 @@ export {
   ROLES,
   type Role,
   units,
+  validators,
 } from "@touchmark/state";
 export * from "./api-schemas.ts";
 export type { TokenNeed, TokenSource } from "./authorizer.ts";
 export { type RetryTimer, systemTimer } from "./backoff.ts";
+export * from "./block-proof-schemas.ts";
 export { ApiError, ClientError, type ClientErrorCode } from "./errors.ts";
 export { type FeedOptions, parseCursor, readEvents } from "./events.ts";
 export * from "./genesis-builder.ts";
@@ -80,8 +85,10 @@ export {
   type ReadOptions,
   trustGenesis,
 } from "./light/light-client.ts";
+export * from "./light/outcomes.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./light/proof-file.ts";
 export * from "./light/trusted-set.ts";
+export * from "./light/verified-events.ts";
 export * from "./operation-text.ts";
 export { ProofBuilder } from "./proof-builder.ts";
 export * from "./seals.ts";
@@ -90,4 +97,5 @@ export { SseError, SseParser } from "./sse.ts";
 export { describeEntry, type EntryDescription, parseEntryKey, projectionKeyOf } from "./state-entries.ts";
 export * from "./submit.ts";
 export { timeFromText } from "./time-text.ts";
+export * from "./submit-once.ts";
 export * from "./transaction.ts";

@@ -1,40 +1,42 @@
 /**
- * N-83: submits a transaction until its outcome is known. After a timeout, an invalid response or an overload
- * error, the same signed bytes are sent to the next node, so a retry can never execute twice.
+ * N-83: submits a transaction until its outcome is known. After any failure, the same signed bytes are sent to
+ * the next node, so a retry can never execute twice.
  *
- * One node's rejection does not decide the outcome if another node may already have accepted the bytes. The
- * submitter then polls until the transaction is in a block or has expired.
+ * N-154: a node that has seen the bytes can pass them on, whatever it responds. With a trust point, the submitter
+ * therefore reports only outcomes that are proven, and rejections that it can check by itself.
  */
-import { defaultParams } from "@touchmark/consensus";
-import { bytesToHex, isRejection, must, type Txid } from "@touchmark/core";
+import { bytesToHex, type Height, must, type Txid } from "@touchmark/core";
+import { REFUSALS } from "@touchmark/state";
 import type { TransactionStatus } from "./api-schemas.ts";
 import { backoffMs, type RetryTimer, systemTimer } from "./backoff.ts";
 import { ApiError, ClientError } from "./errors.ts";
 import type { Api, Wait } from "./http.ts";
-import { readTransaction, type SignedTransaction } from "./transaction.ts";
+import { LightClient, type LightOptions } from "./light/light-client.ts";
+import { proveOutcome } from "./light/outcomes.ts";
+import type { TrustPoint } from "./light/trusted-set.ts";
+import { type Defect, defectOf, type SignedTransaction } from "./transaction.ts";
 
-export type Outcome =
-  /** The status on the chain. It is `received` only if the caller did not wait for finality. */
-  | {
-      readonly kind: TransactionStatus;
-      readonly txid: Txid;
-      /** The refusal code, if the transaction failed. */
-      readonly code: string | undefined;
-      readonly title: string | undefined;
-    }
-  /** No node accepted the transaction, so it will never execute. */
-  | { readonly kind: "rejected"; readonly txid: Txid; readonly error: ApiError };
+export interface Outcome {
+  /**
+   * `received` occurs only if the caller did not wait for finality. `rejected` means that the bytes have a defect,
+   * so that they can never execute on this chain.
+   */
+  readonly kind: TransactionStatus | "rejected";
+  readonly txid: Txid;
+  /** Why the transaction did not execute. */
+  readonly code: string | undefined;
+  readonly title: string | undefined;
+  /** The height of the block that contains the transaction. */
+  readonly height: Height | undefined;
+  /** False if the outcome is only a node's claim. */
+  readonly isVerified: boolean;
+}
 
 export interface SubmitOptions {
   readonly wait?: Wait;
   /** How many nodes to send to at once. With more nodes, the transaction may be ordered earlier. */
   readonly spread?: number;
   readonly signal?: AbortSignal;
-  /**
-   * Set if the bytes may have been sent before, for example by a process that crashed. A rejection then does
-   * not prove that the transaction failed.
-   */
-  readonly isResend?: boolean;
   /** After this long, throw OUTCOME_PENDING with the txid. */
   readonly timeoutMs?: number;
 }
@@ -42,18 +44,35 @@ export interface SubmitOptions {
 export interface SubmitterOptions {
   /** The nodes in order of preference. */
   readonly apis: readonly Api[];
+  /** From `trustGenesis`. Without it, outcomes are not verified. */
+  readonly trusted?: TrustPoint | undefined;
+  readonly light?: LightOptions;
   readonly retryTimer?: RetryTimer;
 }
 
 const TIMEOUT_MS = 120_000;
-/** O-2: the maximum validity period of a transaction. */
-const VALIDITY_MAX = defaultParams(1).ttl;
+
+const REFUSAL_TITLES: ReadonlyMap<string | undefined, string> = new Map(
+  REFUSALS.map((it) => [it.code, it.message]),
+);
+
+export function refusalTitle(code: string | undefined): string | undefined {
+  return REFUSAL_TITLES.get(code);
+}
+
+/** N-154: whether signing the same operations again cannot make them execute twice. */
+export function isSafeToSignAgain({ kind, code, isVerified }: Outcome): boolean {
+  // After REPLAYED, a twin with the same `at` may have executed. After WRONG_CHAIN, another chain may execute it.
+  return isVerified && kind !== "ok" && kind !== "received" && code !== "REPLAYED" && code !== "WRONG_CHAIN";
+}
+
+interface Node {
+  readonly api: Api;
+  readonly light: LightClient | undefined;
+}
 
 /** The result of sending to one node. */
-type AttemptResult =
-  | { readonly kind: "outcome"; readonly outcome: Exclude<Outcome, { kind: "rejected" }> }
-  | { readonly kind: "rejected"; readonly error: ApiError }
-  | { readonly kind: "unknown"; readonly retryAfterMs: number | undefined; readonly cause: unknown };
+type Attempt = Outcome | ApiError | ClientError;
 
 interface Submission {
   readonly transaction: SignedTransaction;
@@ -62,178 +81,110 @@ interface Submission {
 }
 
 export class Submitter {
-  private readonly apis: readonly Api[];
+  private readonly nodes: readonly Node[];
+  private readonly chainId: string | undefined;
   private readonly retryTimer: RetryTimer;
 
-  constructor({ apis, retryTimer = systemTimer }: SubmitterOptions) {
+  constructor({ apis, trusted, light, retryTimer = systemTimer }: SubmitterOptions) {
     if (apis.length === 0) throw new ClientError("ADDRESS_INVALID", "empty node list");
-    this.apis = apis;
+    this.nodes = apis.map((api) => ({ api, light: trusted && new LightClient(api, trusted, light) }));
+    this.chainId = trusted?.chainId;
     this.retryTimer = retryTimer;
   }
 
   async submit(
     transaction: SignedTransaction,
-    { wait = "final", spread = 1, signal, isResend = false, timeoutMs = TIMEOUT_MS }: SubmitOptions = {},
+    { wait = "final", spread = 1, signal, timeoutMs = TIMEOUT_MS }: SubmitOptions = {},
   ): Promise<Outcome> {
-    const timeout = AbortSignal.timeout(timeoutMs);
-    const submission = {
-      transaction,
-      wait,
-      signal: signal === undefined ? timeout : AbortSignal.any([timeout, signal]),
-    };
-    const width = Math.min(Math.max(1, spread), this.apis.length);
-    let mayBeAccepted = isResend;
-    let failures = 0;
-    let cause: unknown;
-    for (let nodeIndex = 0; !submission.signal.aborted; nodeIndex += width) {
-      const results = await this.sendToAll(submission, this.selectNodes(nodeIndex, width));
-      const sufficient = results.find((it) => it.kind === "outcome" && isSufficient(it.outcome, wait));
-      if (sufficient?.kind === "outcome") return sufficient.outcome;
-      if (results.some((it) => it.kind !== "rejected")) mayBeAccepted = true;
-      const rejection = results.find((it) => it.kind === "rejected");
-      if (rejection !== undefined) {
-        if (!mayBeAccepted) return { kind: "rejected", txid: transaction.txid, error: rejection.error };
-        return await this.pollOutcome(submission);
-      }
-      const unknowns = results.filter((it) => it.kind === "unknown");
-      cause = unknowns.at(-1)?.cause ?? cause;
-      // A node that responded with "still pending" has not failed, so reset the backoff.
-      failures = unknowns.length === results.length ? failures + 1 : 0;
-      await this.backOff(submission, failures, unknowns);
+    const { chainId, nodes } = this;
+    // A malicious node could forward these bytes to the other chain, so it must not see them.
+    if (chainId !== undefined && transaction.chainId !== chainId) {
+      const title = `The transaction is for chain ${transaction.chainId}, expected ${chainId}`;
+      return rejected(transaction, { code: "WRONG_CHAIN", title });
     }
-    throw pendingError(transaction, cause);
+    const timeout = AbortSignal.timeout(timeoutMs);
+    const submission = { transaction, wait, signal: AbortSignal.any(signal ? [timeout, signal] : [timeout]) };
+    const width = Math.min(Math.max(1, spread), nodes.length);
+    /** Consecutive failed rounds, and consecutive claims that the bytes can never execute. */
+    let [failures, denials] = [0, 0];
+    let cause: Error | undefined;
+    for (let from = 0; !submission.signal.aborted && denials < nodes.length; from += width) {
+      const selected = Array.from({ length: width }, (_, i) =>
+        must(nodes[(from + i) % nodes.length], "node"),
+      );
+      const attempts = await sendToAll(selected, submission);
+      const outcome = attempts.find((it) => isSufficient(it, wait));
+      if (outcome !== undefined) return outcome;
+      const errors = attempts.filter((it) => it instanceof Error);
+      cause = errors.findLast((it) => it.code !== "ABORTED") ?? cause;
+      // A node that responded with "still pending" has not failed, so reset the backoff.
+      failures = errors.length === attempts.length ? failures + 1 : 0;
+      denials = attempts.every((it) => it instanceof ApiError && !it.mayExecute) ? denials + width : 0;
+      if (denials < nodes.length) await this.backOff(submission, failures, errors);
+    }
+    throw new ClientError("OUTCOME_PENDING", bytesToHex(transaction.txid), cause?.message, { cause });
   }
 
-  /** Selects `width` nodes round-robin, starting at `from`. */
-  private selectNodes(from: number, width: number): readonly Api[] {
-    return Array.from({ length: width }, (_, i) => must(this.apis[(from + i) % this.apis.length], "node"));
-  }
-
-  /** Sends to all given nodes in parallel, and stops once one reports the awaited status. */
-  private async sendToAll(submission: Submission, apis: readonly Api[]): Promise<readonly AttemptResult[]> {
-    const finished = new AbortController();
-    const signal = AbortSignal.any([submission.signal, finished.signal]);
-    return await Promise.all(
-      apis.map(async (api) => {
-        const results = await sendTo(api, { ...submission, signal });
-        if (results.kind === "outcome" && isSufficient(results.outcome, submission.wait)) finished.abort();
-        return results;
-      }),
-    );
-  }
-
-  private async backOff(
-    { signal }: Submission,
-    failures: number,
-    unknowns: readonly { readonly retryAfterMs: number | undefined }[],
-  ): Promise<void> {
-    const retryAfters = unknowns.flatMap((it) => (it.retryAfterMs === undefined ? [] : [it.retryAfterMs]));
+  private backOff({ signal }: Submission, failures: number, [error]: readonly Error[]): Promise<void> {
     // Honour Retry-After only if there is no other node to try.
     const retryAfterMs =
-      this.apis.length === 1 && retryAfters.length > 0 ? Math.min(...retryAfters) : undefined;
-    await this.retryTimer.sleep(backoffMs(failures, retryAfterMs, this.retryTimer), signal);
-  }
-
-  /** Polls for the outcome of a transaction that one node rejected and another may have accepted. */
-  private async pollOutcome(submission: Submission): Promise<Outcome> {
-    const { transaction, signal } = submission;
-    let cause: unknown;
-    for (let at = 0; !signal.aborted; at++) {
-      try {
-        const outcome = await lookUp(must(this.selectNodes(at, 1)[0], "node"), submission);
-        if (outcome !== undefined && isSufficient(outcome, submission.wait)) return outcome;
-      } catch (error) {
-        cause = error;
-      }
-      await this.retryTimer.sleep(
-        backoffMs(Math.floor(at / this.apis.length), undefined, this.retryTimer),
-        signal,
-      );
-    }
-    throw pendingError(transaction, cause);
+      this.nodes.length === 1 && error instanceof ApiError ? error.retryAfterMs : undefined;
+    return this.retryTimer.sleep(backoffMs(failures, retryAfterMs, this.retryTimer), signal);
   }
 }
 
-function isSufficient({ kind }: { readonly kind: TransactionStatus }, wait: Wait): boolean {
-  return wait === "received" || kind !== "received";
+function isSufficient(attempt: Attempt, wait: Wait): attempt is Outcome {
+  return !(attempt instanceof Error) && (wait === "received" || attempt.kind !== "received");
 }
 
-function pendingError({ txid }: SignedTransaction, cause: unknown): ClientError {
-  return new ClientError("OUTCOME_PENDING", bytesToHex(txid), undefined, { cause });
+function rejected({ txid }: SignedTransaction, defect: Defect): Outcome {
+  return { kind: "rejected", txid, ...defect, height: undefined, isVerified: true };
 }
 
-async function sendTo(api: Api, { transaction, wait, signal }: Submission): Promise<AttemptResult> {
-  try {
-    const { txid, status, failure } = await api.submit(transaction, { wait, signal });
-    return { kind: "outcome", outcome: { kind: status, txid, code: failure?.code, title: failure?.title } };
-  } catch (error) {
-    // OUTCOME_PRUNED means that the node no longer remembers the transaction, which may have executed.
-    if (error instanceof ApiError && !error.isRetryable && error.code !== "OUTCOME_PRUNED")
-      return { kind: "rejected", error };
-    const retryAfterMs = error instanceof ApiError ? error.retryAfterMs : undefined;
-    if (error instanceof ApiError || error instanceof ClientError)
-      return { kind: "unknown", retryAfterMs, cause: error };
-    throw error;
+/** Sends to all given nodes in parallel, and stops once one delivers the awaited outcome. */
+function sendToAll(nodes: readonly Node[], submission: Submission): Promise<readonly Attempt[]> {
+  const finished = new AbortController();
+  const signal = AbortSignal.any([submission.signal, finished.signal]);
+  return Promise.all(
+    nodes.map(async (node) => {
+      const attempt = await sendTo(node, { ...submission, signal }).catch(expectedError);
+      if (isSufficient(attempt, submission.wait)) finished.abort();
+      return attempt;
+    }),
+  );
+}
+
+function expectedError(error: unknown): ApiError | ClientError {
+  if (error instanceof ApiError || error instanceof ClientError) return error;
+  throw error;
+}
+
+async function sendTo(node: Node, submission: Submission): Promise<Attempt> {
+  const { transaction, wait, signal } = submission;
+  const claim = await node.api.submit(transaction, { wait, signal }).catch(expectedError);
+  if (claim instanceof Error) {
+    if (claim instanceof ClientError || claim.isRetryable) return claim;
+    const defect = defectOf(transaction.bytes);
+    if (defect !== undefined) return rejected(transaction, defect);
+    return (await prove(node, submission).catch(expectedError).then(outcomeOnly)) ?? claim;
   }
+  const { txid, status: kind, height, failure } = claim;
+  if (kind === "received" || node.light === undefined)
+    return { kind, txid, code: failure?.code, title: failure?.title, height, isVerified: false };
+  return (await prove(node, submission)) ?? node.light.unproven(`no proof of the outcome "${kind}"`);
 }
 
-/**
- * Looks up a transaction. The node's horizon is read first. If the horizon is past `validUntil` and the node
- * then does not find the transaction, the transaction has expired.
- */
-async function lookUp(
-  api: Api,
+/** After a rejection, the node's reason is more useful than a failure to prove an outcome. */
+function outcomeOnly(attempt: Attempt | undefined): Outcome | undefined {
+  return attempt instanceof Error ? undefined : attempt;
+}
+
+async function prove(
+  { api, light }: Node,
   { transaction, signal }: Submission,
-): Promise<Exclude<Outcome, { kind: "rejected" }> | undefined> {
-  const { txid, validUntil } = transaction;
-  const { horizon, prunedUntil } = await api.status({ signal });
-  try {
-    const { status, failure } = await api.transaction(txid, { signal });
-    return { kind: status, txid, code: failure?.code, title: failure?.title };
-  } catch (error) {
-    if (!(error instanceof ApiError) || error.code !== "TRANSACTION_NOT_FOUND") throw error;
-    // N-49: "not found" proves nothing if the node pruned blocks that could hold the transaction.
-    const isCovered = prunedUntil === undefined || prunedUntil <= validUntil - VALIDITY_MAX;
-    const isExpired = horizon !== undefined && horizon > validUntil && isCovered;
-    return isExpired ? { kind: "expired", txid, code: undefined, title: undefined } : undefined;
-  }
-}
-
-/** Durable storage for signed transactions, by idempotency key. */
-export interface Outbox {
-  get(key: string): Promise<Uint8Array | undefined>;
-  /** Replaces the stored value atomically. It must be durable when the promise resolves. */
-  put(key: string, bytes: Uint8Array): Promise<void>;
-}
-
-export interface IdempotentRequest {
-  readonly key: string;
-  readonly sign: () => Promise<SignedTransaction>;
-}
-
-interface SubmitOnceServices {
-  readonly outbox: Outbox;
-  readonly submitter: Submitter;
-}
-
-/**
- * N-124: submits a transaction at most once per idempotency key, even across crashes. The signed bytes are
- * stored before they are sent, and a repeated call resends them. A new transaction is signed only after the
- * stored one has expired or been refused by the ledger.
- */
-export async function submitOnce(
-  { outbox, submitter }: SubmitOnceServices,
-  { key, sign }: IdempotentRequest,
-  options: SubmitOptions = {},
-): Promise<Outcome> {
-  const stored = await outbox.get(key);
-  if (stored !== undefined) {
-    const previous = readTransaction(stored);
-    if (isRejection(previous)) throw new ClientError("TRANSACTION_INVALID", key, `${previous}`);
-    const outcome = await submitter.submit(previous, { ...options, isResend: true });
-    if (outcome.kind !== "expired" && outcome.kind !== "failed") return outcome;
-  }
-  const transaction = await sign();
-  await outbox.put(key, transaction.bytes);
-  return await submitter.submit(transaction, options);
+): Promise<Outcome | undefined> {
+  const proven = light && (await proveOutcome(api, light, transaction, { signal }));
+  if (proven === undefined) return undefined;
+  const { kind, code, height } = proven;
+  return { kind, txid: transaction.txid, code, title: refusalTitle(code), height, isVerified: true };
 }

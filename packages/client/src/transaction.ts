@@ -22,6 +22,7 @@ import {
   decodeTransaction,
   envelopeSchema,
   type Op,
+  PARAMETERS,
   registry,
   signedItemOf,
   signTransaction,
@@ -52,6 +53,9 @@ function isOpOf<Kind extends Op["kind"]>(kind: Kind, value: unknown): value is O
 export interface SignedTransaction {
   readonly txid: Txid;
   readonly bytes: Uint8Array;
+  readonly chainId: string;
+  /** The creation time. */
+  readonly at: Nanos;
   /** The transaction expires after this time. */
   readonly validUntil: Nanos;
 }
@@ -109,7 +113,7 @@ export class TransactionBuilder {
       const detail = `the transaction is ${bytes.length} bytes and the limit is ${TRANSACTION_BYTES_MAX}; split it into several`;
       throw new ClientError("OPERATION_INVALID", kindsOf(ops), detail);
     }
-    return { txid: toTxid(portableHasher.sha256(bytes)), bytes, validUntil };
+    return { txid: toTxid(portableHasher.sha256(bytes)), bytes, chainId, at, validUntil };
   }
 }
 
@@ -124,7 +128,26 @@ function invalid(ops: readonly Op[], rejection: Rejection): ClientError {
 /** Parses signed bytes so that they can be resubmitted without the key. */
 export function readTransaction(bytes: Uint8Array): Result<SignedTransaction, TransactionCode> {
   const decoded = decodeTransaction(schema, portableHasher, bytes);
-  return isRejection(decoded) ? decoded : { txid: decoded.txid, bytes, validUntil: decoded.validUntil };
+  if (isRejection(decoded)) return decoded;
+  const { txid, chainId, at, validUntil } = decoded;
+  return { txid, bytes, chainId, at, validUntil };
+}
+
+export interface Defect {
+  readonly code: string;
+  readonly title: string;
+}
+
+/** N-154: finds a reason why no chain can ever execute these bytes. */
+export function defectOf(bytes: Uint8Array): Defect | undefined {
+  const decoded = decodeTransaction(schema, portableHasher, bytes);
+  // A newer node may understand bytes that this client cannot decode.
+  if (isRejection(decoded)) return undefined;
+  if (!isSigned(decoded, bytes))
+    return { code: "BAD_SIGNATURE", title: "The signature does not match the sender's key" };
+  if (decoded.validUntil <= addNanos(decoded.at, PARAMETERS.window.max)) return undefined;
+  const title = `A transaction may be valid for at most ${PARAMETERS.window.max / SECOND} seconds`;
+  return { code: "VALID_TOO_LONG", title };
 }
 
 /** Decodes a transaction for display and checks its signature. */

@@ -2,13 +2,11 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import {
   bytesToHex,
   isRejection,
-  must,
   type Nanos,
   type Prng,
   portableHasher,
   type Txid,
   toJson,
-  toTxid,
 } from "@touchmark/core";
 import { readTransaction, type SubmitResponse, submitResponse } from "../src/index.ts";
 
@@ -108,9 +106,7 @@ export class FakeNode {
     this.ledger.tick();
     const fault = this.prng.chance(this.faultRate) ? this.prng.pick(FAULTS) : undefined;
     const body = Buffer.concat(chunks);
-    if (request.method === "POST") this.submit(body, response, fault);
-    else if (request.url === "/v1/status") this.respond(response, 200, statusJson(this.horizon), fault);
-    else this.lookUp(must(request.url, "a path"), response, fault);
+    this.submit(body, response, fault);
   }
 
   private get horizon(): bigint {
@@ -124,9 +120,9 @@ export class FakeNode {
     const isAccepted =
       fault === undefined || fault.startsWith("acceptAnd") || fault === "extraField" || fault === "otherTxid";
     const name = bytesToHex(txid);
-    const isExpired =
-      this.ledger.horizon + this.ahead > validUntil && !this.ledger.hasExecuted(name, this.horizon);
-    if (isExpired && !this.accepted.has(bytesToHex(txid))) {
+    // Only this node's clock has passed `validUntil`, so another node may still accept the transaction.
+    const isLate = this.ledger.horizon + this.ahead > validUntil && this.horizon <= validUntil;
+    if (isLate && !this.ledger.hasExecuted(name, this.horizon) && !this.accepted.has(name)) {
       this.respond(response, 422, { code: "OUTSIDE_WINDOW", title: "not valid now" }, fault);
       return;
     }
@@ -154,16 +150,6 @@ export class FakeNode {
     return validUntil !== undefined && this.horizon > validUntil && !this.ledger.knows(txid)
       ? "expired"
       : "received";
-  }
-
-  private lookUp(path: string, response: ServerResponse, fault: Fault | undefined): void {
-    const hex = path.slice(path.lastIndexOf("/") + 1);
-    const txid = toTxid(Uint8Array.from(Buffer.from(hex, "hex")));
-    const isKnown = this.ledger.hasExecuted(hex, this.horizon) || this.accepted.has(hex);
-    if (!isKnown)
-      return this.respond(response, 404, { code: "TRANSACTION_NOT_FOUND", title: "unknown" }, fault);
-    const json = { txid: hex, status: this.statusOf(txid), timestamps: [], events: [] };
-    this.respond(response, 200, json, fault);
   }
 
   private respondError(response: ServerResponse, status: number, code: string): void {

@@ -6,6 +6,7 @@ import {
   type Fetch,
   keyFromSeed,
   type Outbox,
+  type OutboxEntry,
   op,
   Submitter,
   signerOf,
@@ -58,7 +59,7 @@ test.each([1, 2, 3])(
     const ledger = new FakeLedger(prng.fork("ledger"));
     nodes.push(...[0, 1].map((i) => new FakeNode(ledger, prng.fork(`node ${i}`), 0.3)));
     await Promise.all(nodes.map((it) => it.start()));
-    const disk = new Map<string, Uint8Array>();
+    const disk = new Map<string, OutboxEntry>();
     const signer = signerOf(keyFromSeed(new Uint8Array(32).fill(seed)));
     const payment = op("pay.transfer", { to: ACCOUNT, currency: "EUR", amount: Amount.of(5) });
 
@@ -70,7 +71,7 @@ test.each([1, 2, 3])(
       );
       const outbox: Outbox = {
         get: (key) => client.step(() => Promise.resolve(disk.get(key))),
-        put: (key, bytes) => client.step(() => Promise.resolve(void disk.set(key, bytes))),
+        replace: (key, _, entry) => client.step(() => Promise.resolve(disk.set(key, entry).has(key))),
       };
       const retryTimer = {
         sleep: () =>
@@ -82,13 +83,13 @@ test.each([1, 2, 3])(
       };
       const sign = () => {
         const now = () => Nanos.of(ledger.horizon);
-        const validFor = Duration.of(100_000_000_000n);
+        const validFor = Duration.of(240_000_000_000n);
         const chainId = "story-0011223344556677";
         return Promise.resolve(new TransactionBuilder({ chainId, signer, validFor, now }).build(payment));
       };
       const services = { outbox, submitter: new Submitter({ apis, retryTimer }) };
       return await Promise.race([
-        submitOnce(services, { key: name, sign }).then((it) => it.kind),
+        submitOnce(services, { key: name, ops: [payment], sign }).then((it) => it.kind),
         client.killed,
       ]);
     };

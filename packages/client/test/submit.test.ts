@@ -64,7 +64,7 @@ function describeOutcome(outcome: Outcome, executions: number): string {
   return `${outcome.kind}, ${happened}`;
 }
 
-const CONSISTENT_OUTCOMES = ["ok, done once", "expired, never done", "rejected, never done"];
+const CONSISTENT_OUTCOMES = ["ok, done once", "expired, never done"];
 
 test.each(Array.from({ length: sampleSize({ quick: 2, full: 8 }) }, (_, i) => i + 1))(
   "N-83 with faulty nodes, a transaction is signed once and its reported outcome is true (seed %i)",
@@ -89,22 +89,6 @@ test.each(Array.from({ length: sampleSize({ quick: 2, full: 8 }) }, (_, i) => i 
     expect(new Set(results.map((it) => bytesToHex(it.transaction.txid))).size).toBe(results.length);
   },
 );
-
-test("N-83 a rejection is final if no other node can have accepted the transaction", async () => {
-  const { ledger, submitter } = await network(7, 0, 2);
-  const now = () => Nanos.of(ledger.horizon);
-  const { signer } = countingSigner(7);
-  const builder = new TransactionBuilder({
-    chainId: "story-0011223344556677",
-    signer,
-    now,
-    validFor: Duration.of(1n),
-  });
-  const transaction = builder.build(transfer());
-  ledger.tick(100_000);
-  const outcome = await submitter.submit(transaction);
-  expect(outcome).toMatchObject({ kind: "rejected", error: { code: "OUTSIDE_WINDOW", status: 422 } });
-});
 
 test("N-83 if no node responds before the timeout, submit fails with OUTCOME_PENDING", async () => {
   const { ledger, submitter } = await network(8, 0, 1);

@@ -65,7 +65,9 @@ export function addChipCommands(program: Command, sessionOf: SessionOf): void {
     .action(async (file: string, options: SubmitFlags, command: Command) => {
       const session = sessionOf(command);
       const { chainId, by } = await resolveActor(session, options);
-      await signAndSubmit(session, await provisionSeal(chainId, await ChipFile.open(file), by), options);
+      const device = await ChipFile.open(file);
+      const request = `chip provision ${bytesToHex(device.chip.key)}`;
+      await signAndSubmit(session, await provisionSeal(chainId, device, by), options, request);
     });
   withExample(provision, "chip provision chip.json --as sealer");
   const bind = withTransactionFlags(chip.command("bind <file>"))
@@ -78,7 +80,9 @@ export function addChipCommands(program: Command, sessionOf: SessionOf): void {
       const { chainId } = await resolveActor(session, options);
       const { seal, unit, slot } = options;
       const placement = { seal: parseId("seal", seal), unit: parseId("unit", unit), slot };
-      await signAndSubmit(session, await bindSeal(chainId, await ChipFile.open(file), placement), options);
+      const device = await ChipFile.open(file);
+      const request = `chip bind ${bytesToHex(device.chip.key)} ${seal} ${unit} ${slot}`;
+      await signAndSubmit(session, await bindSeal(chainId, device, placement), options, request);
     });
   withExample(bind, "chip bind chip.json --seal seal1… --unit unit1… --slot lid");
   const prove = withTransactionFlags(chip.command("prove <file>"))

@@ -67,6 +67,10 @@ async function runDevnet(
   try {
     await nodes.waitUntilHealthy(signal);
     out.note(...nodes.apis.map(({ url }, index) => `  Node ${index} API: ${url}`));
+    out.note("", "To use its keys and verify responses against its genesis:");
+    out.note(
+      `  export TOUCHMARK_HOME=${directory} TOUCHMARK_NODE=${nodes.apis.map((it) => it.url).join(",")}`,
+    );
     const runner = new Demo(devnet, nodes.apis, out, signal);
     if (demo !== undefined && !signal.aborted) await runPaymentsDemo(runner);
     if (demo === true && !signal.aborted) await runManufacturingDemo(runner);

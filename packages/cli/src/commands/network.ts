@@ -13,10 +13,15 @@ export function addNetworkCommands(program: Command, sessionOf: SessionOf): void
   const add = network
     .command("add <name>")
     .description("Save a network's nodes (--node) and genesis (--trust) under a name")
-    .action(async (name: string, _: object, command: Command) => {
+    .option("--unverified", "Save the network without a genesis, and so believe whatever its nodes report")
+    .action(async (name: string, { unverified }: { unverified?: boolean }, command: Command) => {
       const session = sessionOf(command);
       const { node = [], trust } = command.optsWithGlobals<GlobalOptions>();
       if (node.length === 0) throw usageError("no nodes given", "Pass at least one --node URL.");
+      if (trust === undefined && unverified !== true) {
+        const advice = "Pass the genesis file from a validator with --trust GENESIS, or pass --unverified.";
+        throw usageError("no genesis given, so the nodes' responses could not be verified", advice);
+      }
       const nodes = node.map((url) => new Api({ url }).url);
       const genesis = trust === undefined ? undefined : await readJson(session.io, trust);
       const chainId = genesis === undefined ? undefined : trustGenesis(genesis).chainId;

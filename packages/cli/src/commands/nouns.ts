@@ -162,6 +162,7 @@ function addList(noun: Command, entity: ListedEntity, sessionOf: SessionOf): voi
       rows.push(await withAuthenticity(light, { id, ...objectOf(record) }));
     const { next } = objectOf(page);
     out.list([...(hasAuthenticity ? ["authenticity"] : []), "id", ...columns], rows, `No ${path} found.`);
+    out.unproven(`\`touchmark ${name} show ID\` verifies a record.`);
     if (typeof next !== "string") return;
     if (isJson) out.record({ next });
     else out.note(`More results are available: --after ${next}`);

@@ -1,12 +1,14 @@
+import { createHash } from "node:crypto";
 import {
   bytesToHex,
   HOUR,
+  fingerprintOf,
   hexToBytes,
   isRejection,
+  type OnceOutcome,
   OPERATIONS,
   type Op,
   type OperationText,
-  type Outcome,
   opFromTexts,
   SECOND,
   type SignedTransaction,
@@ -14,9 +16,11 @@ import {
   type Wait,
 } from "@touchmark/client";
 import { type Command, Option } from "commander";
-import { CliError, EXIT, usageError } from "../common/errors.ts";
-import { FileOutbox } from "../common/files.ts";
-import { parseDuration, parseId, parseInteger, requiredOption, withExample } from "../common/flags.ts";
+import { accountOfKey } from "../common/accounts.ts";
+import { usageError } from "../common/errors.ts";
+import { checkName, parseDuration, parseId, parseInteger, requiredOption, withExample } from "../common/flags.ts";
+import { Journal } from "../common/journal.ts";
+import { printOutcome, settle } from "../common/outcomes.ts";
 import type { Session, SessionOf } from "../common/session.ts";
 import { describeNoun } from "./nouns.ts";
 
@@ -36,6 +40,7 @@ export interface SubmitFlags {
 
 type OpFlags = SubmitFlags & { readonly list?: boolean };
 
+const ONCE_KEY_MAX = 128;
 const DEFAULT_VALID_FOR = "30s";
 const VALID_FOR_MAX = HOUR;
 
@@ -43,7 +48,7 @@ export function withSigningFlags(command: Command): Command {
   return command
     .option("--as <name>", "Signing key (required if you have several)")
     .option("--for <account>", "Act for this participant under a delegation")
-    .option("--chain <id>", "Chain id (default: from the saved network or the node)")
+    .option("--chain <id>", "Chain id (default: from the genesis, or else from the node)")
     .option("--valid-for <duration>", "How long until the transaction expires", DEFAULT_VALID_FOR);
 }
 
@@ -54,14 +59,15 @@ export function withSubmitFlags(command: Command): Command {
         .choices(["received", "final"])
         .default("final"),
     )
-    .option("--spread <nodes>", "Number of nodes to send to at once", "1")
-    .option("--once <key>", "Idempotency key: a rerun with the same key does not execute twice");
+    .option("--spread <nodes>", "Number of nodes to send to at once", "1");
 }
 
 /** The flags of a command that signs and submits an operation. */
 export function withTransactionFlags(command: Command): Command {
   const description = "Print the signed transaction instead of sending it";
-  return withSubmitFlags(withSigningFlags(command)).option("--dry-run", description);
+  return withSubmitFlags(withSigningFlags(command))
+    .option("--once <key>", "Idempotency key: a rerun with the same key does not execute twice")
+    .option("--dry-run", description);
 }
 
 export function parseSigningFlags({ as, for: actor, chain, validFor = DEFAULT_VALID_FOR }: SubmitFlags) {
@@ -72,60 +78,77 @@ export function parseSigningFlags({ as, for: actor, chain, validFor = DEFAULT_VA
 
 /** Resolves the chain id and the acting participant. */
 export async function resolveActor(session: Session, options: SubmitFlags) {
-  const { api } = session;
   const chainId = options.chain ?? (await session.chainId());
   const actor = options.for === undefined ? undefined : parseId("acct", options.for);
   const key = hexToBytes(await session.publicKey(options.as)) ?? new Uint8Array();
-  return { chainId, by: actor ?? (await api.participant(key)).id };
+  return { chainId, by: actor ?? (await accountOfKey(session, key)) };
 }
 
 /** Submits a transaction and prints its outcome. Throws unless it succeeds. */
-export async function send(
-  session: Session,
-  signed: SignedTransaction,
-  flags: SubmitFlags,
-  isResend = false,
-) {
-  const options = { ...parseSubmitFlags(session, flags), isResend };
-  printOutcome(session, await session.submitter.submit(signed, options));
+export async function send(session: Session, signed: SignedTransaction, flags: SubmitFlags): Promise<void> {
+  const submitter = await session.submitter();
+  printOutcome(session, await submitter.submit(signed, parseSubmitFlags(session, flags)));
 }
 
 function parseSubmitFlags({ timeoutMs, io }: Session, { wait = "final", spread = "1" }: SubmitFlags) {
   return { wait, spread: parseInteger("--spread", spread, 1, 32), timeoutMs, signal: io.interrupted };
 }
 
-function printOutcome({ out }: Session, outcome: Outcome): void {
-  const txid = bytesToHex(outcome.txid);
-  if (outcome.kind === "rejected") throw outcome.error;
-  out.record({ txid, status: outcome.kind, code: outcome.code, reason: outcome.title });
-  if (outcome.kind === "failed") {
-    const code = outcome.code ?? "FAILED";
-    const advice = `Run \`touchmark tx get ${txid} --json\` for details.`;
-    throw new CliError(code, EXIT.refused, "the ledger refused the transaction", advice);
-  }
-  if (outcome.kind === "expired") {
-    const advice = "The transaction will never execute, so it is safe to run the command again.";
-    throw new CliError("EXPIRED", EXIT.refused, "the transaction expired before it was ordered", advice);
-  }
-}
-
-/** Signs and submits an operation, or prints it. `fingerprint` detects a reused --once key (N-124). */
+/**
+ * N-156: signs and submits an operation, or prints it. `request` is the same whenever the same command is
+ * repeated. It is needed if the operation is not, for example because it contains a chip's response.
+ *
+ * Without --once, the request itself is the idempotency key, and only until its outcome is known.
+ */
 export async function signAndSubmit(
   session: Session,
   op: Op,
   options: SubmitFlags,
-  fingerprint: string = op.kind,
-): Promise<void> {
-  const sign = () => session.sign([op], parseSigningFlags(options));
+  request: string = fingerprintOf([op]),
+): Promise<OnceOutcome | undefined> {
   const { once, dryRun } = options;
-  if (dryRun === true) return session.out.value("transaction", bytesToHex((await sign()).bytes));
-  if (once === undefined) return await send(session, await sign(), options);
-  const services = { outbox: new FileOutbox(session.home, fingerprint), submitter: session.submitter };
-  printOutcome(session, await submitOnce(services, { key: once, sign }, parseSubmitFlags(session, options)));
+  const [signing, submitOptions] = [parseSigningFlags(options), parseSubmitFlags(session, options)];
+  if (once !== undefined) checkName("--once key", once, ONCE_KEY_MAX);
+  const sender = await session.publicKey(options.as);
+  const chain = options.chain ?? (await session.chainId());
+  const sign = (ops: readonly Op[]) => session.sign(ops, { ...signing, chain });
+  if (dryRun === true) {
+    session.out.value("transaction", bytesToHex((await sign([op])).bytes));
+    return undefined;
+  }
+  const actor = signing.for && bytesToHex(signing.for);
+  const fingerprint = createHash("sha256")
+    .update(JSON.stringify([chain, sender, actor, request]))
+    .digest("hex");
+  const outbox = once === undefined ? Journal.pending(session.home) : Journal.once(session.home);
+  const services = { outbox, submitter: await session.submitter() };
+  const outcome = await submitOnce(
+    services,
+    { key: once ?? fingerprint, ops: [op], sign, fingerprint },
+    submitOptions,
+  );
+  try {
+    printOutcome(session, outcome);
+  } finally {
+    // After the output, so that a crash in between makes the next run report this outcome again.
+    if (once === undefined) await settle(session, fingerprint, outcome);
+  }
+  return outcome;
 }
 
-function parseOperation(name: string, texts: Readonly<Record<string, string>>): Op {
-  const op = opFromTexts(name, texts, Date.now());
+/** Relative times such as +30d resolve differently on each run, so the request counts them from 1970. */
+async function submitTexts(
+  session: Session,
+  name: string,
+  texts: Readonly<Record<string, string>>,
+  options: SubmitFlags,
+) {
+  const op = parseOperation(name, texts, Date.now());
+  await signAndSubmit(session, op, options, fingerprintOf([parseOperation(name, texts, 0)]));
+}
+
+function parseOperation(name: string, texts: Readonly<Record<string, string>>, nowMs: number): Op {
+  const op = opFromTexts(name, texts, nowMs);
   if (!isRejection(op)) return op;
   const { suggestion, path, want, ...rest } = op.data;
   const hint = suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`;
@@ -170,10 +193,7 @@ function addVerb(
         const value = options[field];
         return typeof value === "string" ? [[field, value] as const] : [];
       });
-      const { as, for: actor } = options;
-      const fingerprint = JSON.stringify([name, texts, as, actor]);
-      const op = parseOperation(name, Object.fromEntries(texts));
-      await signAndSubmit(sessionOf(self), op, options, fingerprint);
+      await submitTexts(sessionOf(self), name, Object.fromEntries(texts), options);
     },
   );
   const samples = fields.flatMap((it) => (it.isOptional ? [] : [`${flagOf(it.name)} ${quoted(it.sample)}`]));
@@ -214,9 +234,7 @@ export function addOperationCommands(program: Command, sessionOf: SessionOf): vo
         session.out.list(["operation", "fields", "who"], rows, "");
         return;
       }
-      const { as, for: actor } = options;
-      const fingerprint = JSON.stringify([name, pairs, as, actor]);
-      await signAndSubmit(session, parseOperation(name, parseFieldPairs(pairs)), options, fingerprint);
+      await submitTexts(session, name, parseFieldPairs(pairs), options);
     });
   withExample(op, "op pay.transfer to=acct1… currency=EUR amount=500", "op --list");
 }

@@ -1,10 +1,10 @@
 import {
-  type Api,
   balancesResponse,
   blockResponse,
   blocksResponse,
   bytesToHex,
   clocksResponse,
+  type FeedOptions,
   feedEvent,
   Height,
   hexToBytes,
@@ -12,26 +12,22 @@ import {
   idFromText,
   idToText,
   isRejection,
+  type LightClient,
   parseCursor,
+  participants,
   peersResponse,
   readEvents,
+  readVerifiedEvents,
   statusResponse,
   toJson,
   validatorsResponse,
 } from "@touchmark/client";
 import { KeyFileError } from "@touchmark/client/native";
 import type { Command } from "commander";
-import { CliError, usageError } from "../common/errors.ts";
+import { accountOfKey, listBalances, proveBalances } from "../common/accounts.ts";
+import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { parseInteger, subcommand, withExample } from "../common/flags.ts";
-import {
-  formatTime,
-  isObject,
-  type JsonObject,
-  objectOf,
-  type Row,
-  rowsOf,
-  textOf,
-} from "../common/output.ts";
+import { formatTime, isObject, objectOf, printable, type Row, rowsOf, textOf } from "../common/output.ts";
 import type { Session, SessionOf } from "../common/session.ts";
 
 const ACCOUNT_ADVICE = "Pass an account id, a public key in hex, or the name of one of your keys.";
@@ -50,12 +46,26 @@ function asOf(text: string | undefined): { readonly height?: Height } {
 }
 
 /** Resolves an account id, a public key or a local key name. */
-async function resolveAccount({ keys, api }: Session, text: string): Promise<Id<"acct">> {
+async function resolveAccount(session: Session, text: string): Promise<Id<"acct">> {
   const id = idFromText("acct", text);
   if (!isRejection(id)) return id;
-  const key = hexToBytes(text) ?? hexToBytes(await keys.publicKey(text));
+  const key = hexToBytes(text) ?? hexToBytes(await session.keys.publicKey(text));
   if (key?.length !== KEY_BYTES) throw usageError(`invalid account ${text}`, ACCOUNT_ADVICE);
-  return (await api.participant(key)).id;
+  return await accountOfKey(session, key);
+}
+
+/** Nodes prove only the latest state. */
+async function lightAsOf(session: Session, height: string | undefined): Promise<LightClient | undefined> {
+  return height === undefined ? await session.light() : undefined;
+}
+
+function printVerification(
+  { out }: Session,
+  light: LightClient | undefined,
+  height: string | undefined,
+): void {
+  if (height === undefined) out.verification(light !== undefined);
+  else out.unproven("Only the latest state has proofs.");
 }
 
 function addBlockCommand(program: Command, sessionOf: SessionOf): void {
@@ -69,6 +79,7 @@ function addBlockCommand(program: Command, sessionOf: SessionOf): void {
         const page = await api.blocks({ limit: parseInteger("--limit", limit, 1, BLOCKS_MAX) });
         const columns = ["height", "transactionCount", "eventCount", "isFinal", "horizon", "stateRoot"];
         out.list(columns, rowsOf(toJson(blocksResponse, page)), "No blocks yet.");
+        out.unproven();
         return;
       }
       const response = await api.block(Height.of(parseInteger("height", text, 0, Number.MAX_SAFE_INTEGER)));
@@ -76,6 +87,7 @@ function addBlockCommand(program: Command, sessionOf: SessionOf): void {
       out.record(isJson ? { ...block, transactions, finality } : block);
       const rows: readonly Row[] = Array.isArray(transactions) ? transactions.filter(isObject) : [];
       if (!isJson) out.list(["txid", "time", "expired"], rows, "No transactions.");
+      out.unproven();
     });
   withExample(command, "block", "block 12");
 }
@@ -101,6 +113,7 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
         ...objectOf(record),
       }));
       out.list(["key", "status", "isInSet", "participant"], rows, "No validators.");
+      out.unproven();
     });
   withExample(validators, "validators");
 
@@ -128,21 +141,6 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
   withExample(clocks, "clocks");
 }
 
-/** Reads every page. An empty page is not necessarily the last. */
-async function allBalances(
-  api: Api,
-  account: Id<"acct">,
-  asOfHeight: { readonly height?: Height },
-): Promise<readonly JsonObject[]> {
-  const rows: JsonObject[] = [];
-  let page = await api.balances(account, asOfHeight);
-  for (;;) {
-    rows.push(...rowsOf(toJson(balancesResponse, page)));
-    if (page.next === undefined) return rows;
-    page = await api.balances(account, { ...asOfHeight, after: page.next });
-  }
-}
-
 /** Commands that take an account id, a public key or a local key name. */
 export function addAccountCommands(program: Command, sessionOf: SessionOf): void {
   const balanceCommand = subcommand(program, "pay")
@@ -157,12 +155,18 @@ export function addAccountCommands(program: Command, sessionOf: SessionOf): void
       if (name === undefined) throw usageError("no account given", ACCOUNT_ADVICE);
       session.readAccess.prefer(name);
       const account = await resolveAccount(session, name);
-      const rows = (await allBalances(session.api, account, asOf(height))).map(({ currency, balance }) => ({
+      const listed = await listBalances(session.api, account, asOf(height).height);
+      const light = await lightAsOf(session, height);
+      const items = light === undefined ? listed : await proveBalances(light, account, listed);
+      const json = toJson(balancesResponse, { account, items, next: undefined });
+      const rows = rowsOf(json).map(({ currency, balance }) => ({
         account: idToText("acct", account),
         currency: textOf(currency),
         ...objectOf(balance),
+        isProven: light !== undefined,
       }));
       session.out.list(["currency", "free", "held", "frozen"], rows, "No balances.");
+      printVerification(session, light, height);
     });
   withExample(balanceCommand, "pay balance", "pay balance acct1…");
 
@@ -175,6 +179,7 @@ export function addAccountCommands(program: Command, sessionOf: SessionOf): void
       const counts = await session.api.reputation(await resolveAccount(session, text), asOf(height));
       const rows = (["maker", "buyer"] as const).map((side) => ({ side, ...counts[side] }));
       session.out.list(["side", ...Object.keys(counts.maker)], rows, "");
+      session.out.unproven();
     });
   withExample(reputation, "participant reputation acct1…");
 
@@ -184,23 +189,59 @@ export function addAccountCommands(program: Command, sessionOf: SessionOf): void
     .option(...AS_OF)
     .action(async (text: string, { height }: AsOf, command: Command) => {
       const session = sessionOf(command);
-      const { id, record } = await session.api.participant(await resolveAccount(session, text), asOf(height));
+      const id = await resolveAccount(session, text);
+      const light = await lightAsOf(session, height);
+      const record = light
+        ? (await light.read(participants, id)).value
+        : (await session.api.participant(id, asOf(height))).record;
+      if (record === undefined)
+        throw new CliError(
+          "RECORD_NOT_FOUND",
+          EXIT.notFound,
+          `${text} not found`,
+          "Check the id, and that you are using the right network.",
+        );
       const { name, status, country, key, roles } = record;
       const identity = { id: idToText("acct", id), name, status, country, key: bytesToHex(key) };
-      session.out.record({ ...identity, roles: roles.map((it) => it.role).join(", ") });
+      session.out.record({
+        ...identity,
+        roles: roles.map((it) => it.role).join(", "),
+        ...(session.isJson ? { isProven: light !== undefined } : {}),
+      });
+      printVerification(session, light, height);
     });
   withExample(show, "participant show acct1…");
+}
+
+interface EventsOptions {
+  readonly from?: string;
+  readonly limit?: string;
+  readonly complete?: boolean;
+}
+
+/** Remarks go to standard error, so that standard output holds only events. */
+async function openFeed(session: Session, options: FeedOptions, isComplete = false) {
+  const { io } = session;
+  const trusted = isComplete ? await session.requireTrusted() : await session.trusted();
+  if (trusted === undefined) {
+    io.err("Not verified. Pass --trust GENESIS to verify the node's events.\n");
+    return readEvents(options);
+  }
+  const onWithheld = (count: number) => io.err(`Events that the node withheld as private: ${count}\n`);
+  return readVerifiedEvents({ ...options, trusted, ...(isComplete ? {} : { onWithheld }) });
 }
 
 /** N-84: streams events until interrupted. */
 export function addEventsCommand(program: Command, sessionOf: SessionOf): void {
   const events = program
     .command("events")
-    .description("Stream ledger events")
+    .description("Stream ledger events, verified if a genesis is known (see --trust)")
+    .option("--complete", "Fail if the node withholds any event, even one that you may not see")
     .option("--from <cursor>", "Start after this cursor; 0.0 is genesis (default: new events only)")
     .option("--limit <count>", "Stop after this many events")
-    .action(async ({ from, limit }: { from?: string; limit?: string }, command: Command) => {
-      const { apis, out, io, isJson } = sessionOf(command);
+    .action(async ({ from, limit, complete }: EventsOptions, command: Command) => {
+      const session = sessionOf(command);
+      const { apis, out, io, isJson } = session;
       if (from !== undefined && parseCursor(from) === undefined) {
         throw usageError(`invalid cursor ${from}`, "A cursor has the form height.index, such as 12.1.");
       }
@@ -216,10 +257,14 @@ export function addEventsCommand(program: Command, sessionOf: SessionOf): void {
         // A reconnection cannot fix a missing key or a wrong passphrase.
         if (cause instanceof CliError || cause instanceof KeyFileError) throw cause;
         const reason = cause instanceof Error ? cause.message : "closed by the node";
-        io.err(`Event stream interrupted (${reason}). Reconnecting.\n`);
+        io.err(`Event stream interrupted (${printable(reason)}). Reconnecting.\n`);
       };
       let count = 0;
-      const feed = readEvents({ apis, signal, onDisconnect, ...(from === undefined ? {} : { from }) });
+      const feed = await openFeed(
+        session,
+        { apis, signal, onDisconnect, ...(from === undefined ? {} : { from }) },
+        complete,
+      );
       for await (const it of feed) {
         const json = objectOf(toJson(feedEvent, it));
         if (isJson) out.record(json);

@@ -1,11 +1,18 @@
 import {
   bytesToHex,
   describeTransaction,
+  encode,
   hexToBytes,
   isRejection,
   type Op,
   opFromJson,
+  proveOutcome,
+  proveReceipt,
   readTransaction,
+  refusalTitle,
+  type SignedTransaction,
+  signedEnvelope,
+  type TransactionResponse,
   toJson,
   toTxid,
   transactionResponse,
@@ -16,7 +23,7 @@ import { readFileOrInput, readText } from "../common/files.ts";
 import { withExample } from "../common/flags.ts";
 import type { Io } from "../common/io.ts";
 import { objectOf } from "../common/output.ts";
-import type { SessionOf } from "../common/session.ts";
+import type { Session, SessionOf } from "../common/session.ts";
 import {
   parseSigningFlags,
   type SubmitFlags,
@@ -24,6 +31,7 @@ import {
   withSigningFlags,
   withSubmitFlags,
 } from "./operations.ts";
+import { addPendingCommands, pendingTransactions } from "./pending.ts";
 
 const TXID_BYTES = 32;
 
@@ -51,6 +59,44 @@ async function readOps(io: Io, file: string): Promise<readonly Op[]> {
   });
 }
 
+/** The signed transaction, from the pending journal or from the node. Its txid shows that it is the right one. */
+function signedOf(
+  session: Session,
+  { txid, transaction }: TransactionResponse,
+): SignedTransaction | undefined {
+  const served = transaction && readTransaction(encode(signedEnvelope, transaction));
+  const known = pendingTransactions(session).map((it) => it.transaction);
+  if (served !== undefined && !isRejection(served)) known.push(served);
+  return known.find((it) => bytesToHex(it.txid) === bytesToHex(txid));
+}
+
+/** N-159: replaces the outcome that a node claims with the proven one. Undefined if none can be proven. */
+async function provenResponse(
+  session: Session,
+  claim: TransactionResponse,
+): Promise<TransactionResponse | undefined> {
+  const light = await session.light();
+  if (light === undefined) return undefined;
+  const signed = signedOf(session, claim);
+  const { api } = session;
+  const proven = await (signed ? proveOutcome(api, light, signed) : proveReceipt(api, light, claim.txid));
+  if (proven === undefined) {
+    // Proving expiry takes the transaction's validity period.
+    if (claim.status === "received" || (claim.status === "expired" && signed === undefined)) return undefined;
+    throw light.unproven(`no proof of the outcome "${claim.status}"`);
+  }
+  const { kind: status, code, height, time } = proven;
+  const details = claim.failure?.code === code ? claim.failure : undefined;
+  const failure = code && {
+    opIndex: undefined,
+    details: [],
+    ...details,
+    code,
+    title: refusalTitle(code) ?? "",
+  };
+  return { ...claim, status, height, time, failure };
+}
+
 export function addTransactionCommands(program: Command, sessionOf: SessionOf): void {
   const tx = program.command("tx").description("Sign, send and inspect transactions");
 
@@ -65,20 +111,22 @@ export function addTransactionCommands(program: Command, sessionOf: SessionOf): 
           "Create a signed transaction with `touchmark tx sign`.",
         );
       }
-      // Another node may have accepted this transaction earlier, so a rejection is inconclusive.
-      await send(session, transaction, options, true);
+      await send(session, transaction, options);
     });
 
   withExample(tx.command("get <txid>"), "tx get 9f86d081…")
     .description("Show a transaction's outcome and each validator's receive timestamp")
     .action(async (text: string, _: object, command: Command) => {
-      const { api, out, isJson } = sessionOf(command);
+      const session = sessionOf(command);
+      const { out, isJson } = session;
       const bytes = hexToBytes(text);
       if (bytes?.length !== TXID_BYTES)
         throw usageError(`invalid txid ${text}`, "A txid is 64 hexadecimal digits.");
-      const response = await api.transaction(toTxid(bytes));
+      const claim = await session.api.transaction(toTxid(bytes));
+      const proven = await provenResponse(session, claim);
+      const [response, isProven] = [proven ?? claim, proven !== undefined];
       const json = toJson(transactionResponse, response);
-      if (isJson) return out.record(objectOf(json));
+      if (isJson) return out.record({ ...objectOf(json), isProven });
       const { status, height, index, time, failure } = response;
       out.record({
         txid: text,
@@ -89,6 +137,9 @@ export function addTransactionCommands(program: Command, sessionOf: SessionOf): 
         code: failure?.code,
         reason: failure?.title,
       });
+      if (isProven) out.note("Verified. The receive timestamps below are the node's own report.");
+      else if ((await session.trusted()) === undefined) out.verification(false);
+      else out.unproven("`touchmark tx send` proves the outcome of a signed transaction.");
       const timestamps = response.timestamps.map(({ lane, timestamp }) => ({
         validator: bytesToHex(lane),
         timestamp: timestamp.toString(),
@@ -100,6 +151,8 @@ export function addTransactionCommands(program: Command, sessionOf: SessionOf): 
         "This node has no receive timestamps for the transaction.",
       );
     });
+
+  addPendingCommands(tx, sessionOf);
 
   withExample(withSigningFlags(tx.command("sign <file>")), "tx sign payment.json --as alice > signed.txt")
     .description("Sign operations given as JSON and print the transaction in hex")

@@ -1,4 +1,4 @@
-import { bytesToHex, idToText, op, ProofBuilder, signerOf } from "@touchmark/client";
+import { bytesToHex, idToText, op, ProofBuilder, signerOf, validators } from "@touchmark/client";
 import type { Command } from "commander";
 import { CliError, EXIT } from "../common/errors.ts";
 import { subcommand, withExample } from "../common/flags.ts";
@@ -46,6 +46,19 @@ export function addValidatorCommands(program: Command, sessionOf: SessionOf): vo
         const advice = "Run `touchmark validators` to see the operators, or use another --as key.";
         throw new CliError("NO_VALIDATOR", EXIT.notFound, `${idToText("acct", by)} has no validator`, advice);
       }
-      await signAndSubmit(session, op("validator.rotate", { key: current.key, newKey, proof }), options);
+      const light = await session.light();
+      const proven = light && (await light.read(validators, current.key)).value;
+      if (light !== undefined && (proven === undefined || bytesToHex(proven.participant) !== bytesToHex(by)))
+        throw light.unproven(
+          `validator ${bytesToHex(current.key)} does not belong to ${idToText("acct", by)}`,
+        );
+      // The current key is left out, because it changes once the replacement has succeeded.
+      const request = `validator replace ${bytesToHex(newKey)}`;
+      await signAndSubmit(
+        session,
+        op("validator.rotate", { key: current.key, newKey, proof }),
+        options,
+        request,
+      );
     });
 }

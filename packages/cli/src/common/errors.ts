@@ -60,6 +60,9 @@ const CLIENT_EXITS: Readonly<Record<ClientErrorCode, ExitCode>> = {
   OPERATION_INVALID: EXIT.usage,
   TRANSACTION_INVALID: EXIT.usage,
   OUTCOME_PENDING: EXIT.pending,
+  IDEMPOTENCY_KEY_REUSED: EXIT.usage,
+  CURSOR_INVALID: EXIT.usage,
+  EVENTS_WITHHELD: EXIT.unproven,
   FEED_GAP: EXIT.unreachable,
   UNPROVEN: EXIT.unproven,
   STALE: EXIT.unproven,
@@ -70,7 +73,10 @@ const CLIENT_EXITS: Readonly<Record<ClientErrorCode, ExitCode>> = {
 const CLIENT_ADVICE: Readonly<Partial<Record<ClientErrorCode, string>>> = {
   NODE_UNREACHABLE: "Start a local network with `touchmark devnet`, or choose a node with --node URL.",
   NODE_TIMEOUT: "Raise the limit, such as with --timeout 2m, or choose another node with --node URL.",
-  OUTCOME_PENDING: "Look up the transaction with `touchmark tx get TXID` before trying again.",
+  OUTCOME_PENDING:
+    "It may still execute, so do not pay in another way. Repeat this exact command, which resends the same transaction, or run `touchmark tx resolve`.",
+  IDEMPOTENCY_KEY_REUSED: "Use a new --once value for a new request.",
+  EVENTS_WITHHELD: "Sign in as a reader who may see them, use another node, or leave out --complete.",
 };
 
 const API_ADVICE: ReadonlyMap<string, string> = new Map([

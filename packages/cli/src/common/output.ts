@@ -22,15 +22,15 @@ export function textOf(json: Json | undefined): string {
   return typeof json === "string" ? json : (JSON.stringify(json) ?? "");
 }
 
-/**
- * Formats a value for a terminal, replacing control characters so that untrusted text cannot inject escape
- * sequences.
- */
-function formatValue(value: unknown): string {
-  const text =
-    typeof value === "string" ? formatTime(value) : value === undefined ? "" : JSON.stringify(value);
+/** Replaces control characters, so that untrusted text cannot inject escape sequences into a terminal. */
+export function printable(text: string): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern exists to remove them
   return text.replaceAll(/[\u0000-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g, "\ufffd");
+}
+
+function formatValue(value: unknown): string {
+  if (typeof value === "string") return printable(formatTime(value));
+  return value === undefined ? "" : printable(JSON.stringify(value));
 }
 
 /** Matches Unix times in nanoseconds, from 2001 to 2128. Only times appear in records as 19-digit strings. */
@@ -103,6 +103,16 @@ export class Output {
   /** Prints lines of text. They are omitted with --json. */
   note(...lines: readonly string[]): void {
     if (!this.isJson) for (const line of lines) this.io.out(`${formatValue(line)}\n`);
+  }
+
+  /** N-159: states whether the output was proven against a genesis. */
+  verification(isProven: boolean): void {
+    this.note(isProven ? "Verified." : "Not verified. Pass --trust GENESIS to verify the node's response.");
+  }
+
+  /** N-159: marks output that has no proof even if a genesis is known. `alternative` names one that has. */
+  unproven(alternative = ""): void {
+    this.note(`Not verified: this is the node's own report. ${alternative}`.trimEnd());
   }
 
   /** Prints a bare value, or with --json an object with that one field. */

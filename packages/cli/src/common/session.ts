@@ -4,6 +4,7 @@ import {
   type Api,
   HOUR,
   MILLISECOND,
+  LightClient,
   type Op,
   SECOND,
   Submitter,
@@ -58,6 +59,8 @@ export class Session {
   private cachedApis: readonly Api[] | undefined;
   private readonly trustFile: string | undefined;
   private readonly network: Network | undefined;
+  private cachedTrust: Promise<TrustPoint | undefined> | undefined;
+  private cachedLight: LightClient | undefined;
 
   constructor(io: Io, options: GlobalOptions) {
     const { home, node, json = false, passphraseFile, timeout, trust } = options;
@@ -94,18 +97,30 @@ export class Session {
     return first;
   }
 
-  get submitter(): Submitter {
-    return new Submitter({ apis: this.apis });
+  async submitter(): Promise<Submitter> {
+    return new Submitter({ apis: this.apis, trusted: await this.trusted() });
+  }
+
+  /** Reads proven state from the first node. Undefined if there is no genesis. */
+  async light(): Promise<LightClient | undefined> {
+    const trusted = await this.trusted();
+    this.cachedLight ??= trusted && new LightClient(this.api, trusted);
+    return this.cachedLight;
   }
 
   /**
    * N-125: the trust point from --trust, the saved network or genesis.json in the home, in that order.
    * Undefined if there is no genesis, in which case responses cannot be verified.
    */
-  async trusted(): Promise<TrustPoint | undefined> {
+  trusted(): Promise<TrustPoint | undefined> {
+    this.cachedTrust ??= this.readTrust();
+    return this.cachedTrust;
+  }
+
+  private async readTrust(): Promise<TrustPoint | undefined> {
     const homeGenesis = join(this.home, "genesis.json");
-    if (this.trustFile === undefined && this.network?.genesis !== undefined)
-      return trustGenesis(this.network.genesis);
+    if (this.trustFile === undefined && this.network !== undefined)
+      return this.network.genesis && trustGenesis(this.network.genesis);
     const file = this.trustFile ?? (existsSync(homeGenesis) ? homeGenesis : undefined);
     return file === undefined ? undefined : trustGenesis(await readJson(this.io, file));
   }
@@ -132,12 +147,11 @@ export class Session {
   }
 
   /**
-   * N-125: takes the chain id from the saved genesis if there is one. A malicious node could otherwise report
+   * N-125: takes the chain id from the genesis if there is one. A malicious node could otherwise report
    * another chain's id, and so obtain a transaction signed for that chain.
    */
   async chainId(): Promise<string> {
-    const known = this.network?.genesis === undefined ? undefined : trustGenesis(this.network.genesis);
-    return known?.chainId ?? (await this.api.status()).chainId;
+    return (await this.trusted())?.chainId ?? (await this.api.status()).chainId;
   }
 
   async sign(ops: readonly Op[], { as, chain, ...rest }: SigningOptions) {

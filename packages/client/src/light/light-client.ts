@@ -208,7 +208,8 @@ export class LightClient {
     if (isRejection(followed)) throw this.unproven(`${followed}`);
   }
 
-  private unproven(detail: string): ClientError {
+  /** The error for a response of this node that fails verification. */
+  unproven(detail: string): ClientError {
     return new ClientError("UNPROVEN", this.source.url, detail);
   }
 }

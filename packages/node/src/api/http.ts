@@ -173,7 +173,9 @@ export function sendText(reply: FastifyReply, status: number, type: string, text
 }
 
 function sendProblem(reply: FastifyReply, problem: Problem): void {
-  sendText(reply.headers(problem.headers), problem.status, PROBLEM_TYPE, problemText(problem));
+  const { method, url } = reply.request;
+  const isSubmission = method === "POST" && url.startsWith("/v1/transactions");
+  sendText(reply.headers(problem.headers), problem.status, PROBLEM_TYPE, problemText(problem, isSubmission));
 }
 
 /** N-72: The response for an error, or undefined if the error is a bug. */

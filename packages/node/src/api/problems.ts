@@ -1,7 +1,9 @@
 /** Error codes of the API and their RFC 9457 problem documents. */
 import {
+  boolean,
   integer,
   list,
+  optional,
   type Rejection,
   type RejectionData,
   type Schema,
@@ -160,12 +162,12 @@ const SUBMIT_ADVICE: Readonly<Record<string, Advice>> = {
     "Compare the chain id with /v1/status, and send the signed bytes unchanged.",
   ],
   OUTSIDE_WINDOW: [
-    "The transaction is not valid now, or is valid for too long",
-    "Set `at` to the current time and `validUntil` about a minute later.",
+    "By this node's clock, `validUntil` is too near, past or too far ahead",
+    "The transaction may still execute, so do not sign it again. Resend the same bytes until its status is ok, failed or expired, and check your clock.",
   ],
   OUTCOME_PRUNED: [
-    "The transaction has expired and the blocks from that period have been pruned",
-    "Before you sign a replacement, check on a node that keeps all blocks whether the transaction was executed.",
+    "`validUntil` has passed, and this node has pruned the blocks that could contain the transaction",
+    "The transaction may have executed, so do not sign it again. Resend the same bytes to a node that keeps all blocks.",
   ],
   BAD_SIGNATURE: [
     "The signature does not match the sender's key",
@@ -185,6 +187,19 @@ const SUBMIT_ADVICE: Readonly<Record<string, Advice>> = {
   CODEC_UNKNOWN_FIELD: ["The operation has an unknown field", SEE_OPERATION_FIELDS],
   CODEC_REFUSED: ["A value violates a constraint of its field", SEE_OPERATION_FIELDS],
 };
+
+/** Another node may have another clock, older blocks or a newer version, and so accept the same bytes. */
+const LOCAL_REJECTIONS: readonly string[] = [
+  "OUTSIDE_WINDOW",
+  "OUTCOME_PRUNED",
+  "CODEC_UNKNOWN_KIND",
+  "CODEC_UNKNOWN_FIELD",
+];
+
+/** N-155: False only if the code means that no node of this chain can ever accept the submitted bytes. */
+export function mayExecuteAfter(code: string): boolean {
+  return !Object.hasOwn(SUBMIT_ADVICE, code) || LOCAL_REJECTIONS.includes(code);
+}
 
 const SUBMIT_STATUS = 422;
 
@@ -223,6 +238,8 @@ export const problemDocument = tuple({
   detail: text(0, 1_024),
   code: text(1, 64),
   advice: text(0, 256),
+  /** N-155: Set in response to a submission. If true, the transaction may execute anyway or may have executed. */
+  mayExecute: optional(boolean),
 });
 
 export const problemEntry = tuple({ code: text(1, 64), title: text(1, 256), advice: text(0, 256) });
@@ -273,8 +290,9 @@ export function detailOf(rejection: Rejection): string {
   return [rejection.code, ...pairs].join(", ");
 }
 
-export function problemText({ code, status, detail }: Problem): string {
+export function problemText({ code, status, detail }: Problem, isSubmission = false): string {
   const { title = code, advice = "" } = PROBLEMS.get(code) ?? {};
-  const document = { type: `/v1/problems/${code}`, title, status, detail, code, advice };
+  const mayExecute = isSubmission ? mayExecuteAfter(code) : undefined;
+  const document = { type: `/v1/problems/${code}`, title, status, detail, code, advice, mayExecute };
   return JSON.stringify(toJson(problemDocument, document));
 }

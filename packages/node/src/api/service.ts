@@ -1,4 +1,4 @@
-import { type BatchItem, type SubmitResponse, signedEnvelope } from "@touchmark/client";
+import { type BatchItem, signedEnvelope, statusOfCode } from "@touchmark/client";
 import { bytesToKey, type Hasher, type Height, isRejection, Nanos, type Txid, toTxid } from "@touchmark/core";
 import {
   decodeTransaction,
@@ -16,7 +16,7 @@ import type { EventFeed } from "./event-feed.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
 import type { ApiLimits } from "./limits.ts";
 import type { NodeLink } from "./node-link.ts";
-import { busy, PROBLEMS, Problem } from "./problems.ts";
+import { busy, mayExecuteAfter, PROBLEMS, Problem } from "./problems.ts";
 import { Viewer } from "./viewer.ts";
 
 export interface ServiceOptions {
@@ -119,7 +119,7 @@ export class Service {
     { wait, checkedHeight }: { readonly wait: WaitMode; readonly checkedHeight: Height },
   ): BatchItem | Promise<BatchItem> {
     if (admission === undefined || admission.status === "busy") return BUSY;
-    if (admission.status === "refused") {
+    if (admission.status === "rejected") {
       // Past `validUntil`, the transaction is either final or expired. Only stored blocks can show which.
       if (
         admission.code === "OUTSIDE_WINDOW" &&
@@ -128,9 +128,9 @@ export class Service {
       ) {
         if (this.finality.coversValidity(validUntil))
           return this.finalOutcome({ txid, validUntil }) ?? this.markExpired(txid);
-        return { ...EMPTY_ITEM, txid, status: "refused", failure: failureOf("OUTCOME_PRUNED") };
+        return rejectionOf(txid, "OUTCOME_PRUNED");
       }
-      return { ...EMPTY_ITEM, txid, status: "refused", failure: failureOf(admission.code) };
+      return rejectionOf(txid, admission.code);
     }
     return wait === "received" || validUntil === undefined
       ? { ...EMPTY_ITEM, txid, status: "received" }
@@ -151,7 +151,7 @@ export class Service {
   }
 
   /** The outcome of a transaction in a final block, if there is one. */
-  private finalOutcome({ txid, validUntil }: Omit<Submission, "bytes">): SubmitResponse | undefined {
+  private finalOutcome({ txid, validUntil }: Omit<Submission, "bytes">): BatchItem | undefined {
     if (validUntil === undefined || !this.finality.mayBeFinal({ txid, validUntil })) return undefined;
     const found = this.chain.receipt(txid);
     return found !== undefined && this.isFinal(found)
@@ -160,11 +160,11 @@ export class Service {
   }
 
   /** O-2: Remembers that the transaction expired, so that later lookups do not report "not found". */
-  private markExpired(txid: Txid): SubmitResponse {
+  private markExpired(txid: Txid): BatchItem {
     const oldest = this.expired.size < EXPIRED_CACHE_SIZE ? undefined : this.expired.keys().next().value;
     if (oldest !== undefined) this.expired.delete(oldest);
     this.expired.add(bytesToKey(txid));
-    return { txid, status: "expired", height: undefined, failure: failureOf("EXPIRED") };
+    return { ...EMPTY_ITEM, txid, status: "expired", failure: failureOf("EXPIRED") };
   }
 
   isExpired(txid: Txid): boolean {
@@ -176,12 +176,22 @@ export class Service {
   }
 }
 
-const EMPTY_ITEM = { txid: undefined, height: undefined, failure: undefined } as const;
-const BUSY: BatchItem = { ...EMPTY_ITEM, status: "busy" };
+const EMPTY_ITEM = { txid: undefined, height: undefined, failure: undefined, mayExecute: undefined } as const;
+const BUSY: BatchItem = { ...EMPTY_ITEM, status: "busy", mayExecute: true };
 
-function outcomeOf(txid: Txid, height: Height, receipt: Receipt): SubmitResponse {
+function rejectionOf(txid: Txid, code: string): BatchItem {
+  return {
+    ...EMPTY_ITEM,
+    txid,
+    status: "rejected",
+    failure: failureOf(code),
+    mayExecute: mayExecuteAfter(code),
+  };
+}
+
+function outcomeOf(txid: Txid, height: Height, receipt: Receipt): BatchItem {
   const code = receipt.refusal?.code;
-  return { txid, height, status: statusOf(receipt), failure: code && failureOf(code) };
+  return { ...EMPTY_ITEM, txid, height, status: statusOfCode(code), failure: code && failureOf(code) };
 }
 
 export function titleOf(code: string): string {
@@ -190,10 +200,4 @@ export function titleOf(code: string): string {
 
 function failureOf(code: string) {
   return { code, title: titleOf(code) };
-}
-
-/** O-4: A transaction that was ordered too late has a receipt with the refusal code EXPIRED. */
-export function statusOf({ refusal }: Receipt): "ok" | "failed" | "expired" {
-  if (refusal === undefined) return "ok";
-  return refusal.code === "EXPIRED" ? "expired" : "failed";
 }

@@ -34,11 +34,13 @@ export const receiptRecord = { name: "receipt", value: receiptSchema(registry) }
 export function blockWrites(
   block: BlockRecord,
   bodies: readonly Uint8Array[],
-  { receipts, encodedReceipts }: AppliedBlock,
+  { receipts, encodedReceipts, receiptDigests, head }: AppliedBlock,
 ): readonly Write[] {
   const { height } = block;
   return [
     recordWrite(tables.blocks, height, block),
+    recordWrite(tables.heads, height, head),
+    recordWrite(tables.receiptDigests, height, receiptDigests),
     ...chunkWrites(tables.bodies, height, bodies),
     ...chunkWrites(tables.receipts, height, encodedReceipts),
     ...locationWrites(block, receipts),
@@ -123,6 +125,8 @@ export function rollbackWrites(source: RecordSource, height: Height): readonly W
   return [
     tableKey(tables.blocks, height),
     tableKey(tables.outcomes, height),
+    tableKey(tables.heads, height),
+    tableKey(tables.receiptDigests, height),
     ...chunkKeys(tables.bodies, height, block.transactions.length),
     ...chunkKeys(tables.receipts, height, receipts.length),
     ...[...locationWrites(block, receipts), ...threadWrites(height, receipts)].map(({ key }) => key),

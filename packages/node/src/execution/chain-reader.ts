@@ -17,6 +17,7 @@ import {
 } from "@touchmark/core";
 import {
   headOf,
+  type LedgerHead,
   type Named,
   type Reader,
   type Receipt,
@@ -56,6 +57,11 @@ export interface FoundTransaction {
   readonly receipt: Receipt;
   /** The timestamp that each lane gave the transaction, ascending. Empty except on archive nodes. */
   readonly timestamps: readonly LaneTimestamp[];
+}
+
+interface FoundReceipt extends Pick<FoundTransaction, "height" | "receipt"> {
+  /** Index among the receipts of the block's transactions and timers. */
+  readonly receiptIndex: number;
 }
 
 /** An event with its cursor, which consists of height and index. */
@@ -161,10 +167,19 @@ export class ChainReader {
     return readRecord(this.source, tables.outcomes, height);
   }
 
-  /** The receipts of a block's transactions and timers in order, read lazily. */
-  *receipts(height: Height): Iterable<Receipt> {
+  ledgerHead(height: Height): LedgerHead | undefined {
+    return readRecord(this.source, tables.heads, height);
+  }
+
+  receiptDigests(height: Height): Uint8Array | undefined {
+    return readRecord(this.source, tables.receiptDigests, height);
+  }
+
+  /** The receipts of a block's transactions and timers in order, read lazily from index `from`. */
+  *receipts(height: Height, from = 0): Iterable<Receipt> {
     const count = this.outcome(height)?.receipts ?? 0;
-    for (const bytes of readItems(this.source, tables.receipts, height, count)) yield this.receiptOf(bytes);
+    for (const bytes of readItems(this.source, tables.receipts, height, count, from))
+      yield this.receiptOf(bytes);
   }
 
   /** A block's events in order, starting at index `from`. */
@@ -213,13 +228,15 @@ export class ChainReader {
   }
 
   /** Finds a transaction's receipt. Much faster than `transaction`, which also reads the timestamps. */
-  receipt(txid: Txid): Pick<FoundTransaction, "height" | "receipt"> | undefined {
+  receipt(txid: Txid): FoundReceipt | undefined {
     const location = readRecord(this.source, tables.locations, txid);
     if (location === undefined) return undefined;
     const bytes = unlessPruned(() =>
       readItem(this.source, tables.receipts, location.height, location.receipt),
     );
-    return bytes && { height: location.height, receipt: this.receiptOf(bytes) };
+    return (
+      bytes && { height: location.height, receiptIndex: location.receipt, receipt: this.receiptOf(bytes) }
+    );
   }
 
   /** The body of a transaction that is in a block. */

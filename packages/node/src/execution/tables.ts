@@ -14,6 +14,7 @@ import {
   assert,
   binary,
   boolean,
+  DIGEST_BYTES,
   decode,
   digestSchema,
   Epoch,
@@ -35,11 +36,13 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import {
+  BLOCK_TIMERS_MAX,
   chainSpace,
   choice,
   ENTRY_KEY_BYTES_MAX,
   ENTRY_VALUE_BYTES_MAX,
   KEYSPACE_NUMBERS,
+  ledgerHead,
   SINGLETON_KEY,
   storeKey,
   type Write,
@@ -65,6 +68,8 @@ export interface RecordSource {
 const CHUNK_ITEMS = 32;
 const COUNT_MAX = 0xffff_ffff;
 const BLOCK_TRANSACTIONS_MAX = 100_000;
+/** Each transaction and each timer of a block has one receipt. */
+const RECEIPT_DIGESTS_BYTES_MAX = (BLOCK_TRANSACTIONS_MAX + BLOCK_TIMERS_MAX) * DIGEST_BYTES;
 const BLOCK_BATCHES_MAX = 100_000;
 /** Large enough for the validator set, the joiners and those waiting to join. */
 const keyList = list(validatorKey, 0, 2 * LANES_MAX + VALIDATORS_MAX);
@@ -178,6 +183,15 @@ export const tables = {
     key: tuple({ unit: idSchema("unit"), height: Height.schema, index: integer(0, COUNT_MAX) }),
     value: eventLocation,
   },
+  /** N-151: the ledger head as it was after each height. */
+  heads: { name: "ledger head", number: 0x8020, key: Height.schema, value: ledgerHead.value },
+  /** N-151: the concatenated digests of each block's receipts, so that a proof need not recompute them. */
+  receiptDigests: {
+    name: "receipt digests",
+    number: 0x8021,
+    key: Height.schema,
+    value: binary(0, RECEIPT_DIGESTS_BYTES_MAX),
+  },
   /** N-49: the lowest stored height. Absent if blocks are stored from height 1. */
   first: { name: "first block", number: 0x800d, key: chainSpace.key, value: Height.schema },
   /** N-115: the value that a state entry had before this height changed it. Undefined if it did not exist. */
@@ -271,13 +285,16 @@ export function readItem(source: RecordSource, table: ChunkTable, height: Height
   );
 }
 
-/** Reads all `count` items lazily. */
+/** Reads the items from index `from` up to `count` lazily. */
 export function* readItems(
   source: RecordSource,
   table: ChunkTable,
   height: Height,
   count: number,
+  from = 0,
 ): Iterable<Uint8Array> {
-  for (let at = 0; at < count; at += CHUNK_ITEMS)
-    yield* readChunk(source, table, height, at / CHUNK_ITEMS, Math.min(CHUNK_ITEMS, count - at));
+  for (let at = from - (from % CHUNK_ITEMS); at < count; at += CHUNK_ITEMS) {
+    const items = readChunk(source, table, height, at / CHUNK_ITEMS, Math.min(CHUNK_ITEMS, count - at));
+    yield* items.slice(Math.max(0, from - at));
+  }
 }

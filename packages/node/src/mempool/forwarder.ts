@@ -18,7 +18,7 @@ const CODE_CHARS_MAX = 64;
 export const submitResponse = list(
   variant({
     received: [1, { txid: txidSchema }],
-    refused: [2, { code: text(1, CODE_CHARS_MAX) }],
+    rejected: [2, { code: text(1, CODE_CHARS_MAX) }],
     busy: [3, {}],
   }),
   0,
@@ -104,7 +104,7 @@ function decodeResults(bytes: Uint8Array, count: number): readonly SubmitResult[
   if (isRejection(decoded) || decoded.length !== count) return undefined;
   return decoded.map((it): SubmitResult => {
     if (it.kind === "received") return { status: "received", txid: it.txid };
-    return it.kind === "busy" ? { status: "busy" } : { status: "refused", code: it.code };
+    return it.kind === "busy" ? { status: "busy" } : { status: "rejected", code: it.code };
   });
 }
 

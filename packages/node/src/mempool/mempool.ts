@@ -247,7 +247,7 @@ export class Mempool {
     const isTooLong = bytes.length > this.options.params.transactionBytesMax;
     const sender = isTooLong ? undefined : senderOf(this.chainPrefix, bytes);
     if (sender === undefined) {
-      onResult?.({ status: "refused", code: isTooLong ? "TRANSACTION_TOO_LONG" : "NO_TRANSACTION" });
+      onResult?.({ status: "rejected", code: isTooLong ? "TRANSACTION_TOO_LONG" : "NO_TRANSACTION" });
       if (from !== undefined && origin !== "client") this.options.peers.fault(from, "TRANSACTION");
       return;
     }
@@ -369,7 +369,7 @@ export class Mempool {
     const now = this.options.clock.now();
     for (const { item, result, at, isOverdue } of batch) {
       if (result.metadata === undefined) {
-        for (const onResult of item.waiters) onResult({ status: "refused", code: result.code });
+        for (const onResult of item.waiters) onResult({ status: "rejected", code: result.code });
         continue;
       }
       // S-2 (c): peers need every body in this lane, so gossip it unless its validity period rules that out.
@@ -387,7 +387,7 @@ export class Mempool {
 
 /** S-2, S-6: the client's result. A transaction still waiting to enter the lane counts as "received". */
 function submitResultFor(reason: string | undefined, txid: Txid): SubmitResult {
-  if (reason === "WINDOW") return { status: "refused", code: "OUTSIDE_WINDOW" };
+  if (reason === "WINDOW") return { status: "rejected", code: "OUTSIDE_WINDOW" };
   return reason === "BUSY" ? { status: "busy" } : { status: "received", txid };
 }
 

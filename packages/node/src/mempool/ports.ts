@@ -43,7 +43,7 @@ export type StageTracker = Pick<StageTimes, "begin" | "passed" | "forget">;
 export type SubmitResult =
   /** The transaction is durable on this node, and is in its lane or waiting to enter it. */
   | { readonly status: "received"; readonly txid: Txid }
-  | { readonly status: "refused"; readonly code: string }
+  | { readonly status: "rejected"; readonly code: string }
   | { readonly status: "busy" };
 
 /** Maximum transactions in a bundle, request or response. */

@@ -96,7 +96,7 @@ test("N-70 a slow submission does not delay the response to another client", asy
   let submissions = 0;
   const { loop, url } = await start({
     submit: () =>
-      ++submissions === 1 ? slow.promise : Promise.resolve({ status: "refused", code: "NO_TRANSACTION" }),
+      ++submissions === 1 ? slow.promise : Promise.resolve({ status: "rejected", code: "NO_TRANSACTION" }),
   });
   const first = post(url, "/v1/transactions", payment(loop));
   await expect.poll(() => submissions).toBe(1);

@@ -56,7 +56,7 @@ test("N-73 an oversized body is rejected with or without Content-Length", async 
   const long = new Uint8Array(64 * 1024 + 2);
   expect(await problem(post(url, "/v1/transactions", long))).toBe("413 BODY_TOO_LARGE");
   loop.submitOverride = ({ length }) => ({
-    status: "refused",
+    status: "rejected",
     code: `TRANSACTION_TOO_LONG`.slice(0, length),
   });
   expect(await problem(post(url, "/v1/transactions", long.subarray(1)))).toBe("422 TRANSACTION_TOO_LONG");

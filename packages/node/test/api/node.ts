@@ -67,7 +67,7 @@ export class TestLoop implements NodeLink {
     const override = this.submitOverride?.(bytes);
     if (override !== undefined) return override;
     const transaction = decodeTransaction(envelope, nativeHasher, bytes);
-    if ("code" in transaction) return { status: "refused", code: transaction.code };
+    if ("code" in transaction) return { status: "rejected", code: transaction.code };
     this.waiting.set(bytesToKey(transaction.txid), bytes);
     return { status: "received", txid: transaction.txid };
   }

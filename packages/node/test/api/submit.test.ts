@@ -56,7 +56,7 @@ test("N-71 a transaction that misses its validity period is expired for waiting 
   expect(await waiting).toMatchObject(expired);
   expect(await call(url, `${SUBMIT}/${hexTxid(bytes)}`)).toMatchObject(expired);
   loop.waiting.clear();
-  loop.submitOverride = () => ({ status: "refused", code: "OUTSIDE_WINDOW" });
+  loop.submitOverride = () => ({ status: "rejected", code: "OUTSIDE_WINDOW" });
   expect(await post(url, SUBMIT, bytes)).toMatchObject(expired);
   expect(await call(url, `${SUBMIT}/${hexTxid(bytes)}`)).toMatchObject(expired);
 });
@@ -124,7 +124,7 @@ test("N-72 rejected bytes return 422 with a code and advice", async () => {
       advice: "Send all of the signed bytes.",
     },
   });
-  loop.submitOverride = () => ({ status: "refused", code: "OUTSIDE_WINDOW" });
+  loop.submitOverride = () => ({ status: "rejected", code: "OUTSIDE_WINDOW" });
   expect(await problem(post(url, SUBMIT, payment(loop)))).toBe("422 OUTSIDE_WINDOW");
 });
 
@@ -137,7 +137,7 @@ test("N-71 a batch returns one result per transaction, in order", async () => {
   const expected = [
     { status: "received", txid: hexTxid(fresh) },
     { status: "ok", txid: hexTxid(done), height },
-    { status: "refused", failure: { code: "CODEC_TYPE" } },
+    { status: "rejected", failure: { code: "CODEC_TYPE" } },
     { status: "busy" },
     { status: "received", txid: hexTxid(unaffordable) },
   ];
@@ -155,7 +155,7 @@ test("N-71 a batch returns one result per transaction, in order", async () => {
       transactions: [
         { status: "ok", height: height + 1 },
         { status: "ok", height },
-        { status: "refused" },
+        { status: "rejected" },
         { status: "busy" },
         { status: "failed", failure: { code: "INSUFFICIENT_FUNDS" } },
       ],

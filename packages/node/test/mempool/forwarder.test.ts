@@ -10,7 +10,7 @@ const txidOf = (n: number) => toTxid(new Uint8Array(32).fill(n));
 /** A validator's result, determined by the transaction's first byte. */
 function resultOf(bytes: Uint8Array): Promise<SubmitResult> {
   const [n = 0] = bytes;
-  if (n === 200) return Promise.resolve({ status: "refused", code: "BAD_SIGNATURE" });
+  if (n === 200) return Promise.resolve({ status: "rejected", code: "BAD_SIGNATURE" });
   return Promise.resolve(n === 201 ? { status: "busy" } : { status: "received", txid: txidOf(n) });
 }
 
@@ -32,7 +32,7 @@ test("N-67 transactions are forwarded in batches, and each client gets the valid
   const { submit, bodies } = forwarderTo((_of, body) => serveSubmit(body, resultOf));
   expect(await submit(1, 200, 2, 201, 3)).toEqual([
     { status: "received", txid: txidOf(1) },
-    { status: "refused", code: "BAD_SIGNATURE" },
+    { status: "rejected", code: "BAD_SIGNATURE" },
     { status: "received", txid: txidOf(2) },
     { status: "busy" },
     { status: "received", txid: txidOf(3) },

@@ -218,7 +218,7 @@ test("N-61 invalid transactions are rejected with a code and are neither stored 
   ];
   const results = bad.map((bytes) => rig.mempool.submit(bytes));
   await rig.settle();
-  expect((await Promise.all(results)).map((it) => it.status === "refused" && it.code)).toEqual([
+  expect((await Promise.all(results)).map((it) => it.status === "rejected" && it.code)).toEqual([
     "TRANSACTION_TOO_LONG",
     "NO_TRANSACTION",
     "NO_TRANSACTION",
@@ -233,7 +233,7 @@ test("N-61, S-2 a client gets the replica's reason for declining, and an expirin
   rig.declines = "WINDOW";
   const outcome = rig.mempool.submit(transactionOf(1, { validFor: 1_000_000n }));
   await rig.settle();
-  expect(await outcome).toEqual({ status: "refused", code: "OUTSIDE_WINDOW" });
+  expect(await outcome).toEqual({ status: "rejected", code: "OUTSIDE_WINDOW" });
   expect(rig.sent).toEqual([]);
   rig.declines = "BUSY";
   const other = rig.mempool.submit(transactionOf(2));
@@ -344,7 +344,7 @@ test("N-68, S-2 unknown senders cannot exhaust the buffer reserved for known sen
   const known = rig.mempool.submit(transactionOf(900));
   await rig.settle();
   expect(await known).toMatchObject({ status: "received" });
-  expect(await submissions[0]).toMatchObject({ status: "refused" });
+  expect(await submissions[0]).toMatchObject({ status: "rejected" });
 });
 
 test("N-68 client transactions wait while the in-flight limit is reached, and are admitted as blocks execute", async () => {

@@ -24,8 +24,16 @@ export const engineManifest = {
   refusals: {
     // Checks that precede an operation (L-3).
     WRONG_CHAIN: [1, "Transaction is for another chain", "Sign it for the chain id in /v1/status."],
-    REPLAYED: [2, "Sender has already used this `at` timestamp", "Use a unique `at` for each transaction."],
-    NOT_YET_VALID: [3, "Transaction is not valid yet", "Check the sender's clock, or retry later."],
+    REPLAYED: [
+      2,
+      "Sender has already used this `at` timestamp",
+      "Another transaction with this `at` was ordered. Check what it did before you sign again.",
+    ],
+    NOT_YET_VALID: [
+      3,
+      "Transaction is not valid yet",
+      "Correct the sender's clock, then sign a new transaction.",
+    ],
     EXPIRED: [4, "Transaction was ordered after `validUntil`", "Sign a new transaction."],
     VALID_TOO_LONG: [5, "Validity period is too long", "Move `validUntil` closer to `at`."],
     QUOTA: [6, "Sender's quota is used up", "Wait up to 20 seconds and sign a new transaction."],

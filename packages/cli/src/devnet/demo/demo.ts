@@ -111,7 +111,7 @@ export class Demo {
     const start = performance.now();
     const outcome = await new Submitter({ apis }).submit(transaction, { signal: this.signal });
     if (outcome.kind === "ok") return performance.now() - start;
-    const code = outcome.kind === "rejected" ? outcome.error.code : (outcome.code ?? outcome.kind);
+    const code = outcome.code ?? outcome.kind;
     const advice = `See the logs in ${join(this.devnet.directory, "logs")}.`;
     throw new CliError("DEMO_FAILED", EXIT.refused, `${label} failed with ${code}`, advice);
   }

@@ -10,27 +10,15 @@ import {
 } from "@touchmark/client";
 import { bytesToHex, Duration, Epoch, MILLISECOND, must, Nanos, toDigest } from "@touchmark/core";
 import { SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
+import { certifiedProof } from "../certified-proof.ts";
 import { hexParameter, integerParameter } from "../parameters.ts";
-import { Problem, RETRY_AFTER } from "../problems.ts";
+import { Problem } from "../problems.ts";
 import { json, type Route, reply, route } from "../router.ts";
-import type { Service } from "../service.ts";
 
 const PROOF_KEY_MIN = 3;
 
-const PROOF_ATTEMPTS = 3;
-
 function nanosOf(ms: number): Nanos {
   return Nanos.of(BigInt(Math.trunc(ms)) * MILLISECOND);
-}
-
-/** Proves a key in the latest state. Undefined if no certificate for exactly that height arrives in time. */
-async function certifiedProof({ link, finality: tracker, limits }: Service, key: Uint8Array) {
-  const proof = await link.prove(key);
-  const { height } = proof;
-  if (!(await tracker.waitForHeight(height, limits.linkMs))) return undefined;
-  const finality = await tracker.certificate(height);
-  // The certificate of a later height signs a different state root, so it cannot verify this proof.
-  return finality?.height === height ? { ...proof, finality } : undefined;
 }
 
 export const NODE_ROUTES: readonly Route[] = [
@@ -140,14 +128,10 @@ export const NODE_ROUTES: readonly Route[] = [
       // N-176: a hidden entry and an absent one fail alike, and before any work on a proof.
       const mayProve = () => service.chain.withSnapshot(({ entry }) => viewer.canSeeStored(key, entry(key)));
       if (!viewer.seesEverything && !mayProve()) throw viewer.denial();
-      for (let attempt = 0; attempt < PROOF_ATTEMPTS; attempt++) {
-        const proof = await certifiedProof(service, key);
-        if (proof === undefined) continue;
-        // The entry may have changed hands while the proof was built.
-        if (!viewer.canSeeStored(key, proof.value)) throw viewer.denial();
-        return reply(proofResponse, { key, ...proof });
-      }
-      throw new Problem("PROOF_PENDING", "", RETRY_AFTER);
+      const proof = await certifiedProof(service, key);
+      // The entry may have changed hands while the proof was built.
+      if (!viewer.canSeeStored(key, proof.value)) throw viewer.denial();
+      return reply(proofResponse, proof);
     },
   }),
 ];

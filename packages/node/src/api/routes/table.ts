@@ -3,6 +3,7 @@ import { requiredText } from "../parameters.ts";
 import { PROBLEMS, Problem, type ProblemEntry, problemEntry, problemList } from "../problems.ts";
 import { json, type Route, reply, route } from "../router.ts";
 import { AUTH_ROUTES } from "./auth.ts";
+import { BLOCK_PROOF_ROUTES } from "./block-proofs.ts";
 import { BLOCK_ROUTES } from "./blocks.ts";
 import { ENTITY_ROUTES } from "./entities.ts";
 import { EVENT_ROUTES } from "./events.ts";
@@ -21,6 +22,7 @@ export const ROUTES: readonly Route[] = [
   ...ENTITY_ROUTES,
   ...TRADE_ROUTES,
   ...NODE_ROUTES,
+  ...BLOCK_PROOF_ROUTES,
   ...EVENT_ROUTES,
   ...metaRoutes(() => ROUTES),
 ];

@@ -1,6 +1,7 @@
 import {
   batchRequest,
   batchResponse,
+  statusOfCode,
   submitRequest,
   submitResponse,
   TRANSACTION_EVENTS_MAX,
@@ -14,7 +15,7 @@ import { API_LIMITS, jsonBytesMax } from "../limits.ts";
 import { choiceParameter, txidParameter } from "../parameters.ts";
 import { busy, detailOf, Problem, SubmitRejection } from "../problems.ts";
 import { json, type Route, reply, route } from "../router.ts";
-import { type Service, statusOf, titleOf } from "../service.ts";
+import { type Service, titleOf } from "../service.ts";
 import type { Viewer } from "../viewer.ts";
 
 const wait = choiceParameter(
@@ -61,7 +62,7 @@ export const SUBMIT_ROUTES: readonly Route[] = [
     path: "/v1/transactions",
     visibility: "public",
     description:
-      "Submits a signed transaction. The request is idempotent: resubmitting the same bytes returns the same outcome.",
+      "Submits a signed transaction. The request is idempotent: resubmitting the same bytes returns the same outcome. After an error with `mayExecute: true`, resend the same bytes and do not sign again.",
     query: { wait },
     body: {
       description: "The signed transaction, as raw bytes or as hex in JSON.",
@@ -80,7 +81,7 @@ export const SUBMIT_ROUTES: readonly Route[] = [
     async handle(service, { query, body, client }) {
       const [result] = await service.submit([body], query.wait, client.address);
       if (result === undefined || result.status === "busy" || result.txid === undefined) throw busy();
-      if (result.status === "refused") throw new SubmitRejection(result.failure?.code ?? "");
+      if (result.status === "rejected") throw new SubmitRejection(result.failure?.code ?? "");
       const { txid, status, height, failure } = result;
       return reply(submitResponse, { txid, status, height, failure }, status === "received" ? 202 : 200);
     },
@@ -140,7 +141,7 @@ function includedResponse(
   // Even the sender may not read every event: settling an order also pays royalties to others.
   const events = receipt.events.filter((it) => viewer.canSeeEvent(it)).slice(0, TRANSACTION_EVENTS_MAX);
   const failure = receipt.refusal && failureOf(receipt.refusal);
-  return { ...common, status: statusOf(receipt), failure, events };
+  return { ...common, status: statusOfCode(receipt.refusal?.code), failure, events };
 }
 
 /** The response for a transaction that is in no block. */

@@ -1,0 +1,105 @@
+import {
+  bytesToHex,
+  ClientError,
+  describeTransaction,
+  isRejection,
+  readTransaction,
+} from "@touchmark/client";
+import type { Command } from "commander";
+import { CliError, EXIT, usageError } from "../common/errors.ts";
+import { withExample } from "../common/flags.ts";
+import { Journal } from "../common/journal.ts";
+import { outcomeRow, settle } from "../common/outcomes.ts";
+import { objectOf, rowsOf, textOf } from "../common/output.ts";
+import type { Session, SessionOf } from "../common/session.ts";
+
+const NONE_PENDING = "No transactions are pending.";
+
+export function pendingTransactions({ home }: Session) {
+  return Journal.pending(home)
+    .entries()
+    .map(([key, entry]) => {
+      const transaction = readTransaction(entry.bytes);
+      if (isRejection(transaction))
+        throw usageError(
+          `pending/${key}.json in ${home} is corrupt`,
+          "Check whether its transaction executed, then delete the file.",
+        );
+      return { key, entry, transaction, txid: bytesToHex(transaction.txid) };
+    });
+}
+
+function opsOf(bytes: Uint8Array): string {
+  const described = describeTransaction(bytes);
+  const { ops = [] } = isRejection(described) ? {} : objectOf(described.body);
+  return rowsOf({ items: ops })
+    .map((it) => textOf(it["kind"]))
+    .join(", ");
+}
+
+async function resolveAll(session: Session): Promise<void> {
+  const { out, isJson, timeoutMs, io } = session;
+  const [submitter, chainId] = [await session.submitter(), await session.chainId()];
+  const pending = pendingTransactions(session).filter((it) => it.transaction.chainId === chainId);
+  const rows = await Promise.all(
+    pending.map(async ({ key, transaction, txid }) => {
+      try {
+        const outcome = await submitter.submit(transaction, { timeoutMs, signal: io.interrupted });
+        await settle(session, key, outcome);
+        return { ...outcomeRow(outcome), isProven: outcome.isVerified };
+      } catch (error) {
+        if (!(error instanceof ClientError) || error.code !== "OUTCOME_PENDING") throw error;
+        return { txid, status: "unknown", isProven: false };
+      }
+    }),
+  );
+  out.list(["txid", "status", "code", "isProven"], rows, NONE_PENDING);
+  if (rows.length > 0 && !isJson && (await session.trusted()) === undefined) out.verification(false);
+  const unknown = rows.filter((it) => it.status === "unknown").length;
+  if (unknown === 0) return;
+  const advice =
+    "They may still execute, so do not sign them again. Run this command later, or with another --node.";
+  throw new CliError(
+    "OUTCOME_PENDING",
+    EXIT.pending,
+    `the outcome of ${unknown} of these is not known yet`,
+    advice,
+  );
+}
+
+/** N-156: commands for the transactions whose outcome is not known yet. */
+export function addPendingCommands(tx: Command, sessionOf: SessionOf): void {
+  withExample(tx.command("pending"), "tx pending")
+    .description("List the transactions signed here whose outcome is not known yet")
+    .action((_: object, command: Command) => {
+      const session = sessionOf(command);
+      const rows = pendingTransactions(session).map(
+        ({ txid, transaction: { bytes, chainId, validUntil } }) => {
+          return { txid, operations: opsOf(bytes), chainId, validUntil: `${validUntil}` };
+        },
+      );
+      session.out.list(["txid", "operations", "chainId", "validUntil"], rows, NONE_PENDING);
+    });
+
+  withExample(tx.command("resolve"), "tx resolve")
+    .description("Resend this chain's pending transactions and show their outcomes. Nothing executes twice.")
+    .action((_: object, command: Command) => resolveAll(sessionOf(command)));
+
+  withExample(tx.command("forget <txid>"), "tx forget 9f86d081…")
+    .description(
+      "Drop a pending transaction. If it executes or has executed, repeating its command pays twice.",
+    )
+    .action(async (txid: string, _: object, command: Command) => {
+      const session = sessionOf(command);
+      const found = pendingTransactions(session).find((it) => it.txid === txid);
+      if (found === undefined)
+        throw new CliError(
+          "NOT_PENDING",
+          EXIT.notFound,
+          `${txid} is not pending`,
+          "See `touchmark tx pending`.",
+        );
+      await Journal.pending(session.home).replace(found.key, found.entry, undefined);
+      session.out.record({ forgotten: txid });
+    });
+}

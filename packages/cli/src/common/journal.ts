@@ -1,0 +1,117 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
+import { bytesToHex, hexToBytes, type Json, type Outbox, type OutboxEntry } from "@touchmark/client";
+import { createDirectory } from "@touchmark/client/native";
+import { usageError } from "./errors.ts";
+import { writeDurably } from "./files.ts";
+import { objectOf } from "./output.ts";
+
+const EXTENSION = ".json";
+/** A process holds a lock for one disk write, so a lock that lasts 10 seconds was left by a crash. */
+const LOCK_ATTEMPTS = 500;
+const LOCK_RETRY_MS = 20;
+
+function hasCode(error: unknown, code: string): boolean {
+  return error instanceof Error && "code" in error && error.code === code;
+}
+
+function hexOf(entry: OutboxEntry | undefined): string | undefined {
+  return entry && bytesToHex(entry.bytes);
+}
+
+/** N-156: a directory of signed transactions, one file per key, that several processes can share. */
+export class Journal implements Outbox {
+  private readonly directory: string;
+
+  private constructor(directory: string) {
+    this.directory = directory;
+  }
+
+  /** The transactions sent with --once. They are kept. */
+  static once(home: string): Journal {
+    return new Journal(join(home, "sent"));
+  }
+
+  /** The other transactions, until their outcome is known. */
+  static pending(home: string): Journal {
+    return new Journal(join(home, "pending"));
+  }
+
+  entries(): readonly (readonly [key: string, entry: OutboxEntry])[] {
+    const files = existsSync(this.directory) ? readdirSync(this.directory) : [];
+    const keys = files.filter((it) => it.endsWith(EXTENSION)).map((it) => it.slice(0, -EXTENSION.length));
+    return keys.flatMap((key) => {
+      const entry = this.read(key);
+      return entry === undefined ? [] : [[key, entry] as const];
+    });
+  }
+
+  get(key: string): Promise<OutboxEntry | undefined> {
+    return Promise.resolve(this.read(key));
+  }
+
+  /** Removes the key if `entry` is undefined. */
+  async replace(
+    key: string,
+    previous: OutboxEntry | undefined,
+    entry: OutboxEntry | undefined,
+  ): Promise<boolean> {
+    const path = this.pathOf(key);
+    const lock = await this.lock(key);
+    try {
+      if (hexOf(this.read(key)) !== hexOf(previous)) return false;
+      if (entry === undefined) rmSync(path, { force: true });
+      else
+        writeDurably(
+          path,
+          `${JSON.stringify({ fingerprint: entry.fingerprint, transaction: hexOf(entry) })}\n`,
+        );
+      return true;
+    } finally {
+      rmdirSync(lock);
+    }
+  }
+
+  private read(key: string): OutboxEntry | undefined {
+    const path = this.pathOf(key);
+    const advice = "Check whether its transaction executed, then delete the file.";
+    let json: Json;
+    try {
+      json = JSON.parse(readFileSync(path, "utf8"));
+    } catch (cause) {
+      if (hasCode(cause, "ENOENT")) return undefined;
+      throw usageError(`cannot read ${path}`, advice, cause);
+    }
+    const { fingerprint, transaction } = objectOf(json);
+    const bytes = typeof transaction === "string" ? hexToBytes(transaction) : undefined;
+    if (bytes === undefined || typeof fingerprint !== "string")
+      throw usageError(`${path} is corrupt`, advice);
+    return { fingerprint, bytes };
+  }
+
+  /** Creating a directory is atomic, and fails if it exists. */
+  private async lock(key: string): Promise<string> {
+    const lock = join(this.directory, `${key}.lock`);
+    for (let attempt = 0; attempt < LOCK_ATTEMPTS; attempt++) {
+      try {
+        createDirectory(this.directory, 0o700);
+        mkdirSync(lock);
+        return lock;
+      } catch (cause) {
+        if (!hasCode(cause, "EEXIST"))
+          throw usageError(
+            `cannot write to ${this.directory}`,
+            "Check its permissions, or pass another --home.",
+            cause,
+          );
+      }
+      await setTimeout(LOCK_RETRY_MS);
+    }
+    throw usageError(`${lock} is locked`, "If no other touchmark command is running, remove that directory.");
+  }
+
+  private pathOf(key: string): string {
+    return join(this.directory, `${key}${EXTENSION}`);
+  }
+}

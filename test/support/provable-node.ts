@@ -1,0 +1,149 @@
+/** A real API and executor with real certificates, whose blocks and clock the test controls. */
+import {
+  Api,
+  type FeedEvent,
+  type Outbox,
+  type OutboxEntry,
+  readVerifiedEvents,
+  Submitter,
+  type VerifiedFeedOptions,
+  type Op,
+  op,
+  type SignedTransaction,
+  TransactionBuilder,
+  trustGenesis,
+} from "@touchmark/client";
+import { isValidatorKey } from "@touchmark/consensus";
+import { Amount, DAY, decode, isRejection, MILLISECOND, must, SECOND, toJson } from "@touchmark/core";
+import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import { balances, genesisSchema, validUntilOf } from "@touchmark/state";
+import { onTestFinished, vi } from "vitest";
+import { certify } from "../../packages/client/test/light/signed-chain.ts";
+import {
+  advanceTime,
+  GENESIS,
+  startNode,
+  type TestNode,
+  type TestNodeOptions,
+} from "../../packages/node/test/api/node.ts";
+import { signerOf, validatorName } from "../../packages/node/test/execution/test-chain.ts";
+
+const genesis = decode(genesisSchema, GENESIS);
+if (isRejection(genesis)) throw new Error(`invalid test genesis: ${genesis}`);
+
+export const GENESIS_JSON = toJson(genesisSchema, genesis);
+export const NATIVE = { hasher: nativeHasher, verifier: nativeVerifier };
+export const TRUSTED = trustGenesis(GENESIS_JSON, NATIVE);
+/** Retries at once, but lets a response or an abort arrive first. */
+export const NO_DELAY = {
+  sleep: () => new Promise<void>((resolve) => setImmediate(resolve)),
+  random: () => 0,
+};
+
+const VALIDATORS = [0, 1, 2, 3]
+  .map((index) => signerOf(validatorName(index)))
+  .map((signer) => ({ signer, key: must([signer.publicKey].find(isValidatorKey), "a validator key") }))
+  .sort((a, b) => Buffer.compare(a.key, b.key));
+
+/** A process never reuses or lowers `at`, so each node starts a day after the previous one. */
+let started = 0;
+
+export class ProvableNode {
+  readonly node: TestNode;
+  readonly api: Api;
+  /** While false, the node rejects every submission with OUTSIDE_WINDOW. Otherwise each one gets a block. */
+  accepts = true;
+
+  private constructor(node: TestNode) {
+    this.node = node;
+    this.api = new Api({ url: node.url });
+  }
+
+  /** `Date.now()` follows the chain's time until the test ends. */
+  static async start(options: TestNodeOptions = {}): Promise<ProvableNode> {
+    const node = await startNode(options);
+    const { loop, chain, server } = node;
+    const provable = new ProvableNode(node);
+    vi.useFakeTimers({ toFake: ["Date"] });
+    onTestFinished(() => void vi.useRealTimers());
+    loop.final = (height, { block }) => {
+      const { stateRoot } = must(chain.outcome(height), "an outcome");
+      const ledger = { chainId: TRUSTED.chainId, hasher: nativeHasher };
+      server.finality.final(height, certify({ epoch: 0, height, by: VALIDATORS, stateRoot, chain: ledger }));
+      vi.setSystemTime(Number(block.timersUntil / MILLISECOND));
+      return Promise.resolve();
+    };
+    loop.submitOverride = (bytes) => {
+      const isOpen = provable.accepts && (validUntilOf(bytes) ?? 0n) >= loop.builder.nextTime;
+      return isOpen ? undefined : { status: "rejected", code: "OUTSIDE_WINDOW" };
+    };
+    const admit = loop.submit.bind(loop);
+    let queue: Promise<unknown> = Promise.resolve();
+    loop.submit = (transactions) => {
+      const results = queue.then(async () => {
+        const admitted = await admit(transactions);
+        if (loop.waiting.size > 0) await loop.commit();
+        return admitted;
+      });
+      queue = results;
+      return results;
+    };
+    await provable.advance(++started * Number(DAY / SECOND));
+    return provable;
+  }
+
+  async advance(seconds: number): Promise<void> {
+    await advanceTime(this.node.loop, seconds);
+  }
+
+  /** A payment to Ben. */
+  transfer(amount: number) {
+    return op("pay.transfer", {
+      to: this.node.loop.builder.idOf("Ben"),
+      currency: "EUR",
+      amount: Amount.of(amount),
+    });
+  }
+
+  /** Signs as Ada. The transaction is valid for 30 seconds. */
+  sign(...ops: readonly Op[]): SignedTransaction {
+    return new TransactionBuilder({ chainId: TRUSTED.chainId, signer: signerOf("Ada") }).build(...ops);
+  }
+
+  /** Ben's true balance. */
+  get balance(): number {
+    const account = this.node.loop.builder.idOf("Ben");
+    return this.node.chain.view.get(balances, { account, currency: "EUR" })?.free ?? 0;
+  }
+}
+
+export function submitterOf(...apis: readonly Api[]): Submitter {
+  return new Submitter({ apis, trusted: TRUSTED, light: NATIVE, retryTimer: NO_DELAY });
+}
+
+export function memoryOutbox(): Outbox {
+  const entries = new Map<string, OutboxEntry>();
+  return {
+    get: (key) => Promise.resolve(entries.get(key)),
+    replace: (key, previous, entry) => Promise.resolve(entries.get(key) === previous && entries.set(key, entry).has(key)),
+  };
+}
+
+/** Reads verified events until the reader has reached the end of the chain. */
+export async function readAll(options: Omit<VerifiedFeedOptions, "trusted">): Promise<readonly FeedEvent[]> {
+  const stop = new AbortController();
+  let hasFailed = false;
+  const onDisconnect = () => {
+    hasFailed = true;
+  };
+  // The reader sleeps after a failure, and at the end of the chain.
+  const sleep = () => {
+    if (!hasFailed) stop.abort();
+    hasFailed = false;
+    return Promise.resolve();
+  };
+  const hooks = { signal: stop.signal, retryTimer: { ...NO_DELAY, sleep }, onDisconnect };
+  const events: FeedEvent[] = [];
+  for await (const it of readVerifiedEvents({ trusted: TRUSTED, light: NATIVE, ...hooks, ...options })) events.push(it);
+  return events;
+}
