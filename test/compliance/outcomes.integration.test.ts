@@ -17,7 +17,15 @@ import { leafOfHead, mountainPath, signTransaction } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { call, post } from "../../packages/node/test/api/node.ts";
 import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
-import { NATIVE, NO_DELAY, ProvableNode, readAll, memoryOutbox, submitterOf, TRUSTED } from "../support/provable-node.ts";
+import {
+  memoryOutbox,
+  NATIVE,
+  NO_DELAY,
+  ProvableNode,
+  readAll,
+  submitterOf,
+  TRUSTED,
+} from "../support/provable-node.ts";
 
 /** A node that passes submissions on, and then claims that they have expired. */
 function claimingExpired({ api }: ProvableNode, hidesReceipts = false): Api {

@@ -18,7 +18,16 @@ import { EXIT } from "../../packages/cli/src/index.ts";
 import { TestUser } from "../../packages/cli/test/support/test-io.ts";
 import { digestOf } from "../../packages/node/test/execution/test-chain.ts";
 import { type Attack, ByzantineProxy, problem } from "../support/byzantine-proxy.ts";
-import { GENESIS_JSON, memoryOutbox, NATIVE, NO_DELAY, ProvableNode, readAll, submitterOf, TRUSTED } from "../support/provable-node.ts";
+import {
+  GENESIS_JSON,
+  memoryOutbox,
+  NATIVE,
+  NO_DELAY,
+  ProvableNode,
+  readAll,
+  submitterOf,
+  TRUSTED,
+} from "../support/provable-node.ts";
 
 const SUBMIT = "POST /v1/transactions";
 const RECEIPT = "GET /v1/proofs/receipts/*";
@@ -44,17 +53,23 @@ function expectTruth(attack: Attack, outcome: Outcome | undefined, truth: Partia
 }
 
 /** Claims that a rejected transaction can never execute, after passing it on. */
-const FALSE_REJECTIONS: readonly Attack[] = ["OUTSIDE_WINDOW", "BAD_SIGNATURE", "OUTCOME_PRUNED"].map((code) => ({
-  name: `${SUBMIT}: reject with ${code}`,
-  route: SUBMIT,
-  respond: ({ forward }) => forward().then(() => problem(422, code, { mayExecute: false })),
-}));
+const FALSE_REJECTIONS: readonly Attack[] = ["OUTSIDE_WINDOW", "BAD_SIGNATURE", "OUTCOME_PRUNED"].map(
+  (code) => ({
+    name: `${SUBMIT}: reject with ${code}`,
+    route: SUBMIT,
+    respond: ({ forward }) => forward().then(() => problem(422, code, { mayExecute: false })),
+  }),
+);
 
 test("N-154 under every attack, a repeated submitOnce pays once and reports no false outcome", async () => {
   const { node, proxy, api } = await start();
   const services = { outbox: memoryOutbox(), submitter: submitterOf(api) };
   const pay = (key: string, signal: AbortSignal) =>
-    submitOnce(services, { key, ops: [node.transfer(1)], sign: (ops) => node.sign(...ops) }, { signal }).catch(failure);
+    submitOnce(
+      services,
+      { key, ops: [node.transfer(1)], sign: (ops) => node.sign(...ops) },
+      { signal },
+    ).catch(failure);
   await pay("honest", NEVER);
   expect(proxy.routes).toEqual([SUBMIT, RECEIPT]);
   for (const attack of [...proxy.attacks(), ...FALSE_REJECTIONS]) {
@@ -67,8 +82,11 @@ test("N-154 under every attack, a repeated submitOnce pays once and reports no f
 
 test("N-152, N-153 under every attack, a refused or expired transaction is never reported as anything else", async () => {
   const { node, proxy, api } = await start();
-  const [paid, refused, lost] = [node.transfer(1), node.transfer(9_000_000), node.transfer(2)].map((it) => node.sign(it));
-  if (paid === undefined || refused === undefined || lost === undefined) throw new Error("three transactions");
+  const [paid, refused, lost] = [node.transfer(1), node.transfer(9_000_000), node.transfer(2)].map((it) =>
+    node.sign(it),
+  );
+  if (paid === undefined || refused === undefined || lost === undefined)
+    throw new Error("three transactions");
   // The oldest recorded responses, which the proxy replays, say "ok".
   await submitterOf(api).submit(paid);
   await submitterOf(api).submit(refused);
@@ -76,8 +94,11 @@ test("N-152, N-153 under every attack, a refused or expired transaction is never
   await submitterOf(api).submit(lost);
   expect(proxy.routes).toEqual([SUBMIT, RECEIPT, TXIDS]);
   for (const attack of proxy.attacks()) {
-    const [transaction, truth] = attack.route === RECEIPT ? [refused, "INSUFFICIENT_FUNDS"] : [lost, "EXPIRED"];
-    const outcome = await proxy.under(attack, (signal) => submitterOf(api).submit(transaction, { signal }).catch(failure));
+    const [transaction, truth] =
+      attack.route === RECEIPT ? [refused, "INSUFFICIENT_FUNDS"] : [lost, "EXPIRED"];
+    const outcome = await proxy.under(attack, (signal) =>
+      submitterOf(api).submit(transaction, { signal }).catch(failure),
+    );
     expectTruth(attack, outcome, { code: truth });
   }
 });
@@ -95,7 +116,9 @@ test("N-153 a node that hides a receipt cannot prove expiry with any attack on t
   const submitOneRound = () => {
     const stop = new AbortController();
     const retryTimer = { ...NO_DELAY, sleep: () => Promise.resolve(stop.abort()) };
-    return new Submitter({ apis: [api], trusted: TRUSTED, light: NATIVE, retryTimer }).submit(paid, { signal: stop.signal }).catch(failure);
+    return new Submitter({ apis: [api], trusted: TRUSTED, light: NATIVE, retryTimer })
+      .submit(paid, { signal: stop.signal })
+      .catch(failure);
   };
   expect(await submitOneRound()).toBeUndefined();
   expect(proxy.routes).toEqual([RECEIPT, TXIDS]);
@@ -106,7 +129,8 @@ test("N-153 a node that hides a receipt cannot prove expiry with any attack on t
 test("N-150, N-158 under every attack, verified entries and events are true and current, or the read fails", async () => {
   const { node, proxy, api } = await start();
   const account = node.node.loop.builder.idOf("Ben");
-  const readBalance = () => new LightClient(api, TRUSTED, NATIVE).read(balances, { account, currency: "EUR" });
+  const readBalance = () =>
+    new LightClient(api, TRUSTED, NATIVE).read(balances, { account, currency: "EUR" });
   const readEvents = () => readAll({ apis: [api], from: "2.0" });
   await readBalance();
   await readEvents();
@@ -117,7 +141,9 @@ test("N-150, N-158 under every attack, verified entries and events are true and 
   expect(events).toHaveLength(2);
   for (const attack of proxy.attacks()) {
     if (attack.route === "GET /v1/proofs/events") {
-      expect((await proxy.under(attack, () => readEvents().catch(failure))) ?? events, attack.name).toEqual(events);
+      expect((await proxy.under(attack, () => readEvents().catch(failure))) ?? events, attack.name).toEqual(
+        events,
+      );
     } else {
       const proven = await proxy.under(attack, () => readBalance().catch(failure));
       if (proven !== undefined) expect(proven.value?.free, attack.name).toBe(node.balance);
@@ -131,8 +157,16 @@ async function startCli() {
   onTestFinished(() => user.stop());
   const genesis = join(user.directory, "genesis.json");
   writeFileSync(genesis, JSON.stringify(GENESIS_JSON));
-  await user.runIn({ input: bytesToHex(digestOf("key of Ada")) }, "key", "import", "ada", "-", "--insecure-plain-keys");
-  const unverified = (line: string, interrupted = NEVER) => user.runIn({ env: { TOUCHMARK_NODE: proxy.url }, interrupted }, ...line.split(" "));
+  await user.runIn(
+    { input: bytesToHex(digestOf("key of Ada")) },
+    "key",
+    "import",
+    "ada",
+    "-",
+    "--insecure-plain-keys",
+  );
+  const unverified = (line: string, interrupted = NEVER) =>
+    user.runIn({ env: { TOUCHMARK_NODE: proxy.url }, interrupted }, ...line.split(" "));
   const run = (line: string, interrupted = NEVER) => unverified(`${line} --trust ${genesis}`, interrupted);
   const ben = idToText("acct", node.node.loop.builder.idOf("Ben"));
   return { node, proxy, run, unverified, ben, pay: `pay transfer --to ${ben} --currency EUR --amount 1` };
@@ -140,7 +174,9 @@ async function startCli() {
 
 /** The CLI checks proofs with the SDK, whose tests above attack every field of them. */
 function outsideProofs(attacks: readonly Attack[]): readonly Attack[] {
-  return attacks.filter(({ name, route }) => !route.includes("/proofs/") || /(replay|response|alter value)$/.test(name));
+  return attacks.filter(
+    ({ name, route }) => !route.includes("/proofs/") || /(replay|response|alter value)$/.test(name),
+  );
 }
 
 test("N-156 under every attack, repeating a CLI payment until it succeeds pays once", async () => {
@@ -168,7 +204,11 @@ test("N-157 without a genesis, the CLI marks a claimed expiry as not verified an
   const before = node.balance;
   for (const line of [pay, pay, `${pay} --once a`, `${pay} --once a`]) {
     const { code, out, err } = await proxy.under(lie, () => unverified(line));
-    expect([code, out, err]).toEqual([EXIT.refused, expect.stringContaining("Not verified"), expect.stringContaining("--trust")]);
+    expect([code, out, err]).toEqual([
+      EXIT.refused,
+      expect.stringContaining("Not verified"),
+      expect.stringContaining("--trust"),
+    ]);
   }
   expect(node.balance).toBe(before + 2);
   expect((await run("tx pending")).out).toContain("pay.transfer");
@@ -197,7 +237,9 @@ test("N-159 under every attack, a CLI read either prints the proven truth or fai
     await node.node.loop.commit([node.sign(node.transfer(1)).bytes]);
     const truth = verifiedPart((await run(line)).out);
     expect(truth, line).toBeDefined();
-    for (const attack of outsideProofs(proxy.attacks()).filter(({ name }) => !/ (transaction|timestamps)\./.test(name))) {
+    for (const attack of outsideProofs(proxy.attacks()).filter(
+      ({ name }) => !/ (transaction|timestamps)\./.test(name),
+    )) {
       const { code, out } = await proxy.under(attack, () => run(line));
       if (code === EXIT.ok) expect(verifiedPart(out), `${line}, ${attack.name}`).toBe(truth);
     }

@@ -2,16 +2,16 @@
 import {
   Api,
   type FeedEvent,
+  type Op,
   type Outbox,
   type OutboxEntry,
-  readVerifiedEvents,
-  Submitter,
-  type VerifiedFeedOptions,
-  type Op,
   op,
+  readVerifiedEvents,
   type SignedTransaction,
+  Submitter,
   TransactionBuilder,
   trustGenesis,
+  type VerifiedFeedOptions,
 } from "@touchmark/client";
 import { isValidatorKey } from "@touchmark/consensus";
 import { Amount, DAY, decode, isRejection, MILLISECOND, must, SECOND, toJson } from "@touchmark/core";
@@ -125,7 +125,8 @@ export function memoryOutbox(): Outbox {
   const entries = new Map<string, OutboxEntry>();
   return {
     get: (key) => Promise.resolve(entries.get(key)),
-    replace: (key, previous, entry) => Promise.resolve(entries.get(key) === previous && entries.set(key, entry).has(key)),
+    replace: (key, previous, entry) =>
+      Promise.resolve(entries.get(key) === previous && entries.set(key, entry).has(key)),
   };
 }
 
@@ -144,6 +145,7 @@ export async function readAll(options: Omit<VerifiedFeedOptions, "trusted">): Pr
   };
   const hooks = { signal: stop.signal, retryTimer: { ...NO_DELAY, sleep }, onDisconnect };
   const events: FeedEvent[] = [];
-  for await (const it of readVerifiedEvents({ trusted: TRUSTED, light: NATIVE, ...hooks, ...options })) events.push(it);
+  for await (const it of readVerifiedEvents({ trusted: TRUSTED, light: NATIVE, ...hooks, ...options }))
+    events.push(it);
   return events;
 }

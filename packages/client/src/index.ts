@@ -36,6 +36,7 @@ export {
   toTxid,
 } from "@touchmark/core";
 export {
+  accountUsage,
   balances,
   designVersions,
   ENTITIES,
@@ -96,6 +97,6 @@ export * from "./sign-in.ts";
 export { SseError, SseParser } from "./sse.ts";
 export { describeEntry, type EntryDescription, parseEntryKey, projectionKeyOf } from "./state-entries.ts";
 export * from "./submit.ts";
-export { timeFromText } from "./time-text.ts";
 export * from "./submit-once.ts";
+export { timeFromText } from "./time-text.ts";
 export * from "./transaction.ts";

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import {
   bytesToHex,
-  HOUR,
   fingerprintOf,
+  HOUR,
   hexToBytes,
   isRejection,
   type OnceOutcome,
@@ -18,7 +18,14 @@ import {
 import { type Command, Option } from "commander";
 import { accountOfKey } from "../common/accounts.ts";
 import { usageError } from "../common/errors.ts";
-import { checkName, parseDuration, parseId, parseInteger, requiredOption, withExample } from "../common/flags.ts";
+import {
+  checkName,
+  parseDuration,
+  parseId,
+  parseInteger,
+  requiredOption,
+  withExample,
+} from "../common/flags.ts";
 import { Journal } from "../common/journal.ts";
 import { printOutcome, settle } from "../common/outcomes.ts";
 import type { Session, SessionOf } from "../common/session.ts";

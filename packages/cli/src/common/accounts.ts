@@ -1,6 +1,7 @@
 /** N-159: reads accounts and balances, with proofs if a genesis is known. */
 import {
   type Api,
+  accountUsage,
   type BalancesResponse,
   balances,
   bytesToHex,
@@ -8,7 +9,6 @@ import {
   type Id,
   keys,
   type LightClient,
-  participants,
 } from "@touchmark/client";
 import { CliError, EXIT } from "./errors.ts";
 import type { Session } from "./session.ts";
@@ -56,7 +56,7 @@ export async function proveBalances(
     const { value: balance } = await light.read(balances, { account, currency });
     if (balance !== undefined) proven.push({ currency, balance });
   }
-  const count = (await light.read(participants, account)).value?.balances ?? 0;
+  const count = (await light.read(accountUsage, account)).value?.balances ?? 0;
   if (count !== proven.length)
     throw light.unproven(`got ${proven.length} balances, but the account has ${count}`);
   return proven;

@@ -95,7 +95,7 @@ export class Journal implements Outbox {
     const lock = join(this.directory, `${key}.lock`);
     for (let attempt = 0; attempt < LOCK_ATTEMPTS; attempt++) {
       try {
-        createDirectory(this.directory, 0o700);
+        createDirectory(this.directory);
         mkdirSync(lock);
         return lock;
       } catch (cause) {

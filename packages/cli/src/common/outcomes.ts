@@ -16,7 +16,7 @@ export function printOutcome(
   const { kind, isVerified: isProven, isResent } = outcome;
   out.record({ ...outcomeRow(outcome), ...(isJson ? { isProven, isResent } : {}) });
   if (isResent === true)
-    out.note("An earlier run of this command signed this transaction. Nothing new was sent.");
+    out.note("An earlier run of this command signed this transaction. Nothing new was signed.");
   if (kind === "received")
     out.note("The transaction is not final yet. `touchmark tx get TXID` shows its outcome.");
   else if (kind !== "rejected") out.verification(isProven);

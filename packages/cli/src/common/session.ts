@@ -3,8 +3,8 @@ import { join, resolve } from "node:path";
 import {
   type Api,
   HOUR,
-  MILLISECOND,
   LightClient,
+  MILLISECOND,
   type Op,
   SECOND,
   Submitter,

@@ -1,7 +1,15 @@
-import { feedEvent, signedEnvelope, submitResponse } from "@touchmark/client";
+import { feedEvent, proofResponse, signedEnvelope, submitResponse } from "@touchmark/client";
 import { finalityCertificate } from "@touchmark/consensus";
 import { assert, type Schema, type Shape } from "@touchmark/core";
-import { balances, ENTITIES, isListed, registry, reputations, stateProof } from "@touchmark/state";
+import {
+  balances,
+  ENTITIES,
+  isListed,
+  ledgerHeader,
+  registry,
+  reputations,
+  stateProof,
+} from "@touchmark/state";
 import { inlineSchemaOf, type JsonSchema, jsonSchemaOf, type ShapeNames } from "./json-schema.ts";
 import type { Parameters } from "./parameters.ts";
 import { PROBLEMS, problemDocument } from "./problems.ts";
@@ -27,6 +35,8 @@ const SHARED_SCHEMAS: Readonly<Record<string, Schema<unknown>>> = {
   Submission: submitResponse,
   FinalityCertificate: finalityCertificate,
   StateProof: stateProof,
+  EntryProof: proofResponse,
+  LedgerHeader: ledgerHeader,
   Balance: balances.value,
   Reputation: reputations.value,
   ...Object.fromEntries(ENTITIES.filter(isListed).map(({ noun, value }) => [pascalCase(noun), value])),
