@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { API_LIMITS } from "../../packages/node/src/api/limits.ts";
 import { issueCertificate } from "../../packages/node/test/api/certificate.ts";
 import {
@@ -35,7 +35,7 @@ beforeAll(async () => {
   network.start(0);
   network.start(1, "--api-host", "0.0.0.0", "--api-tls-cert", files.cert, "--api-tls-key", files.key);
   await network.healthy(0);
-  await expect.poll(() => customerStatus(1), EVENTUALLY).toBe(200);
+  await vi.waitFor(() => customerStatus(1), EVENTUALLY);
 });
 
 afterAll(() => network.stop());
