@@ -89,7 +89,7 @@ export class HttpServer {
         origin: [...origins],
         methods: [...METHODS],
         allowedHeaders: ["authorization", "content-type", "last-event-id"],
-        exposedHeaders: ["retry-after"],
+        exposedHeaders: ["retry-after", "www-authenticate"],
         maxAge: PREFLIGHT_MAX_AGE_SECONDS,
         strictPreflight: false,
       });
@@ -135,7 +135,7 @@ export class HttpServer {
     const host = hostNameOf(headers.host ?? "");
     const isForwarded = headers["x-forwarded-for"] !== undefined && this.isProxy(socket.remoteAddress ?? "");
     if (!this.hosts.includes(host, isForwarded ? undefined : socket.localAddress))
-      throw new Problem("HOST_NOT_ALLOWED", host);
+      throw new Problem("HOST_NOT_ALLOWED", `"${host}" is not listed in api.hosts.`);
     if (!request.is404) return;
     const allowed = METHODS.filter((method) => this.app.findRoute({ method, url }) !== null);
     if (allowed.length === 0) throw new Problem("ROUTE_NOT_FOUND", url.split("?")[0]);

@@ -64,6 +64,8 @@ function componentNames(routes: readonly Route[]): ShapeNames {
 const COMMON_PROBLEMS = [
   "REQUEST_MALFORMED",
   "HOST_NOT_ALLOWED",
+  "TOKEN_INVALID",
+  "API_KEY_INVALID",
   "PARAMETER_UNKNOWN",
   "PARAMETER_REPEATED",
   "PARAMETER_INVALID",
@@ -71,6 +73,7 @@ const COMMON_PROBLEMS = [
   "RATE_LIMITED",
   "INTERNAL",
 ];
+const ACCESS_PROBLEMS = ["SIGN_IN_REQUIRED", "ACCESS_DENIED"];
 const NO_BODY_PROBLEMS = ["BODY_UNEXPECTED"];
 const BODY_PROBLEMS = [
   "UNSUPPORTED_MEDIA_TYPE",
@@ -103,11 +106,16 @@ function responseOf({ description, type, schema }: ResponseSpec, names: ShapeNam
 }
 
 function problemResponses(
-  { problems, body, method, path }: Route,
+  { problems, body, method, path, visibility }: Route,
   names: ShapeNames,
 ): Readonly<Record<string, JsonSchema>> {
   const codes = [
-    ...new Set([...COMMON_PROBLEMS, ...(body === undefined ? NO_BODY_PROBLEMS : BODY_PROBLEMS), ...problems]),
+    ...new Set([
+      ...COMMON_PROBLEMS,
+      ...(visibility === "public" || visibility === "filtered" ? [] : ACCESS_PROBLEMS),
+      ...(body === undefined ? NO_BODY_PROBLEMS : BODY_PROBLEMS),
+      ...problems,
+    ]),
   ];
   const entries = codes.flatMap((code) => PROBLEMS.get(code) ?? []);
   const isSingle = method === "POST" && path === "/v1/transactions";

@@ -100,25 +100,24 @@ export function parseParameters<P extends Parameters>(
   parameters: P | undefined,
   texts: ReadonlyMap<string, string>,
 ): ValuesOf<P> {
-  const names = Object.keys(parameters ?? {});
   for (const name of texts.keys()) {
-    if (names.includes(name)) continue;
-    const suggestion = closestMatch(name, names);
+    if (parameters !== undefined && Object.hasOwn(parameters, name)) continue;
+    const suggestion = closestMatch(name, Object.keys(parameters ?? {}));
     throw new Problem(
       "PARAMETER_UNKNOWN",
       suggestion === undefined ? name : `${name} (did you mean ${suggestion}?)`,
     );
   }
-  const values = Object.entries<Parameter<unknown>>(parameters ?? {}).map(([name, parameter]) => {
+  const values: Record<string, unknown> = {};
+  for (const [name, parameter] of Object.entries<Parameter<unknown>>(parameters ?? {})) {
     const text = texts.get(name);
-    if (text === undefined && !parameter.isRequired) return [name, parameter.defaultValue] as const;
-    const value = text === undefined ? undefined : parameter.read(text);
-    if (value === undefined)
+    const value = text === undefined ? parameter.defaultValue : parameter.read(text);
+    if (value === undefined && (text !== undefined || parameter.isRequired))
       throw new Problem("PARAMETER_INVALID", `Invalid ${name}. ${parameter.description}`);
-    return [name, value] as const;
-  });
+    values[name] = value;
+  }
   // biome-ignore lint/nursery/noUnsafeTypeAssertion: each value comes from the parser of the same name
-  return Object.fromEntries(values) as ValuesOf<P>;
+  return values as ValuesOf<P>;
 }
 
 export function route<const P extends Parameters, const Q extends Parameters, B = undefined>(

@@ -1,6 +1,6 @@
 import type { Hasher, Height } from "@touchmark/core";
 import type { SaltSource } from "@touchmark/state";
-import type { FastifyReply, FastifyRequest } from "fastify";
+import type { FastifyReply, FastifyRequest, HookHandlerDoneFunction } from "fastify";
 import type { ChainReader } from "../execution/chain-reader.ts";
 import { Metrics } from "../telemetry/metrics.ts";
 import { ASK_FOR_TOKEN } from "./authenticator.ts";
@@ -121,17 +121,25 @@ export class ApiServer {
         method: route.method,
         url: route.path.replaceAll(/\{(\w+)\}/g, ":$1"),
         ...(route.body && { bodyLimit: bodyLimitOf(route.body) }),
-        onRequest: (request) => this.admit(route, request),
+        onRequest: (request, _, done) => this.admit(route, request, done),
         handler: (request, reply) => this.handle(route, request, reply),
       });
     }
   }
 
-  /** Runs before the body is read. */
-  private async admit(route: Route, request: FastifyRequest): Promise<void> {
-    const startedAt = performance.now();
+  /** Runs before the body is read. It is not async, because the promises would slow down every request. */
+  private admit(route: Route, request: FastifyRequest, done: HookHandlerDoneFunction): void {
     const { source, isLocal } = this.http.clientOf(request);
-    if (!isLocal) await this.rateLimiter?.(request, routeClassOf(route), 1);
+    const proceed = (): void => {
+      this.acquireSlot(route, request, source);
+      done();
+    };
+    if (isLocal || this.rateLimiter === undefined) proceed();
+    else this.rateLimiter(request, routeClassOf(route), 1).then(proceed).catch(done);
+  }
+
+  private acquireSlot(route: Route, request: FastifyRequest, source: string): void {
+    const startedAt = performance.now();
     const releaseSlot = this.slots.acquire(source, checkBodyHeaders(request.headers, route.body));
     request.release = () => {
       releaseSlot();
@@ -187,8 +195,11 @@ export class ApiServer {
   }
 
   private finish(request: FastifyRequest, reply: FastifyReply): void {
-    request.release?.();
+    const { release, raw } = request;
     request.release = undefined;
+    // The response to a pipelined request stays in memory until the client has read the earlier responses.
+    if (release !== undefined && reply.raw.socket === null && !raw.destroyed) raw.once("close", release);
+    else release?.();
     this.responses.inc({ status: `${reply.statusCode}` });
   }
 }

@@ -172,14 +172,26 @@ test("N-73 slow bodies cannot block small transactions, and their share of the b
   expect(failures).toEqual([]);
 });
 
-test("N-73 pipelined requests hold no slot or subscription after the client disconnects", async () => {
-  const { server, failures } = await startNode({ limits: { requestsPerClient: 4 } });
-  const pipeline = head("GET /v1/events").repeat(2) + head("GET /v1/status").repeat(2);
+test("N-73 a pipelined request holds its slot until its response is sent or the client disconnects", async () => {
+  const { server, url, failures } = await startNode({ limits: { requestsPerClient: 3 } });
+  const metrics = () => server.metrics.toText();
+  // The event stream never ends, so the later responses stay queued.
+  const pipeline = head("GET /v1/events") + head("GET /v1/problems").repeat(2);
   const client = await openRaw(server.port, "127.0.0.1", pipeline);
-  await expect.poll(() => client.isClosed || client.received !== "", EVENTUALLY).toBe(true);
+  await expect.poll(metrics, EVENTUALLY).toContain('status="200"} 3');
+  client.socket.write(head("GET /v1/problems"));
+  await expect.poll(metrics, EVENTUALLY).toContain('status="200"} 4');
+  expect(await problem(call(url, "/v1/status"))).toBe("429 TOO_MANY_REQUESTS");
   client.socket.destroy();
-  await expect.poll(() => server.metrics.toText(), EVENTUALLY).toContain("api_event_subscribers 0");
-  const again = await openRaw(server.port, "127.0.0.1", head("GET /v1/status").repeat(4));
-  await expect.poll(() => again.received.match(/HTTP\/1\.1 200/g)?.length, EVENTUALLY).toBe(4);
+  await expect.poll(metrics, EVENTUALLY).toContain("api_event_subscribers 0");
+  const again = await openRaw(server.port, "127.0.0.1", head("GET /v1/status").repeat(3));
+  await expect.poll(() => again.received.match(/HTTP\/1\.1 200/g)?.length, EVENTUALLY).toBe(3);
   expect(failures).toEqual([]);
+});
+
+test("N-73 a pipelined event stream closes the connection and leaves no subscriber", async () => {
+  const { server } = await startNode();
+  const client = await openRaw(server.port, "127.0.0.1", head("GET /v1/events").repeat(2));
+  await expect.poll(() => client.isClosed, EVENTUALLY).toBe(true);
+  await expect.poll(() => server.metrics.toText(), EVENTUALLY).toContain("api_event_subscribers 0");
 });
