@@ -11,6 +11,7 @@ import {
   designOffers,
   designs,
   designVersions,
+  lapsedContests,
   type Version,
 } from "../../../src/records/designs.ts";
 import { balances } from "../../../src/records/payments.ts";
@@ -177,7 +178,8 @@ function contest(world: World): WalkAction | undefined {
     (it, key) => it.free >= minBond && key.currency === record.currency,
   );
   const contester = funded?.[0].account ?? world.anyParticipant();
-  const bond = world.amountNear(minBond);
+  const lapses = world.find(lapsedContests, { version, contester }) ?? 0;
+  const bond = world.amountNear(minContestBond(minBond, lapses));
   return world.by(contester, { kind: "design.contest", version, bond, reason: world.digest() });
 }
 

@@ -133,7 +133,10 @@ function ownPlan(world: World): Plan | undefined {
   if (found === undefined) return undefined;
   const [maker, id] = found;
   const version = versionOf(world, id);
-  const settings = world.pick(SETTINGS);
+  // D-9: a kit needs settings that no other maker used first. Stock jobs then reuse the settings of kits.
+  const published = world.pickMatching(kits, (it) => isSame(it.version, id))?.[1].settingsDigest;
+  const preferred = test ? world.digest() : published;
+  const settings = (world.chance(0.7) ? preferred : undefined) ?? world.pick(SETTINGS);
   const licence = licenceOf(world, maker, id, version, test);
   const kit = world.pickMatching(
     kits,
