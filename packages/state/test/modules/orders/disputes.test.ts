@@ -186,3 +186,27 @@ describe("suspect seals", () => {
     expect(fixture.order(order).status).toBe("SETTLED");
   });
 });
+
+test.each([
+  { side: "buyer", ruling: { feeOnBuyerBps: 10_000 }, free: [29_400, 2_000, 600], ruledAgainst: 0 },
+  { side: "maker", ruling: { bondBps: 10_000 }, free: [30_400, 1_000, 600], ruledAgainst: 1 },
+])(
+  "A-11 a ruling against the $side over a missing licence decides the bond and the maker's reputation",
+  (it) => {
+    const fixture = new OrderFixture();
+    const { ledger, version } = fixture;
+    fixture.plantVersion(version, "Ben", [{ version, amount: 349 }], { policy: "private" });
+    fixture.plantDesign("Cy");
+    const order = fixture.accepted();
+    expect(fixture.codeAt(untilOf(fixture, order) + 1n, "Arb", ruleOp(order, it.ruling))).toBe("ok");
+    fixture.expectInvariants();
+    ledger.wait(4n * DAY);
+    expect(fixture.free("Cy", "Mia", "Arb")).toEqual(it.free);
+    expect(reputationOf(ledger.view, ledger.id("Mia"), "maker")).toMatchObject({
+      completed: 0,
+      late: 0,
+      ruledAgainst: it.ruledAgainst,
+    });
+    fixture.expectInvariants();
+  },
+);
