@@ -28,6 +28,16 @@ export function tempPathOf(to: string): string {
   return `${resolve(to)}.new`;
 }
 
+/** Creates an empty directory in which to prepare the destination `to`, replacing any left by a crash. */
+export function createWorkDirectory(path: string, to: string): void {
+  try {
+    rmSync(path, { recursive: true, force: true });
+    createDirectory(path);
+  } catch (cause) {
+    throw new NodeError("DESTINATION_UNWRITABLE", { at: to, cause });
+  }
+}
+
 /**
  * N-112: Copies a home directory without its keys. Both databases are copied as of one moment, and the WAL is
  * reduced to its latest checkpoint (Y-1) without the validator's own signed messages. A restored node
@@ -46,13 +56,9 @@ export async function createBackup(
   if (existsSync(to)) throw new NodeError("DESTINATION_EXISTS", { at: to });
   const copy = homePaths(tempPath);
   const { chain } = readHomeGenesis(paths);
+  createWorkDirectory(tempPath, to);
   try {
-    rmSync(tempPath, { recursive: true, force: true });
-    createDirectory(dirname(copy.config));
-  } catch (cause) {
-    throw new NodeError("DESTINATION_UNWRITABLE", { at: to, cause });
-  }
-  try {
+    mkdirSync(dirname(copy.config), { mode: 0o700 });
     mkdirSync(copy.data, { mode: 0o700 });
     const required = directorySize(paths.chain) + directorySize(paths.wal) + HEADROOM_BYTES;
     const free = freeBytesAt(tempPath);

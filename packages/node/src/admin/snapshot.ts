@@ -53,6 +53,7 @@ import type {
   SnapshotRequest,
   SnapshotResponse,
 } from "../sync/snapshot-protocol.ts";
+import { createWorkDirectory } from "./backup.ts";
 import { createCheckpointWal, DatabaseSnapshot, latestCheckpoint, readHomeGenesis } from "./databases.ts";
 
 export interface ExportedSnapshot {
@@ -77,7 +78,7 @@ export async function exportSnapshot(
   const reader = await ChainReader.open(paths.chain);
   const walCopy = `${to}.log`;
   try {
-    rmSync(walCopy, { recursive: true, force: true });
+    createWorkDirectory(walCopy, to);
     await (await DatabaseSnapshot.open(paths.wal)).copyTo(walCopy);
     const checkpoint = await latestCheckpoint(walCopy, chain, reader.height);
     if (checkpoint === undefined) throw new NodeError("NO_CHECKPOINT", { at: to });
@@ -104,7 +105,7 @@ export async function exportSnapshot(
     return { snapshot: to, chainId: chain.chainId, height };
   } finally {
     await reader.close();
-    rmSync(walCopy, { recursive: true, force: true });
+    if (existsSync(walCopy)) rmSync(walCopy, { recursive: true, force: true });
   }
 }
 

@@ -62,12 +62,15 @@ test("N-112 a backup does not start without enough free disk space", async () =>
   expect([existsSync(to), existsSync(`${to}.new`)]).toEqual([false, false]);
 });
 
-test("N-112 a backup to a directory that cannot be created fails instead of hanging", async () => {
+test("N-112 a backup or export to a directory that cannot be created fails instead of hanging", async () => {
   const home = await homeWith(genesisOf(), temporaryDirectory());
+  await Driver.start({ path: homePaths(home).chain, genesis: genesisOf() });
   // In /proc, mkdir reports a missing parent although the parent exists.
   for (const to of ["/proc/x/y", join(homePaths(home).config, "below-a-file")]) {
     const { code, err } = await run("backup", "--home", home, "--to", to);
     expect([code, err]).toEqual([3, expect.stringContaining("DESTINATION_UNWRITABLE: Cannot create")]);
+    const exported = exportSnapshot(home, to, () => Promise.resolve({ kind: "unknown" }));
+    await expect(exported).rejects.toMatchObject({ code: "DESTINATION_UNWRITABLE" });
   }
 });
 
