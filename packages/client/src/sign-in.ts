@@ -2,10 +2,10 @@
 import {
   binary,
   type Digest,
+  Duration,
   encode,
   type Hasher,
   idSchema,
-  integer,
   SIGNATURE_BYTES,
   text,
   tuple,
@@ -17,7 +17,6 @@ const ED25519_KEY_BYTES = 32;
 const CHALLENGE_BYTES_MAX = 128;
 const TOKEN_BYTES_MAX = 128;
 const HOST_BYTES_MAX = 1_024;
-const LIFETIME_SECONDS_MAX = 86_400;
 
 const publicKey = binary(ED25519_KEY_BYTES);
 /** Opaque to the client. It contains its own expiry time. */
@@ -33,7 +32,7 @@ export const tokenResponse = tuple({
   /** Sent in hex, as `Authorization: Bearer TOKEN`. */
   token: binary(1, TOKEN_BYTES_MAX),
   participant: idSchema("acct"),
-  expiresInSeconds: integer(1, LIFETIME_SECONDS_MAX),
+  expiresIn: Duration.schema,
 });
 export type TokenResponse = ValueOf<typeof tokenResponse>;
 

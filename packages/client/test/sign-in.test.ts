@@ -45,7 +45,7 @@ class MembersNode {
     if (this.isDenying) return problem(403, "SIGN_IN_DENIED");
     const token = `0${++this.signIns}`;
     if (!this.forgetsTokens) this.tokens.add(token);
-    return Response.json({ token, participant: ACCOUNT, expiresInSeconds: 900 });
+    return Response.json({ token, participant: ACCOUNT, expiresIn: "15m" });
   }
 
   /** Sends one event, after which the token expires. */

@@ -10,6 +10,7 @@ import {
   binary,
   bytesToKey,
   concatBytes,
+  Duration,
   decode,
   encode,
   hexToBytes,
@@ -109,7 +110,7 @@ export class Authenticator {
     this.markUsed(bytesToKey(challenge), bytesToKey(key));
     const sessionGeneration = this.generationOf(participant);
     const token = this.seal({ kind: "token", expiresAt: after(TOKEN_LIFETIME_MS), key, sessionGeneration });
-    return { token, participant, expiresInSeconds: TOKEN_LIFETIME_MS / 1_000 };
+    return { token, participant, expiresIn: Duration.of(BigInt(TOKEN_LIFETIME_MS) * MILLISECOND) };
   }
 
   /**
