@@ -68,7 +68,7 @@ export class ApiError extends Error {
   readonly mayExecute: boolean;
 
   constructor({ code, status, title, detail, mayExecute = true }: ProblemDetails, retryAfterMs?: number) {
-    super([title, ...(detail === undefined ? [] : [detail])].join(": "));
+    super(detail === undefined || detail === "" ? title : `${title}: ${detail}`);
     this.code = code;
     this.status = status;
     this.mayExecute = mayExecute;

@@ -71,6 +71,7 @@ async function runDevnet(
     out.note(
       `  export TOUCHMARK_HOME=${directory} TOUCHMARK_NODE=${nodes.apis.map((it) => it.url).join(",")}`,
     );
+    if (devnet.access === "members") out.note("  Private records need sign-in: pass --as NAME when you read.");
     const runner = new Demo(devnet, nodes.apis, out, signal);
     if (demo !== undefined && !signal.aborted) await runPaymentsDemo(runner);
     if (demo === true && !signal.aborted) await runManufacturingDemo(runner);

@@ -81,6 +81,10 @@ const CLIENT_ADVICE: Readonly<Partial<Record<ClientErrorCode, string>>> = {
 
 const API_ADVICE: ReadonlyMap<string, string> = new Map([
   [
+    "ACCESS_DENIED",
+    "Pass --as with the key of one of its parties. The node's operator can pass an API key with --api-key-file.",
+  ],
+  [
     "SIGN_IN_DENIED",
     "Pass --as with the current key of a participant that is not suspended, or a session key granted with --read true.",
   ],

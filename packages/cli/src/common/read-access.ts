@@ -110,7 +110,7 @@ export class ReadAccess {
     const advice =
       names.length === 0
         ? `There are no keys in ${home}. Pass --home with a participant's key, or an API key with --api-key-file.`
-        : "Choose a key with --as NAME. `touchmark key list` shows your keys.";
+        : "Choose a key with --as NAME, or pass an API key with --api-key-file.";
     throw new CliError(
       "SIGN_IN_REQUIRED",
       EXIT.denied,
