@@ -22,7 +22,8 @@ function runWith({ env, ...options }: RunOptions, ...argv: readonly string[]) {
 }
 
 const run = (...argv: readonly string[]) => runWith({}, ...argv);
-const admin = (...argv: readonly string[]) => run("admin", "api-key", ...argv, "--home", join(home, "node-0"));
+const admin = (...argv: readonly string[]) =>
+  run("admin", "api-key", ...argv, "--home", join(home, "node-0"));
 
 /** All tests share one devnet in members mode, which has run the payments demo. */
 beforeAll(async () => {
@@ -51,7 +52,11 @@ afterAll(async () => {
 });
 
 test("N-171 the CLI signs in for private reads, and explains a missing key and a denial", async () => {
-  expect(await run("pay", "balance", "alice")).toMatchObject({ code: 0, err: "", out: expect.stringContaining("EUR") });
+  expect(await run("pay", "balance", "alice")).toMatchObject({
+    code: 0,
+    err: "",
+    out: expect.stringContaining("EUR"),
+  });
   expect(await run("order", "list", "--as", "alice")).toMatchObject({ code: 0, err: "" });
   const anonymous = await run("order", "list");
   expect(anonymous).toMatchObject({ code: EXIT.denied, err: expect.stringContaining("--as NAME") });
@@ -65,7 +70,19 @@ test("N-171 the CLI signs in for private reads, and explains a missing key and a
 test("N-171 a filtered read signs in if it can, and otherwise warns that records are left out", async () => {
   const { out } = await run("participant", "show", "bob", "--json");
   const to = (JSON.parse(out) as { id: string }).id;
-  const paid = await run("pay", "transfer", "--as", "alice", "--to", to, "--currency", "EUR", "--amount", "1", "--json");
+  const paid = await run(
+    "pay",
+    "transfer",
+    "--as",
+    "alice",
+    "--to",
+    to,
+    "--currency",
+    "EUR",
+    "--amount",
+    "1",
+    "--json",
+  );
   const { txid } = JSON.parse(paid.out) as { txid: string };
   const signedIn = await run("tx", "get", txid, "--as", "alice", "--json");
   expect(signedIn).toMatchObject({ code: 0, err: "", out: expect.stringContaining("pay.transfer") });
@@ -95,10 +112,13 @@ test("N-171 the passphrase is needed only for the first private read, and a reje
 test("N-171 a token from auth token works with any HTTP client", async () => {
   const { out } = await run("auth", "token", "--as", "alice");
   expect((await fetch(`${url}/v1/orders`)).status).toBe(401);
-  expect((await fetch(`${url}/v1/orders`, { headers: { authorization: `Bearer ${out.trim()}` } })).status).toBe(200);
+  expect(
+    (await fetch(`${url}/v1/orders`, { headers: { authorization: `Bearer ${out.trim()}` } })).status,
+  ).toBe(200);
 });
 
 test("N-169 an API key reads as the operator until it is revoked", async () => {
+  expect((await admin("list")).out).toBe("No API keys.\n");
   const file = join(directory, "erp.key");
   const { out: apiKey } = await admin("issue", "erp");
   writeFileSync(file, apiKey);

@@ -9,6 +9,7 @@ import { runManufacturingDemo } from "../devnet/demo/manufacturing.ts";
 import { runPaymentsDemo } from "../devnet/demo/payments.ts";
 import { ACCESS_MODES, type Access, openDevnet } from "../devnet/devnet-home.ts";
 import { NodeProcesses } from "../devnet/node-processes.ts";
+import { withOperatorApis } from "../devnet/operator-apis.ts";
 
 const VALIDATORS_MAX = 31;
 const PORT_BASE_MAX = 65_000;
@@ -71,10 +72,14 @@ async function runDevnet(
     out.note(
       `  export TOUCHMARK_HOME=${directory} TOUCHMARK_NODE=${nodes.apis.map((it) => it.url).join(",")}`,
     );
-    if (devnet.access === "members") out.note("  Private records need sign-in: pass --as NAME when you read.");
-    const runner = new Demo(devnet, nodes.apis, out, signal);
-    if (demo !== undefined && !signal.aborted) await runPaymentsDemo(runner);
-    if (demo === true && !signal.aborted) await runManufacturingDemo(runner);
+    if (devnet.access === "members")
+      out.note("  Private records need sign-in: pass --as NAME when you read.");
+    if (demo !== undefined && !signal.aborted)
+      await withOperatorApis(devnet, nodes.apis, async (apis) => {
+        const runner = new Demo(devnet, apis, out, signal);
+        await runPaymentsDemo(runner);
+        if (demo === true && !signal.aborted) await runManufacturingDemo(runner);
+      });
     if (exit !== true) await watch(session, nodes, signal);
     nodes.failed.throwIfAborted();
   } catch (error) {

@@ -128,6 +128,7 @@ async function withAuthenticity(light: LightClient | undefined, row: Row): Promi
 }
 
 interface ListOptions {
+  readonly as?: string;
   readonly of?: string;
   readonly status?: string;
   readonly after?: string;
@@ -149,7 +150,7 @@ function addList(noun: Command, entity: ListedEntity, sessionOf: SessionOf): voi
     command
       .option("--of <id>", "Only records related to this id")
       .option("--status <status>", "Only records with this status");
-  command.action(async ({ limit, ...query }: ListOptions, self: Command) => {
+  command.action(async ({ limit, as: _, ...query }: ListOptions, self: Command) => {
     const session = sessionOf(self);
     const { api, out, isJson } = session;
     const count = parseInteger("--limit", limit, 1, LIMIT_MAX);

@@ -53,7 +53,7 @@ type Claim = ValueOf<typeof claimSchema>;
 const DENIALS = {
   UNKNOWN_SENDER: "The key is not registered on this chain, or has been replaced.",
   NOT_DELEGATED: "A delegate signs in as itself.",
-  NOT_PERMITTED: "Machine, validator, recovery and previous keys cannot sign in.",
+  NOT_PERMITTED: "It is a machine, validator, recovery, previous or community fund key.",
   SUSPENDED: "The participant is suspended.",
   CLOSED: "The participant's account is closed.",
   SESSION_OVER: "The session has expired or was revoked.",

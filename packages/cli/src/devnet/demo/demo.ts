@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import {
-  Api,
+  type Api,
   type Digest,
   Duration,
   type Id,
@@ -41,8 +41,6 @@ export class Demo {
   slowestMs = 0;
   private nextNode = 0;
   private readonly signers = new Map<string, Signer>();
-  private readonly machineOwners = new Map<string, string>();
-  private readonly signedIn = new Map<string, Api>();
   private readonly accounts = new Map<string, Id<"acct">>();
 
   constructor(devnet: Devnet, apis: readonly Api[], out: Output, signal: AbortSignal) {
@@ -56,16 +54,6 @@ export class Demo {
   api(node = 0): Api {
     const api = this.apis[node % this.apis.length];
     if (api === undefined) throw new Error("the devnet has no nodes");
-    return api;
-  }
-
-  /** A client that signs in as the participant if the node requires it. A machine's owner reads for it. */
-  async apiAs(name: string, node = 0): Promise<Api> {
-    const reader = this.machineOwners.get(name) ?? name;
-    const { url } = this.api(node);
-    const credentials = { signer: await this.signer(reader) };
-    const api = this.signedIn.get(`${reader} ${url}`) ?? new Api({ url, credentials });
-    this.signedIn.set(`${reader} ${url}`, api);
     return api;
   }
 
@@ -84,24 +72,15 @@ export class Demo {
     return signer;
   }
 
-  newMachineSigner(name: string, owner: string): Signer {
-    this.machineOwners.set(name, owner);
-    return this.newSigner(name);
-  }
-
-  private async signer(name: string): Promise<Signer> {
-    const path = join(this.devnet.directory, "keys", `${name}.json`);
-    return this.signers.get(name) ?? this.newSigner(name, await readKeyFile(path, async () => ""));
-  }
-
   /** The balance that is neither held nor frozen, in cents, as reported by the first node. */
   async balance(name: string): Promise<number> {
-    const { items } = await (await this.apiAs(name)).balances(this.account(name));
+    const { items } = await this.api().balances(this.account(name));
     return items.find((it) => it.currency === CURRENCY)?.balance.free ?? 0;
   }
 
   async sign(name: string, ...ops: readonly Op[]): Promise<SignedTransaction> {
-    const signer = await this.signer(name);
+    const path = join(this.devnet.directory, "keys", `${name}.json`);
+    const signer = this.signers.get(name) ?? this.newSigner(name, await readKeyFile(path, async () => ""));
     return new TransactionBuilder({ chainId: this.devnet.chainId, signer }).build(...ops);
   }
 
@@ -122,8 +101,7 @@ export class Demo {
     const transaction = await this.sign(name, ...ops);
     const ms = await this.submit(transaction, node, `${ops.map((it) => it.kind).join(", ")} by ${name}`);
     this.slowestMs = Math.max(this.slowestMs, ms);
-    const api = await this.apiAs(name, node);
-    return (await api.transaction(transaction.txid, { signal: this.signal })).events;
+    return (await this.api(node).transaction(transaction.txid, { signal: this.signal })).events;
   }
 }
 

@@ -130,7 +130,7 @@ async function compareNodes(demo: Demo, height: Height): Promise<void> {
     throw mismatchError(`the state roots at height ${height} differ: ${roots.join(", ")}`);
   const rows: Row[] = [];
   for (const account of PAYERS) {
-    const responses = await Promise.all(apis.map(async (_, node) => (await demo.apiAs(account, node)).balances(demo.account(account))));
+    const responses = await Promise.all(apis.map((api) => api.balances(demo.account(account))));
     if (new Set(responses.map((it) => JSON.stringify(toJson(balancesResponse, it)))).size !== 1)
       throw mismatchError(`the nodes disagree on the balance of ${account}`);
     rows.push({ account, balance: formatMoney(await demo.balance(account)) });

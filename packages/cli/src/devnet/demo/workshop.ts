@@ -55,7 +55,7 @@ async function publishStandard(demo: Demo, run: string): Promise<Id<"stnd">> {
 
 async function addMachine(demo: Demo, owner: string, type: "fabricator" | "instrument", run: string) {
   const name = `${owner}'s ${type === "fabricator" ? "printer" : "gauge"}`;
-  const signer = demo.newMachineSigner(name, owner);
+  const signer = demo.newSigner(name);
   const registered = await demo.execute(
     owner,
     op("machine.register", {

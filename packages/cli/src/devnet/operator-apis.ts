@@ -1,0 +1,43 @@
+import { randomUUID } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Api } from "@touchmark/client";
+import { sendAdminRequest } from "@touchmark/client/native";
+import { CliError, EXIT } from "../common/errors.ts";
+import { objectOf } from "../common/output.ts";
+import { apiUrl, type Devnet, nodeHome } from "./devnet-home.ts";
+
+const SOCKET_RETRY_MS = 100;
+const SOCKET_RETRIES_MAX = 100;
+
+/**
+ * N-169: the demo reports on every participant, so in members mode it reads as each node's operator. The API
+ * keys are revoked afterwards.
+ */
+export async function withOperatorApis(
+  devnet: Devnet,
+  anonymous: readonly Api[],
+  use: (apis: readonly Api[]) => Promise<void>,
+): Promise<void> {
+  if (devnet.access === "public") return await use(anonymous);
+  const name = `demo-${randomUUID()}`;
+  const send = (index: number, kind: string) => sendAdminRequest(nodeHome(devnet, index), { kind, name });
+  const connect = async (index: number) => {
+    let response = await send(index, "apiKeyIssue");
+    // A node opens its admin socket just after its API.
+    for (let retry = 0; response === undefined && retry < SOCKET_RETRIES_MAX; retry++) {
+      await sleep(SOCKET_RETRY_MS);
+      response = await send(index, "apiKeyIssue");
+    }
+    const { apiKey } = objectOf(objectOf(response)["result"]);
+    if (typeof apiKey === "string") return new Api({ url: apiUrl(devnet, index), credentials: { apiKey } });
+    const advice =
+      "See the node's log. If its admin socket is unavailable, choose a shorter path with --home.";
+    throw new CliError("DEMO_FAILED", EXIT.network, `node ${index} did not issue an API key`, advice);
+  };
+  try {
+    await use(await Promise.all(anonymous.map((_, index) => connect(index))));
+  } finally {
+    // A node that has stopped keeps the key's digest, but the key itself ends with this process.
+    await Promise.allSettled(anonymous.map((_, index) => send(index, "apiKeyRevoke")));
+  }
+}
