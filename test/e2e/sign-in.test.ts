@@ -6,7 +6,8 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { EXIT } from "../../packages/cli/src/index.ts";
+import { Session } from "../../packages/cli/src/common/session.ts";
+import { EXIT, type Io } from "../../packages/cli/src/index.ts";
 import { type RunOptions, TestUser } from "../../packages/cli/test/support/test-io.ts";
 import { claimPorts } from "../support/ports.ts";
 
@@ -147,7 +148,9 @@ test("N-171 neither a cached token nor an API key is sent to another node", asyn
   expect((await run("order", "list", "--as", "alice", "--node", rivalUrl)).code).toBe(EXIT.denied);
   const env = { TOUCHMARK_API_KEY: `tmk_${"ab".repeat(32)}` };
   const before = received.length;
-  await runWith({ env }, "events", "--node", url, "--node", rivalUrl);
+  const io = { env, homeDirectory: directory } as unknown as Io;
+  const { apis } = new Session(io, { node: [url, rivalUrl] });
+  await Promise.allSettled(apis.map((it) => it.status()));
   expect(received.length).toBeGreaterThan(before);
   expect(new Set(received)).toEqual(new Set([undefined]));
 });

@@ -241,7 +241,9 @@ export function addEventsCommand(program: Command, sessionOf: SessionOf): void {
     .option("--limit <count>", "Stop after this many events")
     .action(async ({ from, limit, complete }: EventsOptions, command: Command) => {
       const session = sessionOf(command);
-      const { apis, out, io, isJson } = session;
+      const { out, io, isJson } = session;
+      // The other nodes do not accept the API key, so a reconnection to them would skip private events.
+      const apis = session.readAccess.hasApiKey ? [session.api] : session.apis;
       if (from !== undefined && parseCursor(from) === undefined) {
         throw usageError(`invalid cursor ${from}`, "A cursor has the form height.index, such as 12.1.");
       }

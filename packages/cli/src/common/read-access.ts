@@ -44,6 +44,10 @@ export class ReadAccess {
     if (this.options.keys.names().includes(name)) this.preferred = name;
   }
 
+  get hasApiKey(): boolean {
+    return this.apiKey() !== undefined;
+  }
+
   /** An API key belongs to one node, so only the first node receives it. The others could use it themselves. */
   apisFor(urls: readonly string[]): readonly Api[] {
     const { timeoutMs } = this.options;
