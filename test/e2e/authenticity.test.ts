@@ -1,0 +1,203 @@
+/** Checks the demo's units on a devnet in members mode, through an honest node and through a lying one. */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { copyFileSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { Api, type Fetch, LightClient, readThread, trustGenesis, verifyAuthenticity } from "@touchmark/client";
+import { must } from "@touchmark/core";
+import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { EXIT } from "../../packages/cli/src/common/errors.ts";
+import { parseId } from "../../packages/cli/src/common/flags.ts";
+import { TestUser } from "../../packages/cli/test/support/test-io.ts";
+import { ByzantineProxy } from "../support/byzantine-proxy.ts";
+import { claimPorts } from "../support/ports.ts";
+
+const TOUCHMARK = join(import.meta.dirname, "../../packages/cli/src/main.ts");
+
+interface Hinge {
+  readonly unit: string;
+  readonly seal: string;
+  readonly chip: string;
+}
+
+const user = new TestUser();
+const home = join(user.directory, "net");
+const genesis = join(home, "genesis.json");
+let devnet: ChildProcess;
+let proxy: ByzantineProxy;
+let url = "";
+let buyer = "";
+let hinges: readonly Hinge[] = [];
+
+/** Runs a command as the buyer of the hinges. */
+function asBuyer(node: string, ...argv: readonly string[]) {
+  return user.run("--home", home, "--node", node, ...argv, "--as", buyer);
+}
+
+/** Runs a command with the genesis and no keys. */
+function anonymously(node: string, ...argv: readonly string[]) {
+  return user.run("--trust", genesis, "--node", node, ...argv);
+}
+
+function prove(node: string, { chip, seal }: Hinge, ...flags: readonly string[]) {
+  return asBuyer(node, "chip", "prove", chip, "--seal", seal, ...flags);
+}
+
+function rowsOf({ out }: { readonly out: string }) {
+  return out.split("\n").flatMap((it) => (it === "" ? [] : [JSON.parse(it)]));
+}
+
+function copyOf(hinge: Hinge): Hinge {
+  const chip = `${hinge.chip}.copy`;
+  copyFileSync(hinge.chip, chip);
+  return { ...hinge, chip };
+}
+
+function connect(node: string, options: { readonly fetch?: Fetch; readonly now?: () => number } = {}) {
+  const api = new Api({ url: node, fetch: options.fetch ?? fetch });
+  const crypto = { hasher: nativeHasher, verifier: nativeVerifier };
+  trusted ??= trustGenesis(JSON.parse(readFileSync(genesis, "utf8")));
+  return { api, light: new LightClient(api, trusted, { ...crypto, now: options.now }) };
+}
+let trusted: ReturnType<typeof trustGenesis> | undefined;
+
+async function startDevnet(portBase: number): Promise<void> {
+  const flags = ["--validators", "1", "--access", "members", "--port-base", `${portBase}`, "--demo"];
+  const env = { ...process.env, TOUCHMARK_API_READS_PER_SECOND: "0" };
+  const child = spawn(process.execPath, [TOUCHMARK, "--home", home, "devnet", ...flags], { env });
+  devnet = child;
+  let out = "";
+  await new Promise<void>((resolve, reject) => {
+    for (const stream of [child.stdout, child.stderr])
+      stream.setEncoding("utf8").on("data", (text: string) => {
+        out += text;
+        if (out.includes("Press Ctrl-C")) resolve();
+      });
+    child.once("close", () => reject(new Error(`the devnet exited:\n${out}`)));
+  });
+  expect(out).toMatch(/^GENUINE: .*\n\n.*unit1/m);
+}
+
+beforeAll(async () => {
+  await user.start();
+  const portBase = await claimPorts();
+  await startDevnet(portBase);
+  url = `http://127.0.0.1:${portBase + 2}`;
+  proxy = await ByzantineProxy.start(url);
+  buyer = must(readdirSync(join(home, "keys")).find((it) => it.startsWith("cy-")), "the buyer's key").replace(".json", "");
+  const seals = rowsOf(await asBuyer(url, "seal", "list", "--json"));
+  hinges = readdirSync(join(home, "chips")).map((file) => {
+    const chip = join(home, "chips", file);
+    const { uid } = JSON.parse(readFileSync(chip, "utf8"));
+    const { id: seal, unit } = seals.find((it) => it.uid === uid);
+    return { unit, seal, chip };
+  });
+});
+
+afterAll(async () => {
+  await proxy?.stop();
+  // SIGKILL would leave the devnet's node process running.
+  if (devnet.kill("SIGINT")) await once(devnet, "close");
+  await user.stop();
+});
+
+const hinge = (index: number) => must(hinges[index], "a hinge");
+
+test("N-163 anyone can verify a unit and its digital thread without a key, and sees no owner", async () => {
+  const { unit, seal } = hinge(0);
+  for (const command of [`unit verify ${unit}`, `unit verify ${seal}`, `unit show ${unit}`, `unit thread ${unit}`, `seal show ${seal}`]) {
+    const { code, out } = await anonymously(url, ...command.split(" "));
+    expect({ command, code, out }).toEqual({ command, code: EXIT.ok, out: expect.stringMatching(/^GENUINE/) });
+    expect(out).not.toMatch(/owner|Cy /);
+  }
+  expect((await asBuyer(url, "unit", "thread", unit)).out).toContain("unit.paid  owner Cy");
+  const untrusted = await user.run("--node", url, "unit", "verify", unit);
+  expect(untrusted).toMatchObject({ code: EXIT.notGenuine, out: expect.stringMatching(/^UNVERIFIED/) });
+  expect(untrusted.err).toContain("--trust");
+});
+
+test("N-162 another chip does not pass for a genuine seal, whatever the node says about the proof", async () => {
+  const fake = { ...hinge(2), chip: hinge(0).chip };
+  expect(await prove(url, fake)).toMatchObject({ code: EXIT.notGenuine, out: expect.stringMatching(/^UNVERIFIED.*PROOF_INVALID/s) });
+  // The replays then claim the success of the real chip's proof.
+  proxy.forget();
+  expect((await prove(proxy.url, hinge(2))).code).toBe(EXIT.ok);
+  await prove(proxy.url, fake);
+  const attacks = proxy.attacks().filter(({ name }) => /: (replay|omit the response|say ok)/.test(name));
+  expect(attacks.map((it) => it.name)).toContain("POST /v1/transactions: say ok in status");
+  for (const attack of attacks) {
+    const argv = ["--home", home, "--node", proxy.url, "chip", "prove", fake.chip, "--seal", fake.seal, "--as", buyer];
+    const { code, out } = await proxy.under(attack, (interrupted) => user.runIn({ interrupted }, ...argv), 2);
+    expect(code, attack.name).not.toBe(EXIT.ok);
+    expect(out, attack.name).not.toContain("GENUINE");
+  }
+});
+
+test("N-123 no altered, omitted or replayed response changes a verified digital thread", async () => {
+  const unit = parseId("unit", hinge(0).unit);
+  const read = async () => {
+    const { api, light } = connect(proxy.url);
+    const { height: _, ...thread } = await readThread(api, light, unit);
+    return thread;
+  };
+  proxy.forget();
+  const before = await read();
+  expect((await prove(url, hinge(0))).code).toBe(EXIT.ok);
+  const honest = await read();
+  expect(honest.items).toHaveLength(before.items.length + 1);
+  let rejected = 0;
+  for (const attack of proxy.attacks()) {
+    const thread = await proxy.under(attack, read).catch(() => void rejected++);
+    if (thread !== undefined) expect(thread, attack.name).toEqual(honest);
+  }
+  expect(rejected).toBeGreaterThan(50);
+});
+
+test("N-163 once a copied chip is proved, every command reports a suspected clone first", async () => {
+  const original = hinge(0);
+  const { unit, seal } = original;
+  const copy = copyOf(original);
+  const [first] = rowsOf(await prove(url, original, "--json"));
+  expect(first).toMatchObject({ authenticity: { result: "genuine", isPresent: true }, status: "ok" });
+  const alarm = expect.stringMatching(/^SUSPECTED CLONE\n/);
+  expect(await prove(url, copy)).toMatchObject({ code: EXIT.notGenuine, out: alarm });
+  expect(await prove(url, original)).toMatchObject({ code: EXIT.notGenuine, out: alarm });
+  expect(await anonymously(url, "unit", "verify", unit)).toMatchObject({ code: EXIT.notGenuine, out: alarm });
+  for (const command of [`unit verify ${seal}`, `unit show ${unit}`, `unit thread ${unit}`, `seal show ${seal}`]) {
+    expect((await asBuyer(url, ...command.split(" "))).out, command).toEqual(alarm);
+    const { out } = await asBuyer(url, ...command.split(" "), "--json");
+    expect(out, command).toMatch(/^\{"authenticity":\{"result":"suspected clone"/);
+  }
+  expect((await asBuyer(url, "unit", "list")).out).toMatch(new RegExp(`^suspected clone +${unit}`, "m"));
+  expect((await asBuyer(url, "seal", "list")).out).toMatch(new RegExp(`^suspected clone +${seal}`, "m"));
+});
+
+test("N-161 N-162 no altered, omitted or replayed response makes a cloned seal genuine", async () => {
+  const original = hinge(1);
+  const [unit, seal] = [parseId("unit", original.unit), parseId("seal", original.seal)];
+  const resultOf = async () => (await verifyAuthenticity(connect(proxy.url).light, { unit })).result;
+  const copy = copyOf(original);
+  // Record the responses from before the clone is known, so that the attacks can replay them.
+  expect((await prove(url, original)).code).toBe(EXIT.ok);
+  proxy.forget();
+  expect(await resultOf()).toBe("genuine");
+  const cache = new Map<string, Response>();
+  const replay: Fetch = async (address, init) => {
+    const response = cache.get(address) ?? (await fetch(address, init));
+    cache.set(address, response);
+    return response.clone();
+  };
+  expect((await verifyAuthenticity(connect(url, { fetch: replay }).light, { seal })).result).toBe("genuine");
+
+  const [{ height }] = rowsOf(await prove(url, copy, "--json"));
+  const results = new Set<string>();
+  for (const attack of proxy.attacks()) results.add(await proxy.under(attack, resultOf));
+  expect([...results].sort()).toEqual(["suspected clone", "unverified"]);
+
+  // A node that replays the whole earlier state fails against the height of the proof, and against the clock.
+  const challenge = { kind: "executed", height } as const;
+  const afterProof = await verifyAuthenticity(connect(url, { fetch: replay }).light, { seal, challenge });
+  const later = connect(url, { fetch: replay, now: () => Date.now() + 181_000 });
+  expect([afterProof.result, (await verifyAuthenticity(later.light, { seal })).result]).toEqual(["unverified", "unverified"]);
+});
