@@ -3,7 +3,14 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { copyFileSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Api, type Fetch, LightClient, readThread, trustGenesis, verifyAuthenticity } from "@touchmark/client";
+import {
+  Api,
+  type Fetch,
+  LightClient,
+  readThread,
+  trustGenesis,
+  verifyAuthenticity,
+} from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -48,10 +55,10 @@ function rowsOf({ out }: { readonly out: string }) {
   return out.split("\n").flatMap((it) => (it === "" ? [] : [JSON.parse(it)]));
 }
 
-function copyOf(hinge: Hinge): Hinge {
-  const chip = `${hinge.chip}.copy`;
-  copyFileSync(hinge.chip, chip);
-  return { ...hinge, chip };
+function copyOf(original: Hinge): Hinge {
+  const chip = `${original.chip}.copy`;
+  copyFileSync(original.chip, chip);
+  return { ...original, chip };
 }
 
 function connect(node: string, options: { readonly fetch?: Fetch; readonly now?: () => number } = {}) {
@@ -85,7 +92,10 @@ beforeAll(async () => {
   await startDevnet(portBase);
   url = `http://127.0.0.1:${portBase + 2}`;
   proxy = await ByzantineProxy.start(url);
-  buyer = must(readdirSync(join(home, "keys")).find((it) => it.startsWith("cy-")), "the buyer's key").replace(".json", "");
+  buyer = must(
+    readdirSync(join(home, "keys")).find((it) => it.startsWith("cy-")),
+    "the buyer's key",
+  ).replace(".json", "");
   const seals = rowsOf(await asBuyer(url, "seal", "list", "--json"));
   hinges = readdirSync(join(home, "chips")).map((file) => {
     const chip = join(home, "chips", file);
@@ -106,9 +116,19 @@ const hinge = (index: number) => must(hinges[index], "a hinge");
 
 test("N-163 anyone can verify a unit and its digital thread without a key, and sees no owner", async () => {
   const { unit, seal } = hinge(0);
-  for (const command of [`unit verify ${unit}`, `unit verify ${seal}`, `unit show ${unit}`, `unit thread ${unit}`, `seal show ${seal}`]) {
+  for (const command of [
+    `unit verify ${unit}`,
+    `unit verify ${seal}`,
+    `unit show ${unit}`,
+    `unit thread ${unit}`,
+    `seal show ${seal}`,
+  ]) {
     const { code, out } = await anonymously(url, ...command.split(" "));
-    expect({ command, code, out }).toEqual({ command, code: EXIT.ok, out: expect.stringMatching(/^GENUINE/) });
+    expect({ command, code, out }).toEqual({
+      command,
+      code: EXIT.ok,
+      out: expect.stringMatching(/^GENUINE/),
+    });
     expect(out).not.toMatch(/owner|Cy /);
   }
   expect((await asBuyer(url, "unit", "thread", unit)).out).toContain("unit.paid  owner Cy");
@@ -119,7 +139,10 @@ test("N-163 anyone can verify a unit and its digital thread without a key, and s
 
 test("N-162 another chip does not pass for a genuine seal, whatever the node says about the proof", async () => {
   const fake = { ...hinge(2), chip: hinge(0).chip };
-  expect(await prove(url, fake)).toMatchObject({ code: EXIT.notGenuine, out: expect.stringMatching(/^UNVERIFIED.*PROOF_INVALID/s) });
+  expect(await prove(url, fake)).toMatchObject({
+    code: EXIT.notGenuine,
+    out: expect.stringMatching(/^UNVERIFIED.*PROOF_INVALID/s),
+  });
   // The replays then claim the success of the real chip's proof.
   proxy.forget();
   expect((await prove(proxy.url, hinge(2))).code).toBe(EXIT.ok);
@@ -127,11 +150,35 @@ test("N-162 another chip does not pass for a genuine seal, whatever the node say
   const attacks = proxy.attacks().filter(({ name }) => /: (replay|omit the response|say ok)/.test(name));
   expect(attacks.map((it) => it.name)).toContain("POST /v1/transactions: say ok in status");
   for (const attack of attacks) {
-    const argv = ["--home", home, "--node", proxy.url, "chip", "prove", fake.chip, "--seal", fake.seal, "--as", buyer];
+    const argv = [
+      "--home",
+      home,
+      "--node",
+      proxy.url,
+      "chip",
+      "prove",
+      fake.chip,
+      "--seal",
+      fake.seal,
+      "--as",
+      buyer,
+    ];
     const { code, out } = await proxy.under(attack, (interrupted) => user.runIn({ interrupted }, ...argv), 2);
     expect(code, attack.name).not.toBe(EXIT.ok);
     expect(out, attack.name).not.toContain("GENUINE");
   }
+});
+
+test("N-162 repeating a proof with an idempotency key does not show that the chip is present", async () => {
+  const signed = (await prove(url, hinge(2), "--dry-run")).out;
+  const [{ ops }] = rowsOf(await user.runIn({ input: signed }, "tx", "decode", "-", "--json"));
+  const { kind, ...fields } = ops[0];
+  const pairs = Object.entries(fields).map(
+    ([name, it]) => `${name}=${typeof it === "string" ? it : JSON.stringify(it)}`,
+  );
+  const submit = () => asBuyer(url, "op", kind, ...pairs, "--once", "scan");
+  expect(await submit()).toMatchObject({ code: EXIT.ok, out: expect.stringMatching(/^GENUINE/) });
+  expect(await submit()).toMatchObject({ code: EXIT.notGenuine, out: expect.stringMatching(/^UNVERIFIED/) });
 });
 
 test("N-123 no altered, omitted or replayed response changes a verified digital thread", async () => {
@@ -164,7 +211,12 @@ test("N-163 once a copied chip is proved, every command reports a suspected clon
   expect(await prove(url, copy)).toMatchObject({ code: EXIT.notGenuine, out: alarm });
   expect(await prove(url, original)).toMatchObject({ code: EXIT.notGenuine, out: alarm });
   expect(await anonymously(url, "unit", "verify", unit)).toMatchObject({ code: EXIT.notGenuine, out: alarm });
-  for (const command of [`unit verify ${seal}`, `unit show ${unit}`, `unit thread ${unit}`, `seal show ${seal}`]) {
+  for (const command of [
+    `unit verify ${seal}`,
+    `unit show ${unit}`,
+    `unit thread ${unit}`,
+    `seal show ${seal}`,
+  ]) {
     expect((await asBuyer(url, ...command.split(" "))).out, command).toEqual(alarm);
     const { out } = await asBuyer(url, ...command.split(" "), "--json");
     expect(out, command).toMatch(/^\{"authenticity":\{"result":"suspected clone"/);
@@ -199,5 +251,8 @@ test("N-161 N-162 no altered, omitted or replayed response makes a cloned seal g
   const challenge = { kind: "executed", height } as const;
   const afterProof = await verifyAuthenticity(connect(url, { fetch: replay }).light, { seal, challenge });
   const later = connect(url, { fetch: replay, now: () => Date.now() + 181_000 });
-  expect([afterProof.result, (await verifyAuthenticity(later.light, { seal })).result]).toEqual(["unverified", "unverified"]);
+  expect([afterProof.result, (await verifyAuthenticity(later.light, { seal })).result]).toEqual([
+    "unverified",
+    "unverified",
+  ]);
 });

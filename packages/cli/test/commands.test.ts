@@ -260,7 +260,11 @@ describe("N-97 chips", () => {
     const bound = await user.runIn({ input: (await user.run(...bind)).out }, "tx", "decode", "-");
     expect(bound.out).toContain("seal.bind");
     const prove = ["chip", "prove", file, "--seal", seal, ...as];
-    expect(await user.run(...prove)).toMatchObject({ code: EXIT.ok, err: "" });
+    const unverified = {
+      code: EXIT.notGenuine,
+      out: expect.stringMatching(/^UNVERIFIED.*recorded \(not verified\)/s),
+    };
+    expect(await user.run(...prove)).toMatchObject(unverified);
     expect(JSON.parse((await user.run("chip", "show", file, "--json")).out).counter).toBe(3);
     expect(await user.run(...prove, "--purpose", "receive")).toMatchObject({ code: EXIT.usage });
     expect(await user.run("chip", "prove", file, "--seal", unit, ...as)).toMatchObject({ code: EXIT.usage });

@@ -3,7 +3,7 @@ import { ChipFile } from "@touchmark/client/native";
 import { type Command, Option } from "commander";
 import { usageError } from "../common/errors.ts";
 import { parseId, requiredOption, withExample } from "../common/flags.ts";
-import type { SessionOf } from "../common/session.ts";
+import type { Session, SessionOf } from "../common/session.ts";
 import { resolveActor, type SubmitFlags, signAndSubmit, withTransactionFlags } from "./operations.ts";
 
 /** N-97: commands for software chips, which are files that simulate the secure chip in a seal. */
@@ -57,6 +57,15 @@ function purposeOf({ purpose, order }: ProveOptions): Parameters<typeof proveSea
   return { kind: "receive", order: parseId("ordr", order) };
 }
 
+/** Prefers the proven ledger head, which needs no sign-in. */
+async function latestBlock(session: Session) {
+  const light = await session.light();
+  if (light !== undefined) return (await light.readHead()).header;
+  const [latest] = (await session.api.blocks({ limit: 1 })).items;
+  if (latest !== undefined) return latest;
+  throw usageError("the chain has no blocks yet", "Submit any transaction, then try again.");
+}
+
 export function addChipCommands(program: Command, sessionOf: SessionOf): void {
   const chip = program.command("chip").description("Manage software chips and use them as seals");
   addFileCommands(chip, sessionOf);
@@ -86,7 +95,10 @@ export function addChipCommands(program: Command, sessionOf: SessionOf): void {
     });
   withExample(bind, "chip bind chip.json --seal seal1… --unit unit1… --slot lid");
   const prove = withTransactionFlags(chip.command("prove <file>"))
-    .description("Prove a seal's presence by signing a challenge from the latest block")
+    .summary("Challenge a seal's chip and check whether its unit is genuine")
+    .description(
+      "Have the chip sign a challenge from the latest block, submit the proof and check the unit. Exits with code 11 unless the result is genuine.",
+    )
     .addOption(requiredOption("--seal <id>", "Id of the seal (seal1…)"))
     .addOption(
       new Option("--purpose <purpose>", "Purpose of the proof")
@@ -99,10 +111,7 @@ export function addChipCommands(program: Command, sessionOf: SessionOf): void {
       const seal = parseId("seal", options.seal);
       const purpose = purposeOf(options);
       const { chainId, by } = await resolveActor(session, options);
-      const [latest] = (await session.api.blocks({ limit: 1 })).items;
-      if (latest === undefined)
-        throw usageError("the chain has no blocks yet", "Submit any transaction, then try again.");
-      const { height, blockHash: block } = latest;
+      const { height, blockHash: block } = await latestBlock(session);
       const challenge = { seal, height: Height.of(height), block, by, purpose };
       await signAndSubmit(session, await proveSeal(chainId, await ChipFile.open(file), challenge), options);
     });

@@ -3,7 +3,7 @@ import {
   describeEntry,
   ENTITIES,
   isListed,
-  LightClient,
+  type LightClient,
   type ListedEntity,
   MANIFESTS,
   pageOf,
@@ -65,8 +65,7 @@ function addShow(
 
 async function showEntry(session: Session, id: string, key: Uint8Array): Promise<void> {
   const { api, out, isJson } = session;
-  const trusted = await session.trusted();
-  const light = trusted && new LightClient(api, trusted);
+  const light = await session.light();
   const read = async (at: Uint8Array) => {
     const entry = await (light === undefined ? api.proof(at) : light.readEntry(at));
     return { height: entry.height, record: describeEntry(at, entry.value).record, isPublicPart: at !== key };
@@ -83,7 +82,7 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
       `${id} not found`,
       "Check the id, and that you are using the right network.",
     );
-  const isProven = trusted !== undefined;
+  const isProven = light !== undefined;
   const subject = parseSubject(id);
   const authenticity = subject && (await verifyAuthenticity(light, subject));
   if (isJson)
@@ -156,14 +155,17 @@ function addList(noun: Command, entity: ListedEntity, sessionOf: SessionOf): voi
     const count = parseInteger("--limit", limit, 1, LIMIT_MAX);
     const page = toJson(pageOf(recordOf(entity)), await api.list(entity, { ...query, limit: count }));
     const hasAuthenticity = name === "unit" || name === "seal";
-    const trusted = hasAuthenticity ? await session.trusted() : undefined;
-    const light = trusted && new LightClient(api, trusted);
+    const light = hasAuthenticity ? await session.light() : undefined;
     const rows: Row[] = [];
     for (const { id, record } of rowsOf(page))
       rows.push(await withAuthenticity(light, { id, ...objectOf(record) }));
     const { next } = objectOf(page);
     out.list([...(hasAuthenticity ? ["authenticity"] : []), "id", ...columns], rows, `No ${path} found.`);
-    out.unproven(`\`touchmark ${name} show ID\` verifies a record.`);
+    if (light !== undefined)
+      out.note(
+        "Only the authenticity and the public fields are verified. `touchmark unit verify ID` gives the reasons.",
+      );
+    else out.unproven(`\`touchmark ${name} show ID\` verifies a record.`);
     if (typeof next !== "string") return;
     if (isJson) out.record({ next });
     else out.note(`More results are available: --after ${next}`);

@@ -28,6 +28,7 @@ import {
 } from "../common/flags.ts";
 import { Journal } from "../common/journal.ts";
 import { printOutcome, settle } from "../common/outcomes.ts";
+import { printProofOutcome } from "../common/proof-outcome.ts";
 import type { Session, SessionOf } from "../common/session.ts";
 import { describeNoun } from "./nouns.ts";
 
@@ -135,7 +136,8 @@ export async function signAndSubmit(
     submitOptions,
   );
   try {
-    printOutcome(session, outcome);
+    if (op.kind === "seal.prove") await printProofOutcome(session, op.seal, outcome);
+    else printOutcome(session, outcome);
   } finally {
     // After the output, so that a crash in between makes the next run report this outcome again.
     if (once === undefined) await settle(session, fingerprint, outcome);

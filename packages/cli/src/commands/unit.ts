@@ -1,5 +1,5 @@
 /** N-123, N-163: the commands that check a unit. They read only public records, so they need no key. */
-import { LightClient, verifyAuthenticity } from "@touchmark/client";
+import { verifyAuthenticity } from "@touchmark/client";
 import type { Command } from "commander";
 import {
   authenticityJson,
@@ -29,11 +29,7 @@ export function addUnitCommands(program: Command, sessionOf: SessionOf): void {
           `invalid id ${JSON.stringify(text)}`,
           "Expected an id that starts with unit1 or seal1.",
         );
-      const trusted = await session.trusted();
-      const authenticity = await verifyAuthenticity(
-        trusted && new LightClient(session.api, trusted),
-        subject,
-      );
+      const authenticity = await verifyAuthenticity(await session.light(), subject);
       if (session.isJson) session.out.record({ authenticity: authenticityJson(authenticity) });
       session.out.note(...authenticityLines(authenticity), ...scopeLines(authenticity));
       requireGenuine(authenticity);

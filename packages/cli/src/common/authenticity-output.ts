@@ -64,15 +64,17 @@ export function scopeLines({
 }
 
 const ADVICE: Readonly<Partial<Record<Authenticity["reasons"][number]["code"], string>>> = {
+  CHALLENGE_FAILED: "Scan the chip again. If the ledger refuses the proof again, do not accept the item.",
   NO_GENESIS: "Pass the network's genesis file with --trust GENESIS.",
   NOT_PROVEN: "Check the genesis file, or choose another node with --node URL.",
   NOT_FOUND: "Check the id, and that you are using the right network.",
 };
 
 /** Gives the command a non-zero exit code unless the result is genuine. */
-export function requireGenuine({ result, reasons: [reason] }: Authenticity): void {
-  if (reason === undefined) return;
-  const advice =
-    ADVICE[reason.code] ?? "Do not accept the item as genuine. Contact its maker or the seal's issuer.";
+export function requireGenuine({ result, reasons }: Authenticity): void {
+  if (result === "genuine") return;
+  // The reason that ended the check comes last.
+  const fixes = result === "unverified" ? reasons.flatMap((it) => ADVICE[it.code] ?? []) : [];
+  const advice = fixes.at(-1) ?? "Do not accept the item as genuine. Contact its maker or the seal's issuer.";
   throw new CliError("NOT_GENUINE", EXIT.notGenuine, `the result is "${result}"`, advice);
 }
