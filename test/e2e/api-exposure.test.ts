@@ -3,7 +3,6 @@ import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { API_LIMITS } from "../../packages/node/src/api/limits.ts";
 import { issueCertificate } from "../../packages/node/test/api/certificate.ts";
 import {
   openRaw,
@@ -17,6 +16,7 @@ import { claimPorts } from "../support/ports.ts";
 const CLI = join(import.meta.dirname, "../../packages/cli/src/main.ts");
 const [ATTACKER, CUSTOMER] = ["127.0.0.2", "127.0.0.3"];
 const FLOOD = 5_000;
+const CONNECTIONS_PER_ADDRESS = 640;
 /** Below the listen backlog, so that the kernel drops no connection attempt. */
 const WAVE = 250;
 const EVENTUALLY = { timeout: 120_000 };
@@ -72,7 +72,7 @@ test.each([
     if (start !== "") for (const { socket } of open()) socket.write("x");
     expect(await customerStatus(i)).toBe(200);
   }
-  await expect.poll(() => open().length, EVENTUALLY).toBeLessThanOrEqual(API_LIMITS.connectionsPerClient);
+  await expect.poll(() => open().length, EVENTUALLY).toBeLessThanOrEqual(CONNECTIONS_PER_ADDRESS);
   expect(await customerStatus(i)).toBe(200);
   expect(network.errorsOf(i)).toEqual([]);
 });

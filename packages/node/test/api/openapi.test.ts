@@ -157,6 +157,8 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
       `/v1/designs/${idToText("dsgn", toId("dsgn", new Uint8Array(20)))}/offer`,
       404,
     ),
+    get("/v1/auth/challenge", "/v1/auth/challenge"),
+    { route: "POST /v1/auth/token", path: "/v1/auth/token", status: 400, body: Uint8Array.of(1) },
     get("/v1/status", "/v1/status"),
     get("/v1/status", "/v1/status?full", 400),
     get("/v1/validators", "/v1/validators"),
