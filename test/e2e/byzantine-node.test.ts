@@ -235,8 +235,9 @@ test("N-159 under every attack, a CLI read either prints the proven truth or fai
     await run(line);
     await node.advance(600);
     await node.node.loop.commit([node.sign(node.transfer(1)).bytes]);
-    const truth = verifiedPart((await run(line)).out);
-    expect(truth, line).toBeDefined();
+    const honest = await run(line);
+    const truth = verifiedPart(honest.out);
+    expect(truth, `${line}: ${honest.err}`).toBeDefined();
     for (const attack of outsideProofs(proxy.attacks()).filter(
       ({ name }) => !/ (transaction|timestamps)\./.test(name),
     )) {

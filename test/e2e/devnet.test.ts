@@ -229,7 +229,8 @@ test("N-124 a payment with an idempotency key is made once, however often the co
   const { accounts } = JSON.parse(readFileSync(join(home, "devnet.json"), "utf8"));
   const first = await inProcess(...pay, "--to", accounts.dave, "--json");
   expect(first).toMatchObject({ code: 0, err: "" });
-  expect(await inProcess(...pay, "--to", accounts.dave, "--json")).toEqual(first);
+  const again = await inProcess(...pay, "--to", accounts.dave, "--json");
+  expect(JSON.parse(again.out)).toEqual({ ...JSON.parse(first.out), isProven: true, isResent: true });
   expect((await inProcess(...pay, "--to", accounts.alice)).err).toContain("a different request");
 });
 

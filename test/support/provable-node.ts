@@ -25,6 +25,7 @@ import {
   startNode,
   type TestNode,
   type TestNodeOptions,
+  txidOf,
 } from "../../packages/node/test/api/node.ts";
 import { signerOf, validatorName } from "../../packages/node/test/execution/test-chain.ts";
 
@@ -74,6 +75,9 @@ export class ProvableNode {
       return Promise.resolve();
     };
     loop.submitOverride = (bytes) => {
+      const txid = txidOf(bytes);
+      // O-2: consensus orders a txid at most once.
+      if (chain.receipt(txid) !== undefined) return { status: "received", txid };
       const isOpen = provable.accepts && (validUntilOf(bytes) ?? 0n) >= loop.builder.nextTime;
       return isOpen ? undefined : { status: "rejected", code: "OUTSIDE_WINDOW" };
     };

@@ -1,15 +1,7 @@
-import {
-  type Api,
-  ApiError,
-  bytesToHex,
-  Duration,
-  type Id,
-  MILLISECOND,
-  MINUTE,
-  OPS_MAX,
-} from "@touchmark/client";
+import { bytesToHex, Duration, type Id, MILLISECOND, MINUTE, OPS_MAX } from "@touchmark/client";
 import type { Command } from "commander";
-import { EXIT, usageError } from "../common/errors.ts";
+import { accountOfKey } from "../common/accounts.ts";
+import { EXIT, toCliError, usageError } from "../common/errors.ts";
 import { parseDuration, parseInteger, requiredOption, withExample } from "../common/flags.ts";
 import type { Session, SessionOf } from "../common/session.ts";
 import type { Latencies } from "../load/latencies.ts";
@@ -34,20 +26,22 @@ const [RATE_MAX, SECONDS_MAX] = [100_000, 604_800];
 const LATENCY_MAX = Duration.of(10n * MINUTE);
 
 /** Undefined if the key has no account on this network. */
-async function accountOf(api: Api, publicKey: string): Promise<Id<"acct"> | undefined> {
+async function accountOf(session: Session, publicKey: string): Promise<Id<"acct"> | undefined> {
   try {
-    return (await api.participant(Buffer.from(publicKey, "hex"))).id;
+    // These accounts receive the payments, so a node must not be able to choose them.
+    return await accountOfKey(session, Buffer.from(publicKey, "hex"));
   } catch (error) {
-    if (error instanceof ApiError && error.status === 404) return undefined;
+    if (toCliError(error)?.exit === EXIT.notFound) return undefined;
     throw error;
   }
 }
 
-async function loadParties({ keys, api, io }: Session, names: string | undefined): Promise<readonly Party[]> {
+async function loadParties(session: Session, names: string | undefined): Promise<readonly Party[]> {
+  const { keys, io } = session;
   const parties = new Map<string, Party>();
   // Sequential, because each key may prompt for its passphrase.
   for (const name of new Set(names?.split(",") ?? keys.names())) {
-    const id = await accountOf(api, await keys.publicKey(name));
+    const id = await accountOf(session, await keys.publicKey(name));
     if (id !== undefined) parties.set(bytesToHex(id), { name, id, key: await keys.read(name) });
     else if (names === undefined) io.err(`Skipping key ${name}: it has no account on this network.\n`);
     else
@@ -139,6 +133,7 @@ function printReport({ out }: Session, run: LoadRun, missed: readonly string[]):
     out.note(`${action}:`);
     for (const line of latencies.render()) out.note(line);
   }
+  out.unproven();
   for (const line of missed) out.note(`MISSED: ${line}`);
 }
 

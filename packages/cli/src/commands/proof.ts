@@ -1,4 +1,4 @@
-import { fetchProof, parseEntryKey, verifyProofFile } from "@touchmark/client";
+import { ClientError, fetchProof, parseEntryKey, verifyProofFile } from "@touchmark/client";
 import type { Command } from "commander";
 import { usageError } from "../common/errors.ts";
 import { readJson } from "../common/files.ts";
@@ -22,9 +22,16 @@ export function addProofCommands(program: Command, sessionOf: SessionOf): void {
       const { api } = session;
       const trusted = await session.trusted();
       const chainId = trusted?.chainId ?? (await api.status()).chainId;
+      const head = await (await session.light())?.readHead();
       const file = await fetchProof(api, chainId, key);
-      // Do not output a proof that would fail verification.
-      if (trusted !== undefined) verifyProofFile(trusted, file);
+      // Do not output a proof that would fail verification, or that the node has replayed (N-150).
+      const proven = trusted && verifyProofFile(trusted, file);
+      if (proven !== undefined && head !== undefined && proven.height < head.header.height)
+        throw new ClientError(
+          "STALE",
+          api.url,
+          `got height ${proven.height}, expected at least ${head.header.height}`,
+        );
       session.io.out(`${JSON.stringify(file)}\n`);
     });
   withExample(get, "proof get unit1… > unit.proof");

@@ -166,7 +166,7 @@ export class LightClient {
     throw this.stale(`its latest block is ${age} s old, and the maximum is ${max} s`);
   }
 
-  private isFresh(time: Nanos): boolean {
+  isFresh(time: Nanos): boolean {
     return this.ageMs(time) <= this.maxAgeMs;
   }
 

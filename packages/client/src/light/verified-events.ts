@@ -80,7 +80,7 @@ function startOf(height: number): Position {
 }
 
 class VerifiedFeed {
-  /** False while there are final blocks left to read. */
+  /** False while there may be final blocks left to read. */
   isAtEnd = false;
   private readonly options: VerifiedFeedOptions;
   private readonly cursor: ReturnType<typeof parseCursor>;
@@ -115,7 +115,7 @@ class VerifiedFeed {
       throw new ClientError("EVENTS_WITHHELD", api.url, `${withheld}`);
     if (withheld > 0) onWithheld?.(withheld);
     this.next = next;
-    this.isAtEnd = next.height > latest.height;
+    this.isAtEnd = next.height > latest.height && light.isFresh(latest.time);
     return events;
   }
 

@@ -1,12 +1,14 @@
 import { join } from "node:path";
 import { bytesToHex, decode, Height, isRejection, must, Prng, type Schema, SECOND } from "@touchmark/core";
+import { headerDigest, isInRange, ledgerHead, rangeOfHead, SINGLETON_KEY, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
+import { BlockProver } from "../../src/api/block-prover.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
 import { tables } from "../../src/execution/tables.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
 import { killRepeatedly } from "./crash.ts";
-import { archivedOf, batchOf, genesisOf, history, START } from "./test-chain.ts";
+import { archivedOf, batchOf, finalityOf, genesisOf, history, START } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";
 
 const GENESIS = genesisOf();
@@ -54,9 +56,14 @@ function heightsIn<K>(
 }
 
 const TABLES = [
-  ...[tables.blocks, tables.outcomes, tables.finalities, tables.archived].map((it) =>
-    heightsIn(it, (key) => key),
-  ),
+  ...[
+    tables.blocks,
+    tables.outcomes,
+    tables.finalities,
+    tables.archived,
+    tables.heads,
+    tables.receiptDigests,
+  ].map((it) => heightsIn(it, (key) => key)),
   ...[tables.bodies, tables.receipts].map((it) => heightsIn(it, ({ height }) => height)),
   heightsIn(tables.locations, (txid) => heightOfTxid.get(bytesToHex(txid))),
   heightsIn(tables.timestamps, ({ height }) => height),
@@ -128,4 +135,30 @@ test("N-49 pruning leaves the state unchanged, and a restart continues from it",
 
 test("N-49 an executor that is killed while pruning reaches the same state as an uninterrupted one", async () => {
   await killRepeatedly(join(temporaryDirectory(), "chain"), new Prng(13), 2, { retained: 20 });
+});
+
+test("N-151 a pruned node proves every block that it has, and reports the others as pruned", async () => {
+  const path = join(temporaryDirectory(), "chain");
+  const executor = await run(path, { pruneBelow: 38 });
+  const chain = await ChainReader.open(path);
+  const salts = executor.start.chain;
+  const key = storeKey(ledgerHead, SINGLETON_KEY);
+  const proof = executor.prove(key);
+  const finality = finalityOf(must(blocks.at(-1), "a block"), proof.stateRoot);
+  const prover = new BlockProver({ chain, salts }, { key, ...proof, finality });
+  const range = rangeOfHead(salts, must(chain.view.get(ledgerHead, SINGLETON_KEY), "the ledger head"));
+  expect(chain.first).toBe(38);
+  for (const { block } of blocks) {
+    const txid = block.transactions.at(-1)?.txid;
+    if (txid === undefined || block.height < chain.first) continue;
+    const { header, anchor } = prover.receipt(txid);
+    const claim = { index: block.height - 1, leaf: headerDigest(salts, header), path: anchor.path };
+    expect(isInRange(salts.hasher, range, claim), `height ${block.height}`).toBe(true);
+  }
+  const timeOf = (height: number) => must(blocks[height - 1], "a block").block.timersUntil;
+  expect(prover.heightBefore(timeOf(39))).toBe(38);
+  for (const prove of [() => prover.heightBefore(timeOf(38)), () => prover.txids(37)])
+    expect(prove).toThrow(expect.objectContaining({ code: "BLOCK_PRUNED" }));
+  await chain.close();
+  await executor.store.close();
 });

@@ -48,6 +48,9 @@ test("N-46 N-47 a node that was down for longer than blocks are kept syncs a sna
   for (const code of lagging.wrongChunks) expect(code).toBe("CHUNK_MALFORMED");
   const height = Math.min(...nodes.map((it) => it.height));
   for (const validator of nodes) expect(rootAt(validator, height)).toBe(rootAt(lagging, height));
+  // N-151: the synced node continues the mountain range from the peaks in the snapshot.
+  const heads = nodes.map((it) => must(it.thread?.reader.ledgerHead(Height.of(height)), "a ledger head"));
+  for (const head of heads) expect(head).toEqual(heads[0]);
   // Outcomes up to the snapshot's height are reported as absent.
   expect(lagging.thread?.reader.outcome(Height.of(must(lagging.fetched[0], "a height")))).toBe(undefined);
 });
