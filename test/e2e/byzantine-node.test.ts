@@ -227,9 +227,10 @@ test("N-156 concurrent commands with one key pay once, and the key fits no other
 test("N-159 under every attack, a CLI read either prints the proven truth or fails", async () => {
   const { node, proxy, run, ben, pay } = await startCli();
   const { txid } = JSON.parse((await run(`${pay}0000000 --json`)).out);
+  expect((await run("currency show USD")).code).toBe(EXIT.notFound);
   const lines = [`pay balance ${ben}`, "participant show ada", "currency show EUR", `tx get ${txid}`];
   // The receive timestamps that follow "Verified" are marked as the node's own report.
-  const verifiedPart = (out: string) => /^.*Verified/s.exec(out)?.[0];
+  const verifiedPart = (out: string) => /^.*verified/is.exec(out)?.[0];
   for (const line of lines) {
     proxy.forget();
     await run(line);

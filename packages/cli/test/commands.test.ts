@@ -270,3 +270,36 @@ describe("N-97 chips", () => {
     expect(await user.run("chip", "prove", file, "--seal", unit, ...as)).toMatchObject({ code: EXIT.usage });
   });
 });
+
+describe("N-156 the journal", () => {
+  test("N-156 an idempotency key fits one chip, although each run gets a new response from it", async () => {
+    await user.run("key", "new", "mine", PLAIN);
+    const provision = async (name: string) => {
+      const file = join(user.directory, name);
+      await user.run("chip", "new", file);
+      return await user.run("chip", "provision", file, "--for", ACCOUNT, "--once", "first-chip");
+    };
+    expect((await provision("a.json")).code).toBe(EXIT.ok);
+    expect((await provision("a.json")).out).toContain("An earlier run");
+    expect((await provision("b.json")).err).toContain("IDEMPOTENCY_KEY_REUSED");
+  });
+
+  test("N-156 a command with an unknown outcome is resent, also with a relative time, until it is forgotten", async () => {
+    await user.run("key", "new", "mine", PLAIN);
+    const parties = ["--releaser", ACCOUNT, "--payee", ACCOUNT];
+    const hold = ["pay", "hold", "--currency", "EUR", "--amount", "5", ...parties, "--until", "+1h"];
+    const interrupt = async () => {
+      expect((await user.runIn({ interrupted: AbortSignal.abort() }, ...hold)).code).toBe(EXIT.pending);
+      return JSON.parse((await user.run("tx", "pending", "--json")).out).txid;
+    };
+    const first = await interrupt();
+    expect(JSON.parse((await user.run(...hold, "--json")).out)).toMatchObject({
+      txid: first,
+      isResent: true,
+    });
+    const second = await interrupt();
+    expect(second).not.toBe(first);
+    expect((await user.run("tx", "forget", second)).code).toBe(EXIT.ok);
+    expect(JSON.parse((await user.run(...hold, "--json")).out).isResent).toBe(false);
+  });
+});

@@ -54,9 +54,9 @@ function addShow(
     .summary(`Show one ${name}`)
     .description("Show the current record. It is verified if a genesis is known (see --trust).")
     .action(async (id: string, _: object, self: Command) => {
-      const prefix = sample.slice(0, sample.indexOf("…"));
+      const prefix = sample.endsWith("…") ? sample.slice(0, -1) : "";
       const key = parseEntryKey(id);
-      if (key === undefined || (prefix !== "" && !id.startsWith(prefix)))
+      if (key === undefined || !id.startsWith(prefix))
         throw usageError(`invalid ${name} id ${id}`, `Expected a value like ${sample}.`);
       await showEntry(sessionOf(self), id, key);
     });
