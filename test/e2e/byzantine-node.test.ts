@@ -229,7 +229,7 @@ test("N-159 under every attack, a CLI read either prints the proven truth or fai
   const { txid } = JSON.parse((await run(`${pay}0000000 --json`)).out);
   expect((await run("currency show USD")).code).toBe(EXIT.notFound);
   const lines = [`pay balance ${ben}`, "participant show ada", "currency show EUR", `tx get ${txid}`];
-  // The receive timestamps that follow "Verified" are marked as the node's own report.
+  // What follows "Verified" is marked as the node's own report.
   const verifiedPart = (out: string) => /^.*verified/is.exec(out)?.[0];
   for (const line of lines) {
     proxy.forget();

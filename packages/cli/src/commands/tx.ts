@@ -132,14 +132,14 @@ export function addTransactionCommands(program: Command, sessionOf: SessionOf): 
         txid: text,
         status,
         height,
-        index,
         time: time?.toString(),
         code: failure?.code,
         reason: failure?.title,
       });
-      if (isProven) out.note("Verified. The receive timestamps below are the node's own report.");
+      if (isProven) out.note("Verified. The rest is the node's own report.");
       else if ((await session.trusted()) === undefined) out.verification(false);
       else out.unproven("`touchmark tx send` proves the outcome of a signed transaction.");
+      out.record({ index });
       const timestamps = response.timestamps.map(({ lane, timestamp }) => ({
         validator: bytesToHex(lane),
         timestamp: timestamp.toString(),
