@@ -13,13 +13,13 @@ import type { ChainBuilder } from "../execution/test-chain.ts";
 import { temporaryDirectory } from "../execution/threads.ts";
 import { hasAll, pay, startAll, submitToAll, type TestValidator, until } from "../execution/validators.ts";
 
-/** A home directory with only a genesis and an empty configuration. */
+/** A home directory with only a genesis and a configuration for public mode. */
 export function emptyHome(genesis: Uint8Array, home: string = join(temporaryDirectory(), "home")): string {
   const paths = homePaths(home);
   const value = decode(genesisSchema, genesis);
   mkdirSync(dirname(paths.config), { recursive: true });
   mkdirSync(paths.data, { recursive: true });
-  writeFileSync(paths.config, "");
+  writeFileSync(paths.config, '[api]\naccess = "public"\n');
   writeFileSync(
     paths.genesis,
     JSON.stringify(toJson(genesisSchema, must(isRejection(value) ? undefined : value, "a genesis"))),
