@@ -10,6 +10,7 @@ const { values, positionals } = parseArgs({
   options: {
     home: { type: "string" },
     genesis: { type: "string" },
+    "ledger-secret": { type: "string" },
     "validator-key": { type: "string" },
     peer: { type: "string", multiple: true },
     "port-base": { type: "string" },
