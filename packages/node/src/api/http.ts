@@ -30,11 +30,20 @@ interface HttpServerOptions extends HttpSettings {
   readonly onFailure: (error: unknown) => void;
 }
 
-export interface ClientAddress {
+interface RequestOrigin {
   /** An IPv4 address or an IPv6 /64 network. */
   readonly source: string;
   /** True for a loopback client that is not forwarding for another client. */
   readonly isLocal: boolean;
+  /** N-140: The name of this node that the client connected to. */
+  readonly host: string;
+}
+
+declare module "fastify" {
+  interface FastifyRequest {
+    /** Set before any hook or handler of a route runs. */
+    origin: RequestOrigin;
+  }
 }
 
 const TIMEOUT_CHECK_MS = 1_000;
@@ -74,6 +83,7 @@ export class HttpServer {
       frameworkErrors: onError,
     });
     this.app.setErrorHandler(onError);
+    this.app.decorateRequest("origin");
     this.app.addHook("preClose", (done) => {
       this.connections.closeAll();
       done();
@@ -95,7 +105,8 @@ export class HttpServer {
       });
     }
     server.app.addHook("onRequest", (request, _, done) => {
-      server.checkTarget(request);
+      request.origin = server.originOf(request);
+      if (request.is404) throw server.routingProblem(request);
       done();
     });
     return server;
@@ -119,27 +130,28 @@ export class HttpServer {
     return this.app.close();
   }
 
-  /** N-142: `request.ip` follows X-Forwarded-For through trusted proxies only. */
-  clientOf(request: FastifyRequest): ClientAddress {
-    const remote = request.socket.remoteAddress ?? "";
-    if (request.headers["x-forwarded-for"] === undefined)
-      return { source: sourceOf(remote), isLocal: isLoopback(normalizeAddress(remote)) };
-    const ip = this.isProxy(remote) ? request.ip : remote;
-    return { source: sourceOf(isIP(ip) === 0 ? remote : ip), isLocal: false };
-  }
-
-  /** Rejects unknown hosts and routes here, because Fastify's not-found handler runs after reading the body. */
-  private checkTarget(request: FastifyRequest): void {
-    const { headers, socket, url } = request;
+  /** Throws a `Problem` if the request is for a host name that is not this node's. */
+  private originOf(request: FastifyRequest): RequestOrigin {
+    const { headers, socket } = request;
+    const remote = socket.remoteAddress ?? "";
+    const claimsForwarding = headers["x-forwarded-for"] !== undefined;
+    const isForwarded = claimsForwarding && this.isProxy(remote);
     // N-140: X-Forwarded-Host is ignored, because many proxies pass on the client's own value.
     const host = hostNameOf(headers.host ?? "");
-    const isForwarded = headers["x-forwarded-for"] !== undefined && this.isProxy(socket.remoteAddress ?? "");
     if (!this.hosts.includes(host, isForwarded ? undefined : socket.localAddress))
       throw new Problem("HOST_NOT_ALLOWED", `"${host}" is not listed in api.hosts.`);
-    if (!request.is404) return;
+    // N-142: `request.ip` follows X-Forwarded-For through trusted proxies only.
+    const forwarded = isForwarded ? request.ip : undefined;
+    const source = sourceOf(forwarded === undefined || isIP(forwarded) === 0 ? remote : forwarded);
+    return { source, host, isLocal: !claimsForwarding && isLoopback(normalizeAddress(remote)) };
+  }
+
+  /** Used in a hook, because Fastify's not-found handler runs only after the body has been read. */
+  private routingProblem({ url, method: used }: FastifyRequest): Problem {
     const allowed = METHODS.filter((method) => this.app.findRoute({ method, url }) !== null);
-    if (allowed.length === 0) throw new Problem("ROUTE_NOT_FOUND", url.split("?")[0]);
-    throw new Problem("METHOD_NOT_ALLOWED", request.method, { allow: allowed.join(", ") });
+    return allowed.length === 0
+      ? new Problem("ROUTE_NOT_FOUND", url.split("?")[0])
+      : new Problem("METHOD_NOT_ALLOWED", used, { allow: allowed.join(", ") });
   }
 
   /** N-73, N-141: Every phase of a connection has a timeout. */

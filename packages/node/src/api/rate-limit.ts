@@ -1,7 +1,6 @@
 /** Request rates per client address. The size and concurrency limits are in limits.ts. */
 import rateLimit from "@fastify/rate-limit";
-import type { FastifyRequest } from "fastify";
-import type { HttpServer } from "./http.ts";
+import type { FastifyInstance, FastifyRequest } from "fastify";
 import { Problem } from "./problems.ts";
 import type { Route } from "./router.ts";
 
@@ -30,15 +29,14 @@ export type RateLimiter = (request: FastifyRequest, kind: RouteClass, cost: numb
 
 /** N-100: One counter per client address and route class. Returns undefined if the rate is 0 (no limit). */
 export async function createRateLimiter(
-  http: HttpServer,
+  app: FastifyInstance,
   readsPerSecond: number,
 ): Promise<RateLimiter | undefined> {
   if (readsPerSecond === 0) return undefined;
-  const { app } = http;
   await app.register(rateLimit, {
     global: false,
     timeWindow: WINDOW_SECONDS * 1_000,
-    keyGenerator: (request) => http.clientOf(request).source,
+    keyGenerator: (request) => request.origin.source,
   });
   const counterOf = (kind: RouteClass) => {
     const perSecond = Math.max(1, readsPerSecond * RATE_FACTORS[kind]);

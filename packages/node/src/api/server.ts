@@ -8,7 +8,6 @@ import { addRawBodyParser, bodyLimitOf, checkBodyHeaders, decodeBody } from "./b
 import type { AccessMode } from "./caller.ts";
 import { EventFeed } from "./event-feed.ts";
 import { FinalityTracker } from "./finality-tracker.ts";
-import { hostNameOf } from "./hosts.ts";
 import { HttpServer, type HttpSettings, SECURITY_HEADERS, sendText } from "./http.ts";
 import { API_LIMITS, type ApiLimits } from "./limits.ts";
 import type { ListenAddress, NodeLink } from "./node-link.ts";
@@ -88,7 +87,11 @@ export class ApiServer {
 
   static async start(options: ApiServerOptions): Promise<ApiServer> {
     const http = await HttpServer.create({ ...options, limits: options.limits ?? API_LIMITS });
-    const server = new ApiServer(options, http, await createRateLimiter(http, options.readsPerSecond ?? 0));
+    const server = new ApiServer(
+      options,
+      http,
+      await createRateLimiter(http.app, options.readsPerSecond ?? 0),
+    );
     server.addRoutes();
     await http.listen(options.listen);
     return server;
@@ -129,7 +132,7 @@ export class ApiServer {
 
   /** Runs before the body is read. It is not async, because the promises would slow down every request. */
   private admit(route: Route, request: FastifyRequest, done: HookHandlerDoneFunction): void {
-    const { source, isLocal } = this.http.clientOf(request);
+    const { source, isLocal } = request.origin;
     const proceed = (): void => {
       this.acquireSlot(route, request, source);
       done();
@@ -154,14 +157,14 @@ export class ApiServer {
   ): Promise<void> {
     const { headers } = request;
     const { authorization } = headers;
-    const { source, isLocal } = this.http.clientOf(request);
+    const { source, isLocal, host } = request.origin;
     const body = decodeBody(request.body, route.body);
     // N-100: Each transaction of a bulk submission counts as one request.
     if (!isLocal && Array.isArray(body))
       await this.rateLimiter?.(request, routeClassOf(route), body.length - 1);
     const client = {
       address: source,
-      host: hostNameOf(headers.host ?? ""),
+      host,
       caller: this.service.authenticator.authenticate(authorization),
       authorization,
       lastEventId: headers["last-event-id"]?.toString(),
