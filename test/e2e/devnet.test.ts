@@ -3,8 +3,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { must } from "@touchmark/core";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestUser } from "../../packages/cli/test/support/test-io.ts";
+import { ByzantineProxy } from "../support/byzantine-proxy.ts";
 import { claimPorts } from "../support/ports.ts";
 
 const TOUCHMARK = join(import.meta.dirname, "../../packages/cli/src/main.ts");
@@ -154,6 +156,16 @@ test("N-126 N-123 every listed entity can be shown with a proof, and a digital t
   expect(thread.out).toMatch(/├─ origin\n│ {2}├─ made by mia/);
   expect(thread.out).toContain("unit.paid  owner Cy");
   expect(JSON.parse((await inProcess("unit", "thread", id, "--json")).out).events).toHaveLength(8);
+});
+
+test("N-163 a node cannot list a genuine unit under another serial number", async () => {
+  const proxy = await ByzantineProxy.start(url);
+  onTestFinished(() => proxy.stop());
+  const list = () => inProcess("--node", proxy.url, "unit", "list", "--status", "LIVE", "--limit", "1");
+  const honest = await list();
+  expect(honest.out).toMatch(/^genuine +unit1/m);
+  const attack = proxy.attacks().find((it) => it.name === "GET /v1/units: alter items.0.record.serial");
+  expect(await proxy.under(must(attack, "the attack"), list)).toEqual(honest);
 });
 
 test("RP-1 the demo's maker has one completed order, one passed inspection and no record as a buyer", async () => {
