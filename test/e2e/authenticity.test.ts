@@ -11,16 +11,22 @@ import {
   trustGenesis,
   verifyAuthenticity,
 } from "@touchmark/client";
-import { must } from "@touchmark/core";
+import { type IdKind, idFromText, isRejection, must } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { EXIT } from "../../packages/cli/src/common/errors.ts";
-import { parseId } from "../../packages/cli/src/common/flags.ts";
 import { TestUser } from "../../packages/cli/test/support/test-io.ts";
 import { ByzantineProxy } from "../support/byzantine-proxy.ts";
 import { claimPorts } from "../support/ports.ts";
 
 const TOUCHMARK = join(import.meta.dirname, "../../packages/cli/src/main.ts");
+
+/** The documented exit codes. */
+const EXIT = { ok: 0, notGenuine: 11 };
+
+function parseId<Kind extends IdKind>(kind: Kind, text: string) {
+  const id = idFromText(kind, text);
+  return must(isRejection(id) ? undefined : id, `the id ${text}`);
+}
 
 interface Hinge {
   readonly unit: string;
