@@ -1,0 +1,35 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+import { claimPorts } from "../support/ports.ts";
+
+const TOUCHMARK = join(import.meta.dirname, "../../packages/cli/src/main.ts");
+
+export interface RunningDevnet {
+  /** The API of the first node. */
+  readonly url: string;
+  stop(): Promise<unknown>;
+}
+
+/** Starts a devnet of one validator in members mode, and waits for the demo that `flags` select. */
+export async function startMembersDevnet(home: string, ...flags: readonly string[]): Promise<RunningDevnet> {
+  const portBase = await claimPorts();
+  const fixed = ["--home", home, "--port-base", `${portBase}`, "--validators", "1", "--access", "members"];
+  const child = spawn(process.execPath, [TOUCHMARK, "devnet", ...fixed, ...flags], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
+  const ended = once(child, "close");
+  await new Promise<void>((resolve, reject) => {
+    let out = "";
+    child.stdout.setEncoding("utf8").on("data", (text: string) => {
+      out += text;
+      if (out.includes("Press Ctrl-C")) resolve();
+    });
+    void ended.then(() => reject(new Error(`the devnet exited:\n${out}`)));
+  });
+  // SIGKILL would leave the node running.
+  return {
+    url: `http://127.0.0.1:${portBase + 2}`,
+    stop: () => (child.kill("SIGINT") ? ended : Promise.resolve()),
+  };
+}

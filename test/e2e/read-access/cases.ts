@@ -1,0 +1,223 @@
+/** For each route: what each kind of caller must get, and the requests with which the crawl covers it. */
+import { parseEntryKey } from "@touchmark/client";
+import { bytesToHex, must, packList } from "@touchmark/core";
+import {
+  accountUsage,
+  balances,
+  designOffers,
+  publicJobs,
+  publicLots,
+  publicSeals,
+  publicUnits,
+  storeKey,
+} from "@touchmark/state";
+import { DESIGN_PRICE, idOf, PAYMENT, type World } from "./world.ts";
+
+/** The HTTP status, or `without` for a 200 whose body lacks the case's `evidence`. */
+type Cell = number | "without";
+/** As anonymous, an unrelated member, a party and the operator. */
+export type Row = readonly [Cell, Cell, Cell, Cell];
+
+const ANYONE: Row = [200, 200, 200, 200];
+const MEMBERS: Row = [401, 200, 200, 200];
+const OPERATOR_ONLY: Row = [401, 403, 403, 200];
+const PARTY_RECORD: Row = [401, 404, 200, 200];
+const PARTY_LIST: Row = [401, "without", 200, 200];
+const PARTY_KEY: Row = [401, 403, 200, 200];
+const FILTERED: Row = ["without", "without", 200, 200];
+
+export interface Case {
+  readonly expected: Row;
+  readonly party: string;
+  /** The path that the matrix requests. */
+  readonly path: string;
+  /** Text that a complete response contains. */
+  readonly evidence: string;
+  /** Further paths for the crawl. */
+  readonly more: readonly string[];
+  readonly init: RequestInit;
+}
+
+/** The party whose record the matrix reads, for each list of private records. */
+const PARTIES = {
+  lots: "mia",
+  licences: "mia",
+  orders: "ivo",
+  rfqs: "cy",
+  bids: "max",
+  jobs: "mia",
+  units: "cy",
+  seals: "cy",
+};
+const PUBLIC_LISTS = [
+  "participants",
+  "currencies",
+  "standards",
+  "accreditations",
+  "certificates",
+  "designs",
+  "versions",
+  "kits",
+];
+const MEMBER_LISTS = ["proposals", "machines", "programmes", "offers"];
+const WITHOUT_FILTERS = ["participants", "currencies", "proposals"];
+
+function caseOf(expected: Row, path: string, rest: Partial<Case> = {}): Case {
+  return { expected, path, party: "cy", evidence: "", more: [], init: {}, ...rest };
+}
+
+function post(body: Uint8Array): Partial<Case> {
+  return {
+    init: {
+      method: "POST",
+      body: Uint8Array.from(body),
+      headers: { "content-type": "application/octet-stream" },
+    },
+  };
+}
+
+function idsOf(world: World, path: string): readonly string[] {
+  return must(world.ids.get(path), path);
+}
+
+function firstOf(world: World, path: string): string {
+  return must(idsOf(world, path)[0], `a record in ${path}`);
+}
+
+/** The path in the latest state and at two past heights. */
+function atHeights({ height }: World, path: string): readonly string[] {
+  return [path, ...[0.6, 0.8].map((share) => `${path}?height=${Math.floor(share * height)}`)];
+}
+
+async function entityCases(world: World): Promise<readonly (readonly [string, Case])[]> {
+  const linked = [
+    ...["cy", "mia", "moe"].map((it) => world.account(it)),
+    ...["orders", "rfqs", "bids", "versions", "units"].map((it) => firstOf(world, it)),
+  ];
+  const bothRoutes = (name: string, id: string, party: string, [list, record]: readonly [Row, Row]) => {
+    const path = `/v1/${name}`;
+    const filters = WITHOUT_FILTERS.includes(name)
+      ? []
+      : [...linked.map((it) => `of=${it}`), "status=SETTLED"];
+    const records = idsOf(world, name).flatMap((it) => atHeights(world, `${path}/${it}`));
+    return [
+      [
+        `GET ${path}`,
+        caseOf(list, path, { party, evidence: id, more: filters.map((it) => `${path}?${it}`) }),
+      ],
+      [
+        `GET ${path}/{${name === "currencies" ? "code" : "id"}}`,
+        caseOf(record, `${path}/${id}`, { party, evidence: id, more: records }),
+      ],
+    ] as const;
+  };
+  const restricted = Object.entries(PARTIES).map(async ([name, party]) =>
+    bothRoutes(name, must((await world.list(name, party))[0], `${name} of ${party}`), party, [
+      PARTY_LIST,
+      PARTY_RECORD,
+    ]),
+  );
+  return [
+    ...PUBLIC_LISTS.flatMap((name) => bothRoutes(name, firstOf(world, name), "cy", [ANYONE, ANYONE])),
+    ...MEMBER_LISTS.flatMap((name) => bothRoutes(name, firstOf(world, name), "cy", [MEMBERS, MEMBERS])),
+    ...(await Promise.all(restricted)).flat(),
+  ];
+}
+
+export function balanceKeyOf(account: string): Uint8Array {
+  return storeKey(balances, { account: idOf("acct", account), currency: "EUR" });
+}
+
+export function proofPath(key: Uint8Array): string {
+  return `/v1/proofs/${bytesToHex(key)}`;
+}
+
+function provableKeys(world: World): readonly Uint8Array[] {
+  const each = (path: string, keyOf: (id: string) => Uint8Array) => idsOf(world, path).map(keyOf);
+  return [
+    ...[...world.ids.values()].flat().map((it) => must(parseEntryKey(it), it)),
+    ...each("participants", balanceKeyOf),
+    ...each("participants", (it) => storeKey(accountUsage, idOf("acct", it))),
+    ...each("designs", (it) => storeKey(designOffers, idOf("dsgn", it))),
+    ...each("units", (it) => storeKey(publicUnits, idOf("unit", it))),
+    ...each("seals", (it) => storeKey(publicSeals, idOf("seal", it))),
+    ...each("jobs", (it) => storeKey(publicJobs, idOf("job", it))),
+    ...each("lots", (it) => storeKey(publicLots, idOf("lot", it))),
+  ];
+}
+
+/** Keyed by method and path template. */
+export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> {
+  const cy = world.account("cy");
+  const { bytes, txid } = must(world.payment, "a payment");
+  const payment = { party: "bob", evidence: `"amount":${PAYMENT}` };
+  const heights = Array.from({ length: world.height }, (_, at) => at + 1);
+  const [design] = await world.list("designs", "ben");
+  const [unit] = await world.list("units", "cy");
+  const fixed = (expected: Row, ...paths: readonly string[]) =>
+    paths.map((it) => [`GET ${it}`, caseOf(expected, it)] as const);
+  return new Map([
+    ...(await entityCases(world)),
+    ...fixed(
+      ANYONE,
+      "/v1/auth/challenge",
+      "/v1/status",
+      "/v1/blocks",
+      "/v1/validators",
+      "/v1/validators/changes",
+    ),
+    ...fixed(ANYONE, "/v1/openapi.json", "/v1/problems", "/v1/proofs/txids"),
+    ...fixed(OPERATOR_ONLY, "/v1/peers", "/v1/clocks"),
+    ["GET /v1/problems/{code}", caseOf(ANYONE, "/v1/problems/ACCESS_DENIED")],
+    // Every caller gets as far as the body, which is malformed.
+    ["POST /v1/auth/token", caseOf([400, 400, 400, 400], "/v1/auth/token", post(Uint8Array.of(1)))],
+    ["POST /v1/transactions", caseOf(ANYONE, "/v1/transactions", post(bytes))],
+    ["POST /v1/transactions/batch", caseOf(ANYONE, "/v1/transactions/batch", post(packList([bytes])))],
+    [
+      "GET /v1/transactions/{txid}",
+      caseOf(FILTERED, `/v1/transactions/${bytesToHex(txid)}`, {
+        ...payment,
+        more: world.txids.map((it) => `/v1/transactions/${it}`),
+      }),
+    ],
+    [
+      "GET /v1/blocks/{height}",
+      caseOf(ANYONE, "/v1/blocks/1", { more: heights.map((it) => `/v1/blocks/${it}`) }),
+    ],
+    ["GET /v1/events", caseOf(FILTERED, "/v1/events?from=0.0", payment)],
+    [
+      "GET /v1/units/{id}/thread",
+      caseOf(FILTERED, `/v1/units/${unit}/thread`, {
+        evidence: cy,
+        more: idsOf(world, "units").map((it) => `/v1/units/${it}/thread`),
+      }),
+    ],
+    ["GET /v1/participants/{id}/reputation", caseOf(MEMBERS, `/v1/participants/${cy}/reputation`)],
+    [
+      "GET /v1/balances/{id}",
+      caseOf(PARTY_KEY, `/v1/balances/${cy}`, {
+        evidence: "free",
+        more: idsOf(world, "participants").flatMap((it) => atHeights(world, `/v1/balances/${it}`)),
+      }),
+    ],
+    [
+      "GET /v1/rfqs/{id}/best-price",
+      caseOf(PARTY_RECORD, `/v1/rfqs/${firstOf(world, "rfqs")}/best-price`, { party: "max" }),
+    ],
+    [
+      "GET /v1/designs/{id}/offer",
+      caseOf(PARTY_RECORD, `/v1/designs/${design}/offer`, { evidence: `${DESIGN_PRICE}` }),
+    ],
+    [
+      "GET /v1/proofs/{key}",
+      caseOf(PARTY_KEY, proofPath(balanceKeyOf(cy)), { more: provableKeys(world).map(proofPath) }),
+    ],
+    ["GET /v1/proofs/events", caseOf(FILTERED, "/v1/proofs/events?from=1", payment)],
+    [
+      "GET /v1/proofs/receipts/{txid}",
+      caseOf(ANYONE, `/v1/proofs/receipts/${bytesToHex(txid)}`, {
+        more: world.txids.map((it) => `/v1/proofs/receipts/${it}`),
+      }),
+    ],
+  ]);
+}

@@ -1,0 +1,186 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describeEntry } from "@touchmark/client";
+import { Amount, bytesToHex, type Digest, encode, hexToBytes, must, toDigest, toId } from "@touchmark/core";
+import { nativeHasher as hasher } from "@touchmark/core/native";
+import {
+  balances,
+  eventDigest,
+  eventSalt,
+  keyHashOf,
+  type LedgerSecret,
+  ledgerSecretFromText,
+  publicUnits,
+  registry,
+  storeKey,
+  toValueHash,
+  valueHashOf,
+  ZERO_SECRET,
+} from "@touchmark/state";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { ROUTES } from "../../../packages/node/src/api/routes/table.ts";
+import { leafDigest } from "../../../packages/state/src/merkle/digest.ts";
+import { entrySalt } from "../../../packages/state/src/merkle/entry-hasher.ts";
+import { balanceKeyOf, type Case, casesOf, proofPath } from "./cases.ts";
+import { ANONYMOUS, DESIGN_PRICE, idOf, OPERATOR, PAYMENT, World } from "./world.ts";
+
+/** Takes part in the payments demo only. */
+const UNRELATED = "dave";
+/** Bids 51.50 EUR and loses. */
+const RIVAL = "max";
+
+const CYS_BALANCE = 13_803;
+/** Private amounts in cents that the rival may not read either. */
+const DEAL_AMOUNTS = {
+  "the bids of Mia and Moe, and the order's price": 4_999,
+  "the escrow": 16_197,
+  "Mia's earnings": 13_485,
+  "Mia's balance": 15_485,
+  "Cy's balance": CYS_BALANCE,
+  "Cy's starting balance": 30_000,
+  "Ben's royalty": 699,
+  "the price of Ben's design": DESIGN_PRICE,
+  "Alice's payment": PAYMENT,
+};
+const RIVALS_AMOUNTS = { "Max's bid": 5_150, "the RFQ's price limit": 6_000 };
+
+const directory = mkdtempSync(join(tmpdir(), "touchmark-e2e-"));
+const world = new World(join(directory, "net"));
+let cases: ReadonlyMap<string, Case> = new Map();
+const crawls = new Map<string, Promise<ReadonlySet<string>>>();
+
+beforeAll(async () => {
+  await world.start([UNRELATED, RIVAL, "cy", "mia", "moe", "ivo", "ben", "alice", "bob"]);
+  cases = await casesOf(world);
+});
+
+afterAll(async () => {
+  await world.stop();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+/** Every number and string in a response, as text. The value in a state proof is decoded first. */
+function leavesOf(json: unknown): readonly string[] {
+  if (typeof json !== "object" || json === null) return [`${json}`];
+  const { key, value, proof } = json as Readonly<Record<string, unknown>>;
+  const isProof = proof !== undefined && typeof key === "string" && typeof value === "string";
+  const decoded = isProof ? [describeEntry(must(hexToBytes(key), "a key"), hexToBytes(value))] : [];
+  return [...Object.values(json), ...decoded].flatMap(leavesOf);
+}
+
+/** Requests every path of every route with the operator's knowledge of ids, and returns all that came back. */
+function crawl(caller: string): Promise<ReadonlySet<string>> {
+  const run = async () => {
+    const found = new Set<string>();
+    for (const [route, { path, more, init }] of cases) {
+      // The limits in the API's own description are not ledger data.
+      if (route === "GET /v1/openapi.json") continue;
+      for (const it of [path, ...more]) {
+        const { status, json } = await world.get(caller, it, init);
+        if (status >= 429) throw new Error(`${it}: ${JSON.stringify(json)}`);
+        for (const leaf of leavesOf(json)) found.add(leaf);
+      }
+    }
+    return found;
+  };
+  const started = crawls.get(caller) ?? run();
+  crawls.set(caller, started);
+  return started;
+}
+
+async function amountsFoundBy(caller: string): Promise<readonly string[]> {
+  const found = await crawl(caller);
+  return Object.entries({ ...DEAL_AMOUNTS, ...RIVALS_AMOUNTS }).flatMap(([name, it]) =>
+    found.has(`${it}`) ? [name] : [],
+  );
+}
+
+test("N-173 the access matrix: every route as anonymous, an unrelated member, a party and the operator", async () => {
+  const routes = ROUTES.map(({ method, path }) => `${method} ${path}`);
+  expect([...cases.keys()].sort(), "every route needs a case in cases.ts").toEqual(routes.sort());
+  for (const [route, { expected, party, path, evidence, init }] of cases) {
+    const cells = [ANONYMOUS, UNRELATED, party, OPERATOR].map(async (caller) => {
+      const { status, json } = await world.get(caller, path, init);
+      return status === 200 && !JSON.stringify(json).includes(evidence) ? "without" : status;
+    });
+    expect.soft(await Promise.all(cells), route).toEqual(expected);
+  }
+});
+
+test("N-174 N-175 N-176 N-177 a crawl of every route after the demo finds no price, bid or balance of others", async () => {
+  const [anonymous, unrelated, rival, operator] = await Promise.all(
+    [ANONYMOUS, UNRELATED, RIVAL, OPERATOR].map(amountsFoundBy),
+  );
+  expect(operator).toEqual(Object.keys({ ...DEAL_AMOUNTS, ...RIVALS_AMOUNTS }));
+  expect({ anonymous, unrelated, rival }).toEqual({
+    anonymous: [],
+    unrelated: [],
+    rival: Object.keys(RIVALS_AMOUNTS),
+  });
+});
+
+/** A public key that is absent and whose proof passes next to `target` in the tree. */
+function neighbourOf(target: Uint8Array): Uint8Array {
+  const prefixOf = (key: Uint8Array) => bytesToHex(keyHashOf(hasher, key).subarray(0, 2));
+  const [prefix, id] = [prefixOf(target), Buffer.alloc(20)];
+  for (let attempt = 0; ; attempt++) {
+    id.writeUInt32BE(attempt);
+    const key = storeKey(publicUnits, toId("unit", Uint8Array.from(id)));
+    if (prefixOf(key) === prefix) return key;
+  }
+}
+
+test("L-32 N-176 guessing amounts against every digest from the crawl succeeds only with the ledger secret", async () => {
+  const key = balanceKeyOf(world.account("cy"));
+  const beside = await world.get(ANONYMOUS, proofPath(neighbourOf(key)));
+  const texts = [...(await crawl(ANONYMOUS)), ...(await crawl(UNRELATED)), ...leavesOf(beside.json)];
+  const digests = new Set(
+    texts.flatMap((it) => (/^(?:[0-9a-f]{64})+$/.test(it) ? (it.match(/.{64}/g) ?? []) : [])),
+  );
+  const cause = toDigest(must(world.payment, "a payment").txid);
+  const [from, to] = ["alice", "bob"].map((it) => idOf("acct", world.account(it)));
+
+  /** The digests that the chain would show if the amount were Cy's balance or Alice's payment. */
+  const digestsOf = (amount: Amount, secret: LedgerSecret): readonly Digest[] => {
+    const chain = { chainId: world.chainId, hasher, secret };
+    const balance = encode(balances.value, { free: amount, held: Amount.of(0), frozen: undefined });
+    const event = encode(registry.eventSchema, {
+      kind: "pay.transferred",
+      currency: "EUR",
+      amount,
+      from,
+      to,
+    });
+    const valueHashes = [
+      valueHashOf(hasher, entrySalt(chain, key, balance), balance),
+      toValueHash(hasher.sha256(balance)),
+    ];
+    return [
+      ...valueHashes,
+      ...valueHashes.map((valueHash) => leafDigest(hasher, { keyHash: keyHashOf(hasher, key), valueHash })),
+      eventDigest(chain, eventSalt(chain, cause, event), event),
+      hasher.sha256(event),
+    ];
+  };
+  const amounts = Array.from({ length: 15_000 }, (_, at) => Amount.of(at));
+  const guess = (secret: LedgerSecret) =>
+    amounts.filter((amount) => digestsOf(amount, secret).some((it) => digests.has(bytesToHex(it))));
+
+  const secretText = world.file("genesis.secret").trim();
+  expect(guess(must(ledgerSecretFromText(secretText), "the secret"))).toEqual([PAYMENT, CYS_BALANCE]);
+  expect(guess(ZERO_SECRET)).toEqual([]);
+  expect([...(await crawl(OPERATOR))].filter((it) => it.includes(secretText))).toEqual([]);
+});
+
+test("N-173 without a key, a unit verifies as genuine and its digital thread is proven without naming the owner", async () => {
+  const [unit = ""] = await world.list("units", "cy");
+  const env = { TOUCHMARK_NODE: world.url, TOUCHMARK_HOME: join(directory, "visitor") };
+  const run = (command: string) =>
+    world.user.runIn({ env }, "unit", command, unit, "--trust", join(world.home, "genesis.json"));
+  expect(await run("verify")).toMatchObject({ code: 0, out: expect.stringMatching(/genuine/i) });
+  const thread = await run("thread");
+  expect(thread).toMatchObject({ code: 0, out: expect.stringMatching(/Verified all \d+ events/) });
+  expect(thread.out).toContain("unit.accepted");
+  expect(thread.out).not.toMatch(new RegExp(`Cy |${world.account("cy").slice(0, 12)}`));
+});

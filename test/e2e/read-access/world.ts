@@ -1,0 +1,200 @@
+/** A devnet in members mode after the demos, with the operator's knowledge of what is on it. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import {
+  Amount,
+  Api,
+  type Op,
+  op,
+  type SignedTransaction,
+  Submitter,
+  signerOf,
+  TransactionBuilder,
+} from "@touchmark/client";
+import { readKeyFile } from "@touchmark/client/native";
+import {
+  addNanos,
+  bytesToHex,
+  HOUR,
+  type Id,
+  type IdKind,
+  idFromText,
+  isRejection,
+  must,
+  Nanos,
+} from "@touchmark/core";
+import { ENTITIES, isListed, orders } from "@touchmark/state";
+import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
+import { type RunningDevnet, startMembersDevnet } from "../devnet-process.ts";
+
+export const ANONYMOUS = "anonymous";
+export const OPERATOR = "operator";
+
+/** Amounts that the test adds to the demo's. */
+export const DESIGN_PRICE = 77_771;
+export const PAYMENT = 4_321;
+
+export interface Answer {
+  readonly status: number;
+  /** For the event feed, the list of events. */
+  readonly json: unknown;
+}
+
+export function idOf<Kind extends IdKind>(kind: Kind, text: string): Id<Kind> {
+  const id = idFromText(kind, text);
+  if (isRejection(id)) throw new Error(`${text}: ${id}`);
+  return id;
+}
+
+export class World {
+  readonly user = new TestUser();
+  readonly home: string;
+  /** Every record's id, by the path of its list. */
+  readonly ids = new Map<string, readonly string[]>();
+  readonly txids: string[] = [];
+  /** Alice's payment of PAYMENT to Bob, which is the last transaction. */
+  payment: SignedTransaction | undefined;
+  chainId = "";
+  height = 0;
+  private devnet: RunningDevnet | undefined;
+  private readonly tokens = new Map<string, string>();
+  private readonly accounts = new Map<string, string>();
+
+  constructor(home: string) {
+    this.home = home;
+  }
+
+  get url(): string {
+    return must(this.devnet, "a running devnet").url;
+  }
+
+  async start(members: readonly string[]): Promise<void> {
+    this.devnet = await startMembersDevnet(this.home, "--demo");
+    const issued = await this.user.runIn(
+      {},
+      "admin",
+      "api-key",
+      "issue",
+      "crawl",
+      "--home",
+      join(this.home, "node-0"),
+    );
+    const apiKey = issued.out.trim();
+    this.tokens.set(OPERATOR, apiKey);
+    const api = new Api({ url: this.url, credentials: { apiKey } });
+    this.chainId = (await api.status()).chainId;
+    for (const name of members) {
+      const signer = await this.signerOf(name);
+      this.tokens.set(name, bytesToHex((await api.signIn(signer)).token));
+      const { json } = await this.get(ANONYMOUS, `/v1/participants/${bytesToHex(signer.publicKey)}`);
+      this.accounts.set(name, (json as { id: string }).id);
+    }
+    await this.addMissingRecords(api);
+    for (const { path } of ENTITIES.filter(isListed)) this.ids.set(path, await this.list(path));
+    this.height = (await api.status()).finalHeight;
+    for (let height = 1; height <= this.height; height++) {
+      const { json } = await this.get(OPERATOR, `/v1/blocks/${height}`);
+      this.txids.push(...(json as { transactions: { txid: string }[] }).transactions.map((it) => it.txid));
+    }
+  }
+
+  async stop(): Promise<void> {
+    await this.devnet?.stop();
+    await this.user.stop();
+  }
+
+  account(name: string): string {
+    return must(this.accounts.get(name), name);
+  }
+
+  /** The ids that the operator finds in a list. */
+  async list(path: string, of?: string): Promise<readonly string[]> {
+    const { json } = await this.get(
+      OPERATOR,
+      `/v1/${path}${of === undefined ? "" : `?of=${this.account(of)}`}`,
+    );
+    return (json as { items: { id: string }[] }).items.map((it) => it.id);
+  }
+
+  file(name: string): string {
+    return readFileSync(join(this.home, name), "utf8");
+  }
+
+  async get(caller: string, path: string, init: RequestInit = {}): Promise<Answer> {
+    const token =
+      caller === ANONYMOUS ? {} : { authorization: `Bearer ${must(this.tokens.get(caller), caller)}` };
+    const response = await fetch(`${this.url}${path}`, { ...init, headers: { ...init.headers, ...token } });
+    const isFeed = response.headers.get("content-type") === "text/event-stream";
+    return { status: response.status, json: await (isFeed ? this.readFeed(response) : response.json()) };
+  }
+
+  /** Reads up to the cursor of the last payment, which arrives as an event or as a `withheld` message. */
+  private async readFeed({ body }: Response): Promise<readonly unknown[]> {
+    const { json } = await this.get(
+      OPERATOR,
+      `/v1/transactions/${bytesToHex(must(this.payment, "a payment").txid)}`,
+    );
+    const end = new RegExp(
+      `^id: ${(json as { height: number }).height}\\.[1-9]\\d*\\n(?:data: .*\\n)?\\n`,
+      "m",
+    );
+    let text = "";
+    for await (const chunk of must(body ?? undefined, "a body").pipeThrough(new TextDecoderStream())) {
+      text += chunk;
+      if (end.test(text)) break;
+    }
+    return [...text.matchAll(/^data: (.*)\n/gm)].map(([, data = ""]) => JSON.parse(data));
+  }
+
+  /** The buyer's key is named after the run, such as `cy-mf3k`. */
+  async signerOf(name: string) {
+    const directory = join(this.home, "keys");
+    const file = readdirSync(directory).find((it) => it === `${name}.json` || it.startsWith(`${name}-`));
+    return signerOf(await readKeyFile(join(directory, must(file, `the key of ${name}`)), async () => ""));
+  }
+
+  /** The demos leave no offer, design offer, proposal or refused transaction. */
+  private async addMissingRecords(api: Api): Promise<void> {
+    const send = async (name: string, operation: Op, expected = "ok") => {
+      const builder = new TransactionBuilder({ chainId: this.chainId, signer: await this.signerOf(name) });
+      const transaction = builder.build(operation);
+      const outcome = await new Submitter({ apis: [api] }).submit(transaction);
+      if (outcome.kind !== expected) throw new Error(`${operation.kind}: ${JSON.stringify(outcome)}`);
+      return transaction;
+    };
+    const until = addNanos(Nanos.of(BigInt(Date.now()) * 1_000_000n), HOUR);
+    const { terms } = must((await api.list(orders)).items[0], "an order").record;
+    const agreement = { ...terms, inspectionFee: Amount.of(0), bond: Amount.of(700) };
+    const offer = {
+      agreement,
+      kit: undefined,
+      licence: undefined,
+      machineModel: "P400",
+      region: "",
+      qty: 1,
+      firm: false,
+    };
+    await send("mia", op("offer.publish", { ...offer, unitPrice: Amount.of(900), leadTime: HOUR, until }));
+    const design = idOf("dsgn", must((await this.list("designs", "ben"))[0], "Ben's design"));
+    const [cy, bob] = [idOf("acct", this.account("cy")), idOf("acct", this.account("bob"))];
+    await send(
+      "ben",
+      op("design.offer", {
+        design,
+        to: cy,
+        price: { currency: "EUR", amount: Amount.of(DESIGN_PRICE) },
+        until,
+      }),
+    );
+    await send("operator-0", op("proposal.open", { action: { kind: "fundBps", bps: 100 }, closesAt: until }));
+    await send(
+      "cy",
+      op("pay.transfer", { to: bob, currency: "EUR", amount: Amount.of(99_999_999) }),
+      "failed",
+    );
+    this.payment = await send(
+      "alice",
+      op("pay.transfer", { to: bob, currency: "EUR", amount: Amount.of(PAYMENT) }),
+    );
+  }
+}
