@@ -1,4 +1,3 @@
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -9,9 +8,8 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { Session } from "../../packages/cli/src/common/session.ts";
 import { EXIT, type Io } from "../../packages/cli/src/index.ts";
 import { type RunOptions, TestUser } from "../../packages/cli/test/support/test-io.ts";
-import { claimPorts } from "../support/ports.ts";
+import { startMembersDevnet } from "./devnet-process.ts";
 
-const TOUCHMARK = join(import.meta.dirname, "../../packages/cli/src/main.ts");
 const directory = mkdtempSync(join(tmpdir(), "touchmark-e2e-"));
 const home = join(directory, "net");
 const user = new TestUser();
@@ -28,22 +26,7 @@ const admin = (...argv: readonly string[]) =>
 
 /** All tests share one devnet in members mode, which has run the payments demo. */
 beforeAll(async () => {
-  const portBase = await claimPorts();
-  url = `http://127.0.0.1:${portBase + 2}`;
-  const flags = ["--home", home, "--port-base", `${portBase}`, "--validators", "1", "--access", "members"];
-  const child = spawn(process.execPath, [TOUCHMARK, "devnet", ...flags, "--demo", "payments"], {
-    stdio: ["ignore", "pipe", "inherit"],
-  });
-  const ended = once(child, "close");
-  stop = () => (child.kill("SIGINT") ? ended : Promise.resolve());
-  await new Promise<void>((resolve, reject) => {
-    let out = "";
-    child.stdout.setEncoding("utf8").on("data", (text: string) => {
-      out += text;
-      if (out.includes("Press Ctrl-C")) resolve();
-    });
-    void ended.then(() => reject(new Error(`the devnet exited:\n${out}`)));
-  });
+  ({ url, stop } = await startMembersDevnet(home, "--demo", "payments"));
 });
 
 afterAll(async () => {

@@ -192,6 +192,7 @@ export const bestPriceResponse = tuple({
   currency: currencyCode,
   unitPrice: optional(Amount.schema),
 });
+export type BestPriceResponse = ValueOf<typeof bestPriceResponse>;
 
 export const balancesResponse = tuple({
   account: idSchema("acct"),

@@ -263,6 +263,14 @@ export class Api {
     return result;
   }
 
+  /** N-178: the lowest open bid on an RFQ. This is one node's word, because the bids cannot be proven to a rival. */
+  bestPrice(rfq: Id<"rfq">, { signal }: CallOptions = {}): Promise<schemas.BestPriceResponse> {
+    return this.json(schemas.bestPriceResponse, {
+      path: `/v1/rfqs/${idToText("rfq", rfq)}/best-price`,
+      signal,
+    });
+  }
+
   async balances(
     account: Id<"acct">,
     { signal, ...query }: PageOptions & AsOfOptions = {},

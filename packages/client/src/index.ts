@@ -38,6 +38,7 @@ export {
 export {
   accountUsage,
   balances,
+  designOffers,
   designVersions,
   ENTITIES,
   isListed,
@@ -56,6 +57,7 @@ export {
   publicUnits,
   ROLES,
   type Role,
+  storeKey,
   units,
   validators,
 } from "@touchmark/state";

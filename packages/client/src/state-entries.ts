@@ -13,14 +13,10 @@ import {
   balances,
   currencies,
   ENTITIES,
-  type Keyspace,
+  KEYSPACE_DEFINITIONS,
+  KEYSPACE_NUMBER_BYTES,
   numberOfKey,
   projectedKey,
-  publicJobs,
-  publicLots,
-  publicMachines,
-  publicSeals,
-  publicUnits,
   storeKey,
 } from "@touchmark/state";
 
@@ -32,18 +28,6 @@ export interface EntryDescription {
   /** Undefined if the entry does not exist. */
   readonly record: Json | undefined;
 }
-
-const NUMBER_BYTES = 2;
-
-const DISPLAYED_KEYSPACES: readonly Keyspace<unknown, unknown>[] = [
-  ...ENTITIES,
-  balances,
-  publicUnits,
-  publicSeals,
-  publicJobs,
-  publicLots,
-  publicMachines,
-];
 
 const CURRENCY = /^[A-Z0-9](?:[A-Z0-9.-]{0,10}[A-Z0-9])?$/;
 const BALANCE = /^(acct1[0-9a-z]+)\/([A-Z0-9.-]+)$/;
@@ -77,8 +61,8 @@ export function projectionKeyOf(key: Uint8Array): Uint8Array | undefined {
 /** Decodes a state entry. Falls back to hex if this client does not know its keyspace. */
 export function describeEntry(key: Uint8Array, value: Uint8Array | undefined): EntryDescription {
   const number = ((key[0] ?? 0) << 8) + (key[1] ?? 0);
-  const keyBytes = key.subarray(NUMBER_BYTES);
-  const space = DISPLAYED_KEYSPACES.find((it) => it.number === number);
+  const keyBytes = key.subarray(KEYSPACE_NUMBER_BYTES);
+  const space = KEYSPACE_DEFINITIONS.find((it) => it.number === number);
   if (space !== undefined) {
     const id = decode(space.key, keyBytes);
     const decoded = value && decode(space.value, value);

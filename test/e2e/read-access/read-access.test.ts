@@ -19,6 +19,7 @@ import {
   ZERO_SECRET,
 } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { EXIT } from "../../../packages/cli/src/index.ts";
 import { ROUTES } from "../../../packages/node/src/api/routes/table.ts";
 import { leafDigest } from "../../../packages/state/src/merkle/digest.ts";
 import { entrySalt } from "../../../packages/state/src/merkle/entry-hasher.ts";
@@ -120,21 +121,23 @@ test("N-174 N-175 N-176 N-177 a crawl of every route after the demo finds no pri
   });
 });
 
-/** A public key that is absent and whose proof passes next to `target` in the tree. */
-function neighbourOf(target: Uint8Array): Uint8Array {
-  const prefixOf = (key: Uint8Array) => bytesToHex(keyHashOf(hasher, key).subarray(0, 2));
-  const [prefix, id] = [prefixOf(target), Buffer.alloc(20)];
+/** Searches for an absent public entry whose proof ends at the leaf of `target`, and returns that proof. */
+async function proofBeside(target: Uint8Array): Promise<readonly string[]> {
+  const [targetHash, id] = [keyHashOf(hasher, target), Buffer.alloc(20)];
   for (let attempt = 0; ; attempt++) {
     id.writeUInt32BE(attempt);
     const key = storeKey(publicUnits, toId("unit", Uint8Array.from(id)));
-    if (prefixOf(key) === prefix) return key;
+    const [first, second] = keyHashOf(hasher, key);
+    if (first !== targetHash[0] || second !== targetHash[1]) continue;
+    const proof = leavesOf((await world.get(ANONYMOUS, proofPath(key))).json);
+    if (proof.includes(bytesToHex(targetHash))) return proof;
   }
 }
 
 test("L-32 N-176 guessing amounts against every digest from the crawl succeeds only with the ledger secret", async () => {
   const key = balanceKeyOf(world.account("cy"));
-  const beside = await world.get(ANONYMOUS, proofPath(neighbourOf(key)));
-  const texts = [...(await crawl(ANONYMOUS)), ...(await crawl(UNRELATED)), ...leavesOf(beside.json)];
+  const beside = await proofBeside(key);
+  const texts = [...(await crawl(ANONYMOUS)), ...(await crawl(UNRELATED)), ...beside];
   const digests = new Set(
     texts.flatMap((it) => (/^(?:[0-9a-f]{64})+$/.test(it) ? (it.match(/.{64}/g) ?? []) : [])),
   );
@@ -183,4 +186,20 @@ test("N-173 without a key, a unit verifies as genuine and its digital thread is 
   expect(thread).toMatchObject({ code: 0, out: expect.stringMatching(/Verified all \d+ events/) });
   expect(thread.out).toContain("unit.accepted");
   expect(thread.out).not.toMatch(new RegExp(`Cy |${world.account("cy").slice(0, 12)}`));
+});
+
+test("N-178 the CLI shows a design's offer to its parties only, and explains why an RFQ has no best price", async () => {
+  const [[design = ""], [rfq = ""]] = await Promise.all([world.list("designs", "ben"), world.list("rfqs")]);
+  const env = { TOUCHMARK_NODE: world.url, TOUCHMARK_HOME: world.home };
+  const run = (...argv: readonly string[]) => world.user.runIn({ env }, ...argv);
+  const offer = (as: string) => run("design", "show-offer", design, "--as", as, "--json");
+  expect(await offer("ben")).toMatchObject({ code: 0, out: expect.stringContaining(`${DESIGN_PRICE}`) });
+  expect(await offer(RIVAL)).toMatchObject({
+    code: EXIT.denied,
+    out: expect.not.stringContaining(`${DESIGN_PRICE}`),
+  });
+  expect(await run("rfq", "best-price", rfq, "--as", RIVAL)).toMatchObject({
+    code: 0,
+    out: expect.stringContaining("No price"),
+  });
 });

@@ -15,6 +15,7 @@ import { readKeyFile } from "@touchmark/client/native";
 import {
   addNanos,
   bytesToHex,
+  encode,
   HOUR,
   type Id,
   type IdKind,
@@ -23,7 +24,7 @@ import {
   must,
   Nanos,
 } from "@touchmark/core";
-import { ENTITIES, isListed, orders } from "@touchmark/state";
+import { decodeStored, ENTITIES, isListed, offerTermsSchema, orders } from "@touchmark/state";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { type RunningDevnet, startMembersDevnet } from "../devnet-process.ts";
 
@@ -164,7 +165,9 @@ export class World {
     };
     const until = addNanos(Nanos.of(BigInt(Date.now()) * 1_000_000n), HOUR);
     const { terms } = must((await api.list(orders)).items[0], "an order").record;
-    const agreement = { ...terms, inspectionFee: Amount.of(0), bond: Amount.of(700) };
+    // Encoding drops the terms that only an order has.
+    const shared = decodeStored(offerTermsSchema, encode(offerTermsSchema, terms), "terms");
+    const agreement = { ...shared, inspectionFee: Amount.of(0), bond: Amount.of(700) };
     const offer = {
       agreement,
       kit: undefined,

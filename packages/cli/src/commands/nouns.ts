@@ -1,6 +1,8 @@
 import {
   ApiError,
+  bestPriceResponse,
   describeEntry,
+  designOffers,
   ENTITIES,
   isListed,
   type LightClient,
@@ -12,13 +14,14 @@ import {
   publicSeals,
   publicUnits,
   recordOf,
+  storeKey,
   toJson,
   verifyAuthenticity,
 } from "@touchmark/client";
 import type { Command } from "commander";
 import { authenticityJson, authenticityLines, parseSubject } from "../common/authenticity-output.ts";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
-import { parseInteger, withExample } from "../common/flags.ts";
+import { parseId, parseInteger, withExample } from "../common/flags.ts";
 import { objectOf, type Row, rowsOf } from "../common/output.ts";
 import type { Session, SessionOf } from "../common/session.ts";
 
@@ -41,7 +44,34 @@ export function addReadCommands(program: Command, sessionOf: SessionOf): void {
     // `participant show` is defined separately because it also accepts keys.
     if (name !== "participant") addShow(noun, { name, sample }, sessionOf);
     if (isListed(entity)) addList(noun, entity, sessionOf);
+    if (name === "rfq") addBestPrice(noun, sessionOf);
+    if (name === "design") addShowOffer(noun, sessionOf);
   }
+}
+
+function addBestPrice(noun: Command, sessionOf: SessionOf): void {
+  const command = noun
+    .command("best-price <id>")
+    .description("Show the lowest open bid, without the bidder")
+    .action(async (id: string, _: object, self: Command) => {
+      const { api, out } = sessionOf(self);
+      const best = await api.bestPrice(parseId("rfq", id));
+      out.record(objectOf(toJson(bestPriceResponse, best)));
+      if (best.unitPrice === undefined)
+        out.note("No price: there is no bid yet, bids are sealed, or bidding has closed.");
+      else out.unproven("Only the RFQ's buyer can verify other participants' bids.");
+    });
+  withExample(command, "rfq best-price rfq1…");
+}
+
+function addShowOffer(noun: Command, sessionOf: SessionOf): void {
+  const command = noun
+    .command("show-offer <id>")
+    .description("Show the pending offer to transfer a design")
+    .action((id: string, _: object, self: Command) =>
+      showEntry(sessionOf(self), id, storeKey(designOffers, parseId("dsgn", id))),
+    );
+  withExample(command, "design show-offer dsgn1…");
 }
 
 function addShow(
