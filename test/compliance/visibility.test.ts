@@ -1,57 +1,33 @@
 import { Api, PAGE_MAX, readEvents } from "@touchmark/client";
-import { bytesToHex, bytesToKey, encode, type Id, type IdKind, idToText, must, toId } from "@touchmark/core";
+import { bytesToHex, bytesToKey, encode, type IdKind, idToText, must, toId } from "@touchmark/core";
 import {
   balances,
   KEYSPACE_DEFINITIONS,
-  KEYSPACE_NUMBERS,
+  MANIFESTS,
   numberOfKey,
   orders,
   participants,
   publicUnits,
   storeKey,
-  type Write,
 } from "@touchmark/state";
 import { describe, expect, test } from "vitest";
-import { ANONYMOUS, type Caller } from "../../packages/node/src/api/caller.ts";
-import { Problem } from "../../packages/node/src/api/problems.ts";
-import { ROUTES } from "../../packages/node/src/api/routes/table.ts";
-import { linkWrites } from "../../packages/node/src/execution/block-records.ts";
-import { attachLevel } from "../../packages/node/src/storage/open-level.ts";
-import { hexTxid, payment, startNode, type TestNode, txidOf } from "../../packages/node/test/api/node.ts";
+import {
+  ANONYMOUS,
+  type Caller,
+  get,
+  member,
+  OPERATOR,
+  plant,
+  type Query,
+} from "../../packages/node/test/api/handlers.ts";
+import { hexTxid, payment, startNode, txidOf } from "../../packages/node/test/api/node.ts";
 import { digestOf, signerOf } from "../../packages/node/test/execution/test-chain.ts";
-import { ENGINE_KEYSPACES } from "../../packages/state/src/records/engine.ts";
 import { load } from "../../packages/state/test/stories/files.ts";
 import { playStory } from "../../packages/state/test/stories/run.ts";
 
-type Json = Readonly<Record<string, unknown>>;
-type Query = Readonly<Record<string, string>>;
 interface Page {
   readonly items: readonly { readonly id: string }[];
   readonly next?: string;
-}
-
-const OPERATOR: Caller = { kind: "operator" };
-
-function member(participant: Id<"acct">): Caller {
-  return { kind: "member", participant };
-}
-
-/** The JSON of a response, or the problem's code and detail. `value` fills the route's path parameter. */
-async function get({ server }: TestNode, caller: Caller, template: string, value = "", query: Query = {}) {
-  const route = must(
-    ROUTES.find((it) => it.method === "GET" && it.path === template),
-    template,
-  );
-  const path = new Map(Object.keys(route.parameters).map((name) => [name, value]));
-  const client = { address: "", host: "", caller, authorization: undefined, lastEventId: undefined };
-  try {
-    const call = { path, query: new Map(Object.entries(query)), body: undefined, client };
-    const reply = await route.run(server.service, call);
-    return (reply.kind === "json" ? reply.json : {}) as Json;
-  } catch (error) {
-    if (error instanceof Problem) return { code: error.code, detail: error.detail };
-    throw error;
-  }
 }
 
 /** A node whose database also holds the module records and links of a story, up to the row that contains `stopAt`. */
@@ -59,22 +35,21 @@ async function serveStory(file: string, stopAt?: string) {
   const story = load(file, stopAt);
   const { ledger, names } = playStory(story, load);
   const node = await startNode({ access: "members" });
-  const plant = async (writes: readonly Write[]) => {
-    const db = await attachLevel(node.path);
-    await db.batch(writes.map(({ key, value }) => ({ type: "put", key, value: must(value, "a value") })));
-    await db.close();
-  };
-  const numbers = KEYSPACE_NUMBERS.filter((it) => it > Math.max(...Object.values(ENGINE_KEYSPACES)));
-  await plant([
-    ...numbers.flatMap((it) => [...ledger.store.entries(it)]),
-    ...linkWrites(ledger.blocks.flatMap((it) => it.receipts)),
-  ]);
+  const spaces = MANIFESTS.filter((it) => it.name !== "engine").flatMap((it) => it.keyspaces);
+  const entries = spaces.flatMap((it) => [...ledger.store.entries(it.number)]);
+  await plant(
+    node,
+    entries,
+    ledger.blocks.flatMap((it) => it.receipts),
+  );
   const as = (name: string) => member(ledger.id(name));
   const id = <Kind extends IdKind>(kind: Kind, label: string) =>
     toId(kind, must(names.ids.get(label), label));
   const text = (kind: IdKind, label: string) => idToText(kind, id(kind, label));
-  const list = async (caller: Caller, path: string, query: Query = {}) =>
-    (await get(node, caller, `/v1/${path}`, "", query)) as unknown as Page;
+  const list = async (caller: Caller, path: string, query: Query = {}): Promise<Page> => {
+    const { items, next } = await get(node, caller, `/v1/${path}`, "", query);
+    return { items, next } as Page;
+  };
   const ids = async (caller: Caller, path: string, of?: string) =>
     (await list(caller, path, of === undefined ? {} : { of })).items.map((it) => it.id);
   /** The story's participants for whom the route finds the record. */
@@ -83,7 +58,7 @@ async function serveStory(file: string, stopAt?: string) {
     const results = await Promise.all(everyone.map(([name]) => get(node, as(name), template, value)));
     return everyone.flatMap(([name], at) => (results[at]?.["code"] === undefined ? [name] : [])).sort();
   };
-  return { node, ledger, plant, as, id, text, list, ids, readers };
+  return { node, ledger, as, id, text, list, ids, readers };
 }
 
 describe("records and lists", () => {
@@ -127,7 +102,7 @@ describe("records and lists", () => {
   });
 
   test("N-174 among thousands of hidden orders, pages are bounded and complete, and no cursor is a hidden id", async () => {
-    const { ledger, plant, as, id, text, list } = await serveStory("bracket-tendered.story");
+    const { node, ledger, as, id, text, list } = await serveStory("bracket-tendered.story");
     const order = must(ledger.view.get(orders, id("ordr", "three")), "the order");
     const own = encode(orders.value, { ...order, terms: { ...order.terms, maker: ledger.id("Max") } });
     const hidden = encode(orders.value, order);
@@ -135,7 +110,10 @@ describe("records and lists", () => {
       toId("ordr", digestOf(`order ${at}`).slice(0, 20)),
     );
     const isOwn = (at: number) => at % 50 === 0;
-    await plant(planted.map((it, at) => ({ key: storeKey(orders, it), value: isOwn(at) ? own : hidden })));
+    await plant(
+      node,
+      planted.map((it, at) => ({ key: storeKey(orders, it), value: isOwn(at) ? own : hidden })),
+    );
     const pages = [await list(as("Max"), "orders")];
     for (let after = pages[0]?.next; after !== undefined; after = pages.at(-1)?.next)
       pages.push(await list(as("Max"), "orders", { after }));

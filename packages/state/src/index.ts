@@ -45,6 +45,7 @@ export {
   type KeyHash,
   keyHashOf,
   type Leaf,
+  leafDigest,
   type StateRoot,
   stateRootSchema,
   toKeyHash,

@@ -16,7 +16,7 @@ import { DESIGN_PRICE, idOf, PAYMENT, type World } from "./world.ts";
 /** The HTTP status, or `without` for a 200 whose body lacks the case's `evidence`. */
 type Cell = number | "without";
 /** As anonymous, an unrelated member, a party and the operator. */
-export type Row = readonly [Cell, Cell, Cell, Cell];
+type Row = readonly [Cell, Cell, Cell, Cell];
 
 const ANYONE: Row = [200, 200, 200, 200];
 const MEMBERS: Row = [401, 200, 200, 200];

@@ -69,7 +69,12 @@ function addShowOffer(noun: Command, sessionOf: SessionOf): void {
     .command("show-offer <id>")
     .description("Show the pending offer to transfer a design")
     .action((id: string, _: object, self: Command) =>
-      showEntry(sessionOf(self), id, storeKey(designOffers, parseId("dsgn", id))),
+      showEntry(
+        sessionOf(self),
+        id,
+        storeKey(designOffers, parseId("dsgn", id)),
+        `${id} has no pending offer`,
+      ),
     );
   withExample(command, "design show-offer dsgn1…");
 }
@@ -93,7 +98,12 @@ function addShow(
   withExample(command, `${name} show ${sample}`);
 }
 
-async function showEntry(session: Session, id: string, key: Uint8Array): Promise<void> {
+async function showEntry(
+  session: Session,
+  id: string,
+  key: Uint8Array,
+  missing = `${id} not found`,
+): Promise<void> {
   const { api, out, isJson } = session;
   const light = await session.light();
   const read = async (at: Uint8Array) => {
@@ -109,7 +119,7 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
     throw new CliError(
       "RECORD_NOT_FOUND",
       EXIT.notFound,
-      `${id} not found`,
+      missing,
       "Check the id, and that you are using the right network.",
     );
   const isProven = light !== undefined;
