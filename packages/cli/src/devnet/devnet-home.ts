@@ -42,6 +42,7 @@ export interface DevnetPlan {
 }
 
 const FILE = "devnet.json";
+const IDLE_INTERVAL_MS = 60_000;
 const SECRET_FILE = "genesis.secret";
 const DEFAULT_VALIDATORS = 4;
 const DEFAULT_PORT_BASE = 7_700;
@@ -167,7 +168,8 @@ async function createDevnet(
   const genesis = buildGenesis({
     secret: ledgerSecret,
     name: "devnet",
-    time: Nanos.of(BigInt(Date.now()) * 1_000_000n),
+    // V-3: the first block is then due at once. Nothing can be proven before it.
+    time: Nanos.of(BigInt(Date.now() - IDLE_INTERVAL_MS) * 1_000_000n),
     participants: all,
     validators: nodes.map(({ name, validator }) => ({
       signer: signerOf(validator),

@@ -1,4 +1,5 @@
 import type { ProofResponse } from "@touchmark/client";
+import { Height } from "@touchmark/core";
 import { Problem, RETRY_AFTER } from "./problems.ts";
 import type { Service } from "./service.ts";
 
@@ -12,7 +13,8 @@ export async function certifiedProof(
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const proof = await link.prove(key);
     const { height } = proof;
-    if (!(await tracker.waitForHeight(height, limits.linkMs))) continue;
+    // The genesis state has no certificate, so wait for the first block.
+    if (!(await tracker.waitForHeight(Height.of(Math.max(1, height)), limits.linkMs))) continue;
     const finality = await tracker.certificate(height);
     // The certificate of a later height signs a different state root, so it cannot verify this proof.
     if (finality?.height === height) return { key, ...proof, finality };
