@@ -14,8 +14,7 @@ import {
 import { bytesToHex, idToText } from "@touchmark/core";
 import { balances } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
-import { EXIT } from "../../packages/cli/src/index.ts";
-import { TestUser } from "../../packages/cli/test/support/test-io.ts";
+import { EXIT, TestUser } from "../../packages/cli/test/support/test-io.ts";
 import { digestOf } from "../../packages/node/test/execution/test-chain.ts";
 import { type Attack, ByzantineProxy, problem } from "../support/byzantine-proxy.ts";
 import {

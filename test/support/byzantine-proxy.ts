@@ -10,7 +10,7 @@ export interface ProxyReply {
   readonly json: Json;
 }
 
-export interface ProxyRequest {
+interface ProxyRequest {
   /** The method and the path without its ids, such as `GET /v1/blocks/*`. */
   readonly route: string;
   /** The path and the query. */

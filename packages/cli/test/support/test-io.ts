@@ -5,6 +5,8 @@ import { fileURLToPath } from "node:url";
 import { type Io, run } from "../../src/index.ts";
 import { stubApi } from "./stub-api.ts";
 
+export { EXIT } from "../../src/index.ts";
+
 export interface RunResult {
   readonly code: number;
   readonly out: string;

@@ -24,9 +24,13 @@ function parentOf(hasher: Hasher, left: Digest, right: Digest): Digest {
   return hasher.sha256(concatBytes(left, right));
 }
 
-/** Bitwise operators would truncate to 32 bits. */
+/** Shifting a number would truncate it to 32 bits. */
+function powerOfTwo(exponent: number): number {
+  return Number(1n << BigInt(exponent));
+}
+
 function hasBit(value: number, bit: number): boolean {
-  return Math.floor(value / 2 ** bit) % 2 === 1;
+  return Math.floor(value / powerOfTwo(bit)) % 2 === 1;
 }
 
 /** The root of the subtree of 2^levels leaves that ends with this leaf. */
@@ -64,7 +68,7 @@ export function mountainPath(
   const earlierPeaks = [...leafAt(index).before.peaks];
   return Array.from({ length: treeOf(size, index).levels }, (_, level) => {
     if (hasBit(index, level)) return must(earlierPeaks.pop(), "a peak for each one bit");
-    const width = 2 ** level;
+    const width = powerOfTwo(level);
     return subtreeRoot(hasher, leafAt((Math.floor(index / width) + 2) * width - 1), level);
   });
 }

@@ -1,9 +1,9 @@
 /** N-124: submits a request at most once per idempotency key, across crashes and concurrent processes. */
 import { bytesToHex, concatBytes, encode, isRejection, portableHasher } from "@touchmark/core";
 import { type Op, registry } from "@touchmark/state";
-import { ClientError } from "./errors.ts";
+import { ClientError } from "../errors.ts";
+import { readTransaction, type SignedTransaction } from "../transaction.ts";
 import { isSafeToSignAgain, type Outcome, type SubmitOptions, type Submitter } from "./submit.ts";
-import { readTransaction, type SignedTransaction } from "./transaction.ts";
 
 export interface OutboxEntry {
   /** Identifies the request that the transaction was signed for. */

@@ -7,14 +7,14 @@
  */
 import { bytesToHex, type Height, must, type Txid } from "@touchmark/core";
 import { REFUSALS } from "@touchmark/state";
-import type { TransactionStatus } from "./api-schemas.ts";
-import { backoffMs, type RetryTimer, systemTimer } from "./backoff.ts";
-import { ApiError, ClientError } from "./errors.ts";
-import type { Api, Wait } from "./http.ts";
-import { LightClient, type LightOptions } from "./light/light-client.ts";
-import { proveOutcome } from "./light/outcomes.ts";
-import type { TrustPoint } from "./light/trusted-set.ts";
-import { type Defect, defectOf, type SignedTransaction } from "./transaction.ts";
+import type { TransactionStatus } from "../api-schemas.ts";
+import { backoffMs, type RetryTimer, systemTimer } from "../backoff.ts";
+import { ApiError, ClientError } from "../errors.ts";
+import type { Api, Wait } from "../http.ts";
+import { LightClient, type LightOptions } from "../light/light-client.ts";
+import { proveOutcome } from "../light/outcomes.ts";
+import type { TrustPoint } from "../light/trusted-set.ts";
+import { type Defect, defectOf, type SignedTransaction } from "../transaction.ts";
 
 export interface Outcome {
   /**
