@@ -144,7 +144,9 @@ test("N-92 every operation's example is valid: it succeeds with a node and exits
     const { code, err } = await user.run("--node", UNREACHABLE_URL, ...name.split("."), ...flags);
     if (code !== EXIT.unreachable) failures.push(`${name}: ${err}`);
     const result = await user.run(...name.split("."), ...flags);
-    if (result.code !== EXIT.ok) failures.push(`${name}: ${result.err}`);
+    // N-163: without a genesis, the unit of a recorded proof is unverified.
+    const expected = name === "seal.prove" ? EXIT.notGenuine : EXIT.ok;
+    if (result.code !== expected) failures.push(`${name}: ${result.err}`);
   }
   expect(failures).toEqual([]);
 });
