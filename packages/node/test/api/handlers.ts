@@ -1,4 +1,4 @@
-/** Calls route handlers as any caller, without HTTP or sign-in. */
+/** Calls route handlers for a given caller, without HTTP or sign-in. */
 import { type Id, must } from "@touchmark/core";
 import type { Receipt, Write } from "@touchmark/state";
 import type { Caller } from "../../src/api/caller.ts";
