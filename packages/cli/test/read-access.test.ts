@@ -1,0 +1,30 @@
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { Session } from "../src/common/session.ts";
+import type { Io } from "../src/index.ts";
+
+test("N-171 only the first node receives the API key", async () => {
+  const apiKey = `tmk_${"ab".repeat(32)}`;
+  const io: Io = {
+    env: { TOUCHMARK_API_KEY: apiKey },
+    homeDirectory: join(tmpdir(), "touchmark-no-home"),
+    isTerminal: false,
+    nodeBinary: "",
+    interrupted: new AbortController().signal,
+    out: () => undefined,
+    err: () => undefined,
+    readInput: () => Promise.resolve(new Uint8Array()),
+    promptHidden: () => Promise.resolve(undefined),
+  };
+  const fetch = vi.spyOn(globalThis, "fetch").mockRejectedValue(new Error("unreachable"));
+  onTestFinished(() => fetch.mockRestore());
+  const { apis } = new Session(io, { node: ["https://own.example", "https://rival.example"] });
+  await Promise.allSettled(apis.map((it) => it.status()));
+  expect(
+    fetch.mock.calls.map(([url, init]) => [url, new Headers(init?.headers).get("authorization")]),
+  ).toEqual([
+    ["https://own.example/v1/status", `Bearer ${apiKey}`],
+    ["https://rival.example/v1/status", null],
+  ]);
+});
