@@ -52,7 +52,7 @@ test("N-43 a reader returns each block with its bodies and receipts, and its eve
   let [transactions, timers, refused] = [0, 0, 0];
   for (const { block, bodies } of blocks) {
     const { height } = block;
-    const { cut: _, ...stored } = block;
+    const { cut: _cut, isCheckpoint: _isCheckpoint, ...stored } = block;
     expect(reader.block(height)).toEqual(stored);
     expect(reader.outcome(height)?.stateRoot).toEqual(reports[height - 1]?.stateRoot);
     const receipts = [...reader.receipts(height)];
