@@ -1,7 +1,7 @@
 /** Checks the demo's units on a devnet in members mode, through an honest node and through a lying one. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, readdirSync, readFileSync } from "node:fs";
+import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
   Api,
@@ -261,4 +261,18 @@ test("N-161 N-162 no altered, omitted or replayed response makes a cloned seal g
     "unverified",
     "unverified",
   ]);
+});
+
+test("SE-4 one scan of the original reveals a clone that was proved with a higher counter", async () => {
+  const original = hinge(2);
+  const copy = copyOf(original);
+  writeFileSync(
+    copy.chip,
+    JSON.stringify({ ...JSON.parse(readFileSync(copy.chip, "utf8")), counter: 1_000 }),
+  );
+  expect((await prove(url, copy)).code).toBe(EXIT.ok);
+  expect(await prove(url, original)).toMatchObject({
+    code: EXIT.notGenuine,
+    out: expect.stringMatching(/^SUSPECTED CLONE\n/),
+  });
 });

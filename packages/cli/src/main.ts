@@ -3,7 +3,7 @@ import { realpathSync } from "node:fs";
 import { enableCompileCache } from "node:module";
 import { homedir } from "node:os";
 import { dirname, extname, join } from "node:path";
-import { promptHidden } from "./common/io.ts";
+import { promptHidden, watchOutput } from "./common/io.ts";
 
 // The compile cache halves startup time. It is kept in the user's home because other users can write to /tmp.
 enableCompileCache(join(homedir(), ".cache/touchmark"));
@@ -19,15 +19,11 @@ async function readInput(): Promise<Uint8Array> {
   return Buffer.concat(chunks);
 }
 
-// A closed pipe, as with `| head`, is not an error.
-process.stdout.on("error", (error) => {
-  if ("code" in error && error.code === "EPIPE") process.exit(0);
-  throw error;
-});
+const stdout = watchOutput(process.stdout, () => interrupted.abort("SIGPIPE"));
 
 const scriptPath = realpathSync(process.argv[1] ?? "");
 process.exitCode = await run(process.argv.slice(2), {
-  out: (text) => process.stdout.write(text),
+  ...stdout,
   err: (text) => process.stderr.write(text),
   env: process.env,
   homeDirectory: homedir(),

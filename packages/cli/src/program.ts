@@ -17,7 +17,7 @@ import { addAccountCommands, addEventsCommand, addQueryCommands } from "./comman
 import { addTransactionCommands } from "./commands/tx.ts";
 import { addUnitCommands } from "./commands/unit.ts";
 import { addValidatorCommands } from "./commands/validator.ts";
-import { type CliError, EXIT, toCliError, usageError } from "./common/errors.ts";
+import { CliError, EXIT, toCliError, usageError } from "./common/errors.ts";
 import { checkRequiredOptions, collect, commandPath } from "./common/flags.ts";
 import type { Io } from "./common/io.ts";
 import { printable } from "./common/output.ts";
@@ -118,7 +118,11 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
   }
   try {
     await program.parseAsync(argv, { from: "user" });
-    return exit;
+    const lost = await io.flush();
+    if (lost === undefined) return exit;
+    const advice =
+      "Fix the destination and repeat the command. A transaction that it sent is not signed again.";
+    throw new CliError("OUTPUT_FAILED", EXIT.internal, `cannot write the output: ${lost.message}`, advice);
   } catch (error) {
     if (error instanceof CommanderError && error.exitCode === 0) return EXIT.ok;
     const cliError =

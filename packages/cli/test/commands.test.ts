@@ -284,6 +284,16 @@ describe("N-156 the journal", () => {
     expect((await provision("b.json")).err).toContain("IDEMPOTENCY_KEY_REUSED");
   });
 
+  test("N-156 a payment is not signed again after its output was lost, with or without a new idempotency key", async () => {
+    await user.run("key", "new", "mine", PLAIN);
+    const pay = ["pay", "transfer", "--currency", "EUR", "--amount", "5", "--to", ACCOUNT];
+    const lost = await user.runIn({ outputError: new Error("disk full") }, ...pay);
+    expect(lost).toMatchObject({ code: EXIT.internal, err: expect.stringContaining("disk full") });
+    expect((await user.run(...pay, "--once", "retry")).code).toBe(EXIT.pending);
+    expect(JSON.parse((await user.run(...pay, "--json")).out).isResent).toBe(true);
+    expect(JSON.parse((await user.run(...pay, "--once", "retry", "--json")).out).isResent).toBe(false);
+  });
+
   test("N-156 a command with an unknown outcome is resent, also with a relative time, until it is forgotten", async () => {
     await user.run("key", "new", "mine", PLAIN);
     const parties = ["--releaser", ACCOUNT, "--payee", ACCOUNT];

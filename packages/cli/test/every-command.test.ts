@@ -26,6 +26,7 @@ const io = {
   isTerminal: false,
   nodeBinary: "",
   interrupted: new AbortController().signal,
+  flush: () => Promise.resolve(undefined),
 };
 const noInput = () => Promise.reject(new Error("unexpected prompt"));
 const program = createProgram(

@@ -15,6 +15,7 @@ test("N-171 only the first node receives the API key", async () => {
     out: () => undefined,
     err: () => undefined,
     readInput: () => Promise.resolve(new Uint8Array()),
+    flush: () => Promise.resolve(undefined),
     promptHidden: () => Promise.resolve(undefined),
   };
   const fetch = vi.spyOn(globalThis, "fetch").mockRejectedValue(new Error("unreachable"));

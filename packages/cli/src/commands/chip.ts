@@ -4,7 +4,13 @@ import { type Command, Option } from "commander";
 import { usageError } from "../common/errors.ts";
 import { parseId, requiredOption, withExample } from "../common/flags.ts";
 import type { Session, SessionOf } from "../common/session.ts";
-import { resolveActor, type SubmitFlags, signAndSubmit, withTransactionFlags } from "./operations.ts";
+import {
+  resolveActor,
+  type SubmitFlags,
+  signAndSubmit,
+  submitOperation,
+  withTransactionFlags,
+} from "./operations.ts";
 
 /** N-97: commands for software chips, which are files that simulate the secure chip in a seal. */
 
@@ -111,9 +117,21 @@ export function addChipCommands(program: Command, sessionOf: SessionOf): void {
       const seal = parseId("seal", options.seal);
       const purpose = purposeOf(options);
       const { chainId, by } = await resolveActor(session, options);
-      const { height, blockHash: block } = await latestBlock(session);
-      const challenge = { seal, height: Height.of(height), block, by, purpose };
-      await signAndSubmit(session, await proveSeal(chainId, await ChipFile.open(file), challenge), options);
+      const scan = async () => {
+        const { height, blockHash: block } = await latestBlock(session);
+        const challenge = { seal, height: Height.of(height), block, by, purpose };
+        return await submitOperation(
+          session,
+          await proveSeal(chainId, await ChipFile.open(file), challenge),
+          options,
+        );
+      };
+      const first = await scan();
+      if (first?.outcome.code !== "COUNTER_STALE" || options.once !== undefined) return await first?.report();
+      // SE-4: a clone with a higher counter was proved in the challenged block or later. Only a response to a newer
+      // block proves this to the ledger.
+      await first.discard();
+      await (await scan())?.report();
     });
   withExample(prove, "chip prove chip.json --seal seal1… --purpose receive --order ordr1…");
 }

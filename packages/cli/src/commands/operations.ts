@@ -17,7 +17,7 @@ import {
 } from "@touchmark/client";
 import { type Command, Option } from "commander";
 import { accountOfKey } from "../common/accounts.ts";
-import { usageError } from "../common/errors.ts";
+import { CliError, EXIT, usageError } from "../common/errors.ts";
 import {
   checkName,
   parseDuration,
@@ -102,18 +102,31 @@ function parseSubmitFlags({ timeoutMs, io }: Session, { wait = "final", spread =
   return { wait, spread: parseInteger("--spread", spread, 1, 32), timeoutMs, signal: io.interrupted };
 }
 
+/** A submitted operation whose outcome has not been printed yet. */
+interface Submitted {
+  readonly outcome: OnceOutcome;
+  /** Prints the outcome and settles the journal entry. Throws unless the operation succeeded. */
+  report(): Promise<void>;
+  /** Settles the journal entry without printing. */
+  discard(): Promise<void>;
+}
+
+export async function signAndSubmit(...args: Parameters<typeof submitOperation>): Promise<void> {
+  await (await submitOperation(...args))?.report();
+}
+
 /**
  * N-156: signs and submits an operation, or prints it. `request` is the same whenever the same command is
  * repeated. It is needed if the operation is not, for example because it contains a chip's response.
  *
  * Without --once, the request itself is the idempotency key, and only until its outcome is known.
  */
-export async function signAndSubmit(
+export async function submitOperation(
   session: Session,
   op: Op,
   options: SubmitFlags,
   request: string = fingerprintOf([op]),
-): Promise<OnceOutcome | undefined> {
+): Promise<Submitted | undefined> {
   const { once, dryRun } = options;
   const [signing, submitOptions] = [parseSigningFlags(options), parseSubmitFlags(session, options)];
   if (once !== undefined) checkName("--once key", once, ONCE_KEY_MAX);
@@ -129,20 +142,36 @@ export async function signAndSubmit(
     .update(JSON.stringify([chain, sender, actor, request]))
     .digest("hex");
   const outbox = once === undefined ? Journal.pending(session.home) : Journal.once(session.home);
+  // The pending transaction is not adopted, because the key may stand for a second, identical payment.
+  if (
+    once !== undefined &&
+    !(await outbox.get(once)) &&
+    (await Journal.pending(session.home).get(fingerprint))
+  )
+    throw new CliError(
+      "OUTCOME_PENDING",
+      EXIT.pending,
+      "the same request was sent without --once, and its outcome is not known yet",
+      "Run the command without --once to learn that outcome. Nothing new was signed.",
+    );
   const services = { outbox, submitter: await session.submitter() };
   const outcome = await submitOnce(
     services,
     { key: once ?? fingerprint, ops: [op], sign, fingerprint },
     submitOptions,
   );
-  try {
-    if (op.kind === "seal.prove") await printProofOutcome(session, op.seal, outcome);
-    else printOutcome(session, outcome);
-  } finally {
-    // After the output, so that a crash in between makes the next run report this outcome again.
+  const discard = async () => {
     if (once === undefined) await settle(session, fingerprint, outcome);
-  }
-  return outcome;
+  };
+  const report = async () => {
+    try {
+      if (op.kind === "seal.prove") await printProofOutcome(session, op.seal, outcome);
+      else printOutcome(session, outcome);
+    } finally {
+      await discard();
+    }
+  };
+  return { outcome, report, discard };
 }
 
 /** Relative times such as +30d resolve differently on each run, so the request counts them from 1970. */

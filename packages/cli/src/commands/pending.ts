@@ -3,6 +3,7 @@ import {
   ClientError,
   describeTransaction,
   isRejection,
+  type Outcome,
   readTransaction,
 } from "@touchmark/client";
 import type { Command } from "commander";
@@ -41,11 +42,12 @@ async function resolveAll(session: Session): Promise<void> {
   const { out, isJson, timeoutMs, io } = session;
   const [submitter, chainId] = [await session.submitter(), await session.chainId()];
   const pending = pendingTransactions(session).filter((it) => it.transaction.chainId === chainId);
+  const resolved = new Map<string, Outcome>();
   const rows = await Promise.all(
     pending.map(async ({ key, transaction, txid }) => {
       try {
         const outcome = await submitter.submit(transaction, { timeoutMs, signal: io.interrupted });
-        await settle(session, key, outcome);
+        resolved.set(key, outcome);
         return { ...outcomeRow(outcome), isProven: outcome.isVerified };
       } catch (error) {
         if (!(error instanceof ClientError) || error.code !== "OUTCOME_PENDING") throw error;
@@ -55,6 +57,7 @@ async function resolveAll(session: Session): Promise<void> {
   );
   out.list(["txid", "status", "code", "isProven"], rows, NONE_PENDING);
   if (rows.length > 0 && !isJson && (await session.trusted()) === undefined) out.verification(false);
+  for (const [key, outcome] of resolved) await settle(session, key, outcome);
   const unknown = rows.filter((it) => it.status === "unknown").length;
   if (unknown === 0) return;
   const advice =

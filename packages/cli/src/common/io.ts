@@ -7,6 +7,8 @@ import { Writable } from "node:stream";
 export interface Io {
   /** No newline is appended. */
   out(text: string): void;
+  /** Waits until all text passed to `out` is written. Resolves to the error if some of it was lost. */
+  flush(): Promise<Error | undefined>;
   err(text: string): void;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The operating system user's home directory. */
@@ -19,8 +21,32 @@ export interface Io {
   promptHidden(question: string): Promise<string | undefined>;
   /** The path of the `touchmark-node` script. The CLI runs it as a child process and never imports it. */
   readonly nodeBinary: string;
-  /** Aborted on SIGINT or SIGTERM, with the signal's name as the reason. */
+  /** Aborted on SIGINT or SIGTERM, with the signal's name as the reason, and when `out` fails. */
   readonly interrupted: AbortSignal;
+}
+
+/**
+ * N-91: writes to a stream that may fail. A failure calls `onClosed` and does not end the process, so the command
+ * still decides the exit code. A closed pipe, as with `| head`, is not an error: its reader wants no more text.
+ */
+export function watchOutput(stream: Writable, onClosed: () => void): Pick<Io, "out" | "flush"> {
+  let failure: Error | undefined;
+  let written = Promise.resolve();
+  stream.on("error", onClosed);
+  return {
+    out(text) {
+      written = new Promise((resolve) => {
+        stream.write(text, (error) => {
+          failure ??= error ?? undefined;
+          resolve();
+        });
+      });
+    },
+    async flush() {
+      await written;
+      return failure !== undefined && "code" in failure && failure.code === "EPIPE" ? undefined : failure;
+    },
+  };
 }
 
 export interface HiddenInput extends NodeJS.ReadableStream {

@@ -47,9 +47,12 @@ function adviceAfter(outcome: Outcome): string {
   return `This is only the node's claim. Run the command again with --trust GENESIS before you sign a new transaction.${details}`;
 }
 
-/** Removes a transaction from the pending journal, unless its failure is only a node's claim. */
-export async function settle({ home }: Session, key: string, outcome: Outcome): Promise<void> {
-  if (!outcome.isVerified && outcome.kind !== "ok") return;
+/**
+ * Removes a transaction from the pending journal, unless its failure is only a node's claim or its outcome could
+ * not be printed. Call this after printing, so that a crash in between makes the next run report the outcome again.
+ */
+export async function settle({ home, io }: Session, key: string, outcome: Outcome): Promise<void> {
+  if ((!outcome.isVerified && outcome.kind !== "ok") || (await io.flush()) !== undefined) return;
   const journal = Journal.pending(home);
   const entry = await journal.get(key);
   const stored = entry && readTransaction(entry.bytes);

@@ -19,6 +19,8 @@ export interface RunOptions {
   /** Responses to passphrase prompts, in order. */
   readonly typed?: readonly string[];
   readonly interrupted?: AbortSignal;
+  /** Makes the output fail with this error. */
+  readonly outputError?: Error;
 }
 
 /** Runs commands in-process, with a temporary directory and a stub node API. */
@@ -55,7 +57,7 @@ export class TestUser {
   }
 
   async runIn(
-    { env = {}, input = "", typed = [], interrupted }: RunOptions,
+    { env = {}, input = "", typed = [], interrupted, outputError }: RunOptions,
     ...argv: readonly string[]
   ): Promise<RunResult> {
     let [out, err] = ["", ""];
@@ -64,6 +66,7 @@ export class TestUser {
       out: (text) => {
         out += text;
       },
+      flush: () => Promise.resolve(outputError),
       err: (text) => {
         err += text;
       },

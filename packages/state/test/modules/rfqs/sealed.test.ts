@@ -108,8 +108,8 @@ function publicData(offered: BidOptions): readonly string[] {
   fixture.commit("Mia", rfq, offered);
   fixture.passDeadline(rfq);
   const { store, blocks } = fixture.ledger;
-  // Block records contain the receipts root, which depends on the commitment.
-  const spaces = KEYSPACES.filter(({ name }) => name !== "blocks");
+  // Block records and the ledger head contain the receipts root, which depends on the commitment.
+  const spaces = KEYSPACES.filter(({ name }) => name !== "blocks" && name !== "ledgerHead");
   const entries = spaces.flatMap(({ number }) =>
     [...store.entries(number)].flatMap(({ key, value }) => [key, value]),
   );
