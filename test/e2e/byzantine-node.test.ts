@@ -201,7 +201,7 @@ test("N-157 without a genesis, the CLI marks a claimed expiry as not verified an
   const lie = proxy.attacks().find((it) => it.name === `${SUBMIT}: say expired in status`);
   if (lie === undefined) throw new Error("no attack on the status");
   const before = node.balance;
-  for (const line of [pay, pay, `${pay} --once a`, `${pay} --once a`]) {
+  for (const line of [`${pay} --once a`, `${pay} --once a`, pay, pay]) {
     const { code, out, err } = await proxy.under(lie, () => unverified(line));
     expect([code, out, err]).toEqual([
       EXIT.refused,
