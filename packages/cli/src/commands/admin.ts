@@ -77,7 +77,9 @@ function addBanCommands(admin: Command, send: Send): void {
 
 /** N-169: An API key reads everything on the node that issued it. */
 function addApiKeyCommands(admin: Command, sessionOf: SessionOf): void {
-  const apiKey = admin.command("api-key").description("Manage the API keys with which your own systems read");
+  const apiKey = admin
+    .command("api-key")
+    .description("Manage API keys, which can read every record on this node");
   const issue = apiKey
     .command("issue <name>")
     .description("Print a new API key, which can read every record. It cannot be shown again")
