@@ -65,6 +65,7 @@ export * from "./api-schemas.ts";
 export type { TokenNeed, TokenSource } from "./authorizer.ts";
 export { type RetryTimer, systemTimer } from "./backoff.ts";
 export * from "./block-proof-schemas.ts";
+export * from "./catalogue/metadata.ts";
 export { ApiError, ClientError, type ClientErrorCode } from "./errors.ts";
 export { type FeedOptions, parseCursor, readEvents } from "./events.ts";
 export * from "./genesis-builder.ts";
