@@ -24,6 +24,7 @@ const MESSAGES = {
     "the idempotency key belongs to a different request",
     "Use a new key for a new request.",
   ],
+  MEASUREMENT_INVALID: ["invalid measurement", "Write a number and its unit, such as 1.5kg or 40.02mm."],
   CURSOR_INVALID: ["invalid cursor", "Use the form height.index, such as 12.1."],
   EVENTS_WITHHELD: [
     "the node withheld events",

@@ -93,6 +93,7 @@ export * from "./light/outcomes.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./light/proof-file.ts";
 export * from "./light/trusted-set.ts";
 export * from "./light/verified-events.ts";
+export * from "./measurements.ts";
 export * from "./operation-text.ts";
 export { ProofBuilder } from "./proof-builder.ts";
 export * from "./seals.ts";

@@ -61,6 +61,7 @@ const CLIENT_EXITS: Readonly<Record<ClientErrorCode, ExitCode>> = {
   TRANSACTION_INVALID: EXIT.usage,
   OUTCOME_PENDING: EXIT.pending,
   IDEMPOTENCY_KEY_REUSED: EXIT.usage,
+  MEASUREMENT_INVALID: EXIT.usage,
   CURSOR_INVALID: EXIT.usage,
   EVENTS_WITHHELD: EXIT.unproven,
   FEED_GAP: EXIT.unreachable,
