@@ -20,7 +20,7 @@ export async function bundleClient(format: "esm" | "iife"): Promise<Bundle> {
       throw new Error(log.message);
     },
   });
-  const { output } = await build.generate({ format, name: "touchmark", minify: true });
+  const { output } = await build.generate({ format, name: "touchmark", minify: true, codeSplitting: false });
   await build.close();
   const [{ code }] = output;
   return { code, bytes: Buffer.byteLength(code), gzipBytes: gzipSync(code).length };

@@ -1,9 +1,12 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { bytesToHex, type SecretKey } from "@touchmark/client";
+import { bytesToHex, type EncryptionKeyPair, type SecretKey } from "@touchmark/client";
 import {
   createDirectory,
+  currentEncryptionKey,
+  encryptionKeyPathOf,
   KeyFileError,
+  readEncryptionKeys,
   readKeyFile,
   readPublicKey,
   writeKeyFile,
@@ -59,6 +62,16 @@ export class KeyStore {
       readKeyFile(this.path(name), () => this.passphrase(`Passphrase for ${name}: `));
     this.unlocked.set(name, key);
     return key;
+  }
+
+  /** N-191: the encryption keys that are kept beside a signing key, oldest first. */
+  encryptionKeys(name: string): Promise<readonly EncryptionKeyPair[]> {
+    return readEncryptionKeys(encryptionKeyPathOf(this.path(name)));
+  }
+
+  /** The newest encryption key of a signing key. Creates one if there is none. */
+  encryptionKey(name: string): Promise<EncryptionKeyPair> {
+    return currentEncryptionKey(encryptionKeyPathOf(this.path(name)));
   }
 
   /** Reads a key file outside the store, such as a node's validator key. */

@@ -12,8 +12,11 @@ import {
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import {
+  addEncryptionKey,
   adminSocketPath,
   createDirectory,
+  encryptionKeyPathOf,
+  readEncryptionKeys,
   readKeyFile,
   readPublicKey,
   writeKeyFile,
@@ -50,6 +53,8 @@ export interface HomePaths {
   readonly validatorKey: string;
   /** The libp2p key. Peers identify a node by its validator key, so this one can be replaced freely. */
   readonly nodeKey: string;
+  /** N-191: The keys that open this node's shares of file keys. */
+  readonly encryptionKeys: string;
   /** N-169: The digests of the API keys. */
   readonly apiKeys: string;
   readonly data: string;
@@ -70,6 +75,7 @@ export function homePaths(home: string): HomePaths {
     secret: at("config", "ledger.secret"),
     validatorKey: at("config", "validator_key.json"),
     nodeKey: at("config", "node_key.json"),
+    encryptionKeys: encryptionKeyPathOf(at("config", "validator_key.json")),
     apiKeys: at("config", "api_keys.json"),
     data: at("data"),
     chain: at("data", "chain"),
@@ -131,6 +137,7 @@ export async function createHome(options: CreateHomeOptions): Promise<CreatedHom
     writeSecretFile(paths.secret, secret);
     await generateKeyFile(paths.nodeKey, undefined);
     const key = bytesToHex(await installValidatorKey(options, paths.validatorKey));
+    await installEncryptionKeys(options.validatorKeyFile, paths.encryptionKeys);
     if (exists) {
       // Move `config` last, because its presence marks the home as initialised.
       for (const name of ["data", "config"]) renameSync(join(tempPath, name), join(options.home, name));
@@ -159,6 +166,13 @@ async function installValidatorKey(
     copyFileSync(validatorKeyFile, path);
   }
   return await readPublicKey(path);
+}
+
+/** N-191: Copies the encryption keys that lie beside the validator key file, or generates one. */
+async function installEncryptionKeys(validatorKeyFile: string | undefined, path: string): Promise<void> {
+  const keys = validatorKeyFile ? await readEncryptionKeys(encryptionKeyPathOf(validatorKeyFile)) : [];
+  for (const key of keys) await addEncryptionKey(path, key);
+  if (keys.length === 0) await addEncryptionKey(path);
 }
 
 export async function generateKeyFile(path: string, passphrase: string | undefined): Promise<void> {

@@ -1,0 +1,44 @@
+/** N-190: encryption in the `age` format, so that the standard `age` tool can decrypt every stored file. */
+import { type EncryptionKeyPair, identityToText, recipientToText } from "./encryption-keys.ts";
+
+/** Loaded on first use, so that commands and pages that encrypt nothing do not pay for it. */
+const loadAge = () => import("age-encryption");
+
+async function encrypterFor(publicKey: Uint8Array) {
+  const encrypter = new (await loadAge()).Encrypter();
+  encrypter.addRecipient(recipientToText(publicKey));
+  return encrypter;
+}
+
+async function decrypterFor(key: EncryptionKeyPair) {
+  const decrypter = new (await loadAge()).Decrypter();
+  decrypter.addIdentity(identityToText(key));
+  return decrypter;
+}
+
+export async function encryptBytes(plaintext: Uint8Array, publicKey: Uint8Array): Promise<Uint8Array> {
+  return await (await encrypterFor(publicKey)).encrypt(plaintext);
+}
+
+/** Undefined if the bytes are not an intact `age` file for this key. */
+export async function decryptBytes(
+  ciphertext: Uint8Array,
+  key: EncryptionKeyPair,
+): Promise<Uint8Array | undefined> {
+  return await (await decrypterFor(key)).decrypt(ciphertext).catch(() => undefined);
+}
+
+export async function encryptStream(
+  plaintext: ReadableStream<Uint8Array>,
+  publicKey: Uint8Array,
+): Promise<ReadableStream<Uint8Array>> {
+  return await (await encrypterFor(publicKey)).encrypt(plaintext);
+}
+
+/** Rejects if the key does not fit the header. The stream fails at the first chunk that is not authentic. */
+export async function decryptStream(
+  ciphertext: ReadableStream<Uint8Array>,
+  key: EncryptionKeyPair,
+): Promise<ReadableStream<Uint8Array>> {
+  return await (await decrypterFor(key)).decrypt(ciphertext);
+}

@@ -1,0 +1,165 @@
+/** N-192 to N-194: splits a file key among custodians, and carries the shares to a reader. */
+import { hkdf } from "@noble/hashes/hkdf.js";
+import { hmac } from "@noble/hashes/hmac.js";
+import { sha256 } from "@noble/hashes/sha2.js";
+import {
+  concatBytes,
+  DIGEST_BYTES,
+  type Digest,
+  domainDigest,
+  Epoch,
+  equalBytes,
+  type Id,
+  must,
+  portableHasher,
+  utf8ToBytes,
+} from "@touchmark/core";
+import { combine, split } from "shamir-secret-sharing";
+import { decryptBytes, encryptBytes } from "./age.ts";
+import {
+  ENCRYPTION_KEY_BYTES,
+  type EncryptionKeyPair,
+  encryptionKeyPairOf,
+  sharedSecret,
+} from "./encryption-keys.ts";
+
+/** The file record that a share belongs to. No operation changes these fields. */
+export interface ShareBinding {
+  readonly chainId: string;
+  readonly registrant: Id<"acct">;
+  /** The digest of the ciphertext. */
+  readonly digest: Digest;
+}
+
+/** One custodian's share, as the file record stores it. */
+export interface SealedShare {
+  /** The custodian's public encryption key. */
+  readonly key: Uint8Array;
+  /** The binding and the share, encrypted to `key`. */
+  readonly sealed: Uint8Array;
+  /** The digest of the share itself. */
+  readonly digest: Digest;
+}
+
+/** A custodian's response to a request. */
+export interface ShareResponse {
+  /** The share, encrypted to the recipient. Absent if the record holds no valid share for this custodian. */
+  readonly share: Uint8Array | undefined;
+  /** Proves to the recipient that the custodian wrote this response. */
+  readonly tag: Uint8Array;
+}
+
+function digestOf(type: string, chainId: string, ...fields: readonly Uint8Array[]): Digest {
+  return domainDigest(portableHasher, { type, chainId, epoch: Epoch.of(0) }, concatBytes(...fields));
+}
+
+function bindingDigest({ chainId, registrant, digest }: ShareBinding): Digest {
+  return digestOf("share-binding", chainId, registrant, digest);
+}
+
+function shareDigest({ chainId }: ShareBinding, share: Uint8Array): Digest {
+  return digestOf("key-share", chainId, share);
+}
+
+/** N-192: k = max(2, f + 1), so that neither one custodian nor f faulty ones can decrypt. */
+export function defaultThreshold(custodians: number): number {
+  return Math.min(custodians, Math.max(2, Math.floor((custodians - 1) / 3) + 1));
+}
+
+/** N-192: returns one share for each custodian key, in the same order. */
+export async function sealShares(
+  fileKey: EncryptionKeyPair,
+  binding: ShareBinding,
+  { keys, threshold }: { readonly keys: readonly Uint8Array[]; readonly threshold: number },
+): Promise<readonly SealedShare[]> {
+  // The library accepts only a plain Uint8Array. A single custodian holds the key itself.
+  const secret = Uint8Array.from(fileKey.secret);
+  const shares = keys.length === 1 ? [secret] : await split(secret, keys.length, threshold);
+  return await Promise.all(
+    keys.map(async (key, at) => {
+      const share = must(shares[at], "a share for each custodian");
+      const sealed = await encryptBytes(concatBytes(bindingDigest(binding), share), key);
+      return { key, sealed, digest: shareDigest(binding, share) };
+    }),
+  );
+}
+
+/** N-193: undefined unless the share was sealed for exactly this record and matches its digest. */
+export async function unsealShare(
+  custodian: EncryptionKeyPair,
+  binding: ShareBinding,
+  { sealed, digest }: SealedShare,
+): Promise<Uint8Array | undefined> {
+  const plaintext = await decryptBytes(sealed, custodian);
+  if (plaintext === undefined || !equalBytes(plaintext.subarray(0, DIGEST_BYTES), bindingDigest(binding)))
+    return undefined;
+  const share = plaintext.slice(DIGEST_BYTES);
+  return equalBytes(shareDigest(binding, share), digest) ? share : undefined;
+}
+
+/** What a custodian and a recipient both know about one release. */
+export interface Release {
+  readonly binding: ShareBinding;
+  readonly share: SealedShare;
+  /** The recipient's public encryption key, from the request. */
+  readonly recipient: Uint8Array;
+}
+
+/**
+ * N-194: a MAC under the Diffie-Hellman secret of the custodian and the recipient. It covers the sealed share,
+ * so that a response from before a rekey is ignored instead of being taken for a wrong share.
+ *
+ * A requester chooses the recipient key, and could choose the ephemeral key of any sealed share. The secret is
+ * then the one that opens that share, so it must only be used through this key derivation.
+ */
+function tagOf(secret: Uint8Array, release: Release, encrypted: Uint8Array | undefined): Uint8Array {
+  const { binding, share, recipient } = release;
+  const label = utf8ToBytes("touchmark/v1/share-response");
+  const key = hkdf(sha256, secret, concatBytes(share.key, recipient), label, DIGEST_BYTES);
+  const context = [bindingDigest(binding), share.digest, sha256(share.sealed)];
+  return hmac(sha256, key, concatBytes(...context, encrypted ?? new Uint8Array()));
+}
+
+/** N-194: the response that carries `share` to the recipient. Undefined if the recipient key is unsafe. */
+export async function respondWith(
+  custodian: EncryptionKeyPair,
+  release: Release,
+  share: Uint8Array | undefined,
+): Promise<ShareResponse | undefined> {
+  const secret = sharedSecret(custodian, release.recipient);
+  if (secret === undefined) return undefined;
+  const encrypted = share && (await encryptBytes(share, release.recipient));
+  return { share: encrypted, tag: tagOf(secret, release, encrypted) };
+}
+
+export type ShareOutcome =
+  | { readonly kind: "valid"; readonly share: Uint8Array }
+  /** The custodian sent a share that does not match the record's digest. */
+  | { readonly kind: "wrong" }
+  /** The custodian reports that the record holds no valid share for it. */
+  | { readonly kind: "declined" }
+  /** No response is authentic. The custodian may be offline or behind, or the relay may be at fault. */
+  | { readonly kind: "missing" };
+
+/** N-194: finds a custodian's response among those that a relay delivered, and checks its share. */
+export async function receiveShare(
+  recipient: EncryptionKeyPair,
+  release: Release,
+  responses: readonly ShareResponse[],
+): Promise<ShareOutcome> {
+  const secret = sharedSecret(recipient, release.share.key);
+  const response = secret && responses.find((it) => equalBytes(it.tag, tagOf(secret, release, it.share)));
+  if (response === undefined) return { kind: "missing" };
+  if (response.share === undefined) return { kind: "declined" };
+  const share = await decryptBytes(response.share, recipient);
+  const isValid =
+    share !== undefined && equalBytes(shareDigest(release.binding, share), release.share.digest);
+  return isValid ? { kind: "valid", share } : { kind: "wrong" };
+}
+
+/** Combines a threshold of shares. Undefined if the record's author did not split a key correctly. */
+export async function combineShares(shares: readonly Uint8Array[]): Promise<EncryptionKeyPair | undefined> {
+  const plain = shares.map((it) => Uint8Array.from(it));
+  const secret = plain.length === 1 ? plain[0] : await combine(plain).catch(() => undefined);
+  return secret?.length === ENCRYPTION_KEY_BYTES ? encryptionKeyPairOf(secret) : undefined;
+}
