@@ -129,6 +129,9 @@ importers:
       shamir-secret-sharing:
         specifier: 0.0.4
         version: 0.0.4
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
 
   packages/consensus:
     dependencies:

@@ -69,11 +69,24 @@ export {
 export { StateTree } from "./merkle/tree.ts";
 export { KEYSPACE_DEFINITIONS, MODULES, type Op, registry } from "./modules/all.ts";
 export { type CertificateStatus, certificateStatus } from "./modules/certification/standing.ts";
+export { splitAmongAuthors } from "./modules/designs/royalty-split.ts";
 export { claimDigest } from "./modules/designs/versions.ts";
 export * from "./modules/governance/consensus-messages.ts";
 export { majorityOf, quorumOf } from "./modules/governance/proposals.ts";
+export { isIndependent } from "./modules/identity/guards.ts";
 export { firstKeyBinding, possessionDigest, recoveryKeyBinding } from "./modules/identity/key-registry.ts";
 export { consentDigest } from "./modules/identity/participants.ts";
+export { licenceCovers } from "./modules/licences/module.ts";
+export { ORDER_PROPOSAL_STATUSES } from "./modules/orders/proposals.ts";
+export { PAY_IN_FULL, settlementOf } from "./modules/orders/settlement.ts";
+export {
+  bpsOf,
+  type Division,
+  dividePayment,
+  escrowTotal,
+  finalDeadline,
+  priceCoversDues,
+} from "./modules/orders/terms.ts";
 export { NO_REPUTATION } from "./modules/reputation/counters.ts";
 export { bidCommitment } from "./modules/rfqs/module.ts";
 export {

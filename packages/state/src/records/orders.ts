@@ -7,6 +7,7 @@ import {
   boolean,
   Duration,
   digestSchema,
+  type Id,
   idSchema,
   integer,
   list,
@@ -15,9 +16,10 @@ import {
   text,
   tuple,
   type ValueOf,
+  variant,
 } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
-import { isAmong, recordParties } from "../store/visibility.ts";
+import { keyspace, type Parties } from "../store/keyspace.ts";
+import { canRead, isAmong, recordParties } from "../store/visibility.ts";
 import { standardId } from "./certification.ts";
 import { bps, payoutTable, versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
@@ -117,6 +119,25 @@ export const ruling = tuple({
 });
 export type Ruling = ValueOf<typeof ruling>;
 
+/** The new value of every amendable term. */
+const amendment = tuple({
+  qty: integer(1, ORDER_UNITS_MAX),
+  unitPrice: Amount.schema,
+  dueAt: Nanos.schema,
+  lateMax: Duration.schema,
+  inspectionFee: Amount.schema,
+  lines: list(line, 0, LINES_MAX),
+  configDigest: optional(digestSchema),
+});
+export type Amendment = ValueOf<typeof amendment>;
+
+export const orderProposal = variant({
+  settle: [1, { ruling }],
+  cancel: [2, {}],
+  amend: [3, { terms: amendment }],
+});
+export type OrderProposal = ValueOf<typeof orderProposal>;
+
 const order = tuple({
   terms,
   /** Holds for the buyer's payment, the buyer's cover for the arbiter's fee, and the maker's bond, if any. */
@@ -143,7 +164,7 @@ const order = tuple({
   /** `by` is absent if a seal or a deadline caused the dispute. `isBackup`: the backup arbiter must rule. */
   dispute: optional(tuple({ by: optional(acct), at: Nanos.schema, isBackup: boolean })),
   ruling: optional(tuple({ by: acct, at: Nanos.schema, ruling })),
-  /** A settlement that buyer or maker has proposed to the other. Any status change discards it. */
+  /** A change that buyer or maker has proposed to the other. Any status change discards it. */
   proposal: optional(tuple({ by: acct, digest: digestSchema })),
   until: optional(Nanos.schema),
   status: choice(ORDER_STATUSES),
@@ -164,6 +185,34 @@ export const orders = entity(
     columns: ["status", "placedAt", "until"],
     linkIndex: 6,
   },
+);
+
+const orderReaders: Parties<{ readonly key: Id<"ordr"> }> = {
+  who: "Readers of the order",
+  includes: (member, { key }) => canRead(member, orders, key),
+};
+
+/** A-8: the pending proposal whose digest the order holds. Together they would exceed the entry size limit. */
+export const orderProposals = keyspace("orderProposals", 106, orderId, orderProposal, orderReaders);
+
+/** The record keeps this many of each party's newest documents. Events have the older ones. */
+export const PARTY_DOCUMENTS_MAX = 16;
+const ORDER_PARTIES_MAX = 6;
+
+const orderDocument = tuple({
+  by: acct,
+  purpose: choice(["dispute", "ruling", "note"]),
+  digest: digestSchema,
+});
+export type OrderDocument = ValueOf<typeof orderDocument>;
+
+/** A-8: the documents that the parties have recorded, oldest first. */
+export const orderDocuments = keyspace(
+  "orderDocuments",
+  105,
+  orderId,
+  list(orderDocument, 1, ORDER_PARTIES_MAX * PARTY_DOCUMENTS_MAX),
+  orderReaders,
 );
 
 /** An offer's terms never change. Only `qtyLeft` and `status` do. */
@@ -196,7 +245,7 @@ export const offers = entity(keyspace("offers", 100, offerId, offer, "members"),
 
 export const ordersManifest = {
   name: "orders",
-  keyspaces: [orders, offers],
+  keyspaces: [orders, offers, orderDocuments, orderProposals],
   commands: { offer: "Publish manufacturing offers", order: "Manage orders from escrow to settlement" },
   refusals: {
     PRICE_TOO_LOW: [600, "Price does not cover royalties and fees", "Raise the unit price."],

@@ -6,14 +6,35 @@
  * that timer in sync.
  */
 
-import { Amount, boolean, digestSchema, type Id, must, Nanos, optional } from "@touchmark/core";
+import {
+  Amount,
+  boolean,
+  type Digest,
+  digestSchema,
+  equalBytes,
+  type Id,
+  must,
+  Nanos,
+  optional,
+} from "@touchmark/core";
 import { type Context, event, type TimerName } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { bps, versionId } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { choice, countSchema, currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
-import { ORDER_STATUSES, type Order, offerId, orderId, orders, type Terms } from "../../records/orders.ts";
+import {
+  ORDER_STATUSES,
+  type Order,
+  type OrderDocument,
+  offerId,
+  orderDocuments,
+  orderId,
+  orderProposals,
+  orders,
+  PARTY_DOCUMENTS_MAX,
+  type Terms,
+} from "../../records/orders.ts";
 import { holds } from "../../records/payments.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
 import { royaltiesPaid, royaltiesWithheld } from "../designs/royalty-split.ts";
@@ -110,6 +131,7 @@ export function replaceOrder(ctx: Context, id: Id<"ordr">, after: Order): Order 
   const before = ctx.require(orders, id);
   const [last, next] = [TIMER_BY_STATUS[before.status], TIMER_BY_STATUS[after.status]];
   ctx.put(orders, id, after);
+  if (before.proposal !== undefined && after.proposal === undefined) ctx.remove(orderProposals, id);
   if (last !== next || before.until !== after.until) {
     if (last !== undefined && before.until !== undefined) ctx.cancelTimer(last, before.until, { order: id });
     setTimer(ctx, id, after);
@@ -133,6 +155,22 @@ export function endOrder(ctx: Context, id: Id<"ordr">, status: "SETTLED" | "CANC
   closeObject(ctx, terms.buyer);
   releaseParties(ctx, terms);
   return before;
+}
+
+/** Records a document of the acting party. The limit is per party, so no party can displace another's evidence. */
+export function addDocument(
+  ctx: Context,
+  id: Id<"ordr">,
+  purpose: OrderDocument["purpose"],
+  digest: Digest,
+): void {
+  const before = ctx.get(orderDocuments, id) ?? [];
+  const own = before.filter(({ by }) => equalBytes(by, ctx.acting));
+  const dropped = own.length < PARTY_DOCUMENTS_MAX ? undefined : own.find((it) => it.purpose === "note");
+  ctx.put(orderDocuments, id, [
+    ...before.filter((it) => it !== dropped),
+    { by: ctx.acting, purpose, digest },
+  ]);
 }
 
 /** The number of ordered units that are neither made nor planned by an open job. */

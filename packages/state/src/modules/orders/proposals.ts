@@ -5,35 +5,19 @@
  * An arbiter's ruling counts as a proposal too: it takes effect at once if either party approves it.
  */
 
-import {
-  Amount,
-  concatBytes,
-  type Digest,
-  Duration,
-  digestSchema,
-  encode,
-  equalBytes,
-  type Id,
-  integer,
-  list,
-  Nanos,
-  optional,
-  tuple,
-  type ValueOf,
-  variant,
-} from "@touchmark/core";
+import { Amount, concatBytes, type Digest, digestSchema, encode, equalBytes, type Id } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type ChainHasher, type Context, chainDigest, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import {
-  LINES_MAX,
-  line,
-  ORDER_UNITS_MAX,
+  type Amendment,
   type Order,
+  type OrderProposal,
   orderId,
+  orderProposal,
+  orderProposals,
   orders,
-  ruling,
   type Terms,
 } from "../../records/orders.ts";
 import { requireOwnKey, requireVerified } from "../identity/guards.ts";
@@ -41,6 +25,7 @@ import { releaseQuota, reserveQuota } from "../licences/module.ts";
 import { addToHold, HOLDING_CODES, releaseHold } from "../payments/money.ts";
 import { updateProductionStatus } from "./hooks.ts";
 import {
+  addDocument,
   amended,
   CANCELLATION_EVENTS,
   endOrder,
@@ -69,18 +54,6 @@ const AMENDMENT_CODES: readonly RefusalCode[] = [
   "LICENCE_EXHAUSTED",
   ...HOLDING_CODES,
 ];
-
-/** The new value of every amendable term. */
-const amendment = tuple({
-  qty: integer(1, ORDER_UNITS_MAX),
-  unitPrice: Amount.schema,
-  dueAt: Nanos.schema,
-  lateMax: Duration.schema,
-  inspectionFee: Amount.schema,
-  lines: list(line, 0, LINES_MAX),
-  configDigest: optional(digestSchema),
-});
-type Amendment = ValueOf<typeof amendment>;
 
 /** Applies an approved amendment. The escrow and the licence reservation are adjusted in the same step. */
 function amend(ctx: Context, id: Id<"ordr">, change: Amendment): void {
@@ -127,27 +100,20 @@ function adjustQuota(ctx: Context, id: Id<"ordr">, { terms, licence, quota }: Or
   return quota + Math.max(0, added) - released;
 }
 
-const proposalSchema = variant({
-  settle: [1, { ruling }],
-  cancel: [2, {}],
-  amend: [3, { terms: amendment }],
-});
-export type Proposal = ValueOf<typeof proposalSchema>;
-
 /** Shipped orders can be settled but not cancelled. */
-const ALLOWED_IN = {
+export const ORDER_PROPOSAL_STATUSES = {
   settle: ["READY", "SHIPPED", "DELIVERED", "DISPUTED", "RULED"],
   cancel: ["ACCEPTED", "MAKING", "READY"],
   amend: ["ACCEPTED", "MAKING"],
-} as const satisfies Readonly<Record<Proposal["kind"], readonly Order["status"][]>>;
+} as const satisfies Readonly<Record<OrderProposal["kind"], readonly Order["status"][]>>;
 
-/** Only the digest is stored. The approver resubmits the full proposal. */
-export function proposalDigest(chain: ChainHasher, id: Id<"ordr">, proposal: Proposal): Digest {
-  return chainDigest(chain, "order-proposal", concatBytes(id, encode(proposalSchema, proposal)));
+/** The approver repeats the proposal, so that the proposer cannot replace it just before the approval. */
+export function proposalDigest(chain: ChainHasher, id: Id<"ordr">, proposal: OrderProposal): Digest {
+  return chainDigest(chain, "order-proposal", concatBytes(id, encode(orderProposal, proposal)));
 }
 
-function requireBuyerOrMaker(ctx: Context, id: Id<"ordr">, proposal: Proposal): Order {
-  const order = requireOrder(ctx, id, ...ALLOWED_IN[proposal.kind]);
+function requireBuyerOrMaker(ctx: Context, id: Id<"ordr">, proposal: OrderProposal): Order {
+  const order = requireOrder(ctx, id, ...ORDER_PROPOSAL_STATUSES[proposal.kind]);
   const { buyer, maker } = order.terms;
   requireActing(ctx, buyer, maker);
   return order;
@@ -156,7 +122,7 @@ function requireBuyerOrMaker(ctx: Context, id: Id<"ordr">, proposal: Proposal): 
 export const propose = operation({
   name: "order.propose",
   number: 619,
-  fields: { order: orderId, proposal: proposalSchema },
+  fields: { order: orderId, proposal: orderProposal },
   who: "The order's buyer or maker",
   description:
     "Propose to settle, cancel or amend an order, replacing any earlier proposal. The proposal lapses when the order's status changes. A buyer that proposes a higher total must sign with its own key.",
@@ -171,6 +137,7 @@ export const propose = operation({
     if (raisesTotal && equalBytes(terms.buyer, ctx.acting)) requireOwnKey(ctx);
     const digest = proposalDigest(ctx.chain, id, proposal);
     replaceOrder(ctx, id, { ...order, proposal: { by: ctx.acting, digest } });
+    ctx.put(orderProposals, id, proposal);
     ctx.emit(proposed, { order: id, by: ctx.acting, digest });
   },
 });
@@ -178,7 +145,7 @@ export const propose = operation({
 export const approve = operation({
   name: "order.approve",
   number: 620,
-  fields: { order: orderId, proposal: proposalSchema },
+  fields: { order: orderId, proposal: orderProposal },
   who: "The buyer or maker that did not make the proposal. Either one can approve a ruling",
   description:
     "Approve the pending proposal or the arbiter's ruling by repeating it in `proposal`. It takes effect at once. An amendment is validated like a new order, and the escrow is adjusted to the new total.",
@@ -195,7 +162,7 @@ export const approve = operation({
   },
 });
 
-function requireApprovable(ctx: Context, id: Id<"ordr">, order: Order, proposal: Proposal): void {
+function requireApprovable(ctx: Context, id: Id<"ordr">, order: Order, proposal: OrderProposal): void {
   const digest = proposalDigest(ctx.chain, id, proposal);
   const { ruling: issued, proposal: pending } = order;
   const isRuling =
@@ -206,7 +173,7 @@ function requireApprovable(ctx: Context, id: Id<"ordr">, order: Order, proposal:
   check(!equalBytes(pending.by, ctx.acting), "NOT_YOURS");
 }
 
-function applyProposal(ctx: Context, id: Id<"ordr">, order: Order, proposal: Proposal): void {
+function applyProposal(ctx: Context, id: Id<"ordr">, order: Order, proposal: OrderProposal): void {
   switch (proposal.kind) {
     case "settle":
       checkVoidUnits(order, proposal.ruling);
@@ -235,6 +202,7 @@ export const note = operation({
   run(ctx, { order: id, digest }) {
     const { buyer, maker, inspector, carrier, arbiter, backupArbiter } = ctx.require(orders, id).terms;
     requireActing(ctx, buyer, maker, inspector, carrier, arbiter, backupArbiter);
+    addDocument(ctx, id, "note", digest);
     ctx.emit(noted, { order: id, by: ctx.acting, digest });
   },
 });

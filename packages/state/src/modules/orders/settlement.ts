@@ -49,6 +49,7 @@ import {
   voidUnit,
 } from "../unit-lifecycle/transitions.ts";
 import {
+  addDocument,
   CANCELLATION_EVENTS,
   changeOrder,
   disputed,
@@ -82,17 +83,31 @@ function lastTenderTime({ tendered }: Order, ids: Order["units"]): Nanos | undef
   return matching.length < ids.length ? undefined : matching.at(-1)?.at;
 }
 
-/** Never refuses, because the terms were validated at placement. */
-export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
-  const order = endOrder(ctx, id, "SETTLED");
+/** Which units the buyer pays for, and how their price is divided, if the order settles at `now`. */
+export function settlementOf(
+  order: Order,
+  ruling: Ruling,
+  now: Nanos,
+): { readonly payable: Order["units"]; readonly tenderedAt: Nanos; readonly division: Division } {
   const { terms, units: made } = order;
-  const { voidUnits } = ruling;
-  const payable = made.filter((unit) => !includesId(voidUnits, unit));
+  const payable = made.filter((unit) => !includesId(ruling.voidUnits, unit));
   // The late penalty depends only on the units that the buyer pays for. If there are none, measure all units,
   // because the maker's reputation still records whether the order was on time.
   const measured = payable.length === 0 ? made : payable;
-  const tenderedAt = lastTenderTime(order, measured) ?? (wasShippingBlocked(order) ? terms.dueAt : ctx.now);
-  const division = dividePayment(terms, { units: payable.length, tenderedAt }, ruling);
+  const tenderedAt = lastTenderTime(order, measured) ?? (wasShippingBlocked(order) ? terms.dueAt : now);
+  return {
+    payable,
+    tenderedAt,
+    division: dividePayment(terms, { units: payable.length, tenderedAt }, ruling),
+  };
+}
+
+/** Never refuses, because the terms were validated at placement. */
+export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
+  const order = endOrder(ctx, id, "SETTLED");
+  const { terms } = order;
+  const { voidUnits } = ruling;
+  const { payable, tenderedAt, division } = settlementOf(order, ruling, ctx.now);
   payEscrow(ctx, order, division, payable.length);
   const forfeited = settleArbiterFeeAndBond(ctx, id, order, ruling);
   markUnitsPaid(ctx, payable, terms.buyer);
@@ -184,6 +199,7 @@ export const dispute = operation({
   run(ctx, { order: id, digest }) {
     const { terms } = requireOrder(ctx, id, "DELIVERED");
     requireActing(ctx, terms.buyer);
+    addDocument(ctx, id, "dispute", digest);
     openDispute(ctx, id, ctx.acting, digest);
   },
 });
@@ -241,6 +257,7 @@ export const rule = operation({
     checkVoidUnits(order, ruling);
     const until = fromNow(ctx, "settlementDelay");
     changeOrder(ctx, id, { ruling: { by: currentArbiter, at: ctx.now, ruling }, until, status: "RULED" });
+    addDocument(ctx, id, "ruling", digest);
     const { voidUnits, buyerBps } = ruling;
     ctx.emit(ruled, { order: id, by: currentArbiter, voided: voidUnits.length, buyerBps, digest });
   },

@@ -1,7 +1,12 @@
 import { DAY, Duration, type Id, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
-import type { Ruling } from "../../../src/records/orders.ts";
+import {
+  orderDocuments,
+  orderProposals,
+  PARTY_DOCUMENTS_MAX,
+  type Ruling,
+} from "../../../src/records/orders.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { plantParticipant } from "../certification/world.ts";
@@ -29,6 +34,27 @@ function agree(fixture: OrderFixture, order: Id<"ordr">, proposal: Proposal): st
 }
 
 describe("proposals", () => {
+  test("A-8 a proposal is stored in full until it is approved", () => {
+    const fixture = new OrderFixture();
+    const order = fixture.accepted();
+    const proposal = amendProposal(fixture, order, { qty: 2 });
+    fixture.mustSend("Cy", { kind: "order.propose", order, proposal });
+    expect(fixture.ledger.view.get(orderProposals, order)).toEqual(proposal);
+    fixture.mustSend("Mia", { kind: "order.approve", order, proposal });
+    expect(fixture.ledger.view.get(orderProposals, order)).toBeUndefined();
+  });
+
+  test("A-8 a party that records many notes displaces only its own oldest ones", () => {
+    const fixture = new OrderFixture();
+    const order = fixture.accepted();
+    const note = (text: string) => ({ kind: "order.note", order, digest: digestOf(text) }) as const;
+    const texts = Array.from({ length: PARTY_DOCUMENTS_MAX + 2 }, (_, at) => `note ${at}`);
+    fixture.mustSend("Cy", note("evidence"));
+    for (const text of texts) fixture.mustSend("Mia", note(text));
+    const kept = fixture.ledger.view.get(orderDocuments, order)?.map((it) => it.digest);
+    expect(kept).toEqual(["evidence", ...texts.slice(2)].map((it) => digestOf(it)));
+  });
+
   test("L-8 a session key cannot commit to a later payment that would bypass its spending limit", () => {
     const fixture = new OrderFixture();
     const order = fixture.accepted();

@@ -1,7 +1,7 @@
 import { Amount, DAY, Duration, equalBytes, type Id, must, Nanos, toId } from "@touchmark/core";
 import { isIndependent } from "../../../src/modules/identity/guards.ts";
 import type { ordersModule } from "../../../src/modules/orders/module.ts";
-import { type Proposal, proposalDigest } from "../../../src/modules/orders/proposals.ts";
+import { proposalDigest } from "../../../src/modules/orders/proposals.ts";
 import { designVersions, type Version } from "../../../src/records/designs.ts";
 import { arbiterRoster } from "../../../src/records/governance.ts";
 import { hasRole, keys, participants, type Role } from "../../../src/records/identity.ts";
@@ -10,6 +10,7 @@ import { licences } from "../../../src/records/licences.ts";
 import {
   type Offer,
   type Order,
+  type OrderProposal,
   offers,
   orders,
   type Ruling,
@@ -231,7 +232,7 @@ const AS_AGREED: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBp
  * The proposals a walk can make for an order. The list is short so that an approver can find the open one by
  * its digest.
  */
-function proposals({ terms, units, ruling }: Order): readonly Proposal[] {
+function proposals({ terms, units, ruling }: Order): readonly OrderProposal[] {
   const { qty, unitPrice: price, dueAt, lateMax, inspectionFee, lines, configDigest } = terms;
   const unchanged = { qty, unitPrice: price, dueAt, lateMax, inspectionFee, lines, configDigest };
   const changes = [
