@@ -4,5 +4,6 @@ export { nativeSigner } from "@touchmark/core/native";
 export { adminSocketPath, readLine, sendAdminRequest } from "./admin-socket.ts";
 export { ChipFile } from "./chip-file.ts";
 export * from "./encryption-key-file.ts";
+export { downloadToPath, pathSource } from "./file-transfer.ts";
 export { createDirectory, type KeyFileCode, KeyFileError } from "./files.ts";
 export { readKeyFile, readPublicKey, writeKeyFile } from "./key-file.ts";

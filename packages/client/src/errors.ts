@@ -34,6 +34,16 @@ const MESSAGES = {
   UNPROVEN: ["verification failed", "Do not trust this data. Check the genesis file, or use another node."],
   STALE: ["the node's state is out of date", "Use another node, and check this computer's clock."],
   GENESIS_INVALID: ["invalid genesis", "Correct the input, or get the genesis file from a validator."],
+  FILE_NOT_REGULAR: ["not a regular file", "Pass the path of a file, not of a directory, pipe or device."],
+  FILE_CHANGED: [
+    "the file differs from its record",
+    "Use the file that was registered, or register this one.",
+  ],
+  FILE_CORRUPT: ["the downloaded bytes differ from the file's record", "Retry, or use another node."],
+  FILE_UNDER_REPLICATED: [
+    "too few validators have a copy of the file",
+    "The upload is complete, and replication continues. Repeat the command to wait again.",
+  ],
   ABORTED: ["the request was aborted", ""],
 } as const;
 

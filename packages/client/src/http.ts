@@ -28,6 +28,7 @@ import * as schemas from "./api-schemas.ts";
 import { Authorizer, discard, type TokenSource } from "./authorizer.ts";
 import * as blockProofs from "./block-proof-schemas.ts";
 import { ApiError, ClientError, parseProblemDetails } from "./errors.ts";
+import { type CopiesResponse, copiesResponse, type UploadResponse, uploadResponse } from "./file-schemas.ts";
 import {
   challengeResponse,
   signInDigest,
@@ -79,10 +80,20 @@ interface Request {
   readonly path: string;
   readonly query?: Readonly<Record<string, string | number | bigint | undefined>>;
   readonly body?: { readonly type: string; readonly content: Uint8Array<ArrayBuffer> | string };
+  readonly headers?: Readonly<Record<string, string>>;
   readonly timeoutMs?: number;
   /** Sends no credentials. Submissions set this, so that invalid credentials cannot block a transaction. */
   readonly isAnonymous?: boolean;
   readonly signal?: AbortSignal | undefined;
+}
+
+/** N-181: a chunk of a file, with the signature of a key that acts for the file's owner. */
+export interface SignedChunk {
+  readonly file: Id<"file">;
+  readonly offset: number;
+  readonly bytes: Uint8Array;
+  readonly key: Uint8Array;
+  readonly signature: Uint8Array;
 }
 
 /** A response whose body has not been read yet. */
@@ -349,6 +360,38 @@ export class Api {
     return body;
   }
 
+  /** Sends one chunk. Use `uploadFile` for a whole file. */
+  uploadChunk(chunk: SignedChunk, { signal }: CallOptions = {}): Promise<UploadResponse> {
+    return this.json(uploadResponse, {
+      method: "POST",
+      path: `/v1/files/${idToText("file", chunk.file)}/content`,
+      query: { offset: chunk.offset, key: bytesToHex(chunk.key), signature: bytesToHex(chunk.signature) },
+      body: { type: BYTES_TYPE, content: new Uint8Array(chunk.bytes) },
+      isAnonymous: true,
+      timeoutMs: this.waitTimeoutMs,
+      signal,
+    });
+  }
+
+  /** Opens a file's unverified bytes from an offset. Use `downloadFile` to verify them. */
+  async fileContent(
+    id: Id<"file">,
+    offset: number,
+    signal: AbortSignal,
+  ): Promise<ReadableStream<Uint8Array>> {
+    const path = `/v1/files/${idToText("file", id)}/content`;
+    const headers = offset === 0 ? {} : { range: `bytes=${offset}-` };
+    const { response } = await this.send({ path, headers, signal }, BYTES_TYPE);
+    if (response.body !== null && response.status === (offset === 0 ? 200 : 206)) return response.body;
+    await discard(response);
+    throw this.malformed(`${path}: status ${response.status} for the bytes from ${offset}`);
+  }
+
+  /** F-3: how many validators hold a file. This is one node's word. */
+  fileCopies(id: Id<"file">, { signal }: CallOptions = {}): Promise<CopiesResponse> {
+    return this.json(copiesResponse, { path: `/v1/files/${idToText("file", id)}/copies`, signal });
+  }
+
   private async json<T>(schema: Schema<T>, request: Request): Promise<T> {
     const parsed = await this.readJson(await this.send(request, JSON_TYPE), RESPONSE_BYTES_MAX);
     const result = fromJson(schema, parsed);
@@ -383,9 +426,8 @@ export class Api {
     );
     const url = `${this.url}${path}${parameters.length === 0 ? "" : `?${parameters.join("&")}`}`;
     const caller = request.signal ?? NO_SIGNAL;
-    // An event stream has no overall timeout. Its reader applies an idle timeout instead.
-    const signal =
-      accepts === STREAM_TYPE ? caller : AbortSignal.any([caller, AbortSignal.timeout(timeoutMs)]);
+    // An event stream or a download has no overall timeout. Its reader applies an idle timeout instead.
+    const signal = accepts === JSON_TYPE ? AbortSignal.any([caller, AbortSignal.timeout(timeoutMs)]) : caller;
     const networkError = (cause: unknown) => {
       const fault = certificateFaultOf(cause);
       if (fault !== undefined) return new ClientError("TLS_CERTIFICATE", this.url, fault, { cause });
@@ -395,6 +437,7 @@ export class Api {
     const init: RequestInit = {
       method,
       headers: {
+        ...request.headers,
         accept: `${accepts}, ${PROBLEM_TYPE}`,
         ...(body === undefined ? {} : { "content-type": body.type }),
         ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),

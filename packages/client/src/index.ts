@@ -71,6 +71,7 @@ export * from "./custody/encryption-keys.ts";
 export * from "./custody/shares.ts";
 export { ApiError, ClientError, type ClientErrorCode } from "./errors.ts";
 export { type FeedOptions, parseCursor, readEvents } from "./events.ts";
+export * from "./file-schemas.ts";
 export * from "./genesis-builder.ts";
 export * from "./genesis-draft.ts";
 export {
@@ -107,3 +108,8 @@ export * from "./submission/submit.ts";
 export * from "./submission/submit-once.ts";
 export { timeFromText } from "./time-text.ts";
 export * from "./transaction.ts";
+export * from "./transfer/copies.ts";
+export * from "./transfer/download.ts";
+export * from "./transfer/file-source.ts";
+export type { StoredFile, TransferOptions } from "./transfer/transfer.ts";
+export * from "./transfer/upload.ts";

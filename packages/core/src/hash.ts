@@ -55,6 +55,12 @@ export const portableHasher: Hasher = {
   },
 };
 
+/** SHA-256 of data that arrives in chunks. */
+export function createSha256(): { update(chunk: Uint8Array): void; digest(): Digest } {
+  const hash = portableSha256.create();
+  return { update: (chunk) => void hash.update(chunk), digest: () => toDigest(hash.digest()) };
+}
+
 /** W-9: a domain's *tag* is this prefix (project name and format version) plus its type name. */
 export const DOMAIN_PREFIX = "touchmark/v1/";
 

@@ -68,6 +68,10 @@ const CLIENT_EXITS: Readonly<Record<ClientErrorCode, ExitCode>> = {
   UNPROVEN: EXIT.unproven,
   STALE: EXIT.unproven,
   GENESIS_INVALID: EXIT.usage,
+  FILE_NOT_REGULAR: EXIT.usage,
+  FILE_CHANGED: EXIT.usage,
+  FILE_CORRUPT: EXIT.unproven,
+  FILE_UNDER_REPLICATED: EXIT.unreachable,
   ABORTED: EXIT.unreachable,
 };
 

@@ -1,12 +1,13 @@
 import type { Worker } from "node:worker_threads";
-import { type FinalityCertificate, finalityCertificate } from "@touchmark/consensus";
-import { encode, type Height, must, unpackList } from "@touchmark/core";
+import { type FinalityCertificate, finalityCertificate, type PeerKey } from "@touchmark/consensus";
+import { type Digest, encode, type Height, must, unpackList } from "@touchmark/core";
 import type { SubmitResult } from "../mempool/ports.ts";
 import type { NodeError } from "../runtime/errors.ts";
 import { onWorkerFailure, serializeError, startWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
 import {
   API_ORIGIN,
   type ApiMethods,
+  type ApiRequestName,
   type ListenAddress,
   type NodeLink,
   type NodeMethods,
@@ -94,6 +95,18 @@ export class ApiThread {
   /** N-169: Resolves once the API accepts exactly the keys with these digests. */
   async setApiKeys(digests: readonly string[]): Promise<void> {
     await this.rpc.call("setApiKeys", [digests]);
+  }
+
+  servePeer(from: PeerKey, name: ApiRequestName, body: Uint8Array): Promise<Uint8Array | undefined> {
+    return this.rpc.call("servePeer", [from, name, body]);
+  }
+
+  /**
+   * Reads a small file and verifies its digest, from a peer if this node has no copy. Undefined if no record
+   * of at most `bytesMax` bytes has this digest, if the digest is blocked, or if no node has the bytes yet.
+   */
+  readFile(digest: Digest, bytesMax: number): Promise<Uint8Array | undefined> {
+    return this.rpc.call("readFile", [digest, bytesMax]);
   }
 
   async close(): Promise<void> {

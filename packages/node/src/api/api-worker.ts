@@ -10,6 +10,7 @@ import type { HttpServer } from "./http.ts";
 import { API_LIMITS } from "./limits.ts";
 import { startMetricsServer } from "./metrics-server.ts";
 import { API_ORIGIN, connectToNode } from "./node-link.ts";
+import { PEER_REQUESTS } from "./peer-requests.ts";
 import { ApiServer } from "./server.ts";
 
 const { path, api, metrics, apiKeys = [], limits = API_LIMITS, ...config }: ApiConfig = workerData;
@@ -50,6 +51,8 @@ const link = connectToNode(workerPort(), limits.linkMs, {
   setApiKeys(digests) {
     started().server.setApiKeys(digests);
   },
+  servePeer: (from, name, body) => PEER_REQUESTS[name](started().server.service, from, body),
+  readFile: () => undefined,
   async close() {
     const { metricsServer, server, chain } = started();
     for (const resource of [metricsServer, server, chain]) await resource.close();

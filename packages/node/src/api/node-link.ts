@@ -1,13 +1,15 @@
 /** N-70: The calls between the API thread and the consensus thread. */
 
 import type { MessagePort } from "node:worker_threads";
-import { copyBytes, type Epoch, type Height, packList, type Txid } from "@touchmark/core";
+import type { PeerKey } from "@touchmark/consensus";
+import { copyBytes, type Digest, type Epoch, type Height, packList, type Txid } from "@touchmark/core";
 import type { ClockReport } from "../clock/clock-monitor.ts";
 import type { EntryProof } from "../execution/executor-thread.ts";
 import type { SubmitResult } from "../mempool/ports.ts";
 import type { PeerReport } from "../p2p/peer-manager.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { type RpcHandlers, WorkerRpc } from "../runtime/worker-rpc.ts";
+import type { LogFields } from "../telemetry/log.ts";
 import { Problem, RETRY_AFTER } from "./problems.ts";
 
 export interface NodeStatus {
@@ -39,7 +41,19 @@ export interface NodeLink {
   metrics(): Promise<string>;
   /** T-7: Returns a Merkle proof of the key's value, or of its absence, in the latest executed state. */
   prove(key: Uint8Array): Promise<EntryProof>;
+  /**
+   * N-185: Sends a request to the API thread of a connected peer. Undefined if the peer is busy, fails or does
+   * not respond within `PEER_REQUEST_MS`.
+   */
+  requestPeer(to: PeerKey, name: ApiRequestName, body: Uint8Array): Promise<Uint8Array | undefined>;
+  log(level: "info" | "warn", message: string, fields: LogFields): void;
 }
+
+/** The peer requests that the API thread sends and serves. Their handlers are in peer-requests.ts. */
+export const API_REQUESTS = ["file"] as const;
+export type ApiRequestName = (typeof API_REQUESTS)[number];
+/** Below the timeout for calls to the consensus thread. */
+export const PEER_REQUEST_MS = 4_500;
 
 export interface ListenAddress {
   readonly host: string;
@@ -61,6 +75,9 @@ export interface ApiMethods {
   final(height: Height, encodedCertificate: Uint8Array): void;
   halted(diagnosis: string): void;
   setApiKeys(digests: readonly string[]): void;
+  /** Undefined fails the request. */
+  servePeer(from: PeerKey, name: ApiRequestName, body: Uint8Array): Promise<Uint8Array | undefined>;
+  readFile(digest: Digest, bytesMax: number): Promise<Uint8Array | undefined>;
   close(): Promise<void>;
 }
 
@@ -91,6 +108,8 @@ export function connectToNode(
     clocks: () => call("clocks", []),
     metrics: () => call("metrics", []),
     prove: (key) => call("prove", [copyBytes(key, 0, key.length)]),
+    requestPeer: (to, name, body) => rpc.call("requestPeer", [to, name, body]).catch(() => undefined),
+    log: (level, message, fields) => rpc.notify("log", [level, message, fields]),
     internalError: (stack) => rpc.notify("internalError", [stack]),
   };
 }

@@ -14,7 +14,7 @@ import { Admin, startAdminServer } from "../admin/admin-server.ts";
 import { ApiKeyStore } from "../admin/api-keys.ts";
 import { watchLedgerVersion } from "../admin/version-watch.ts";
 import { ApiThread } from "../api/api-thread.ts";
-import type { NodeStatus } from "../api/node-link.ts";
+import { API_REQUESTS, type NodeStatus } from "../api/node-link.ts";
 import { NodeClock } from "../clock/clock.ts";
 import { ClockMonitor, queryChrony } from "../clock/clock-monitor.ts";
 import { splitList } from "../config/config.ts";
@@ -40,6 +40,7 @@ import { SnapshotUnavailable, StateSync } from "../sync/state-sync.ts";
 import type { Log } from "../telemetry/log.ts";
 import { NodeMetrics } from "../telemetry/node-metrics.ts";
 import { VerifierPool } from "../verify/verifier-pool.ts";
+import { peerRequester, withApiRequests } from "./api-requests.ts";
 import { createPeerHandlers, createProtocol, type Protocol, REQUESTS } from "./protocol.ts";
 
 type Closable = { close(): Promise<void> | void } | { stop(): void };
@@ -208,7 +209,8 @@ export class TouchmarkNode {
     executor.onStateMissing = (height, needs) => void this.syncState(height, needs);
     const members = this.createMembership(home, holder, protocol, { executor, guard, clock });
     this.membership = resources.add(members);
-    await transport.start(members.handlers(createPeerHandlers(protocol, executor, listener, logPeerChange)));
+    const handlers = members.handlers(createPeerHandlers(protocol, executor, listener, logPeerChange));
+    await transport.start(withApiRequests(handlers, transport, () => this.api));
     members.announce();
     const apiKeys = new ApiKeyStore(paths.apiKeys);
     const api = resources.add(await this.startApi(home, protocol, apiKeys));
@@ -339,7 +341,7 @@ export class TouchmarkNode {
       ...chain,
       verifier: nativeVerifier,
       signer,
-      requests: [...REQUESTS, ...MEMBER_REQUESTS],
+      requests: [...REQUESTS, ...MEMBER_REQUESTS, ...API_REQUESTS],
       followersMax: config["p2p.max-followers"],
       allowedFollowers: new Set(splitList(config["p2p.allowed-followers"])),
       onRejection: ({ code, by, address }) => this.log.warn("connection rejected", { code, by, address }),
@@ -377,6 +379,8 @@ export class TouchmarkNode {
         clocks: () => Promise.resolve(clocks.report),
         metrics: () => this.renderMetrics(),
         prove: (key) => this.executor.prove(key),
+        requestPeer: peerRequester(must(this.transport, "the transport")),
+        log: (level, message, fields) => this.log[level](message, fields),
       },
       onInternalError: (stack) => this.log.error("internal error in an API request", { stack }),
       onFailure: (error) => this.fail(error),

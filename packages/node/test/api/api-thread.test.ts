@@ -27,6 +27,8 @@ function hostOf(loop: TestLoop): ApiHost {
     clocks: () => loop.clocks(),
     metrics: () => loop.metrics(),
     prove: (key) => loop.prove(key),
+    requestPeer: loop.requestPeer,
+    log: loop.log,
   };
 }
 

@@ -42,8 +42,7 @@ test("N-74 health checks and status time out when the consensus thread is stalle
   // Nothing listens on the other end of this channel.
   const { port1 } = new MessageChannel();
   onTestFinished(() => port1.close());
-  const unused = () => Promise.reject(new Error("unexpected call"));
-  const handlers = { start: unused, final: unused, halted: unused, setApiKeys: unused, close: unused };
+  const handlers = {} as Parameters<typeof connectToNode>[2];
   const { url, metricsUrl } = await startNode({
     link: (_, { linkMs }) => connectToNode(port1, linkMs, handlers),
     limits: { linkMs: 50 },

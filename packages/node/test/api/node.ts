@@ -128,6 +128,9 @@ export class TestLoop implements NodeLink {
     return this.driver.thread.prove(key);
   }
 
+  requestPeer: NodeLink["requestPeer"] = () => Promise.resolve(undefined);
+  log: NodeLink["log"] = () => undefined;
+
   /** Executes and finalizes a block, by default of all waiting transactions. */
   async commit(bodies: readonly Uint8Array[] = [...this.waiting.values()]): Promise<Height> {
     this.waiting.clear();

@@ -1,0 +1,30 @@
+import { concatBytes, createSha256, type Digest } from "@touchmark/core";
+
+/** Bytes that can be read repeatedly, from any offset, without holding them in memory. */
+export interface FileSource {
+  readonly size: number;
+  stream(offset: number): ReadableStream<Uint8Array>;
+}
+
+/** Works for a browser's `File` too. */
+export function blobSource(blob: Blob): FileSource {
+  return { size: blob.size, stream: (offset) => blob.slice(offset).stream() };
+}
+
+export function bytesSource(bytes: Uint8Array): FileSource {
+  return blobSource(new Blob([Uint8Array.from(bytes)]));
+}
+
+/** The SHA-256 of all bytes. */
+export async function digestOfSource(source: FileSource): Promise<Digest> {
+  const hash = createSha256();
+  for await (const chunk of source.stream(0)) hash.update(chunk);
+  return hash.digest();
+}
+
+/** Collects a stream in memory. The caller must know that it is small. */
+export async function readAllBytes(stream: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of stream) chunks.push(chunk);
+  return concatBytes(...chunks);
+}
