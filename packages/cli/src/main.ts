@@ -3,7 +3,7 @@ import { realpathSync } from "node:fs";
 import { enableCompileCache } from "node:module";
 import { homedir } from "node:os";
 import { dirname, extname, join } from "node:path";
-import { promptHidden, watchOutput } from "./common/io.ts";
+import { confirm, promptHidden, watchOutput } from "./common/io.ts";
 
 // The compile cache halves startup time. It is kept in the user's home because other users can write to /tmp.
 enableCompileCache(join(homedir(), ".cache/touchmark"));
@@ -30,6 +30,7 @@ process.exitCode = await run(process.argv.slice(2), {
   isTerminal: process.stdout.isTTY === true,
   readInput,
   promptHidden: (question) => promptHidden(question, process.stdin, process.stderr),
+  confirm: (question) => confirm(question, process.stdin, process.stderr),
   // N-94: found relative to this file, with the same extension (.ts in a clone, .js when packaged).
   nodeBinary: join(dirname(scriptPath), `../../node/src/main${extname(scriptPath)}`),
   interrupted: interrupted.signal,

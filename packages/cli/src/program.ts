@@ -10,7 +10,7 @@ import { addKeyCommands } from "./commands/key.ts";
 import { addLoadCommand } from "./commands/load.ts";
 import { addNetworkCommands } from "./commands/network.ts";
 import { addAuditCommand, addNodeCommands } from "./commands/node.ts";
-import { addReadCommands } from "./commands/nouns.ts";
+import { addNouns, addReadCommands } from "./commands/nouns.ts";
 import { addOperationCommands } from "./commands/operations.ts";
 import { addProofCommands } from "./commands/proof.ts";
 import { addAccountCommands, addEventsCommand, addQueryCommands } from "./commands/queries.ts";
@@ -22,6 +22,8 @@ import { checkRequiredOptions, collect, commandPath } from "./common/flags.ts";
 import type { Io } from "./common/io.ts";
 import { printable } from "./common/output.ts";
 import { type GlobalOptions, Session, type SessionOf } from "./common/session.ts";
+import { paint } from "./common/terminal.ts";
+import { addTaskCommands } from "./tasks/all.ts";
 
 const VERSION = manifest.version;
 const QUERY_GROUP = "Query commands:";
@@ -72,6 +74,8 @@ export function createProgram(argv: readonly string[], io: Io, { err, setExit }:
   addLoadCommand(program, sessionOf, setExit);
   addNetworkCommands(program, sessionOf);
   program.commandsGroup(LEDGER_GROUP);
+  addNouns(program);
+  addTaskCommands(program, sessionOf);
   addOperationCommands(program, sessionOf);
   addReadCommands(program, sessionOf);
   addAuditCommand(program, sessionOf, setExit);
@@ -142,5 +146,6 @@ function fromCommanderError({ code, message }: CommanderError, commanderOutput: 
 
 function printError(io: Io, { code, message, advice }: CliError, isJson: boolean): void {
   if (isJson) return io.err(`${JSON.stringify({ error: code, message, advice })}\n`);
-  io.err(`${printable(`${code}: ${message}`)}\n${advice === "" ? "" : `  ${advice}\n`}`);
+  const adviceLines = advice === "" ? [] : advice.split("\n").map((it) => `  ${printable(it)}`.trimEnd());
+  io.err(`${[`${paint(io, "red", code)}: ${printable(message)}`, ...adviceLines].join("\n")}\n`);
 }

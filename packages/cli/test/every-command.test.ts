@@ -31,7 +31,14 @@ const io = {
 const noInput = () => Promise.reject(new Error("unexpected prompt"));
 const program = createProgram(
   [],
-  { ...io, out: () => undefined, err: () => undefined, readInput: noInput, promptHidden: noInput },
+  {
+    ...io,
+    out: () => undefined,
+    err: () => undefined,
+    readInput: noInput,
+    promptHidden: noInput,
+    confirm: noInput,
+  },
   { err: () => undefined, setExit: () => undefined },
 );
 const ALL_COMMANDS = terminalCommands(program).filter((it) => it.name() !== "help");

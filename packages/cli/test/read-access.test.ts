@@ -17,6 +17,7 @@ test("N-171 only the first node receives the API key", async () => {
     readInput: () => Promise.resolve(new Uint8Array()),
     flush: () => Promise.resolve(undefined),
     promptHidden: () => Promise.resolve(undefined),
+    confirm: () => Promise.resolve(undefined),
   };
   const fetch = vi.spyOn(globalThis, "fetch").mockRejectedValue(new Error("unreachable"));
   onTestFinished(() => fetch.mockRestore());

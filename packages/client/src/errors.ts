@@ -124,3 +124,20 @@ export function parseProblemDetails(json: unknown, status: number): ProblemDetai
   if (detail !== undefined && !isText(detail)) return undefined;
   return { code, status, title, detail, mayExecute: !("mayExecute" in json && json.mayExecute === false) };
 }
+
+/**
+ * The request cannot be carried out as given, and the caller can correct it. `code` is `USAGE` for malformed
+ * input, `NOT_FOUND` or `AMBIGUOUS` for a name, or a code that names the unmet condition.
+ */
+export class InputError extends Error {
+  override readonly name = "InputError";
+  readonly code: string;
+  /** What to do next. It may have several lines. */
+  readonly advice: string;
+
+  constructor(message: string, advice: string, code = "USAGE") {
+    super(message);
+    this.code = code;
+    this.advice = advice;
+  }
+}

@@ -69,7 +69,12 @@ export * from "./catalogue/metadata.ts";
 export * from "./custody/age.ts";
 export * from "./custody/encryption-keys.ts";
 export * from "./custody/shares.ts";
-export { ApiError, ClientError, type ClientErrorCode } from "./errors.ts";
+export {
+  ApiError,
+  ClientError,
+  type ClientErrorCode,
+  InputError,
+} from "./errors.ts";
 export { type FeedOptions, parseCursor, readEvents } from "./events.ts";
 export * from "./file-schemas.ts";
 export * from "./genesis-builder.ts";
@@ -98,12 +103,14 @@ export { fetchProof, type ProvenEntry, verifyProofFile } from "./light/proof-fil
 export * from "./light/trusted-set.ts";
 export * from "./light/verified-events.ts";
 export * from "./measurements.ts";
+export * from "./money.ts";
 export * from "./operation-text.ts";
 export { ProofBuilder } from "./proof-builder.ts";
 export * from "./seals.ts";
 export * from "./sign-in.ts";
 export { SseError, SseParser } from "./sse.ts";
 export { describeEntry, type EntryDescription, parseEntryKey, projectionKeyOf } from "./state-entries.ts";
+export * from "./submission/failure.ts";
 export * from "./submission/submit.ts";
 export * from "./submission/submit-once.ts";
 export { timeFromText } from "./time-text.ts";
@@ -113,3 +120,9 @@ export * from "./transfer/download.ts";
 export * from "./transfer/file-source.ts";
 export type { StoredFile, TransferOptions } from "./transfer/transfer.ts";
 export * from "./transfer/upload.ts";
+export * from "./workflows/client.ts";
+export * from "./workflows/ids.ts";
+export * from "./workflows/names.ts";
+export * from "./workflows/receipt.ts";
+export type { BuildStep, Run, StepOptions } from "./workflows/run.ts";
+export { memoryStore, type WorkflowStore } from "./workflows/store.ts";

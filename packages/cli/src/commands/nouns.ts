@@ -21,7 +21,7 @@ import {
 import type { Command } from "commander";
 import { authenticityJson, authenticityLines, parseSubject } from "../common/authenticity-output.ts";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
-import { parseId, parseInteger, withExample } from "../common/flags.ts";
+import { parseId, parseInteger, subcommand, withExample } from "../common/flags.ts";
 import { objectOf, type Row, rowsOf } from "../common/output.ts";
 import type { Session, SessionOf } from "../common/session.ts";
 
@@ -32,18 +32,21 @@ export function describeNoun(name: string): string {
   return NOUNS.get(name) ?? "";
 }
 
-/** Adds `show` and `list` to each noun. */
+export function addNouns(program: Command): void {
+  for (const [name, description] of NOUNS) program.command(name).description(description);
+}
+
+/** Adds `show` and `list` to each noun that has no task command of that name. */
 export function addReadCommands(program: Command, sessionOf: SessionOf): void {
-  for (const [name, description] of NOUNS) {
-    // Some nouns have no operations of their own: bids are created by `rfq bid`.
-    const noun =
-      program.commands.find((it) => it.name() === name) ?? program.command(name).description(description);
+  for (const name of NOUNS.keys()) {
+    const noun = subcommand(program, name);
+    const lacks = (verb: string) => !noun.commands.some((it) => it.name() === verb);
     const entity = ENTITIES.find((it) => it.noun === name);
     if (entity === undefined) continue;
     const sample = entity.idKind === undefined ? "EUR" : `${entity.idKind}1…`;
     // `participant show` is defined separately because it also accepts keys.
-    if (name !== "participant") addShow(noun, { name, sample }, sessionOf);
-    if (isListed(entity)) addList(noun, entity, sessionOf);
+    if (name !== "participant" && lacks("show")) addShow(noun, { name, sample }, sessionOf);
+    if (isListed(entity) && lacks("list")) addList(noun, entity, sessionOf);
     if (name === "rfq") addBestPrice(noun, sessionOf);
     if (name === "design") addShowOffer(noun, sessionOf);
   }

@@ -46,8 +46,6 @@ export interface SubmitFlags {
   readonly dryRun?: boolean;
 }
 
-type OpFlags = SubmitFlags & { readonly list?: boolean };
-
 const ONCE_KEY_MAX = 128;
 const DEFAULT_VALID_FOR = "30s";
 const VALID_FOR_MAX = HOUR;
@@ -193,12 +191,12 @@ function parseOperation(name: string, texts: Readonly<Record<string, string>>, n
   if (op.code === "FIELD_INVALID") {
     throw usageError(
       `invalid field "${String(path ?? "").replace(/^\./, "")}" in ${name}: ${want === undefined ? rest["cause"] : `expected ${want}`}`,
-      `Run \`touchmark ${name.replace(".", " ")} --help\` to see its fields.`,
+      `Run \`touchmark op ${name.replace(".", " ")} --help\` to see its fields.`,
     );
   }
   throw usageError(
     `${op.code === "FIELD_UNKNOWN" ? "unknown field" : "unknown operation"}: ${rest["name"]}${hint}`,
-    "Run `touchmark op --list` to see all operations and their fields.",
+    "Run `touchmark op list` to see all operations and their fields.",
   );
 }
 
@@ -235,7 +233,7 @@ function addVerb(
     },
   );
   const samples = fields.flatMap((it) => (it.isOptional ? [] : [`${flagOf(it.name)} ${quoted(it.sample)}`]));
-  withExample(command, [name.replace(".", " "), ...samples].join(" "));
+  withExample(command, ["op", name.replace(".", " "), ...samples].join(" "));
 }
 
 /** Quotes a value for the shell if necessary. */
@@ -243,36 +241,26 @@ function quoted(text: string): string {
   return /[\s{}"|]/.test(text) ? `'${text}'` : text;
 }
 
-function parseFieldPairs(pairs: readonly string[]): Readonly<Record<string, string>> {
-  const entries = pairs.map((pair) => {
-    const at = pair.indexOf("=");
-    if (at < 1) throw usageError(`invalid argument ${pair}`, "Write each field as name=value.");
-    return [pair.slice(0, at), pair.slice(at + 1)] as const;
-  });
-  return Object.fromEntries(entries);
-}
-
 export function addOperationCommands(program: Command, sessionOf: SessionOf): void {
+  const op = program
+    .command("op")
+    .summary("Submit a single ledger operation with raw fields")
+    .description(
+      "Submit a single ledger operation with raw fields. Amounts are in minor units, such as cents. For most work, use the task commands, such as `touchmark order place`.",
+    );
   const nouns = [...new Set(OPERATIONS.map((it) => it.name.slice(0, it.name.indexOf("."))))];
   for (const noun of nouns) {
-    const command = program.command(noun).description(describeNoun(noun));
+    const command = op.command(noun).description(describeNoun(noun));
     for (const operation of verbsOf(noun)) addVerb(command, operation, sessionOf);
   }
-  const op = withTransactionFlags(program.command("op [name] [fields...]"));
-  op.description("Submit any operation, with its fields as name=value")
-    .option("--list", "List all operations")
-    .action(async (name: string | undefined, pairs: readonly string[], options: OpFlags, self: Command) => {
-      const session = sessionOf(self);
-      if (options.list === true || name === undefined) {
-        const rows = OPERATIONS.map(({ name: it, who, fields }) => ({
-          operation: it,
-          who,
-          fields: fields.map((field) => field.name).join(" "),
-        }));
-        session.out.list(["operation", "fields", "who"], rows, "");
-        return;
-      }
-      await submitTexts(session, name, parseFieldPairs(pairs), options);
+  withExample(op.command("list"), "op list")
+    .description("List all operations and their fields")
+    .action((_: object, self: Command) => {
+      const rows = OPERATIONS.map(({ name, who, fields }) => ({
+        operation: name,
+        who,
+        fields: fields.map((field) => field.name).join(" "),
+      }));
+      sessionOf(self).out.list(["operation", "fields", "who"], rows, "");
     });
-  withExample(op, "op pay.transfer to=acct1… currency=EUR amount=500", "op --list");
 }

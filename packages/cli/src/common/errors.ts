@@ -1,4 +1,4 @@
-import { ApiError, ClientError, type ClientErrorCode } from "@touchmark/client";
+import { ApiError, ClientError, type ClientErrorCode, InputError } from "@touchmark/client";
 import { KeyFileError } from "@touchmark/client/native";
 
 /** N-91: exit codes. They are documented in docs/guide/cli.md. */
@@ -109,9 +109,19 @@ function exitCodeFor(error: ApiError): ExitCode {
   return error.isRetryable ? EXIT.unreachable : EXIT.refused;
 }
 
+const INPUT_EXITS: ReadonlyMap<string, ExitCode> = new Map([
+  ["USAGE", EXIT.usage],
+  ["AMBIGUOUS", EXIT.usage],
+  ["CANCELLED", EXIT.usage],
+  ["NOT_FOUND", EXIT.notFound],
+  ["OUTCOME_PENDING", EXIT.pending],
+]);
+
 /** Converts an expected failure for display. Returns undefined for an internal error. */
 export function toCliError(error: unknown): CliError | undefined {
   if (error instanceof CliError) return error;
+  if (error instanceof InputError)
+    return new CliError(error.code, INPUT_EXITS.get(error.code) ?? EXIT.refused, error.message, error.advice);
   if (error instanceof ClientError) {
     const advice = CLIENT_ADVICE[error.code] ?? error.advice;
     return new CliError(error.code, CLIENT_EXITS[error.code], error.message, advice);

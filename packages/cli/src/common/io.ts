@@ -19,6 +19,8 @@ export interface Io {
   readInput(): Promise<Uint8Array>;
   /** Prompts without echo. Resolves to undefined if there is no terminal. */
   promptHidden(question: string): Promise<string | undefined>;
+  /** Asks a yes-or-no question. Resolves to undefined if there is no terminal. */
+  confirm(question: string): Promise<boolean | undefined>;
   /** The path of the `touchmark-node` script. The CLI runs it as a child process and never imports it. */
   readonly nodeBinary: string;
   /** Aborted on SIGINT or SIGTERM, with the signal's name as the reason, and when `out` fails. */
@@ -80,8 +82,31 @@ export function promptHidden(
   });
 }
 
+/** Asks on a terminal. Anything but "y" or "yes" means no. */
+export function confirm(
+  question: string,
+  input: HiddenInput,
+  output: NodeJS.WritableStream,
+): Promise<boolean | undefined> {
+  if (input.isTTY !== true) return Promise.resolve(undefined);
+  const lines = createInterface({ input, output });
+  return new Promise((resolve) => {
+    lines.question(`${question} [y/N] `, (answer) => {
+      resolve(/^y(?:es)?$/i.test(answer.trim()));
+      lines.close();
+    });
+    lines.once("SIGINT", () => lines.close());
+    lines.once("close", () => resolve(false));
+  });
+}
+
 /** Variables that only the CLI reads. The node would reject them as unknown settings. */
-const CLI_VARIABLES: readonly string[] = ["TOUCHMARK_API_KEY", "TOUCHMARK_NODE", "TOUCHMARK_NETWORK"];
+const CLI_VARIABLES: readonly string[] = [
+  "TOUCHMARK_API_KEY",
+  "TOUCHMARK_AS",
+  "TOUCHMARK_NODE",
+  "TOUCHMARK_NETWORK",
+];
 
 /**
  * Picks the signal that stops a child node: SIGINT if the CLI received SIGTERM, and SIGTERM otherwise. The

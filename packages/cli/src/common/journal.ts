@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { bytesToHex, hexToBytes, type Json, type Outbox, type OutboxEntry } from "@touchmark/client";
@@ -36,6 +36,19 @@ export class Journal implements Outbox {
   /** The other transactions, until their outcome is known. */
   static pending(home: string): Journal {
     return new Journal(join(home, "pending"));
+  }
+
+  /** The steps and secrets of one workflow run (N-240). */
+  static workflow(home: string, name: string): Journal {
+    return new Journal(join(home, "workflows", name));
+  }
+
+  /** Deletes all entries at once, so that a crash cannot leave some steps of a run without the others. */
+  remove(): void {
+    if (!existsSync(this.directory)) return;
+    const removed = `${this.directory}.${process.pid}.removed`;
+    renameSync(this.directory, removed);
+    rmSync(removed, { recursive: true, force: true });
   }
 
   entries(): readonly (readonly [key: string, entry: OutboxEntry])[] {

@@ -80,7 +80,7 @@ export class Session {
     this.timeoutMs = Number(
       parseDuration("--timeout", timeout ?? DEFAULT_TIMEOUT, SECOND, TIMEOUT_MAX) / MILLISECOND,
     );
-    const { as, apiKeyFile } = options;
+    const { as = io.env["TOUCHMARK_AS"], apiKeyFile } = options;
     const { keys, timeoutMs } = this;
     this.readAccess = new ReadAccess({ io, home: this.home, keys, timeoutMs, isJson: json, as, apiKeyFile });
   }
@@ -140,10 +140,13 @@ export class Session {
   keyName(name: string | undefined): string {
     const names = this.keys.names();
     const [only] = names;
-    const chosen = name ?? (names.length === 1 ? only : undefined);
+    const chosen = name ?? this.io.env["TOUCHMARK_AS"] ?? (names.length === 1 ? only : undefined);
     if (chosen !== undefined) return chosen;
     if (only === undefined) throw usageError(`no keys in ${this.home}`, "Run `touchmark key new NAME`.");
-    throw usageError(`several keys are available: ${names.join(", ")}`, "Choose one with --as NAME.");
+    throw usageError(
+      `several keys are available: ${names.join(", ")}`,
+      "Choose one with --as NAME, or set TOUCHMARK_AS.",
+    );
   }
 
   /**

@@ -78,6 +78,11 @@ export class TestUser {
         this.questions.push(question);
         return Promise.resolve(replies.shift());
       },
+      confirm: (question) => {
+        this.questions.push(question);
+        const reply = replies.shift();
+        return Promise.resolve(reply === undefined ? undefined : reply === "y");
+      },
       nodeBinary: fileURLToPath(new URL("./stub-node.ts", import.meta.url)),
       interrupted: AbortSignal.any([
         this.stopped.signal,

@@ -7,7 +7,7 @@ import {
   receiptDigest,
   txidsDigest,
 } from "@touchmark/state";
-import type { TxidsProofResponse } from "../block-proof-schemas.ts";
+import type { ReceiptProofResponse, TxidsProofResponse } from "../block-proof-schemas.ts";
 import { ApiError } from "../errors.ts";
 import type { Api, CallOptions } from "../http.ts";
 import { verifyHeaders, verifyReceipts } from "./headers.ts";
@@ -45,6 +45,20 @@ export async function proveReceipt(
   txid: Txid,
   options: CallOptions = {},
 ): Promise<ProvenOutcome | undefined> {
+  const proven = await proveReceiptSummary(api, light, txid, options);
+  if (proven === undefined) return undefined;
+  const { receipt, header } = proven;
+  const code = receipt.refusal?.code;
+  return { kind: statusOfCode(code), code, height: header.height, time: receipt.time };
+}
+
+/** Like `proveReceipt`, but returns the whole verified response. */
+export async function proveReceiptSummary(
+  api: Pick<Api, "receiptProof">,
+  light: LightClient,
+  txid: Txid,
+  options: CallOptions = {},
+): Promise<ReceiptProofResponse | undefined> {
   const response = await api.receiptProof(txid, options).catch((error: unknown) => {
     if (error instanceof ApiError && error.code === "TRANSACTION_NOT_FOUND") return undefined;
     throw error;
@@ -56,8 +70,7 @@ export async function proveReceipt(
   await verifyHeaders(light, [header], anchor);
   const items = [receiptDigest(light.chain, receipt)];
   verifyReceipts(light, header, { count: receiptCount, first: index, items, siblings });
-  const code = receipt.refusal?.code;
-  return { kind: statusOfCode(code), code, height: header.height, time: receipt.time };
+  return response;
 }
 
 /** Verifies a page's txids and returns its headers. Throws if one of its blocks contains `txid`. */

@@ -63,6 +63,7 @@ import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA } from "../store/keyspace.ts"
 import { Overlay } from "../store/overlay.ts";
 import { MemoryStore, type Write } from "../store/store.ts";
 import { type Chain, chainDigest } from "./module.ts";
+import { indexName } from "./participant-names.ts";
 import { validatorSet, validators } from "./validators.ts";
 
 const PARTICIPANTS_MAX = 1_024;
@@ -314,6 +315,7 @@ function writeState({ hasher }: GenesisPorts, body: GenesisBody, digest: Digest,
     const dependents = officeHolders.filter((key) => equalBytes(key, entry.key)).length;
     const status = equalBytes(entry.key, body.fund) ? "FUND" : "VERIFIED";
     overlay.put(participants, id, { ...participantOf(entry, body.time), status });
+    indexName(overlay, { hasher }, id, entry.name);
     if (dependents > 0) overlay.put(accountUsage, id, { ...NO_USAGE, dependents });
     overlay.put(keys, entry.key, { kind: "participant", id });
     if (entry.recoveryKey !== undefined) overlay.put(keys, entry.recoveryKey, { kind: "participant", id });

@@ -25,7 +25,11 @@ export function choice<const Name extends string>(names: readonly Name[]): Schem
 const CODE = /^[A-Z0-9](?:[A-Z0-9.-]{0,10}[A-Z0-9])?$/;
 const CODE_BYTES_MAX = 12;
 
-export const currencyCode = where(text(1, CODE_BYTES_MAX), (code) => CODE.test(code));
+export function isCurrencyCode(code: string): boolean {
+  return CODE.test(code);
+}
+
+export const currencyCode = where(text(1, CODE_BYTES_MAX), isCurrencyCode);
 
 export const countSchema = integer(0, Number.MAX_SAFE_INTEGER);
 

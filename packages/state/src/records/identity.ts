@@ -100,6 +100,18 @@ export const participants = entity(keyspace("participants", 21, acct, participan
   columns: ["name", "country", "status"],
 });
 
+/**
+ * I-14: the verified participants that have had a name, keyed by `nameKey`. A client can prove with it that a name
+ * is unambiguous. Entries are never removed, so a name cannot pass to another participant.
+ */
+export const participantNames = keyspace(
+  "participantNames",
+  18,
+  digestSchema,
+  tuple({ first: acct, count: countSchema }),
+  "public",
+);
+
 /** Whether the participant has the role at `now`. The expiry time is inclusive. */
 export function hasRole(participant: Participant, role: Role, now: Nanos): boolean {
   return participant.roles.some((it) => it.role === role && (it.until === undefined || now <= it.until));
@@ -309,6 +321,7 @@ export const identityManifest = {
   name: "identity",
   keyspaces: [
     participants,
+    participantNames,
     accountUsage,
     keys,
     machines,

@@ -23,6 +23,7 @@ import {
 } from "@touchmark/core";
 import { includesId, requireActing, withoutId } from "../../engine/checks.ts";
 import { type ChainHasher, type Context, chainDigest, event, operation, timer } from "../../engine/module.ts";
+import { indexName } from "../../engine/participant-names.ts";
 import { check } from "../../engine/refusal.ts";
 import { readMembers } from "../../engine/validators.ts";
 import {
@@ -99,6 +100,7 @@ export const registerParticipant = operation({
     const memberSince = isSelfRegistration ? undefined : ctx.now;
     const fields = { key, legalDigest, name, country, status, registrar: by, memberSince } as const;
     ctx.put(participants, id, newParticipant(fields));
+    if (!isSelfRegistration) indexName(ctx, ctx.chain, id, name);
     ctx.emit(participantRegistered, { participant: id, key, legalDigest, name, country, by });
   },
 });
@@ -115,12 +117,13 @@ export const verifyParticipant = operation({
   since: 1,
   run(ctx, { participant: id }) {
     const registrar = requireRole(ctx, ctx.acting, "registrar");
-    const { status, legalDigest } = ctx.require(participants, id);
+    const { status, legalDigest, name } = ctx.require(participants, id);
     check(status === "UNVERIFIED", "WRONG_STATUS");
     requireIndependent(ctx, ctx.acting, id);
     // The independence check ignores unverified legal digests, so compare this one directly.
     check(!equalBytes(legalDigest, registrar.legalDigest), "NOT_INDEPENDENT");
     updateParticipant(ctx, id, { status: "VERIFIED", registrar: ctx.acting, memberSince: ctx.now });
+    indexName(ctx, ctx.chain, id, name);
     ctx.emit(participantVerified, { participant: id, by: ctx.acting });
   },
 });

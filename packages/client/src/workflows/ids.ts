@@ -1,0 +1,16 @@
+import { type Id, type IdKind, idToText, toJson } from "@touchmark/core";
+import type { Keyspace } from "@touchmark/state";
+
+/** 40 bits, which is very probably unique among a million records of one kind. */
+const SHORT_ID_CHARACTERS = 8;
+
+/** A prefix of an id, such as `ordr1k3v9x2mq`. Commands accept it wherever they accept the id. */
+export function shortId<Kind extends IdKind>(kind: Kind, id: Id<Kind>): string {
+  return idToText(kind, id).slice(0, kind.length + 1 + SHORT_ID_CHARACTERS);
+}
+
+/** A record's id or code as text. */
+export function keyText<K>(space: Pick<Keyspace<K, unknown>, "key">, key: K): string {
+  const json = toJson(space.key, key);
+  return typeof json === "string" ? json : JSON.stringify(json);
+}

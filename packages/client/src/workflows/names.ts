@@ -1,0 +1,153 @@
+/** N-243: finds records by name or id prefix. The node only suggests candidates, and the client proves them. */
+import { fromBech32m, type Id, type IdKind, idFromText, idToText, isRejection, toId } from "@touchmark/core";
+import { type Entity, nameKey, participantNames, participants } from "@touchmark/state";
+import { ApiError, InputError } from "../errors.ts";
+import type { WorkflowClient } from "./client.ts";
+import { shortId } from "./ids.ts";
+
+export interface Found<Kind extends IdKind, V> {
+  readonly id: Id<Kind>;
+  readonly record: V;
+}
+
+export interface Preference<Kind extends IdKind, V> {
+  /** Chooses among the records that match a name. It does not apply to an id or an id prefix. */
+  readonly where?: (record: V, id: Id<Kind>) => boolean | Promise<boolean>;
+  /** Describes `where` in an error, for example "that waits for your acceptance". */
+  readonly that?: string;
+}
+
+/** Shorter prefixes match too many ids for a node's claim of uniqueness to mean anything. */
+const PREFIX_CHARACTERS_MIN = 4;
+const CHOICES_SHOWN_MAX = 10;
+
+/** Finds the record that a full id, a unique id prefix or a name refers to. */
+export async function resolve<Kind extends IdKind, V>(
+  client: WorkflowClient,
+  entity: Entity<Id<Kind>, V>,
+  text: string,
+  { where, that }: Preference<Kind, V> = {},
+): Promise<Found<Kind, V>> {
+  const kind = kindOf(entity);
+  const exact = idFromText(kind, text);
+  if (!isRejection(exact)) return { id: exact, record: await client.require(entity, exact) };
+  if (!isRejection(fromBech32m(text)))
+    throw new InputError(
+      `${text} is not the id of a ${entity.noun}`,
+      `Expected an id that starts with ${kind}1.`,
+    );
+  const isPrefix = isIdPrefix(kind, text);
+  const matches = await candidates(client, entity, text);
+  const fitting: Found<Kind, V>[] = [];
+  for (const it of matches) if (isPrefix || ((await where?.(it.record, it.id)) ?? true)) fitting.push(it);
+  const [only] = fitting;
+  if (only !== undefined && fitting.length === 1) return only;
+  const name = JSON.stringify(text);
+  if (only !== undefined)
+    throw new InputError(
+      `${name} matches ${fitting.length} ${entity.path}`,
+      `Use one of these ids instead:\n${await listChoices(client, entity, fitting)}`,
+      "AMBIGUOUS",
+    );
+  const hint = kind === "vers" || kind === "dsgn" ? `search ${name}` : `${entity.noun} list`;
+  throw new InputError(
+    `no ${entity.noun} ${matches.length > 0 && that !== undefined ? `${that} ` : ""}matches ${name}`,
+    matches.length === 0
+      ? `Check the spelling, or run \`touchmark ${hint}\`.`
+      : `These match the name, but do not fit this command:\n${await listChoices(client, entity, matches)}`,
+    "NOT_FOUND",
+  );
+}
+
+/** Finds a participant. The ledger proves that a name belongs to only one. */
+export async function resolveParticipant(client: WorkflowClient, text: string): Promise<Id<"acct">> {
+  if (isIdPrefix("acct", text) || !isRejection(fromBech32m(text)))
+    return (await resolve(client, participants, text)).id;
+  const alias = await client.options.alias?.(text);
+  if (alias !== undefined) return alias;
+  const holders = await client.get(participantNames, nameKey(client.light.chain, text));
+  if (holders?.count === 1) return holders.first;
+  const name = JSON.stringify(text);
+  if (holders === undefined)
+    throw new InputError(
+      `no verified participant is named ${name}`,
+      "Check the spelling, or run `touchmark participant list`.",
+      "NOT_FOUND",
+    );
+  const choices = await listChoices(client, participants, await candidates(client, participants, text));
+  throw new InputError(
+    `${holders.count} participants are named ${name}`,
+    `Ask the one that you mean for its id:\n${choices}`,
+    "AMBIGUOUS",
+  );
+}
+
+/** A participant's name for display. A name that does not identify it is followed by its short id. */
+export async function participantName(client: WorkflowClient, id: Id<"acct">): Promise<string> {
+  const record = await client.get(participants, id);
+  if (record?.name === undefined) return shortId("acct", id);
+  const holders = await client.get(participantNames, nameKey(client.light.chain, record.name));
+  const isUnique = holders?.count === 1 && idToText("acct", holders.first) === idToText("acct", id);
+  return isUnique ? record.name : `${record.name} (${shortId("acct", id)})`;
+}
+
+function kindOf<Kind extends IdKind, V>(entity: Entity<Id<Kind>, V>): Kind;
+function kindOf(entity: Entity): IdKind {
+  if (entity.idKind === undefined) throw new Error(`${entity.name} is not keyed by id`);
+  return entity.idKind;
+}
+
+function isIdPrefix(kind: IdKind, text: string): boolean {
+  return new RegExp(`^${kind}1[02-9ac-hj-np-z]{${PREFIX_CHARACTERS_MIN},}$`).test(text);
+}
+
+/** The records that match, without those that the caller may not read. */
+async function candidates<Kind extends IdKind, V>(
+  client: WorkflowClient,
+  entity: Entity<Id<Kind>, V>,
+  text: string,
+): Promise<readonly Found<Kind, V>[]> {
+  const kind = kindOf(entity);
+  const found: Found<Kind, V>[] = [];
+  for (const idText of new Set(await suggestions(client, entity, text))) {
+    const id = idFromText(kind, idText);
+    if (isRejection(id) || (isIdPrefix(kind, text) && !idText.startsWith(text))) continue;
+    const record = await client.get(entity, id).catch((error: unknown) => {
+      if (error instanceof ApiError && error.status === 403) return undefined;
+      throw error;
+    });
+    if (record !== undefined) found.push({ id, record });
+  }
+  return found;
+}
+
+function suggestions(
+  _client: WorkflowClient,
+  _entity: Pick<Entity, "idKind">,
+  _text: string,
+): Promise<readonly string[]> {
+  return Promise.resolve([]);
+}
+
+/** Fields that tell records with the same name apart. */
+const PARTY_FIELDS = ["owner", "author", "buyer", "maker", "grantee"] as const;
+
+async function listChoices<Kind extends IdKind, V>(
+  client: WorkflowClient,
+  entity: Entity<Id<Kind>, V>,
+  choices: readonly Found<Kind, V>[],
+): Promise<string> {
+  const lines: string[] = [];
+  for (const { id, record } of choices.slice(0, CHOICES_SHOWN_MAX)) {
+    const fields: Readonly<Record<string, unknown>> = Object(record);
+    const parts = [shortId(kindOf(entity), id)];
+    if (typeof fields["status"] === "string") parts.push(fields["status"]);
+    for (const field of PARTY_FIELDS) {
+      const party = fields[field];
+      if (party instanceof Uint8Array)
+        parts.push(`${field} ${await participantName(client, toId("acct", party))}`);
+    }
+    lines.push(`  ${parts.join("  ")}`);
+  }
+  return lines.join("\n");
+}
