@@ -180,9 +180,9 @@ test("N-162 repeating a proof with an idempotency key does not show that the chi
   const [{ ops }] = rowsOf(await user.runIn({ input: signed }, "tx", "decode", "-", "--json"));
   const { kind, ...fields } = ops[0];
   const pairs = Object.entries(fields).map(
-    ([name, it]) => `${name}=${typeof it === "string" ? it : JSON.stringify(it)}`,
+    ([name, it]) => `--${name}=${typeof it === "string" ? it : JSON.stringify(it)}`,
   );
-  const submit = () => asBuyer(url, "op", kind, ...pairs, "--once", "scan");
+  const submit = () => asBuyer(url, "op", ...kind.split("."), ...pairs, "--once", "scan");
   expect(await submit()).toMatchObject({ code: EXIT.ok, out: expect.stringMatching(/^GENUINE/) });
   expect(await submit()).toMatchObject({ code: EXIT.notGenuine, out: expect.stringMatching(/^UNVERIFIED/) });
 });

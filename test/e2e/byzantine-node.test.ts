@@ -168,7 +168,7 @@ async function startCli() {
     user.runIn({ env: { TOUCHMARK_NODE: proxy.url }, interrupted }, ...line.split(" "));
   const run = (line: string, interrupted = NEVER) => unverified(`${line} --trust ${genesis}`, interrupted);
   const ben = idToText("acct", node.node.loop.builder.idOf("Ben"));
-  return { node, proxy, run, unverified, ben, pay: `pay transfer --to ${ben} --currency EUR --amount 1` };
+  return { node, proxy, run, unverified, ben, pay: `op pay transfer --to ${ben} --currency EUR --amount 1` };
 }
 
 /** The CLI checks proofs with the SDK, whose tests above attack every field of them. */

@@ -102,7 +102,7 @@ const SMOKE_COMMANDS: readonly (readonly [command: string, expected: string])[] 
   ["kit list", "LIVE"],
   ["licence list", "ACTIVE"],
   ["currency show EUR", "decimals"],
-  ["pay transfer --as alice --to BOB --currency EUR --amount 5 --once lunch", "ok"],
+  ["op pay transfer --as alice --to BOB --currency EUR --amount 5 --once lunch", "ok"],
   ["offer list", "No offers found"],
   ["order list --status SETTLED", "ordr1"],
   ["rfq list", "AWARDED"],
@@ -111,7 +111,7 @@ const SMOKE_COMMANDS: readonly (readonly [command: string, expected: string])[] 
   ["unit list --status LIVE", "PASS"],
   ["seal list", "ACTIVE"],
   ["proposal list", "No proposals found"],
-  ["op --list", "pay.transfer"],
+  ["op list", "pay.transfer"],
 ];
 
 test("N-126 each command group works against a real network", async () => {
@@ -227,6 +227,7 @@ test("N-122 a proof file verifies offline, and is rejected if it is altered or f
 
 test("N-124 a payment with an idempotency key is made once, however often the command runs", async () => {
   const pay = [
+    "op",
     "pay",
     "transfer",
     "--as",

@@ -55,6 +55,7 @@ test("N-171 a filtered read signs in if it can, and otherwise warns that records
   const { out } = await run("participant", "show", "bob", "--json");
   const to = (JSON.parse(out) as { id: string }).id;
   const paid = await run(
+    "op",
     "pay",
     "transfer",
     "--as",

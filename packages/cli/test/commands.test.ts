@@ -15,7 +15,7 @@ beforeEach(async () => {
 afterEach(() => user.stop());
 
 const PLAIN = "--insecure-plain-keys";
-const PAY = ["pay", "transfer", "--to", ACCOUNT, "--currency", "EUR", "--amount", "5"] as const;
+const PAY = ["op", "pay", "transfer", "--to", ACCOUNT, "--currency", "EUR", "--amount", "5"] as const;
 
 describe("N-93 keys", () => {
   test("N-93 a key can be created, listed, shown, exported and imported", async () => {
@@ -105,19 +105,7 @@ describe("N-92 operations and transactions", () => {
     expect(lookup.out).toContain("fromTime");
     expect(lookup.out).toContain("-1000000 ns");
     expect(JSON.parse((await user.run("tx", "get", txid, "--json")).out)).toMatchObject({ txid, height: 1 });
-    expect(
-      (
-        await user.run(
-          "op",
-          "pay.transfer",
-          `to=${ACCOUNT}`,
-          "currency=EUR",
-          "amount=6",
-          "--wait",
-          "received",
-        )
-      ).code,
-    ).toBe(0);
+    expect((await user.run(...PAY.slice(0, -1), "6", "--wait", "received")).code).toBe(0);
     expect((await user.run("pay", "balance", ACCOUNT)).out).toContain("11");
   });
 
@@ -136,11 +124,11 @@ describe("N-92 operations and transactions", () => {
     expect((await user.runIn({ input: dry.out }, "tx", "decode", "-")).out).toContain("isSigned");
   });
 
-  test("N-92 every operation has a command and appears in op --list", async () => {
-    const listed = (await user.run("op", "--list")).out;
+  test("N-92 every operation has a command and appears in op list", async () => {
+    const listed = (await user.run("op", "list")).out;
     for (const { name, fields } of OPERATIONS) {
       expect(listed).toContain(name);
-      const help = await user.run(...name.split("."), "--help");
+      const help = await user.run("op", ...name.split("."), "--help");
       expect(help.code, name).toBe(EXIT.ok);
       for (const field of fields) {
         const flag = field.name.replaceAll(/[A-Z]/g, (it) => `-${it.toLowerCase()}`);
@@ -150,13 +138,11 @@ describe("N-92 operations and transactions", () => {
   });
 
   test.each<[string, readonly string[], string]>([
-    ["an unknown operation", ["op", "pay.transfr", "to=x"], "did you mean pay.transfer?"],
-    ["an unknown field", ["op", "pay.transfer", "tu=x"], "did you mean to?"],
-    ["a field without a value", ["op", "pay.transfer", "to"], "name=value"],
-    ["an invalid id", ["pay", "transfer", "--to", "bob", "--currency", "EUR", "--amount", "1"], "acct1"],
+    ["an unknown operation", ["op", "pay", "transfr"], "Did you mean transfer?"],
+    ["an invalid id", ["op", "pay", "transfer", "--to", "bob", "--currency", "EUR", "--amount", "1"], "--trust"],
     ["an invalid number", [...PAY.slice(0, -1), "1.5"], "number"],
-    ["a missing field", ["pay", "transfer"], "--to"],
-    ["an invalid --for", [...PAY, "--for", "bob"], "acct1"],
+    ["a missing field", ["op", "pay", "transfer"], "--to"],
+    ["an invalid --for", [...PAY, "--for", "bob"], "--trust"],
     ["an invalid --valid-for", [...PAY, "--valid-for", "0s"], "--valid-for"],
     ["a --valid-for without a unit", [...PAY, "--valid-for", "30"], "with a unit, from 1s to 1h"],
     ["an invalid txid", ["tx", "get", "12"], "64 hexadecimal"],
@@ -286,7 +272,7 @@ describe("N-156 the journal", () => {
 
   test("N-156 a payment is not signed again after its output was lost, with or without a new idempotency key", async () => {
     await user.run("key", "new", "mine", PLAIN);
-    const pay = ["pay", "transfer", "--currency", "EUR", "--amount", "5", "--to", ACCOUNT];
+    const pay = ["op", "pay", "transfer", "--currency", "EUR", "--amount", "5", "--to", ACCOUNT];
     const lost = await user.runIn({ outputError: new Error("disk full") }, ...pay);
     expect(lost).toMatchObject({ code: EXIT.internal, err: expect.stringContaining("disk full") });
     expect((await user.run(...pay, "--once", "retry")).code).toBe(EXIT.pending);
@@ -297,7 +283,7 @@ describe("N-156 the journal", () => {
   test("N-156 a command with an unknown outcome is resent, also with a relative time, until it is forgotten", async () => {
     await user.run("key", "new", "mine", PLAIN);
     const parties = ["--releaser", ACCOUNT, "--payee", ACCOUNT];
-    const hold = ["pay", "hold", "--currency", "EUR", "--amount", "5", ...parties, "--until", "+1h"];
+    const hold = ["op", "pay", "hold", "--currency", "EUR", "--amount", "5", ...parties, "--until", "+1h"];
     const interrupt = async () => {
       expect((await user.runIn({ interrupted: AbortSignal.abort() }, ...hold)).code).toBe(EXIT.pending);
       return JSON.parse((await user.run("tx", "pending", "--json")).out).txid;

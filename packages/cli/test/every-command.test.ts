@@ -149,9 +149,9 @@ test("N-92 every operation's example is valid: it succeeds with a node and exits
       const flag = `--${field.replaceAll(/[A-Z]/g, (it) => `-${it.toLowerCase()}`)}`;
       return isOptional ? [] : [flag, expandSample(sample)];
     });
-    const { code, err } = await user.run("--node", UNREACHABLE_URL, ...name.split("."), ...flags);
+    const { code, err } = await user.run("--node", UNREACHABLE_URL, "op", ...name.split("."), ...flags);
     if (code !== EXIT.unreachable) failures.push(`${name}: ${err}`);
-    const result = await user.run(...name.split("."), ...flags);
+    const result = await user.run("op", ...name.split("."), ...flags);
     // N-163: without a genesis, the unit of a recorded proof is unverified.
     const expected = name === "seal.prove" ? EXIT.notGenuine : EXIT.ok;
     if (result.code !== expected) failures.push(`${name}: ${result.err}`);

@@ -201,8 +201,8 @@ test("N-127 the completion script completes nouns, verbs, flags and choices", as
   };
   expect(complete("gen")).toBe("genesis");
   expect(complete("pay", "tr")).toBe("transfer");
-  expect(complete("pay", "transfer", "--am")).toBe("--amount");
-  expect(complete("--json", "pay", "transfer", "--wait", "")).toBe("received final");
+  expect(complete("op", "pay", "transfer", "--am")).toBe("--amount");
+  expect(complete("--json", "op", "pay", "transfer", "--wait", "")).toBe("received final");
   expect(complete("completion", "")).toContain("bash zsh fish");
   for (const shell of ["zsh", "fish"]) {
     const { code, out } = await user.run("completion", shell);
