@@ -40,7 +40,7 @@ const genesis = join(home, "genesis.json");
 let devnet: ChildProcess;
 let proxy: ByzantineProxy;
 let url = "";
-let buyer = "";
+const buyer = "cy";
 let hinges: readonly Hinge[] = [];
 
 /** Runs a command as the buyer of the hinges. */
@@ -98,17 +98,15 @@ beforeAll(async () => {
   await startDevnet(portBase);
   url = `http://127.0.0.1:${portBase + 2}`;
   proxy = await ByzantineProxy.start(url);
-  buyer = must(
-    readdirSync(join(home, "keys")).find((it) => it.startsWith("cy-")),
-    "the buyer's key",
-  ).replace(".json", "");
   const seals = rowsOf(await asBuyer(url, "seal", "list", "--json"));
-  hinges = readdirSync(join(home, "chips")).map((file) => {
-    const chip = join(home, "chips", file);
-    const { uid } = JSON.parse(readFileSync(chip, "utf8"));
-    const { id: seal, unit } = seals.find((it) => it.uid === uid);
-    return { unit, seal, chip };
-  });
+  hinges = readdirSync(join(home, "chips"))
+    .filter((it) => !it.startsWith("seal1"))
+    .map((file) => {
+      const chip = join(home, "chips", file);
+      const { uid } = JSON.parse(readFileSync(chip, "utf8"));
+      const { id: seal, unit } = seals.find((it) => it.uid === uid);
+      return { unit, seal, chip };
+    });
 });
 
 afterAll(async () => {

@@ -85,7 +85,7 @@ const SMOKE_COMMANDS: readonly (readonly [command: string, expected: string])[] 
   ["block", "stateRoot"],
   ["validators", "ACTIVE"],
   ["peers", "bound"],
-  ["events --from 0.0 --limit 3", "currency.minted"],
+  ["events --from 0.0 --limit 60", "currency.minted"],
   ["key list", "alice"],
   ["tx sign - --as alice", "not valid JSON"],
   ["network list", "No networks yet"],
@@ -154,7 +154,7 @@ test("N-126 N-123 every listed entity can be shown with a proof, and a digital t
   const thread = await inProcess("unit", "thread", id);
   expect(thread).toMatchObject({ code: 0, err: "" });
   expect(thread.out).toMatch(/├─ origin\n│ {2}├─ made by mia/);
-  expect(thread.out).toContain("unit.paid  owner Cy");
+  expect(thread.out).toContain("unit.paid  owner cy");
   expect(JSON.parse((await inProcess("unit", "thread", id, "--json")).out).events).toHaveLength(8);
 });
 
@@ -185,13 +185,11 @@ test("RP-1 the demo's maker has one completed order, one passed inspection and n
 test("N-126 an installed part appears in the digital thread of its assembly, with its own events", async () => {
   const listed = await inProcess("unit", "list", "--status", "LIVE", "--json");
   const [part, assembly] = listed.out.split("\n").flatMap((it) => (it === "" ? [] : [JSON.parse(it).id]));
-  const keys = (await inProcess("key", "list", "--json")).out.split("\n");
-  const cy = JSON.parse(keys.find((it) => it.includes('"cy-')) ?? "").name;
   const built = await inProcess(
     "unit",
     "install",
     "--as",
-    cy,
+    "cy",
     "--unit",
     part,
     "--into",

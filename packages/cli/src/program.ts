@@ -58,7 +58,7 @@ export function createProgram(argv: readonly string[], io: Io, { err, setExit }:
     .configureOutput({ writeOut: io.out, writeErr: err });
   const sessionOf: SessionOf = (command) => new Session(io, command.optsWithGlobals<GlobalOptions>());
   program.commandsGroup("Node commands:");
-  addDevnetCommand(program, sessionOf);
+  addDevnetCommand(program, sessionOf, setExit);
   addNodeCommands(program, sessionOf, setExit);
   addAdminCommands(program, sessionOf);
   addGenesisCommands(program, sessionOf);

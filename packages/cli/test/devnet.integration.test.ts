@@ -16,31 +16,39 @@ beforeEach(async () => {
 
 afterEach(() => user.stop());
 
-test("N-95 N-96 a devnet is created, runs the payments demo, stops cleanly and resumes", async () => {
-  const home = join(user.directory, "net");
+/** Runs a command with the default home and no environment, as in a new terminal. */
+function inNewTerminal(command: string, interrupted?: AbortSignal) {
+  const options = { env: { TOUCHMARK_NODE: undefined }, hasRealNodes: true };
+  return user.runIn({ ...options, ...(interrupted && { interrupted }) }, ...command.split(" "));
+}
+
+async function statusOf(flags = "") {
+  const { code, out } = await inNewTerminal(`status --json${flags}`);
+  return code === EXIT.ok ? JSON.parse(out) : undefined;
+}
+
+const UNTIL_READY = { timeout: 120_000, interval: 100 };
+
+test("N-95 N-230 N-231 N-232 L-39 a devnet is set up once, needs no flags, and serves a follower", async () => {
   const portBase = await claimPorts();
-  const ports = ["--port-base", `${portBase}`];
-  const first = await user.run(
-    "--home",
-    home,
-    "devnet",
-    "--validators",
-    "3",
-    ...ports,
-    "--demo",
-    "payments",
-    "--exit",
-  );
+  const first = await inNewTerminal(`devnet --validators 1 --port-base ${portBase} --exit`);
   expect(first).toMatchObject({ code: EXIT.ok, err: "" });
-  expect(first.out).toContain("3 nodes agree");
-  const devnet = JSON.parse(readFileSync(join(home, "devnet.json"), "utf8"));
-  expect(devnet).toMatchObject({ validators: 3, portBase });
-  const resumed = await user.run("--home", home, "devnet", "--demo", "payments", "--exit");
-  expect(resumed).toMatchObject({ code: EXIT.ok, err: "" });
-  expect(resumed.out).toContain(devnet.chainId);
-  const other = await user.run("--home", home, "devnet", "--validators", "4", "--exit");
-  expect(other).toMatchObject({ code: EXIT.usage });
-  expect((await user.run("--home", home, "key", "list")).out).toContain("alice");
+  expect(first.out).toMatch(/^ {2}mia +maker/m);
+  expect(first.out).not.toContain("export");
+  expect(await inNewTerminal("devnet --validators 4 --exit")).toMatchObject({ code: EXIT.usage });
+
+  const stop = new AbortController();
+  const running = [inNewTerminal("devnet", stop.signal), inNewTerminal("devnet follow", stop.signal)];
+  await expect.poll(statusOf, UNTIL_READY).toMatchObject({ fastPeriods: true });
+  expect((await inNewTerminal("pay balance --as cy")).out).toMatch(/\b10,?000\.?00\b/);
+  const machines = await inNewTerminal("machine list --json");
+  expect(machines.out.trimEnd().split("\n")).toHaveLength(3);
+  const { finalHeight } = await statusOf();
+  const followerHeight = async () =>
+    (await statusOf(` --node http://127.0.0.1:${portBase + 12}`))?.finalHeight ?? 0;
+  await expect.poll(followerHeight, UNTIL_READY).toBeGreaterThanOrEqual(finalHeight);
+  stop.abort("SIGINT");
+  expect(await Promise.all(running)).toMatchObject([{ code: EXIT.ok }, { code: EXIT.ok }]);
 });
 
 test("N-95 a devnet runs until it is interrupted", async () => {

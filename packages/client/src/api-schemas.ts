@@ -144,6 +144,8 @@ export const statusResponse = tuple({
   executedHeight: Height.schema,
   validators: integer(0, VALIDATORS_MAX),
   peers: count,
+  /** L-39: Present and true on a test chain, whose waiting periods may be as short as one second. */
+  fastPeriods: optional(boolean),
   /** The reason the node halted, if it has. */
   halted: optional(text(0, 1_024)),
 });

@@ -43,6 +43,8 @@ export interface GenesisPlan {
   readonly fund: Signer;
   /** Participants that orders may name as arbiters. */
   readonly arbiters?: readonly Signer[];
+  /** Overrides, from `genesisParameter`. */
+  readonly parameters?: GenesisBody["parameters"];
   /** L-30: the ledger secret, from `newLedgerSecret`. Omit it for a public chain. */
   readonly secret?: LedgerSecret;
 }
@@ -81,7 +83,7 @@ export function buildGenesis(plan: GenesisPlan): BuiltGenesis {
     })),
     fund: plan.fund.publicKey,
     arbiters: (plan.arbiters ?? []).map((it) => it.publicKey),
-    parameters: [],
+    parameters: plan.parameters ?? [],
     secretDigest: plan.secret && ledgerSecretDigest(portableHasher, plan.name, plan.secret),
   };
   const digest = genesisDigest(hashing, body);

@@ -50,6 +50,7 @@ import {
   type LedgerSecret,
   ledgerSecretDigest,
   PARAMETER_NAMES,
+  parameterMin,
   parameterOf,
   parameterValueSchema,
   type StoredParameter,
@@ -265,21 +266,27 @@ function upsert<T extends { readonly key: Uint8Array }>(all: readonly T[], entry
   return at < 0 ? [...all, entry] : all.with(at, entry);
 }
 
-/** L-17: parses a parameter value, which is a number or a duration such as `72h`. */
-export function genesisParameter(name: string, text: string): DraftBody["parameters"][number] {
+/** L-17: parses a parameter value, which is a number or a duration such as `72h`. `isFast` is `fastPeriods` (L-39). */
+export function genesisParameter(
+  name: string,
+  text: string,
+  isFast = false,
+): DraftBody["parameters"][number] {
   if (!isParameterName(name)) {
     const suggestion = closestMatch(name, PARAMETER_NAMES);
     throw invalid(
       `unknown parameter ${name}${suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`}`,
     );
   }
-  const { number, unit, min, max } = parameterOf(name);
+  const { number, unit, max } = parameterOf(name);
   const duration = durationFromText(text);
   const value: StoredParameter =
     duration === undefined
       ? { kind: "number", value: /^\d{1,15}$/.test(text) ? Number(text) : -1 }
       : { kind: "duration", value: duration };
-  if (isParameterValue(name, value)) return { number, value };
+  if (isParameterValue(name, value, isFast)) return { number, value };
   const bound = (it: number | Duration) => (typeof it === "number" ? String(it) : durationToText(it));
-  throw invalid(`${name} must be a ${unit} from ${bound(min)} to ${bound(max)}, got ${text}`);
+  throw invalid(
+    `${name} must be a ${unit} from ${bound(parameterMin(name, isFast))} to ${bound(max)}, got ${text}`,
+  );
 }

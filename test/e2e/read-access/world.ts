@@ -1,5 +1,5 @@
 /** A devnet in members mode after the demos, with the operator's knowledge of what is on it. */
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import {
   Amount,
@@ -147,11 +147,8 @@ export class World {
     return [...text.matchAll(/^data: (.*)\n/gm)].map(([, data = ""]) => JSON.parse(data));
   }
 
-  /** The buyer's key is named after the run, such as `cy-mf3k`. */
   async signerOf(name: string) {
-    const directory = join(this.home, "keys");
-    const file = readdirSync(directory).find((it) => it === `${name}.json` || it.startsWith(`${name}-`));
-    return signerOf(await readKeyFile(join(directory, must(file, `the key of ${name}`)), async () => ""));
+    return signerOf(await readKeyFile(join(this.home, "keys", `${name}.json`), async () => ""));
   }
 
   /** The demos leave no offer, design offer, proposal or refused transaction. */

@@ -111,7 +111,7 @@ function addApiKeyCommands(admin: Command, sessionOf: SessionOf): void {
 }
 
 async function execute(
-  { home, timeoutMs }: Session,
+  { root: home, timeoutMs }: Session,
   request: JsonObject,
   failureAdvice: string,
 ): Promise<JsonObject> {

@@ -3,15 +3,25 @@ import { systemTimer } from "@touchmark/client";
 import { type Command, Option } from "commander";
 import { usageError } from "../common/errors.ts";
 import { parseInteger, withExample } from "../common/flags.ts";
-import type { Session, SessionOf } from "../common/session.ts";
+import type { GlobalOptions, Session, SessionOf } from "../common/session.ts";
 import { Demo } from "../devnet/demo/demo.ts";
 import { runManufacturingDemo } from "../devnet/demo/manufacturing.ts";
 import { runPaymentsDemo } from "../devnet/demo/payments.ts";
-import { ACCESS_MODES, type Access, openDevnet } from "../devnet/devnet-home.ts";
+import {
+  ACCESS_MODES,
+  type Access,
+  existingDevnet,
+  openDevnet,
+  openFollower,
+} from "../devnet/devnet-home.ts";
 import { NodeProcesses } from "../devnet/node-processes.ts";
 import { withOperatorApis } from "../devnet/operator-apis.ts";
+import { setUp } from "../devnet/setup.ts";
+import { printWelcome, saveNetwork } from "../devnet/welcome.ts";
+import { runNodeBinary } from "./node.ts";
 
 const VALIDATORS_MAX = 31;
+const PORT_BASE_MIN = 1_024;
 const PORT_BASE_MAX = 65_000;
 const STATUS_INTERVAL_MS = 1_000;
 
@@ -24,7 +34,11 @@ interface DevnetOptions {
 }
 
 /** N-95: runs a local network. */
-export function addDevnetCommand(program: Command, sessionOf: SessionOf): void {
+export function addDevnetCommand(
+  program: Command,
+  sessionOf: SessionOf,
+  setExit: (code: number) => void,
+): void {
   const devnet = program
     .command("devnet")
     .description("Run a local test network until interrupted")
@@ -39,10 +53,30 @@ export function addDevnetCommand(program: Command, sessionOf: SessionOf): void {
     .option("--exit", "Stop after startup and any demo")
     .action(async (options: DevnetOptions, command: Command) => {
       const session = sessionOf(command);
-      const home = command.optsWithGlobals<{ home?: string }>().home ?? session.io.env["TOUCHMARK_HOME"];
-      await runDevnet(session, home === undefined ? join(session.home, "devnet") : session.home, options);
+      await runDevnet(session, devnetDirectory(session, command), options);
     });
-  withExample(devnet, "devnet --demo", "devnet --home ./net --validators 7 --port-base 9700");
+  withExample(devnet, "devnet", "devnet --demo", "devnet --home ./net --validators 7 --port-base 9700");
+  const follow = devnet
+    .command("follow")
+    .description("Run a follower of the devnet until interrupted. Pass --port-base to choose its ports")
+    .action(async (_: object, command: Command) => {
+      const session = sessionOf(command);
+      const { portBase } = command.optsWithGlobals<DevnetOptions>();
+      const running = existingDevnet(devnetDirectory(session, command));
+      const home = openFollower(session.io, running, parsePortBase(portBase));
+      setExit(await runNodeBinary(session.io, ["start", "--home", home]));
+    });
+  withExample(follow, "devnet follow");
+}
+
+/** The home itself if the user chose one. The default home may hold real keys, so the devnet gets a subdirectory. */
+function devnetDirectory({ io, root }: Session, command: Command): string {
+  const chosen = command.optsWithGlobals<GlobalOptions>().home ?? io.env["TOUCHMARK_HOME"];
+  return chosen === undefined ? join(root, "devnet") : root;
+}
+
+function parsePortBase(text: string | undefined): number | undefined {
+  return text === undefined ? undefined : parseInteger("--port-base", text, PORT_BASE_MIN, PORT_BASE_MAX);
 }
 
 async function runDevnet(
@@ -53,13 +87,12 @@ async function runDevnet(
   const { io, out } = session;
   if (typeof demo === "string" && demo !== "payments")
     throw usageError(`unknown demo ${demo}`, "Use --demo or --demo payments.");
-  const parseOptional = (flag: string, text: string | undefined, min: number, max: number) =>
-    text === undefined ? undefined : parseInteger(flag, text, min, max);
   const devnet = await openDevnet(io, {
     directory,
     access,
-    validators: parseOptional("--validators", validators, 1, VALIDATORS_MAX),
-    portBase: parseOptional("--port-base", portBase, 1_024, PORT_BASE_MAX),
+    validators:
+      validators === undefined ? undefined : parseInteger("--validators", validators, 1, VALIDATORS_MAX),
+    portBase: parsePortBase(portBase),
   });
   out.note(`Starting a local network of ${devnet.validators} validators.`);
   out.note(`  Chain id:   ${devnet.chainId}`, `  Directory:  ${directory}`);
@@ -68,18 +101,15 @@ async function runDevnet(
   try {
     await nodes.waitUntilHealthy(signal);
     out.note(...nodes.apis.map(({ url }, index) => `  Node ${index} API: ${url}`));
-    out.note("", "To use its keys and verify responses against its genesis:");
-    out.note(
-      `  export TOUCHMARK_HOME=${directory} TOUCHMARK_NODE=${nodes.apis.map((it) => it.url).join(",")}`,
-    );
-    if (devnet.access === "members")
-      out.note("  Private records need sign-in: pass --as NAME when you read.");
+    const selection = saveNetwork(session, devnet);
+    if (!signal.aborted) await setUp(devnet, nodes.apis, out, signal);
     if (demo !== undefined && !signal.aborted)
       await withOperatorApis(devnet, nodes.apis, async (apis) => {
         const runner = new Demo(devnet, apis, out, signal);
         await runPaymentsDemo(runner);
         if (demo === true && !signal.aborted) await runManufacturingDemo(runner);
       });
+    printWelcome(session, devnet, selection);
     if (exit !== true) await watch(session, nodes, signal);
     nodes.failed.throwIfAborted();
   } catch (error) {

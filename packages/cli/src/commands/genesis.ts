@@ -74,6 +74,7 @@ function addNew(genesis: Command, sessionOf: SessionOf): void {
     .option("--currency <code:decimals>", "Initial currency, such as EUR:2 (repeatable)", collect)
     .option("--time <time>", "Genesis time, such as 2027-01-31T12:00:00Z or +30m", "+0s")
     .option("--parameter <name=value>", "Override a ledger parameter (repeatable)", collect)
+    .option("--fast-periods", "Allow waiting periods as short as one second. For test chains only")
     .option("--public", "Create no ledger secret. Nodes then cannot restrict who reads the ledger")
     .action((file: string, options: NewOptions, self: Command) => {
       const secret = options.public === true ? undefined : newLedgerSecret();
@@ -83,14 +84,15 @@ function addNew(genesis: Command, sessionOf: SessionOf): void {
       const time = timeFromText(options.time, Date.now());
       if (time === undefined)
         throw usageError(`invalid --time ${options.time}`, "Use 2027-01-31T12:00:00Z or +30m.");
+      const isFast = options.fastPeriods === true;
       const draft = GenesisDraft.create({
         name: options.name,
         time,
         secret,
         currencies: (options.currency ?? []).map(parseCurrency),
-        parameters: (options.parameter ?? []).map((pair) => {
+        parameters: [...(isFast ? ["fastPeriods=1"] : []), ...(options.parameter ?? [])].map((pair) => {
           const at = pair.indexOf("=");
-          return genesisParameter(pair.slice(0, Math.max(at, 0)), pair.slice(at + 1));
+          return genesisParameter(pair.slice(0, Math.max(at, 0)), pair.slice(at + 1), isFast);
         }),
       });
       // The secret is written first: a genesis whose secret is lost can never start.
@@ -110,6 +112,7 @@ interface NewOptions {
   readonly currency?: readonly string[];
   readonly time: string;
   readonly parameter?: readonly string[];
+  readonly fastPeriods?: true;
   readonly public?: true;
 }
 

@@ -30,9 +30,9 @@ function forward(parent: Command, name: string, sessionOf: SessionOf, setExit: S
     .allowUnknownOption()
     .helpOption(false)
     .action(async (args: readonly string[], _: object, command: Command) => {
-      const { io, home, isJson } = sessionOf(command);
+      const { io, root, isJson } = sessionOf(command);
       const words = commandPath(command).split(" ").slice(1);
-      const flags = ["--home", home, ...(isJson ? ["--json"] : [])];
+      const flags = ["--home", root, ...(isJson ? ["--json"] : [])];
       const { passphraseFile } = command.optsWithGlobals<GlobalOptions>();
       if (passphraseFile !== undefined && name in FORWARDED_COMMANDS)
         flags.push("--passphrase-file", passphraseFile);
@@ -52,7 +52,7 @@ export function addAuditCommand(program: Command, sessionOf: SessionOf, setExit:
 }
 
 /** Runs the node binary in the foreground and returns its exit code. */
-function runNodeBinary(io: Io, args: readonly string[]): Promise<number> {
+export function runNodeBinary(io: Io, args: readonly string[]): Promise<number> {
   return new Promise((resolve, fail) => {
     const child = spawn(process.execPath, [io.nodeBinary, ...args], {
       stdio: ["inherit", "pipe", "pipe"],

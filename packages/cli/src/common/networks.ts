@@ -10,6 +10,8 @@ import { isObject, type JsonObject, objectOf } from "./output.ts";
 export interface Network {
   readonly nodes: readonly string[];
   readonly genesis: JsonObject | undefined;
+  /** N-230: the directory with this network's keys, if it has its own, as a devnet does. */
+  readonly home?: string | undefined;
 }
 
 /** N-125: named networks, stored in `networks.json` in the home directory. */
@@ -39,18 +41,26 @@ export class Networks {
     const { saved } = this;
     const found = Object.hasOwn(saved, name) ? saved[name] : undefined;
     if (isObject(found)) {
-      const { nodes, genesis } = found;
+      const { nodes, genesis, home } = found;
       const urls = Array.isArray(nodes) ? nodes.filter((it) => typeof it === "string") : [];
-      return { nodes: urls, genesis: isObject(genesis) ? genesis : undefined };
+      return {
+        nodes: urls,
+        genesis: isObject(genesis) ? genesis : undefined,
+        home: typeof home === "string" ? home : undefined,
+      };
     }
     const suggestion = closestMatch(name, Object.keys(saved));
     const hint = suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`;
     throw usageError(`unknown network ${name}${hint}`, "See `touchmark network list`.");
   }
 
-  put(name: string, { nodes, genesis }: Network): void {
+  put(name: string, { nodes, genesis, home }: Network): void {
     checkName("network name", name);
-    const network = { nodes, ...(genesis === undefined ? {} : { genesis }) };
+    const network = {
+      nodes,
+      ...(genesis === undefined ? {} : { genesis }),
+      ...(home === undefined ? {} : { home }),
+    };
     this.write({ inUse: name, ...this.read(), networks: { ...this.saved, [name]: network } });
   }
 

@@ -48,6 +48,9 @@ const TIMEOUT_MAX = HOUR;
  */
 export class Session {
   readonly io: Io;
+  /** The directory from --home. It holds the saved networks, and may be a node's home. */
+  readonly root: string;
+  /** Holds keys, chips and journals. It is `root`, unless the network in use has its own directory (N-230). */
   readonly home: string;
   readonly out: Output;
   readonly keys: KeyStore;
@@ -65,9 +68,10 @@ export class Session {
   constructor(io: Io, options: GlobalOptions) {
     const { home, node, json = false, passphraseFile, timeout, trust } = options;
     this.io = io;
-    this.home = resolve(home ?? io.env["TOUCHMARK_HOME"] ?? join(io.homeDirectory, ".touchmark"));
-    this.networks = new Networks(this.home);
+    this.root = resolve(home ?? io.env["TOUCHMARK_HOME"] ?? join(io.homeDirectory, ".touchmark"));
+    this.networks = new Networks(this.root);
     this.network = this.networks.find(options.network ?? io.env["TOUCHMARK_NETWORK"]);
+    this.home = this.network?.home ?? this.root;
     this.trustFile = trust;
     this.out = new Output(io, json);
     this.isJson = json;

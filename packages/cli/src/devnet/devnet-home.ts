@@ -4,6 +4,7 @@ import { join } from "node:path";
 import {
   buildGenesis,
   bytesToHex,
+  genesisParameter,
   idToText,
   ledgerSecretToText,
   Nanos,
@@ -15,6 +16,7 @@ import {
 import { createDirectory, writeKeyFile } from "@touchmark/client/native";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { type Io, nodeEnv } from "../common/io.ts";
+import { PARTICIPANTS } from "./participants.ts";
 
 /** The values of a node's `api.access` setting. */
 export const ACCESS_MODES = ["public", "members"] as const;
@@ -30,6 +32,9 @@ export interface Devnet {
   readonly portBase: number;
   readonly validators: number;
   readonly access: Access;
+  /** The validators' public keys in hex. */
+  readonly keys: readonly string[];
+  readonly followerKey: string;
   /** Account ids by key name. */
   readonly accounts: Readonly<Record<string, string>>;
 }
@@ -42,40 +47,46 @@ export interface DevnetPlan {
 }
 
 const FILE = "devnet.json";
+const FOLLOWER = "follower";
 const IDLE_INTERVAL_MS = 60_000;
 const SECRET_FILE = "genesis.secret";
 const DEFAULT_VALIDATORS = 4;
 const DEFAULT_PORT_BASE = 7_700;
 const PORT_STRIDE = 10;
 
+const FOLLOWERS_MAX = 8;
+
 export const CURRENCY = "EUR";
-/** The demo's participants and their roles. */
-const PEOPLE = {
-  registrar: ["registrar"],
-  bureau: ["standards"],
-  certifier: ["certifier"],
-  auditor: ["auditor"],
-  bank: ["issuer"],
-  attestor: ["attestor"],
-  sealer: ["sealIssuer"],
-  arbiter: ["arbiter"],
-  backup: ["arbiter"],
-  fund: [],
-  ada: ["designer"],
-  ben: ["designer"],
-  otto: ["maker"],
-  mia: ["maker"],
-  max: ["maker"],
-  moe: ["maker"],
-  sue: ["supplier"],
-  ivo: [],
-  alice: [],
-  bob: [],
-  carol: [],
-  dave: [],
+
+/**
+ * L-39: delays last seconds. A period in which somebody must act lasts long enough for a person to type the command.
+ * `windowMin` and `revealMin` are only lower bounds for periods that a buyer chooses.
+ */
+const PARAMETERS = {
+  fastPeriods: "1",
+  parametersDelay: "2s",
+  roleDelay: "2s",
+  versionDelay: "2s",
+  fundDelay: "30s",
+  windowMin: "1s",
+  revealMin: "1s",
+  settlementDelay: "2s",
+  rotationObjection: "1m",
+  recoveryKeyDelay: "30s",
+  recoveryDelay: "1m",
+  recoverySecondDelay: "2m",
+  recoveryCooldown: "2m",
+  suspensionTerm: "10m",
+  rulingTerm: "1h",
+  contestTerm: "1h",
+  caseTerm: "1h",
+  redemptionTerm: "1h",
 } as const;
 
-export function nodeHome({ directory }: Pick<Devnet, "directory">, index: number): string {
+/** A validator's position, or the follower. */
+type NodeIndex = number | typeof FOLLOWER;
+
+export function nodeHome({ directory }: Pick<Devnet, "directory">, index: NodeIndex): string {
   return join(directory, `node-${index}`);
 }
 
@@ -130,7 +141,7 @@ function loadDevnet({ directory, validators, portBase, access }: DevnetPlan): De
 
 function isDevnet(value: unknown): value is Devnet {
   if (typeof value !== "object" || value === null) return false;
-  const hasFields = "chainId" in value && "portBase" in value && "validators" in value && "accounts" in value;
+  const hasFields = "chainId" in value && "portBase" in value && "validators" in value && "keys" in value;
   return hasFields && typeof value.portBase === "number" && typeof value.validators === "number";
 }
 
@@ -141,7 +152,7 @@ async function createDevnet(
   const marker = join(directory, "nodes.new");
   for (const name of ["keys", "validators", "logs"]) createDirectory(join(directory, name));
   writeFileSync(marker, "");
-  const people = Object.entries(PEOPLE).map(([name, roles]) => ({ name, roles, secret: newKey() }));
+  const people = Object.entries(PARTICIPANTS).map(([name, { roles }]) => ({ name, roles, secret: newKey() }));
   const nodes = Array.from({ length: validators }, (_, index) => ({
     name: `operator-${index}`,
     roles: [],
@@ -180,15 +191,21 @@ async function createDevnet(
     ],
     fund: signerNamed("fund"),
     arbiters: [signerNamed("arbiter"), signerNamed("backup")],
+    parameters: Object.entries(PARAMETERS).map(([name, value]) => genesisParameter(name, value, true)),
   });
   writeFileSync(join(directory, "genesis.json"), `${JSON.stringify(genesis.json)}\n`);
   const keys = nodes.map(({ validator }) => bytesToHex(signerOf(validator).publicKey));
-  for (const index of nodes.keys()) initNode(io, { directory, portBase, access, keys, index });
+  // The validators list this key from the start, so that a follower can also join in members mode.
+  const follower = newKey();
+  await writePlain(join(directory, "validators", FOLLOWER), follower);
+  const followerKey = bytesToHex(signerOf(follower).publicKey);
+  const network = { directory, portBase, access, keys, followerKey };
+  for (const index of nodes.keys()) initNode(io, network, index, portBase + PORT_STRIDE * index);
 
   const accounts = Object.fromEntries(
     all.map(({ name, signer }) => [name, idToText("acct", genesis.idOf(signer))]),
   );
-  const devnet = { chainId: genesis.chainId, portBase, validators, access, accounts };
+  const devnet = { chainId: genesis.chainId, portBase, validators, access, keys, followerKey, accounts };
   writeFileSync(marker, `${JSON.stringify(devnet, undefined, 2)}\n`);
   // The rename marks the devnet as complete.
   renameSync(marker, join(directory, FILE));
@@ -199,15 +216,27 @@ function writePlain(path: string, secret: SecretKey): Promise<void> {
   return writeKeyFile(`${path}.json`, secret, undefined);
 }
 
-interface NodePlan {
-  readonly directory: string;
-  readonly portBase: number;
-  readonly access: Access;
-  readonly keys: readonly string[];
-  readonly index: number;
+/** The devnet in a directory, which must exist. */
+export function existingDevnet(directory: string): Devnet {
+  if (!existsSync(join(directory, FILE)))
+    throw usageError(`there is no devnet in ${directory}`, "Start one with `touchmark devnet`.");
+  return loadDevnet({ directory, validators: undefined, portBase: undefined, access: undefined });
 }
 
-function initNode(io: Io, { directory, portBase, access, keys, index }: NodePlan): void {
+/** N-232: returns the follower's home, and creates it on first use. By default, its ports follow the validators' ports. */
+export function openFollower(io: Io, devnet: Devnet, portBase: number | undefined): string {
+  const home = nodeHome(devnet, FOLLOWER);
+  if (!existsSync(home))
+    initNode(io, devnet, FOLLOWER, portBase ?? devnet.portBase + PORT_STRIDE * devnet.validators);
+  else if (portBase !== undefined)
+    throw usageError("the follower already has its ports", `Omit --port-base, or delete ${home}.`);
+  return home;
+}
+
+type NodeNetwork = Pick<Devnet, "directory" | "portBase" | "access" | "keys" | "followerKey">;
+
+function initNode(io: Io, network: NodeNetwork, index: NodeIndex, ownPortBase: number): void {
+  const { directory, portBase, access, keys, followerKey } = network;
   const peers = keys.flatMap((key, i) => {
     const port = portBase + PORT_STRIDE * i + 1;
     return i === index ? [] : ["--peer", `${key}@/ip4/127.0.0.1/tcp/${port}`];
@@ -218,8 +247,10 @@ function initNode(io: Io, { directory, portBase, access, keys, index }: NodePlan
     ...["--genesis", join(directory, "genesis.json")],
     ...["--ledger-secret", join(directory, SECRET_FILE)],
     ...["--validator-key", join(directory, "validators", `${index}.json`)],
-    ...["--port-base", `${portBase + PORT_STRIDE * index}`],
+    ...["--port-base", `${ownPortBase}`],
     ...["--api-access", access],
+    ...(index === FOLLOWER ? [] : ["--p2p-allowed-followers", followerKey]),
+    ...(access === "public" ? ["--p2p-max-followers", `${FOLLOWERS_MAX}`] : []),
     ...peers,
   ];
   const { status, stderr, error } = spawnSync(process.execPath, [io.nodeBinary, ...args], {

@@ -19,6 +19,8 @@ export interface RunOptions {
   /** Responses to passphrase prompts, in order. */
   readonly typed?: readonly string[];
   readonly interrupted?: AbortSignal;
+  /** Starts real nodes instead of the stub. */
+  readonly hasRealNodes?: boolean;
   /** Makes the output fail with this error. */
   readonly outputError?: Error;
 }
@@ -57,7 +59,7 @@ export class TestUser {
   }
 
   async runIn(
-    { env = {}, input = "", typed = [], interrupted, outputError }: RunOptions,
+    { env = {}, input = "", typed = [], interrupted, outputError, hasRealNodes }: RunOptions,
     ...argv: readonly string[]
   ): Promise<RunResult> {
     let [out, err] = ["", ""];
@@ -83,7 +85,9 @@ export class TestUser {
         const reply = replies.shift();
         return Promise.resolve(reply === undefined ? undefined : reply === "y");
       },
-      nodeBinary: fileURLToPath(new URL("./stub-node.ts", import.meta.url)),
+      nodeBinary: fileURLToPath(
+        new URL(hasRealNodes === true ? "../../../node/src/main.ts" : "./stub-node.ts", import.meta.url),
+      ),
       interrupted: AbortSignal.any([
         this.stopped.signal,
         ...(interrupted === undefined ? [] : [interrupted]),

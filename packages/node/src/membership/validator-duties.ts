@@ -12,13 +12,13 @@ import {
 } from "@touchmark/core";
 import {
   envelopeSchema,
+  joiningPeriod,
   type Op,
   registry,
   SINGLETON_KEY,
   type StateView,
   signedBatch,
   signTransaction,
-  TIMESTAMP_TTL,
   TRANSACTION_BYTES_MAX,
   validatorSet,
   validators,
@@ -92,7 +92,9 @@ export class ValidatorDuties {
     const record = view.get(validators, signer.publicKey);
     if (record === undefined || !isCaughtUp()) return;
     const hasLaneRunLongEnough =
-      record.status === "JOINING" && record.runsSince !== undefined && now > record.runsSince + TIMESTAMP_TTL;
+      record.status === "JOINING" &&
+      record.runsSince !== undefined &&
+      now > record.runsSince + joiningPeriod(view);
     if (hasLaneRunLongEnough && now >= this.nextReadyAt) {
       this.nextReadyAt = now + RESUBMIT_AFTER;
       this.submitOperation("submitted validator.ready", { kind: "validator.ready", key: signer.publicKey });

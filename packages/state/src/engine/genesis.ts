@@ -256,11 +256,12 @@ function validateReferences(body: GenesisBody): GenesisCode | undefined {
 
 function validateParameters(body: GenesisBody): GenesisCode | undefined {
   if (!isUnique(body.parameters.map((it) => `${it.number}`))) return "GENESIS_DUPLICATE";
+  const overrides = new Map(body.parameters.map((it) => [it.number, it.value.value]));
+  const isFast = overrides.get(parameterOf("fastPeriods").number) === 1;
   const areValid = body.parameters.every(({ number, value }) => {
     const name = PARAMETER_NAMES.find((it) => parameterOf(it).number === number);
-    return name !== undefined && isParameterValue(name, value);
+    return name !== undefined && isParameterValue(name, value, isFast);
   });
-  const overrides = new Map(body.parameters.map((it) => [it.number, it.value.value]));
   const conflict = findParameterConflict((name) => {
     const { number, defaultValue } = parameterOf(name);
     // biome-ignore lint/nursery/noUnsafeTypeAssertion: a good value has its parameter's unit

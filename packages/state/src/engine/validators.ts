@@ -4,7 +4,7 @@
  * receive timestamps) but does not vote yet. A member is any key with one of these statuses:
  *
  * WAITING → JOINING   when a joiner slot is free, which starts the key's lane
- * JOINING → READY     by `validator.ready`, after the lane has run for TIMESTAMP_TTL
+ * JOINING → READY     by `validator.ready`, after the lane has run for the joining period
  * READY → ACTIVE      at the next epoch
  * ACTIVE → LEAVING    by a vote; the record is removed at the next epoch
  * ACTIVE → SUSPENDED  on evidence of misbehaviour; the key stays in the set until it is removed or replaced
@@ -28,7 +28,7 @@ import {
 import { ENGINE_KEYSPACES, VALIDATORS_MAX } from "../records/engine.ts";
 import { choice } from "../records/fields.ts";
 import { acct, publicKey } from "../records/identity.ts";
-import { TIMESTAMP_TTL } from "../records/parameters.ts";
+import { joiningPeriod } from "../records/parameters.ts";
 import {
   type Keyspace,
   keyspace,
@@ -235,12 +235,12 @@ function replacementOf(state: StateView, replaced: Uint8Array): Member | undefin
   return readMembers(state).find((it) => isSameId(it.replaces, replaced));
 }
 
-/** Implements `validator.ready`. The joiner must have followed the chain for TIMESTAMP_TTL. */
+/** Implements `validator.ready`. The joiner must have followed the chain for the joining period. */
 export function markReady(state: StateWriter, key: Uint8Array, now: Nanos): void {
   const record = state.get(validators, key) ?? refuse("NOT_FOUND");
   const { status, runsSince } = record;
   check(status === "JOINING" && runsSince !== undefined, "WRONG_STATUS");
-  check(now >= addNanos(runsSince, TIMESTAMP_TTL), "NOT_YET_VALID");
+  check(now >= addNanos(runsSince, joiningPeriod(state)), "NOT_YET_VALID");
   state.put(validators, key, { ...record, status: "READY" });
 }
 

@@ -1,5 +1,5 @@
 import { assert, DAY, Duration, HOUR, integer, MINUTE, SECOND, type ValueOf, variant } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
+import { keyspace, type StateView } from "../store/keyspace.ts";
 import { ENGINE_KEYSPACES } from "./engine.ts";
 import { countSchema } from "./fields.ts";
 
@@ -62,6 +62,8 @@ export const PARAMETERS = {
   /** 1 if any key may register itself as an unverified participant. */
   selfRegistration: count(6, 0, [0, 1]),
   openObjectsMax: count(7, 10_000, [100, 1_000_000]),
+  /** L-39: 1 on a test chain, where a waiting period may be as short as FAST_PERIOD_MIN. */
+  fastPeriods: count(8, 0, [0, 1], "genesis"),
   // Identity: 20 to 39.
   rotationObjection: duration(20, 72n * HOUR, [HOUR, 30n * DAY]),
   suspensionTerm: duration(21, 30n * DAY, [DAY, 90n * DAY]),
@@ -142,11 +144,53 @@ export const parameters = keyspace(
   "public",
 );
 
+/**
+ * L-39: the periods that a participant may have to wait out before something takes effect. Every other duration
+ * is an upper limit, which nobody needs to wait for.
+ */
+export const WAITING_PERIODS: readonly DurationName[] = [
+  "rotationObjection",
+  "suspensionTerm",
+  "recoveryKeyDelay",
+  "recoveryDelay",
+  "recoverySecondDelay",
+  "recoveryCooldown",
+  "applicationTerm",
+  "redemptionTerm",
+  "contestTerm",
+  "windowMin",
+  "rulingTerm",
+  "settlementDelay",
+  "revealMin",
+  "caseTerm",
+  "parametersDelay",
+  "roleDelay",
+  "versionDelay",
+  "fundDelay",
+];
+
+export const FAST_PERIOD_MIN: Duration = SECOND;
+
+export function hasFastPeriods(state: Pick<StateView, "get">): boolean {
+  return state.get(parameters, PARAMETERS.fastPeriods.number)?.value === 1;
+}
+
+const FAST_JOINING_PERIOD = Duration.of(5n * SECOND);
+
+/** E-2, L-39: how long a joining validator's lane must run before it can declare itself ready. */
+export function joiningPeriod(state: Pick<StateView, "get">): Duration {
+  return hasFastPeriods(state) ? FAST_JOINING_PERIOD : TIMESTAMP_TTL;
+}
+
+/** The parameter's lowest value on a chain with or without `fastPeriods`. */
+export function parameterMin(name: ParameterName, isFast: boolean): number | Duration {
+  return isFast && WAITING_PERIODS.some((it) => it === name) ? FAST_PERIOD_MIN : parameterOf(name).min;
+}
+
 /** Whether the value has the parameter's unit and is within its bounds. */
-export function isParameterValue(name: ParameterName, stored: StoredParameter): boolean {
-  const parameter = parameterOf(name);
-  if (stored.kind !== parameter.unit) return false;
-  return stored.value >= parameter.min && stored.value <= parameter.max;
+export function isParameterValue(name: ParameterName, stored: StoredParameter, isFast = false): boolean {
+  const { unit, max } = parameterOf(name);
+  return stored.kind === unit && stored.value >= parameterMin(name, isFast) && stored.value <= max;
 }
 
 const NUMBERS = new Set(PARAMETER_NAMES.map((name) => parameterOf(name).number));

@@ -41,7 +41,6 @@ export class Demo {
   slowestMs = 0;
   private nextNode = 0;
   private readonly signers = new Map<string, Signer>();
-  private readonly accounts = new Map<string, Id<"acct">>();
 
   constructor(devnet: Devnet, apis: readonly Api[], out: Output, signal: AbortSignal) {
     this.devnet = devnet;
@@ -58,11 +57,7 @@ export class Demo {
   }
 
   account(name: string): Id<"acct"> {
-    return this.accounts.get(name) ?? parseId("acct", this.devnet.accounts[name] ?? name);
-  }
-
-  addAccount(name: string, account: Id<"acct">): void {
-    this.accounts.set(name, account);
+    return parseId("acct", this.devnet.accounts[name] ?? name);
   }
 
   /** Adds the key of a new participant or machine. */

@@ -1,10 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Amount, type Id, newKey, op, portableHasher, trustGenesis } from "@touchmark/client";
-import { writeKeyFile } from "@touchmark/client/native";
+import { Amount, type Id, op, trustGenesis } from "@touchmark/client";
 import { ThreadFormatter } from "../../common/thread-formatter.ts";
 import { CURRENCY } from "../devnet-home.ts";
-import { type Demo, formatMoney, idFromEvent, mismatchError, randomBytes } from "./demo.ts";
+import { type Demo, formatMoney, mismatchError } from "./demo.ts";
 import { setUpDesigns } from "./designs.ts";
 import { handOver, produceUnits, runTender, sealUnits } from "./order.ts";
 import { setUpWorkshop } from "./workshop.ts";
@@ -38,7 +37,7 @@ export async function runManufacturingDemo(demo: Demo): Promise<void> {
     demo.out.note(`${((performance.now() - start) / 1_000).toFixed(1).padStart(5)} s  ${description}`);
     return result;
   };
-  await step("Register the buyer, Cy, and fund the accounts", () => registerBuyer(demo, run));
+  await step("Fund the accounts", () => fundAccounts(demo));
   const workshop = await step("Publish a standard, calibrate instruments and certify material", () =>
     setUpWorkshop(demo, run),
   );
@@ -60,24 +59,7 @@ export async function runManufacturingDemo(demo: Demo): Promise<void> {
 
 const STARTING_BALANCES = { cy: 30_000, mia: 2_000, max: 2_000, moe: 2_000 };
 
-/** Registers the buyer and mints the starting balances. */
-async function registerBuyer(demo: Demo, run: string): Promise<void> {
-  const secret = newKey();
-  // Save the key, so that the user can act as the buyer after the demo.
-  await writeKeyFile(join(demo.devnet.directory, "keys", `cy-${run}.json`), secret, undefined);
-  const signer = demo.newSigner("cy", secret);
-  const legalDigest = portableHasher.sha256(randomBytes(32));
-  const registered = await demo.execute(
-    "registrar",
-    op("participant.register", {
-      key: signer.publicKey,
-      proof: demo.statements.firstKey(signer, legalDigest, demo.account("registrar")),
-      legalDigest,
-      name: `Cy ${run}`,
-      country: "DE",
-    }),
-  );
-  demo.addAccount("cy", idFromEvent(registered, "acct", "participant.registered", "participant"));
+async function fundAccounts(demo: Demo): Promise<void> {
   await demo.execute(
     "bank",
     ...Object.entries(STARTING_BALANCES).map(([name, amount]) =>

@@ -9,7 +9,7 @@ import {
   validatorsResponse,
 } from "@touchmark/client";
 import { bytesToHex, Duration, Epoch, MILLISECOND, must, Nanos, toDigest } from "@touchmark/core";
-import { SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
+import { hasFastPeriods, SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
 import { certifiedProof } from "../certified-proof.ts";
 import { hexParameter, integerParameter } from "../parameters.ts";
 import { Problem } from "../problems.ts";
@@ -46,6 +46,7 @@ export const NODE_ROUTES: readonly Route[] = [
         executedHeight: chain.height,
         validators: status.validators,
         peers,
+        fastPeriods: hasFastPeriods(chain.view) || undefined,
         halted: tracker.halted,
       });
     },

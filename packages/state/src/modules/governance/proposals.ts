@@ -42,6 +42,7 @@ import {
 import { acct, participants } from "../../records/identity.ts";
 import {
   findParameterConflict,
+  hasFastPeriods,
   isParameterValue,
   PARAMETER_NAMES,
   type ParameterName,
@@ -106,7 +107,7 @@ const arbiterAdded = event("arbiter.added", 1025, { participant: acct }, "public
 const arbiterRemoved = event("arbiter.removed", 1026, { participant: acct }, "public");
 
 function putParameter(ctx: Context, name: ParameterName, value: StoredParameter): void {
-  check(isParameterValue(name, value), "PARAMETER_OUT_OF_BOUNDS");
+  check(isParameterValue(name, value, hasFastPeriods(ctx)), "PARAMETER_OUT_OF_BOUNDS");
   const { number, defaultValue } = parameterOf(name);
   // L-17: a parameter at its default value has no state entry.
   if (value.value === defaultValue) ctx.remove(parameters, number);

@@ -1,0 +1,34 @@
+import type { Role } from "@touchmark/client";
+
+interface DevnetParticipant {
+  readonly roles: readonly Role[];
+  /** Shown at startup. Participants without it are used only by the demos. */
+  readonly about?: string;
+}
+
+/** N-231: the participants in a devnet's genesis. Each one's key has the same name. */
+export const PARTICIPANTS: Readonly<Record<string, DevnetParticipant>> = {
+  ada: { roles: ["designer"], about: "designer" },
+  ben: { roles: ["designer"], about: "designer" },
+  mia: { roles: ["maker"], about: "maker in Germany, with an FDM printer, PLA and blank seals" },
+  max: { roles: ["maker"], about: "maker in the Netherlands, with an FDM printer and PLA" },
+  ivo: { roles: [], about: "inspector, with a calibrated gauge" },
+  cy: { roles: [], about: "customer" },
+  registrar: { roles: ["registrar"], about: "admits participants and grants roles" },
+  arbiter: { roles: ["arbiter"], about: "rules on disputes" },
+  backup: { roles: ["arbiter"], about: "backup arbiter" },
+  sealer: { roles: ["sealIssuer"], about: "issues seals" },
+  sue: { roles: ["supplier"], about: "supplies certified PLA" },
+  bureau: { roles: ["standards"], about: "publishes standards, such as DEV-1" },
+  certifier: { roles: ["certifier"], about: "certifies under DEV-1" },
+  auditor: { roles: ["auditor"], about: "audits and calibrates under DEV-1" },
+  bank: { roles: ["issuer"], about: "issues EUR" },
+  attestor: { roles: ["attestor"], about: "attests the bank's reserves" },
+  fund: { roles: [] },
+  otto: { roles: ["maker"] },
+  moe: { roles: ["maker"] },
+  alice: { roles: [] },
+  bob: { roles: [] },
+  carol: { roles: [] },
+  dave: { roles: [] },
+};

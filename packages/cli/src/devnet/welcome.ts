@@ -1,0 +1,50 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { Networks } from "../common/networks.ts";
+import { objectOf } from "../common/output.ts";
+import type { Session } from "../common/session.ts";
+import { apiUrl, type Devnet } from "./devnet-home.ts";
+import { PARTICIPANTS } from "./participants.ts";
+
+const NETWORK = "devnet";
+
+/**
+ * N-230: saves the devnet as a network, so that other commands need no flags. It never displaces the user's own
+ * network. Returns the shell command that selects the devnet, if one is needed.
+ */
+export function saveNetwork({ root, networks }: Session, devnet: Devnet): string | undefined {
+  const { directory } = devnet;
+  const nodes = Array.from({ length: devnet.validators }, (_, index) => apiUrl(devnet, index));
+  const genesis = objectOf(JSON.parse(readFileSync(join(directory, "genesis.json"), "utf8")));
+  new Networks(directory).put(NETWORK, { nodes, genesis });
+  const isNameTaken = networks.all.some(([name, { home }]) => name === NETWORK && home !== directory);
+  if (root === directory || isNameTaken || existsSync(join(root, "genesis.json")))
+    return `export TOUCHMARK_HOME=${directory}`;
+  networks.put(NETWORK, { nodes, genesis, home: directory });
+  return networks.inUse === NETWORK ? undefined : `touchmark network use ${NETWORK}`;
+}
+
+/** Lists the participants and the first commands to try. */
+export function printWelcome({ out }: Session, devnet: Devnet, selection: string | undefined): void {
+  const operators = devnet.validators === 1 ? "" : ` (also operator-1 to operator-${devnet.validators - 1})`;
+  const rows = [
+    ...Object.entries(PARTICIPANTS).flatMap(([name, { about }]) =>
+      about === undefined ? [] : [[name, about]],
+    ),
+    ["operator-0", `runs a validator and votes${operators}`],
+  ];
+  out.note(
+    "",
+    "Participants. Act as one of them with --as NAME:",
+    ...rows.map(([name = "", about]) => `  ${name.padEnd(12)}${about}`),
+    "",
+    "In another terminal, try:",
+    ...(selection === undefined ? [] : [`  ${selection}`]),
+    "  touchmark pay balance --as cy",
+    "",
+    "To run a follower:",
+    "  touchmark devnet follow",
+  );
+  if (devnet.access === "members")
+    out.note("", "Private records need sign-in: pass --as NAME when you read.");
+}
