@@ -39,7 +39,7 @@ test("N-95 N-230 N-231 N-232 L-39 a devnet is set up once, needs no flags, and s
 
   const stop = new AbortController();
   const running = [inNewTerminal("devnet", stop.signal), inNewTerminal("devnet follow", stop.signal)];
-  await expect.poll(statusOf, UNTIL_READY).toMatchObject({ fastPeriods: true });
+  await expect.poll(() => statusOf(), UNTIL_READY).toMatchObject({ fastPeriods: true });
   expect((await inNewTerminal("pay balance --as cy")).out).toMatch(/\b10,?000\.?00\b/);
   const machines = await inNewTerminal("machine list --json");
   expect(machines.out.trimEnd().split("\n")).toHaveLength(3);
