@@ -2,6 +2,7 @@
 
 export { nativeSigner } from "@touchmark/core/native";
 export { adminSocketPath, readLine, sendAdminRequest } from "./admin-socket.ts";
+export { openChips } from "./chip-directory.ts";
 export { ChipFile } from "./chip-file.ts";
 export * from "./encryption-key-file.ts";
 export { downloadToPath, pathSource } from "./file-transfer.ts";

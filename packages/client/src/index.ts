@@ -125,4 +125,5 @@ export * from "./workflows/ids.ts";
 export * from "./workflows/names.ts";
 export * from "./workflows/receipt.ts";
 export type { BuildStep, Run, StepOptions } from "./workflows/run.ts";
+export * from "./workflows/seal-scans.ts";
 export { memoryStore, type WorkflowStore } from "./workflows/store.ts";
