@@ -44,6 +44,7 @@ const MESSAGES = {
     "too few validators have a copy of the file",
     "The upload is complete, and replication continues. Repeat the command to wait again.",
   ],
+  MODEL_INVALID: ["invalid design file", "Export the model again from your CAD program or slicer."],
   ABORTED: ["the request was aborted", ""],
 } as const;
 

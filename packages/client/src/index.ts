@@ -66,6 +66,7 @@ export type { TokenNeed, TokenSource } from "./authorizer.ts";
 export { type RetryTimer, systemTimer } from "./backoff.ts";
 export * from "./block-proof-schemas.ts";
 export * from "./catalogue/metadata.ts";
+export * from "./catalogue/read-model.ts";
 export * from "./custody/age.ts";
 export * from "./custody/encryption-keys.ts";
 export * from "./custody/shares.ts";

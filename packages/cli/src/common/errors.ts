@@ -58,6 +58,7 @@ const CLIENT_EXITS: Readonly<Record<ClientErrorCode, ExitCode>> = {
   RESPONSE_TOO_LARGE: EXIT.unreachable,
   ADDRESS_INVALID: EXIT.usage,
   OPERATION_INVALID: EXIT.usage,
+  MODEL_INVALID: EXIT.usage,
   TRANSACTION_INVALID: EXIT.usage,
   OUTCOME_PENDING: EXIT.pending,
   IDEMPOTENCY_KEY_REUSED: EXIT.usage,

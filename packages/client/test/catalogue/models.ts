@@ -1,0 +1,114 @@
+/** Builds small STL and 3MF files, and lists the third-party samples that are kept next to the repository. */
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { crc32, deflateRawSync } from "node:zlib";
+import { readModel } from "../../src/index.ts";
+
+const SAMPLES = join(import.meta.dirname, "..", "..", "..", "..", "..", "shared", "outside", "models");
+
+/** The paths of the numpy-stl and 3MF Consortium samples. Empty, with a notice, if they are absent. */
+export function thirdPartyModels(): readonly string[] {
+  if (!existsSync(SAMPLES)) {
+    process.stdout.write(`\nThird-party models were NOT tested: ${SAMPLES} does not exist.\n`);
+    return [];
+  }
+  const names = readdirSync(SAMPLES, { recursive: true, encoding: "utf8" });
+  return names.filter((it) => /\.(?:stl|3mf)$/.test(it)).map((it) => join(SAMPLES, it));
+}
+
+/** Reads a file that arrives in chunks of `chunkBytes`. */
+export function read(name: string, content: Uint8Array | string, chunkBytes = 65_536) {
+  const bytes = Buffer.from(content);
+  const stream = (offset: number) => {
+    let at = offset;
+    return new ReadableStream<Uint8Array>({
+      pull(controller) {
+        if (at >= bytes.length) return controller.close();
+        controller.enqueue(bytes.subarray(at, at + chunkBytes));
+        at += chunkBytes;
+      },
+    });
+  };
+  return readModel(name, { size: bytes.length, stream });
+}
+
+/** A box of 10 × 20 × 30 with a corner at the origin. */
+const CORNERS = [0, 1, 2, 3, 4, 5, 6, 7].map((i) => [10 * (i & 1), 20 * ((i >> 1) & 1), 30 * (i >> 2)]);
+const FACES = "023 031 457 476 015 054 267 273 046 062 137 175".split(" ").map((it) => [...it].map(Number));
+export const BOX_TRIANGLES = FACES.map((face) => face.map((it) => CORNERS[it] as number[]));
+
+type Triangles = readonly (readonly (readonly (number | string)[])[])[];
+
+export function binaryStl(triangles: Triangles, header = ""): Buffer {
+  const bytes = Buffer.alloc(84 + 50 * triangles.length);
+  bytes.write(header);
+  bytes.writeUInt32LE(triangles.length, 80);
+  for (const [i, triangle] of triangles.entries())
+    for (const [j, value] of triangle.flat().entries())
+      bytes.writeFloatLE(Number(value), 96 + 50 * i + 4 * j);
+  return bytes;
+}
+
+export function asciiStl(triangles: Triangles): string {
+  const facets = triangles.map((it) => {
+    const vertices = it.map((point) => `vertex ${point.join(" ")}\n`).join("");
+    return `facet normal 0 0 0\nouter loop\n${vertices}endloop\nendfacet\n`;
+  });
+  return `solid box\n${facets.join("")}endsolid box\n`;
+}
+
+export interface ZipEntry {
+  readonly name: string;
+  readonly content: string | Buffer;
+  /** Lets an entry lie about its size. */
+  readonly declaredSize?: number;
+  /** Lets an entry lie about its checksum. */
+  readonly declaredCrc?: number;
+}
+
+function zip(entries: readonly ZipEntry[]): Buffer {
+  const u16 = (...values: number[]) => Buffer.from(Uint16Array.from(values).buffer);
+  const u32 = (...values: number[]) => Buffer.from(Uint32Array.from(values).buffer);
+  const body: Buffer[] = [];
+  const directory: Buffer[] = [];
+  let offset = 0;
+  for (const { name, content, declaredSize, declaredCrc } of entries) {
+    const data = deflateRawSync(content);
+    const sizes = u32(declaredCrc ?? crc32(content), data.length, declaredSize ?? Buffer.byteLength(content));
+    const header = Buffer.concat([u16(20, 0, 8, 0, 33), sizes, u16(name.length, 0)]);
+    const local = Buffer.concat([u32(0x04034b50), header, Buffer.from(name), data]);
+    directory.push(u32(0x02014b50), u16(20), header, u16(0, 0, 0), u32(0, offset), Buffer.from(name));
+    body.push(local);
+    offset += local.length;
+  }
+  const listing = Buffer.concat(directory);
+  const end = [
+    u32(0x06054b50),
+    u16(0, 0, entries.length, entries.length),
+    u32(listing.length, offset),
+    u16(0),
+  ];
+  return Buffer.concat([...body, listing, ...end]);
+}
+
+const SCHEMAS = "http://schemas.microsoft.com/3dmanufacturing";
+
+export const BOX_OBJECT = `<object id="1"><mesh>
+<vertices>${CORNERS.map(([x, y, z]) => `<vertex x="${x}" y="${y}" z="${z}"/>`).join("")}</vertices>
+<triangles>${FACES.map(([a, b, c]) => `<triangle v1="${a}" v2="${b}" v3="${c}"/>`).join("")}</triangles>
+</mesh></object>`;
+
+export function modelXml(resources = BOX_OBJECT, build = '<item objectid="1"/>', attributes = ""): string {
+  const namespaces = `xmlns="${SCHEMAS}/core/2015/02" xmlns:p="${SCHEMAS}/production/2015/06"`;
+  return `<model ${namespaces} ${attributes}><resources>${resources}</resources><build>${build}</build></model>`;
+}
+
+export function threeMf(model: string, ...others: readonly ZipEntry[]): Buffer {
+  const relationship = `<Relationship Id="r" Target="/3D/model.model" Type="${SCHEMAS}/2013/01/3dmodel"/>`;
+  return zip([
+    { name: "[Content_Types].xml", content: "<Types/>" },
+    { name: "_rels/.rels", content: `<Relationships>${relationship}</Relationships>` },
+    { name: "3D/model.model", content: model },
+    ...others,
+  ]);
+}
