@@ -12,9 +12,14 @@ export interface RunningDevnet {
 }
 
 /** Starts a devnet of one validator in members mode, and waits for the demo that `flags` select. */
-export async function startMembersDevnet(home: string, ...flags: readonly string[]): Promise<RunningDevnet> {
+export function startMembersDevnet(home: string, ...flags: readonly string[]): Promise<RunningDevnet> {
+  return startDevnet(home, "--access", "members", ...flags);
+}
+
+/** Starts a devnet of one validator, and waits until it is set up. */
+export async function startDevnet(home: string, ...flags: readonly string[]): Promise<RunningDevnet> {
   const portBase = await claimPorts();
-  const fixed = ["--home", home, "--port-base", `${portBase}`, "--validators", "1", "--access", "members"];
+  const fixed = ["--home", home, "--port-base", `${portBase}`, "--validators", "1"];
   const child = spawn(process.execPath, [TOUCHMARK, "devnet", ...fixed, ...flags], {
     stdio: ["ignore", "pipe", "inherit"],
   });

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { bytesToHex, type EncryptionKeyPair, type SecretKey } from "@touchmark/client";
 import {
@@ -15,6 +15,8 @@ import { CliError, EXIT, usageError } from "./errors.ts";
 import { checkName } from "./flags.ts";
 import type { Io } from "./io.ts";
 
+/** Marks a home as the directory of a devnet. */
+export const DEVNET_FILE = "devnet.json";
 const EXTENSION = ".json";
 const PASSPHRASE_VARIABLE = "TOUCHMARK_PASSPHRASE";
 
@@ -83,7 +85,10 @@ export class KeyStore {
   async write(name: string, secret: SecretKey, { isPlain }: { readonly isPlain: boolean }): Promise<void> {
     const path = this.path(name);
     if (this.names().includes(name)) throw new KeyFileError("KEY_FILE_EXISTS", { path });
-    const passphrase = isPlain ? undefined : await this.newPassphrase(name);
+    // N-230: a devnet's keys protect nothing, so there is no prompt for a passphrase.
+    const isTestKey =
+      existsSync(join(this.directory, "..", DEVNET_FILE)) && this.configuredPassphrase() === undefined;
+    const passphrase = isPlain || isTestKey ? undefined : await this.newPassphrase(name);
     createDirectory(this.directory);
     await writeKeyFile(path, secret, passphrase);
   }

@@ -16,6 +16,7 @@ import {
 import { createDirectory, writeKeyFile } from "@touchmark/client/native";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { type Io, nodeEnv } from "../common/io.ts";
+import { DEVNET_FILE } from "../common/key-store.ts";
 import { PARTICIPANTS } from "./participants.ts";
 
 /** The values of a node's `api.access` setting. */
@@ -46,7 +47,6 @@ export interface DevnetPlan {
   readonly access: Access | undefined;
 }
 
-const FILE = "devnet.json";
 const FOLLOWER = "follower";
 const IDLE_INTERVAL_MS = 60_000;
 const SECRET_FILE = "genesis.secret";
@@ -70,7 +70,7 @@ const PARAMETERS = {
   fundDelay: "30s",
   windowMin: "1s",
   revealMin: "1s",
-  settlementDelay: "2s",
+  settlementDelay: "1m",
   rotationObjection: "1m",
   recoveryKeyDelay: "30s",
   recoveryDelay: "1m",
@@ -105,7 +105,7 @@ export function metricsUrl({ portBase }: Pick<Devnet, "portBase">, index: number
 
 /** Opens the devnet in a directory, creating it if necessary. */
 export async function openDevnet(io: Io, plan: DevnetPlan): Promise<Devnet> {
-  if (existsSync(join(plan.directory, FILE))) return loadDevnet(plan);
+  if (existsSync(join(plan.directory, DEVNET_FILE))) return loadDevnet(plan);
   if (existsSync(plan.directory) && existsSync(join(plan.directory, "nodes.new"))) {
     throw usageError(
       `${plan.directory} contains a partly created devnet`,
@@ -116,10 +116,10 @@ export async function openDevnet(io: Io, plan: DevnetPlan): Promise<Devnet> {
 }
 
 function loadDevnet({ directory, validators, portBase, access }: DevnetPlan): Devnet {
-  const found: unknown = JSON.parse(readFileSync(join(directory, FILE), "utf8"));
+  const found: unknown = JSON.parse(readFileSync(join(directory, DEVNET_FILE), "utf8"));
   if (!isDevnet(found))
     throw usageError(
-      `${join(directory, FILE)} is corrupt`,
+      `${join(directory, DEVNET_FILE)} is corrupt`,
       "Delete the directory, or choose another with --home.",
     );
   const conflicts = (requested: number | undefined, actual: number) =>
@@ -208,7 +208,7 @@ async function createDevnet(
   const devnet = { chainId: genesis.chainId, portBase, validators, access, keys, followerKey, accounts };
   writeFileSync(marker, `${JSON.stringify(devnet, undefined, 2)}\n`);
   // The rename marks the devnet as complete.
-  renameSync(marker, join(directory, FILE));
+  renameSync(marker, join(directory, DEVNET_FILE));
   return { ...devnet, directory };
 }
 
@@ -218,7 +218,7 @@ function writePlain(path: string, secret: SecretKey): Promise<void> {
 
 /** The devnet in a directory, which must exist. */
 export function existingDevnet(directory: string): Devnet {
-  if (!existsSync(join(directory, FILE)))
+  if (!existsSync(join(directory, DEVNET_FILE)))
     throw usageError(`there is no devnet in ${directory}`, "Start one with `touchmark devnet`.");
   return loadDevnet({ directory, validators: undefined, portBase: undefined, access: undefined });
 }

@@ -91,6 +91,7 @@ async function equip(demo: Demo): Promise<void> {
       "bureau",
       op("accreditation.grant", { standard, holder: demo.account("certifier"), office: "certifier", until }),
       op("accreditation.grant", { standard, holder: demo.account("auditor"), office: "auditor", until }),
+      op("accreditation.grant", { standard, holder: demo.account("ivo"), office: "lab", until }),
     ),
   ]);
   const programme = idFromEvent(applied, "prog", "programme.applied", "programme");

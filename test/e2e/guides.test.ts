@@ -1,0 +1,53 @@
+import { spawnSync } from "node:child_process";
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { type RunningDevnet, startDevnet } from "./devnet-process.ts";
+import { parsePage } from "./guides/page.ts";
+
+const GUIDES = join(import.meta.dirname, "../../docs/guide");
+const RUNNER = join(import.meta.dirname, "guides/run-page.ts");
+const PAGE_TIMEOUT_MS = 600_000;
+/** The tutorial runs last, so it also shows that no other page makes its names ambiguous. */
+const PAGES = globSync(["how-to/*.md", "tutorial.md"], { cwd: GUIDES }).sort();
+
+const directory = mkdtempSync(join(tmpdir(), "touchmark-guides-"));
+const home = join(directory, "net");
+let devnet: RunningDevnet | undefined;
+
+beforeAll(async () => {
+  devnet = await startDevnet(home);
+});
+
+afterAll(async () => {
+  await devnet?.stop();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+/** A worker thread cannot change its directory, so each page gets a process. */
+function runPage(path: string) {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [RUNNER, path], {
+    cwd: mkdtempSync(join(directory, "page-")),
+    env: { ...process.env, TOUCHMARK_HOME: home, NODE_COMPILE_CACHE: join(home, "compiled") },
+    encoding: "utf8",
+    timeout: PAGE_TIMEOUT_MS,
+  });
+  return { status, transcript: `${stdout}${stderr}` };
+}
+
+test.each(PAGES)("the commands in %s succeed and print the output shown", (page) => {
+  const path = join(GUIDES, page);
+  expect(parsePage(readFileSync(path, "utf8"))).not.toEqual([]);
+  const { status, transcript } = runPage(path);
+  expect(status, transcript).toBe(0);
+});
+
+test.each([
+  ["a command fails", "```sh\ntouchmark participant show nobody\n```", "exit code"],
+  ["a line is missing", "```sh\necho 'a b'\n```\n```text\na … c\n```", "lacks these lines"],
+])("a page fails if %s", (_, markdown, message) => {
+  const path = join(directory, "broken.md");
+  writeFileSync(path, markdown);
+  expect(runPage(path)).toEqual({ status: 1, transcript: expect.stringContaining(message) });
+});
