@@ -20,6 +20,12 @@ export function fromNow(ctx: Context, duration: DurationName): Nanos {
   return addNanos(ctx.now, ctx.parameter(duration));
 }
 
+/** Refuses a time that is further from now than a duration parameter allows. */
+export function requireWithin(ctx: Context, time: Nanos, parameter: DurationName): void {
+  const latest = fromNow(ctx, parameter);
+  if (time > latest) refuse("DEADLINE_OUT_OF_BOUNDS", { time, latest, parameter });
+}
+
 /** Whether both ids are present and equal. */
 export function isSameId(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
   return a !== undefined && b !== undefined && equalBytes(a, b);

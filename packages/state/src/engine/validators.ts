@@ -239,7 +239,9 @@ function replacementOf(state: StateView, replaced: Uint8Array): Member | undefin
 export function markReady(state: StateWriter, key: Uint8Array, now: Nanos): void {
   const record = state.get(validators, key) ?? refuse("NOT_FOUND");
   const { status, runsSince } = record;
-  check(status === "JOINING" && runsSince !== undefined, "WRONG_STATUS");
+  check(status === "JOINING" && runsSince !== undefined, "WRONG_STATUS", {
+    reason: "the validator is not joining",
+  });
   check(now >= addNanos(runsSince, joiningPeriod(state)), "NOT_YET_VALID");
   state.put(validators, key, { ...record, status: "READY" });
 }

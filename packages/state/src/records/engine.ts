@@ -60,7 +60,11 @@ export const engineManifest = {
     NOT_YOURS: [24, "Sender is not the owner or a permitted party", "Sign as a permitted party."],
     ROLE_MISSING: [25, "Participant does not have the required role", "Have the role granted first."],
     NOT_VERIFIED: [26, "Participant is not verified", "Ask a registrar to verify the participant."],
-    WRONG_STATUS: [27, "Not allowed in the record's current status", "Check the status of the record."],
+    WRONG_STATUS: [
+      27,
+      "Not allowed in the record's current status",
+      "Use the `show` command or the API to check the record, then choose a step that fits its status.",
+    ],
     DEADLINE_PASSED: [28, "Deadline has passed", "Check the record's deadline, or choose a future time."],
     DEADLINE_OUT_OF_BOUNDS: [
       29,

@@ -8,7 +8,17 @@ import {
   type TransactionResponse,
   transactionResponse,
 } from "@touchmark/client";
-import { bytesToHex, fromJson, isRejection, type Schema, type Txid, unpackList } from "@touchmark/core";
+import {
+  bytesToHex,
+  fromJson,
+  type IdKind,
+  idToText,
+  isRejection,
+  type Schema,
+  type Txid,
+  toId,
+  unpackList,
+} from "@touchmark/core";
 import { type RefusalRecord, TRANSACTION_BYTES_MAX, type Transaction } from "@touchmark/state";
 import type { FoundTransaction } from "../../execution/chain-reader.ts";
 import { API_LIMITS, jsonBytesMax } from "../limits.ts";
@@ -109,10 +119,23 @@ export const SUBMIT_ROUTES: readonly Route[] = [
   }),
 ];
 
+/** A receipt stores an id as bytes. The name of the detail gives its kind. */
+const DETAIL_ID_KINDS: ReadonlyMap<string, IdKind> = new Map([
+  ["account", "acct"],
+  ["participant", "acct"],
+  ["lot", "lot"],
+  ["unit", "unit"],
+  ["standard", "stnd"],
+] as const);
+
+function detailText(name: string, value: RefusalRecord["data"][number]["value"]["value"]): string {
+  if (!(value instanceof Uint8Array)) return String(value);
+  const kind = DETAIL_ID_KINDS.get(name);
+  return kind === undefined ? bytesToHex(value) : idToText(kind, toId(kind, value));
+}
+
 function failureOf({ code, opIndex, data }: RefusalRecord): TransactionResponse["failure"] {
-  const details = data.map(({ name, value: { value } }) => {
-    return { name, value: value instanceof Uint8Array ? bytesToHex(value) : String(value) };
-  });
+  const details = data.map(({ name, value }) => ({ name, value: detailText(name, value.value) }));
   return { code, title: titleOf(code), opIndex, details };
 }
 

@@ -3,7 +3,7 @@
  * version. Existing programmes continue after their version is superseded or withdrawn.
  */
 import { Duration, digestSchema, type Id, Nanos } from "@touchmark/core";
-import { fromNow } from "../../engine/checks.ts";
+import { requireWithin } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import {
@@ -88,7 +88,7 @@ export const supersedeStandard = operation({
   since: 1,
   run(ctx, { standard: id, version, digest, auditMaxAge }) {
     const standard = requireStandardsBody(ctx, id);
-    check(standard.status === "CURRENT", "WRONG_STATUS");
+    check(standard.status === "CURRENT", "WRONG_STATUS", { expected: "CURRENT" });
     if (version <= standard.version) refuse("VERSION_NOT_HIGHER", { version: standard.version });
     ctx.put(standards, id, { ...standard, status: "SUPERSEDED" });
     const by = addStandard(ctx, { code: standard.code, version, digest, auditMaxAge });
@@ -108,7 +108,7 @@ export const withdrawStandard = operation({
   since: 1,
   run(ctx, { standard: id }) {
     const standard = requireStandardsBody(ctx, id);
-    check(standard.status !== "WITHDRAWN", "WRONG_STATUS");
+    check(standard.status !== "WITHDRAWN", "WRONG_STATUS", { reason: "the standard is withdrawn" });
     ctx.put(standards, id, { ...standard, status: "WITHDRAWN" });
     ctx.emit(standardWithdrawn, { standard: id });
   },
@@ -190,10 +190,10 @@ export const grant = operation({
     // Superseded standards are allowed, because their programmes keep running and need auditors.
     check(standard.status !== "WITHDRAWN", "STANDARD_NOT_CURRENT");
     requireVerified(ctx, holder);
-    check(isEligibleFor(ctx, holder, office, ctx.now), "ROLE_MISSING");
+    check(isEligibleFor(ctx, holder, office, ctx.now), "ROLE_MISSING", { office });
     requireIndependent(ctx, ctx.acting, holder);
     expireOrRefuseExisting(ctx, { standard: id, holder, office });
-    check(until <= fromNow(ctx, "accreditationMax"), "DEADLINE_OUT_OF_BOUNDS");
+    requireWithin(ctx, until, "accreditationMax");
     openObject(ctx, ctx.acting);
     const accreditation = ctx.newId("accr");
     const record = { standard: id, holder, office, until, suspendedAt: undefined, status: "ACTIVE" } as const;
@@ -242,7 +242,7 @@ export const suspend = operation({
   since: 1,
   run(ctx, { accreditation: id, reason }) {
     const record = requireGrantedAccreditation(ctx, id);
-    check(accreditationStatus(record, ctx.now) === "ACTIVE", "WRONG_STATUS");
+    check(accreditationStatus(record, ctx.now) === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
     ctx.put(accreditations, id, { ...record, suspendedAt: ctx.now, status: "SUSPENDED" });
     ctx.emit(accreditationSuspended, { accreditation: id, reason });
   },
@@ -260,7 +260,9 @@ export const reinstate = operation({
   since: 1,
   run(ctx, { accreditation: id }) {
     const record = requireGrantedAccreditation(ctx, id);
-    check(record.status !== "REVOKED" && record.suspendedAt !== undefined, "WRONG_STATUS");
+    check(record.status !== "REVOKED" && record.suspendedAt !== undefined, "WRONG_STATUS", {
+      reason: "the accreditation is not suspended",
+    });
     // If it has expired and the timer is still pending, the timer will mark it EXPIRED.
     const status = record.status === "SUSPENDED" ? "ACTIVE" : record.status;
     ctx.put(accreditations, id, { ...record, suspendedAt: undefined, status });
@@ -280,7 +282,7 @@ export const revoke = operation({
   since: 1,
   run(ctx, { accreditation: id, reason }) {
     const record = requireGrantedAccreditation(ctx, id);
-    check(record.status !== "REVOKED", "WRONG_STATUS");
+    check(record.status !== "REVOKED", "WRONG_STATUS", { reason: "the accreditation is already revoked" });
     if (isActiveOrSuspended(record)) {
       ctx.cancelTimer(accreditationExpires, record.until, { accreditation: id });
       closeObject(ctx, ctx.acting);

@@ -98,7 +98,7 @@ export const revoke = operation({
     const record = ctx.require(certificates, id);
     // The issuer can revoke even after its accreditation has ended.
     if (!equalBytes(record.issuer, ctx.acting)) requireStandardsBody(ctx, record.standard);
-    check(record.revokedBy === undefined, "WRONG_STATUS");
+    check(record.revokedBy === undefined, "WRONG_STATUS", { reason: "the certificate is already revoked" });
     ctx.put(certificates, id, { ...record, revokedBy: ctx.acting });
     ctx.emit(certificateRevoked, { certificate: id, subject: record.subject, by: ctx.acting, reason });
   },
@@ -140,7 +140,7 @@ function attachCertificate(
   }
   if (subject.kind !== "lot") return;
   const lot = ctx.require(lots, subject.id);
-  check(lot.status !== "WITHDRAWN", "WRONG_STATUS");
+  check(lot.status !== "WITHDRAWN", "WRONG_STATUS", { reason: "the lot is withdrawn" });
   const existing = result === "PASS" ? lot.certificates : lot.findings;
   const added = withCertificate(ctx, existing, id);
   const lists = result === "PASS" ? { certificates: added } : { findings: added };

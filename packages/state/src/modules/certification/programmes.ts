@@ -123,7 +123,9 @@ export const apply = operation({
     const maxPeriod = ctx.parameter("programmeMax");
     const isValidPeriod =
       from < to && to <= addNanos(from, maxPeriod) && from <= addNanos(ctx.now, maxPeriod);
-    check(isValidPeriod, "DEADLINE_OUT_OF_BOUNDS");
+    check(isValidPeriod, "DEADLINE_OUT_OF_BOUNDS", {
+      reason: "the period is reversed or outside its limits",
+    });
     const term = fromNow(ctx, "applicationTerm");
     const lapsesAt = term < to ? term : to;
     openObject(ctx, producer);
@@ -185,7 +187,7 @@ export const certify = operation({
   since: 1,
   run(ctx, { programme: id, audit }) {
     const programme = ctx.require(programmes, id);
-    check(programmeStatus(programme, ctx.now) === "APPLIED", "WRONG_STATUS");
+    check(programmeStatus(programme, ctx.now) === "APPLIED", "WRONG_STATUS", { expected: "APPLIED" });
     requireAccredited(ctx, programme.standard, "certifier");
     check(ctx.require(standards, programme.standard).status === "CURRENT", "STANDARD_NOT_CURRENT");
     requireVerified(ctx, programme.producer);
@@ -217,7 +219,7 @@ export const amend = operation({
   run(ctx, { programme: id, capacity, audit }) {
     const programme = ctx.require(programmes, id);
     const role = requireOverseer(ctx, programme);
-    check(isRunning(programme, ctx.now), "WRONG_STATUS");
+    check(isRunning(programme, ctx.now), "WRONG_STATUS", { reason: "the programme is not running" });
     if (capacity < programme.used) refuse("CAPACITY_BELOW_USED", { used: programme.used });
     const isIncrease = capacity > programme.capacity;
     if (isIncrease) {
@@ -250,7 +252,7 @@ export const suspend = operation({
     const status = programmeStatus(programme, ctx.now);
     const isOwnSuspension = isSameId(programme.suspendedBy, ctx.acting);
     const isTakeover = status === "SUSPENDED" && role === "body" && !isOwnSuspension;
-    check(status === "ACTIVE" || isTakeover, "WRONG_STATUS");
+    check(status === "ACTIVE" || isTakeover, "WRONG_STATUS", { reason: "the programme is not active" });
     ctx.put(programmes, id, { ...programme, suspendedBy: ctx.acting, status: "SUSPENDED" });
     ctx.emit(programmeSuspended, { programme: id, by: ctx.acting, reason });
   },
@@ -269,7 +271,7 @@ export const reinstate = operation({
   run(ctx, { programme: id }) {
     const programme = ctx.require(programmes, id);
     const role = requireOverseer(ctx, programme);
-    check(programmeStatus(programme, ctx.now) === "SUSPENDED", "WRONG_STATUS");
+    check(programmeStatus(programme, ctx.now) === "SUSPENDED", "WRONG_STATUS", { expected: "SUSPENDED" });
     const { suspendedBy, standard } = programme;
     if (role === "certifier") {
       requireActing(ctx, suspendedBy);
@@ -294,7 +296,7 @@ export const revoke = operation({
   run(ctx, { programme: id, reason }) {
     const programme = ctx.require(programmes, id);
     const role = requireOverseer(ctx, programme);
-    check(isRunning(programme, ctx.now), "WRONG_STATUS");
+    check(isRunning(programme, ctx.now), "WRONG_STATUS", { reason: "the programme is not running" });
     if (role === "certifier") requireGoodStanding(ctx, programme.standard);
     ctx.cancelTimer(programmeEnds, programme.to, { programme: id });
     endProgramme(ctx, id, "REVOKED");
@@ -325,7 +327,9 @@ export const recordAudit = operation({
   run(ctx, { programme: id, verdict: result, digest }) {
     const programme = ctx.require(programmes, id);
     const status = programmeStatus(programme, ctx.now);
-    check(status === "APPLIED" || status === "ACTIVE" || status === "SUSPENDED", "WRONG_STATUS");
+    check(status === "APPLIED" || status === "ACTIVE" || status === "SUSPENDED", "WRONG_STATUS", {
+      expected: "APPLIED or ACTIVE or SUSPENDED",
+    });
     const accreditation = requireAccredited(ctx, programme.standard, "auditor");
     const auditor = ctx.acting;
     requireIndependent(ctx, auditor, programme.producer);
@@ -356,7 +360,7 @@ export function drawCapacity(
   check(programme.class === goods.class && programme.unit === goods.unit, "PROGRAMME_MISMATCH");
   const status = programmeStatus(programme, ctx.now);
   if (status === "ENDED") refuse("NOT_IN_PERIOD", { to });
-  check(status === "ACTIVE", "WRONG_STATUS");
+  check(status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
   if (ctx.now < from) refuse("NOT_IN_PERIOD", { from });
   // Subtract, because the sum could exceed the safe integer range.
   const left = capacity - used;

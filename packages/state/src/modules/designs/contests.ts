@@ -161,12 +161,12 @@ export const contest = operation({
     const contester = ctx.acting;
     requireVerified(ctx, contester);
     const version = ctx.require(designVersions, id);
-    check(version.status !== "CONTESTED", "WRONG_STATUS");
+    check(version.status !== "CONTESTED", "WRONG_STATUS", { reason: "the version is already contested" });
     const { owner } = ctx.require(designs, version.design);
     requireIndependent(ctx, contester, owner);
     const lapses = ctx.get(lapsedContests, { version: id, contester }) ?? 0;
     const min = minContestBond(ctx.parameter("contestBond"), version.dismissals + lapses);
-    check(amount >= min, "BOND_TOO_LOW", { min });
+    check(amount >= min, "BOND_TOO_LOW", { min, currency: version.currency });
     const arbiter = drawArbiter(ctx, version, contester) ?? refuse("NOT_INDEPENDENT");
     openObject(ctx, contester);
     const { currency } = version;

@@ -88,7 +88,7 @@ export const accept = operation({
     const design = requireDesign(ctx, id);
     const from = design.owner;
     const terms = ctx.get(designOffers, id);
-    if (terms === undefined) return refuse("WRONG_STATUS");
+    if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
     const to = ctx.acting;
     requireActing(ctx, terms.to);
     const isSame = equalBytes(head, design.head) && current === design.current;
@@ -117,7 +117,7 @@ export const rescind = operation({
   run(ctx, { design: id }) {
     const { owner } = requireDesign(ctx, id);
     const terms = ctx.get(designOffers, id);
-    if (terms === undefined) return refuse("WRONG_STATUS");
+    if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
     requireActing(ctx, owner, terms.to);
     ctx.cancelTimer(offerExpires, terms.until, { design: id });
     ctx.remove(designOffers, id);

@@ -246,7 +246,7 @@ function resolveParents(ctx: Context, { parents, currency }: VersionFields): Par
 /** D-3: requires a LIVE parent whose remix policy allows the acting participant to derive from it. */
 function requireRemixable(ctx: Context, id: Id<"vers">): Version {
   const parent = ctx.require(designVersions, id);
-  check(parent.status === "LIVE", "WRONG_STATUS");
+  check(parent.status === "LIVE", "WRONG_STATUS", { expected: "LIVE" });
   if (parent.remix === "open") return parent;
   const isOwn = equalBytes(ctx.require(designs, parent.design).owner, ctx.acting);
   const approval = { version: id, designer: ctx.acting };
@@ -309,7 +309,9 @@ export const approveRemix = operation({
   since: 1,
   run(ctx, { version: id, designer }) {
     const version = requireOwnVersion(ctx, id);
-    check(version.remix === "approval", "WRONG_STATUS");
+    check(version.remix === "approval", "WRONG_STATUS", {
+      reason: "remixes of the version need no approval",
+    });
     ctx.require(participants, designer);
     const approval = { version: id, designer };
     check(ctx.get(remixApprovals, approval) === undefined, "DUPLICATE");
@@ -444,14 +446,14 @@ export function requireDesign(ctx: Context, id: Id<"dsgn">): Design {
 export function requireOwnDesign(ctx: Context, id: Id<"dsgn">): Design {
   const design = requireDesign(ctx, id);
   requireActing(ctx, design.owner);
-  check(ctx.get(designOffers, id) === undefined, "WRONG_STATUS");
+  check(ctx.get(designOffers, id) === undefined, "WRONG_STATUS", { reason: "the design is on offer" });
   return design;
 }
 
 function requireOwnVersion(ctx: Context, id: Id<"vers">): Version {
   const version = ctx.require(designVersions, id);
   requireOwnDesign(ctx, version.design);
-  check(version.status === "LIVE", "WRONG_STATUS");
+  check(version.status === "LIVE", "WRONG_STATUS", { expected: "LIVE" });
   return version;
 }
 
@@ -472,6 +474,6 @@ export function isAvailable(state: StateView, id: Id<"vers">, { status }: Versio
 
 export function requireAvailableVersion(ctx: Context, id: Id<"vers">): Version {
   const version = ctx.require(designVersions, id);
-  check(isAvailable(ctx, id, version), "WRONG_STATUS");
+  check(isAvailable(ctx, id, version), "WRONG_STATUS", { reason: "the version is retired" });
   return version;
 }

@@ -23,7 +23,14 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { fromNow, includesId, isSameId, requireActing, requireDistinct } from "../../engine/checks.ts";
+import {
+  fromNow,
+  includesId,
+  isSameId,
+  requireActing,
+  requireDistinct,
+  requireWithin,
+} from "../../engine/checks.ts";
 import { EMPTY_THREAD } from "../../engine/digital-thread.ts";
 import { type Context, type Module, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -140,7 +147,7 @@ const open = operation({
     const maker = ctx.acting;
     const equipment = requireOwnMachine(ctx, machine);
     check(equipment.status === "ACTIVE" && equipment.kind === "fabricator", "MACHINE_UNSUITABLE");
-    check(dueBy <= fromNow(ctx, "deadlineMax"), "DEADLINE_OUT_OF_BOUNDS");
+    requireWithin(ctx, dueBy, "deadlineMax");
     const job = ctx.newId("job");
     const plan = planOf(ctx, purpose, settingsDigest);
     if (plan.kit !== undefined) {
@@ -257,7 +264,7 @@ function finishJob(ctx: Context, id: Id<"job">, { order }: Job, status: "COMPLET
 function requireOwnJob(ctx: Context, id: Id<"job">): Job {
   const job = ctx.require(jobs, id);
   requireActing(ctx, job.maker);
-  check(isJobOpen(job), "WRONG_STATUS");
+  check(isJobOpen(job), "WRONG_STATUS", { reason: "the job has ended" });
   return job;
 }
 
@@ -285,7 +292,7 @@ const close = operation({
   since: 1,
   run(ctx, { job: id }) {
     const job = requireOwnJob(ctx, id);
-    check(job.made > 0, "WRONG_STATUS");
+    check(job.made > 0, "WRONG_STATUS", { reason: "the job has made no units, so abort it instead" });
     finishJob(ctx, id, job, "COMPLETED");
   },
 });
@@ -313,7 +320,7 @@ const abort = operation({
 function requireMachineJob(ctx: Context, id: Id<"job">, status: Job["status"]): Job {
   const job = ctx.require(jobs, id);
   check(isSameId(job.machine, ctx.machine), "NOT_YOURS");
-  check(job.status === status, "WRONG_STATUS");
+  check(job.status === status, "WRONG_STATUS", { expected: status });
   check(ctx.now <= job.dueBy, "DEADLINE_PASSED");
   return job;
 }
@@ -361,7 +368,9 @@ const step = operation({
   run(ctx, { job: id, step: name, paramsDigest, telemetryRoot, from, to }) {
     const { version, machine, stepsDone } = requireMachineJob(ctx, id, "RUNNING");
     const isValidPeriod = from <= to && to <= fromNow(ctx, "skew");
-    check(isValidPeriod, "DEADLINE_OUT_OF_BOUNDS");
+    check(isValidPeriod, "DEADLINE_OUT_OF_BOUNDS", {
+      reason: "the period is reversed or outside its limits",
+    });
     const { requiredSteps } = ctx.require(designVersions, version);
     if (requiredSteps.includes(name) && !stepsDone.includes(name))
       changeJob(ctx, id, { stepsDone: [...stepsDone, name] });
@@ -421,7 +430,7 @@ function requireActiveJob(ctx: Context, id: Id<"job">): Job {
   const job = ctx.require(jobs, id);
   requireActing(ctx, job.maker);
   check(ctx.machine === undefined || equalBytes(job.machine, ctx.machine), "NOT_YOURS");
-  check(job.status === "RUNNING", "WRONG_STATUS");
+  check(job.status === "RUNNING", "WRONG_STATUS", { expected: "RUNNING" });
   check(ctx.now <= job.dueBy, "DEADLINE_PASSED");
   return job;
 }
@@ -533,10 +542,14 @@ const inspect = operation({
 });
 
 function requireInspectable(ctx: Context, { status, owner, maker, quality, order }: Unit): void {
-  check(isSameId(owner, maker) && (status === "MADE" || status === "LIVE"), "WRONG_STATUS");
-  check(quality === "NONE" || quality === "PASS", "WRONG_STATUS");
+  check(isSameId(owner, maker) && (status === "MADE" || status === "LIVE"), "WRONG_STATUS", {
+    reason: "the unit has left its maker or is out of service",
+  });
+  check(quality === "NONE" || quality === "PASS", "WRONG_STATUS", {
+    reason: "the unit failed or has a concession",
+  });
   // The verdict cannot change while the unit is being delivered.
-  check(!isInDelivery(ctx, order), "WRONG_STATUS");
+  check(!isInDelivery(ctx, order), "WRONG_STATUS", { reason: "the unit is being delivered" });
 }
 
 /** Checks who may inspect. An inspector named in the order was checked for independence at placement. */

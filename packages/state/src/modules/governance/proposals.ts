@@ -19,7 +19,7 @@ import {
   Nanos,
   text,
 } from "@touchmark/core";
-import { fromNow, includesId, withoutId } from "../../engine/checks.ts";
+import { includesId, requireWithin, withoutId } from "../../engine/checks.ts";
 import { type Context, type EventDefinition, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { type Member, readMembers, readValidatorSet } from "../../engine/validators.ts";
@@ -146,14 +146,14 @@ function withdrawKind(ctx: Context, number: number): void {
   // Treat operations of future ledger versions as unknown, so that old and new binaries get the same result.
   if (target === undefined || target.since > versionAt(ctx, ctx.height)) return refuse("NOT_FOUND");
   check(target.alwaysAllowed !== true, "NOT_WITHDRAWABLE");
-  check(!isWithdrawn(ctx, number), "WRONG_STATUS");
+  check(!isWithdrawn(ctx, number), "WRONG_STATUS", { reason: "the operation is already disabled" });
   const numbers = [...(ctx.get(withdrawn, SINGLETON_KEY) ?? []), number].sort((a, b) => a - b);
   ctx.put(withdrawn, SINGLETON_KEY, numbers);
   ctx.emit(kindWithdrawn, { operation: number });
 }
 
 function restoreKind(ctx: Context, number: number): void {
-  check(isWithdrawn(ctx, number), "WRONG_STATUS");
+  check(isWithdrawn(ctx, number), "WRONG_STATUS", { reason: "the operation is not disabled" });
   const numbers = (ctx.get(withdrawn, SINGLETON_KEY) ?? []).filter((it) => it !== number);
   if (numbers.length === 0) ctx.remove(withdrawn, SINGLETON_KEY);
   else ctx.put(withdrawn, SINGLETON_KEY, numbers);
@@ -396,7 +396,7 @@ export const openProposal = operation({
     const indexKey = openProposalKey(action);
     check(ctx.get(openProposals, indexKey) === undefined, "DUPLICATE");
     check(closesAt > ctx.now, "DEADLINE_PASSED");
-    check(closesAt <= fromNow(ctx, "proposalTerm"), "DEADLINE_OUT_OF_BOUNDS");
+    requireWithin(ctx, closesAt, "proposalTerm");
     const refusal = ctx.attempt(() => execute(ctx, action), "dryRun");
     if (refusal !== undefined) refuse(refusal.code, refusal.data);
     const proposer = ctx.acting;
@@ -433,7 +433,9 @@ function requireVotable(ctx: Context, id: ProposalId): Proposal {
   const proposal = ctx.require(proposals, id);
   const { status, closesAt, executesAt } = proposal;
   const until = status === "OPEN" ? closesAt : executesAt;
-  check((status === "OPEN" || status === "PASSED") && until !== undefined, "WRONG_STATUS");
+  check((status === "OPEN" || status === "PASSED") && until !== undefined, "WRONG_STATUS", {
+    reason: "voting on the proposal has ended",
+  });
   check(ctx.now <= until, "DEADLINE_PASSED");
   return proposal;
 }

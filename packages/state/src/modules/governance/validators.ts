@@ -93,7 +93,7 @@ function admit(ctx: Context, { participant, key, proof, replaces }: NewValidator
 export function executeValidatorAdd(ctx: Context, candidate: Omit<NewValidator, "replaces">): void {
   const participant = requireVerified(ctx, candidate.participant);
   const mayValidate = (["registrar", "certifier"] as const).some((it) => hasRole(participant, it, ctx.now));
-  check(mayValidate, "ROLE_MISSING");
+  check(mayValidate, "ROLE_MISSING", { role: "registrar or certifier" });
   const [existing, ...others] = readMembers(ctx).filter((it) =>
     equalBytes(ctx.require(participants, it.participant).legalDigest, participant.legalDigest),
   );
@@ -117,7 +117,7 @@ export function executeValidatorRemove(ctx: Context, participant: Id<"acct">): v
     for (const entry of entries) dropJoiner(ctx, entry);
     return;
   }
-  check(current.status !== "LEAVING", "WRONG_STATUS");
+  check(current.status !== "LEAVING", "WRONG_STATUS", { reason: "the validator is already leaving" });
   const staying = readMembers(ctx).filter((it) => isCurrent(ctx, it) && it.status !== "LEAVING");
   // An empty validator set could never be changed again.
   check(staying.length > 1, "LAST_VALIDATOR");
@@ -187,7 +187,7 @@ export const rotateValidatorKey = operation({
     const { participant, status } = ctx.require(validators, key);
     requireActing(ctx, participant);
     // Otherwise a validator suspended for misbehaviour could return without a vote by rotating its key.
-    check(status === "ACTIVE", "WRONG_STATUS");
+    check(status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
     if (validatorKeysOf(ctx, participant).length > 1) refuse("ALREADY_VALIDATOR");
     admit(ctx, { participant, key: newKey, proof, replaces: key });
   },

@@ -36,7 +36,7 @@ const ISSUER_ROLES: readonly Role[] = ["registrar", "certifier", "standards", "a
 function requireCredentialIssuer(ctx: Context, id: Id<"acct">): void {
   const participant = requireVerified(ctx, id);
   const mayIssue = ISSUER_ROLES.some((role) => hasRole(participant, role, ctx.now));
-  check(mayIssue, "ROLE_MISSING");
+  check(mayIssue, "ROLE_MISSING", { reason: "none of your roles may issue credentials" });
 }
 
 export const issue = operation({
@@ -75,7 +75,7 @@ export const revoke = operation({
     const credential = ctx.require(credentials, id);
     const { issuer, subject, status, until } = credential;
     requireActing(ctx, issuer);
-    check(status === "VALID", "WRONG_STATUS");
+    check(status === "VALID", "WRONG_STATUS", { expected: "VALID" });
     if (until !== undefined) check(ctx.now <= until, "DEADLINE_PASSED");
     ctx.put(credentials, id, { ...credential, status: "REVOKED" });
     ctx.emit(credentialRevoked, { credential: id, issuer, subject });

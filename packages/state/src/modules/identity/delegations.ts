@@ -95,7 +95,7 @@ export const accept = operation({
     const to = ctx.acting;
     const record = ctx.require(delegations, { from, to });
     check(equalBytes(record.id, id), "NOT_FOUND");
-    check(!record.accepted, "WRONG_STATUS");
+    check(!record.accepted, "WRONG_STATUS", { reason: "the delegation is already accepted" });
     check(ctx.now <= record.until, "DEADLINE_PASSED");
     ctx.put(delegations, { from, to }, { ...record, accepted: true });
     ctx.emit(delegationAccepted, { delegation: id, from, to });

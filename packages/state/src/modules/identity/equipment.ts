@@ -4,7 +4,7 @@
  */
 
 import { digestSchema, equalBytes, idSchema, list, Nanos, optional, text } from "@touchmark/core";
-import { fromNow, requireActing } from "../../engine/checks.ts";
+import { requireActing, requireWithin } from "../../engine/checks.ts";
 import { event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { choice } from "../../records/fields.ts";
@@ -152,7 +152,7 @@ export const suspend = operation({
   objects: ({ machine }) => [machine],
   run(ctx, { machine: id }) {
     const machine = requireOwnMachine(ctx, id);
-    check(machine.status === "ACTIVE", "WRONG_STATUS");
+    check(machine.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
     ctx.put(machines, id, { ...machine, status: "SUSPENDED" });
     ctx.emit(machineSuspended, { machine: id });
   },
@@ -169,7 +169,7 @@ export const resume = operation({
   objects: ({ machine }) => [machine],
   run(ctx, { machine: id }) {
     const machine = requireOwnMachine(ctx, id);
-    check(machine.status === "SUSPENDED", "WRONG_STATUS");
+    check(machine.status === "SUSPENDED", "WRONG_STATUS", { expected: "SUSPENDED" });
     ctx.put(machines, id, { ...machine, status: "ACTIVE" });
     ctx.emit(machineResumed, { machine: id });
   },
@@ -210,12 +210,16 @@ export const calibrate = operation({
     const auditor = ctx.acting;
     requireAccredited(ctx, standard, "auditor");
     const machine = ctx.require(machines, id);
-    check(machine.status !== "RETIRED", "WRONG_STATUS");
+    check(machine.status !== "RETIRED", "WRONG_STATUS", { reason: "the machine is retired" });
     requireIndependent(ctx, machine.owner, auditor);
     check(until > ctx.now, "DEADLINE_PASSED");
-    check(until <= fromNow(ctx, "calibrationMax"), "DEADLINE_OUT_OF_BOUNDS");
+    requireWithin(ctx, until, "calibrationMax");
     // Otherwise any auditor could cut short another auditor's calibration.
-    check(machine.calibratedUntil === undefined || until > machine.calibratedUntil, "DEADLINE_OUT_OF_BOUNDS");
+    check(
+      machine.calibratedUntil === undefined || until > machine.calibratedUntil,
+      "DEADLINE_OUT_OF_BOUNDS",
+      { reason: "the current calibration lasts longer" },
+    );
     ctx.put(machines, id, { ...machine, calibratedUntil: until });
     ctx.emit(machineCalibrated, { machine: id, auditor, standard, until, digest });
   },
@@ -243,7 +247,7 @@ export const offer = operation({
     const machine = requireOwnMachine(ctx, id);
     check(!equalBytes(machine.owner, to), "SAME_PARTY");
     ctx.require(participants, to);
-    check(machine.offer === undefined, "WRONG_STATUS");
+    check(machine.offer === undefined, "WRONG_STATUS", { reason: "the machine is already on offer" });
     requireIdle(machine);
     ctx.put(machines, id, { ...machine, offer: to });
     ctx.emit(machineOffered, { machine: id, to });
@@ -264,7 +268,7 @@ export const accept = operation({
   run(ctx, { machine: id }) {
     const machine = ctx.require(machines, id);
     const { owner: from, offer: to } = machine;
-    check(to !== undefined, "WRONG_STATUS");
+    check(to !== undefined, "WRONG_STATUS", { reason: "the machine is not on offer" });
     requireActing(ctx, to);
     requireVerified(ctx, to);
     requireIdle(machine);
@@ -288,7 +292,7 @@ export const rescind = operation({
   objects: ({ machine }) => [machine],
   run(ctx, { machine: id }) {
     const machine = ctx.require(machines, id);
-    check(machine.offer !== undefined, "WRONG_STATUS");
+    check(machine.offer !== undefined, "WRONG_STATUS", { reason: "the machine is not on offer" });
     requireActing(ctx, machine.owner, machine.offer);
     ctx.put(machines, id, { ...machine, offer: undefined });
     ctx.emit(machineRescinded, { machine: id });

@@ -1,7 +1,7 @@
 /** Checks and updates on participants and machines that all modules share. */
 
 import { bytesToKey, type Id, type Nanos } from "@touchmark/core";
-import { fromNow, isSameId, requireActing, requireDistinct } from "../../engine/checks.ts";
+import { isSameId, requireActing, requireDistinct, requireWithin } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import {
@@ -28,7 +28,7 @@ import type { StateView } from "../../store/keyspace.ts";
 /** Returns the participant if it is verified and has the role. Refuses with NOT_VERIFIED or ROLE_MISSING. */
 export function requireRole(ctx: Context, id: Id<"acct">, role: Role): Participant {
   const participant = requireVerified(ctx, id);
-  if (!hasRole(participant, role, ctx.now)) refuse("ROLE_MISSING", { role });
+  if (!hasRole(participant, role, ctx.now)) refuse("ROLE_MISSING", { role, participant: id });
   return participant;
 }
 
@@ -116,14 +116,16 @@ function verifiedLegalDigest(state: StateView, id: Id<"acct">): Uint8Array | und
 }
 
 export function requireIndependent(ctx: Context, a: Id<"acct">, b: Id<"acct">): void {
-  check(isIndependent(ctx, a, b, ctx.now), "NOT_INDEPENDENT");
+  check(isIndependent(ctx, a, b, ctx.now), "NOT_INDEPENDENT", {
+    reason: "two parties are the same, affiliated or delegates",
+  });
 }
 
 /** Returns the machine if the acting participant owns it and it is not retired. */
 export function requireOwnMachine(ctx: Context, id: Id<"mach">): Machine {
   const machine = ctx.require(machines, id);
   requireActing(ctx, machine.owner);
-  check(machine.status !== "RETIRED", "WRONG_STATUS");
+  check(machine.status !== "RETIRED", "WRONG_STATUS", { reason: "the machine is retired" });
   return machine;
 }
 
@@ -153,7 +155,7 @@ export function revokeSessions(ctx: Context, id: Id<"acct">): void {
  * non-delegable operation when it is sent, and `setTimer` refuses an expiry in the past.
  */
 export function requireValidScope(ctx: Context, { ops, limits, until }: Scope): void {
-  check(until <= fromNow(ctx, "sessionMax"), "DEADLINE_OUT_OF_BOUNDS");
+  requireWithin(ctx, until, "sessionMax");
   requireDistinct(ops);
   // Two limits for one currency would be ambiguous.
   requireDistinct(limits.map((it) => it.currency));

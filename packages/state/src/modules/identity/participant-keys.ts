@@ -98,7 +98,7 @@ export const recoveryKeyActivates = timer({
   events: [recoveryKeySet],
   run(ctx, { participant: id }) {
     const { pendingRecoveryKey } = ctx.require(participants, id);
-    check(pendingRecoveryKey !== undefined, "WRONG_STATUS");
+    check(pendingRecoveryKey !== undefined, "WRONG_STATUS", { reason: "no recovery key is pending" });
     updateParticipant(ctx, id, { recoveryKey: pendingRecoveryKey.key, pendingRecoveryKey: undefined });
     ctx.emit(recoveryKeySet, { participant: id, key: pendingRecoveryKey.key });
   },
@@ -117,7 +117,9 @@ export const setRecoveryKey = operation({
   run(ctx, { key, proof }) {
     const id = ctx.acting;
     const { pendingRecoveryKey, recovery } = requireNotClosed(ctx, id);
-    check(pendingRecoveryKey === undefined && recovery === undefined, "WRONG_STATUS");
+    check(pendingRecoveryKey === undefined && recovery === undefined, "WRONG_STATUS", {
+      reason: "a recovery key or a recovery is pending",
+    });
     const record = { kind: "participant", id } as const;
     claimKey(ctx, { algorithm: "ed25519", key, record, binding: recoveryKeyBinding(id), proof });
     const due = fromNow(ctx, "recoveryKeyDelay");
@@ -167,7 +169,7 @@ const recovered = event("participant.recovered", 115, { participant: acct, key: 
 
 function requireRecovery(ctx: Context, id: Id<"acct">): Recovery {
   const { recovery } = ctx.require(participants, id);
-  check(recovery !== undefined, "WRONG_STATUS");
+  check(recovery !== undefined, "WRONG_STATUS", { reason: "no recovery is in progress" });
   return recovery;
 }
 
@@ -240,7 +242,9 @@ export const recover = operation({
     check(!equalBytes(id, ctx.acting), "SAME_PARTY");
     const { status, recovery, recoveryBarredUntil } = requireNotClosed(ctx, id);
     // I-13: recovering the fund's key would give a registrar control of the fund.
-    check(status !== "FUND" && recovery === undefined, "WRONG_STATUS");
+    check(status !== "FUND" && recovery === undefined, "WRONG_STATUS", {
+      reason: "a recovery is in progress, or this is the fund",
+    });
     check(recoveryBarredUntil === undefined || ctx.now > recoveryBarredUntil, "COOLDOWN");
     // Register the key now so that it cannot be registered for anything else during the delay.
     const record = { kind: "participant", id } as const;
@@ -273,7 +277,7 @@ export const raiseObjection = operation({
 
 function objectToRecoveryKey(ctx: Context, id: Id<"acct">): void {
   const { pendingRecoveryKey } = ctx.require(participants, id);
-  check(pendingRecoveryKey !== undefined, "WRONG_STATUS");
+  check(pendingRecoveryKey !== undefined, "WRONG_STATUS", { reason: "no recovery key is pending" });
   check(ctx.now <= pendingRecoveryKey.due, "DEADLINE_PASSED");
   dropPendingRecoveryKey(ctx, id);
   ctx.emit(objected, { participant: id, to: "recoveryKey" });
@@ -288,7 +292,7 @@ function objectToRecovery(ctx: Context, id: Id<"acct">): void {
     stopRecovery(ctx, id);
     return;
   }
-  check(!recovery.objected, "WRONG_STATUS");
+  check(!recovery.objected, "WRONG_STATUS", { reason: "the owner has already objected" });
   advanceRecovery(ctx, id, { ...recovery, objected: true, due: fromNow(ctx, "recoveryCooldown") });
   ctx.emit(objected, { participant: id, to: "recovery" });
 }
@@ -308,7 +312,9 @@ export const recoverSecond = operation({
     requireRole(ctx, ctx.acting, "registrar");
     check(!equalBytes(id, ctx.acting), "SAME_PARTY");
     const recovery = requireRecovery(ctx, id);
-    check(recovery.objected && recovery.second === undefined, "WRONG_STATUS");
+    check(recovery.objected && recovery.second === undefined, "WRONG_STATUS", {
+      reason: "the recovery needs no second registrar",
+    });
     check(ctx.now <= recovery.due, "DEADLINE_PASSED");
     // The second registrar vouches for this specific key, not for whichever recovery is in progress.
     check(equalBytes(recovery.key, key), "KEY_MISMATCH");

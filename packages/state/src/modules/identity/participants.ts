@@ -118,7 +118,7 @@ export const verifyParticipant = operation({
   run(ctx, { participant: id }) {
     const registrar = requireRole(ctx, ctx.acting, "registrar");
     const { status, legalDigest, name } = ctx.require(participants, id);
-    check(status === "UNVERIFIED", "WRONG_STATUS");
+    check(status === "UNVERIFIED", "WRONG_STATUS", { expected: "UNVERIFIED" });
     requireIndependent(ctx, ctx.acting, id);
     // The independence check ignores unverified legal digests, so compare this one directly.
     check(!equalBytes(legalDigest, registrar.legalDigest), "NOT_INDEPENDENT");
@@ -307,7 +307,9 @@ function requireConsent(ctx: Context, consenter: Id<"acct">, consent: Consent | 
   check(consent !== undefined, "CONSENT_UNPROVEN");
   const { until, signature } = consent;
   check(ctx.now <= until, "DEADLINE_PASSED");
-  check(until <= addNanos(ctx.now, CONSENT_VALIDITY_MAX), "DEADLINE_OUT_OF_BOUNDS");
+  check(until <= addNanos(ctx.now, CONSENT_VALIDITY_MAX), "DEADLINE_OUT_OF_BOUNDS", {
+    reason: "the consent is valid for too long",
+  });
 
   const { key, status } = ctx.require(participants, consenter);
   // A suspended participant may not create an affiliation, so it may not consent to one either.
@@ -388,7 +390,9 @@ function imposeSuspension(
   by: Id<"acct"> | undefined,
 ): void {
   const { status } = ctx.require(participants, id);
-  check(status === "VERIFIED" || status === "UNVERIFIED", "WRONG_STATUS");
+  check(status === "VERIFIED" || status === "UNVERIFIED", "WRONG_STATUS", {
+    expected: "VERIFIED or UNVERIFIED",
+  });
   updateParticipant(ctx, id, { status: "SUSPENDED", suspendedFrom: status, suspendedUntil: until });
   revokeSessions(ctx, id);
   ctx.emit(participantSuspended, { participant: id, until, by });
@@ -407,7 +411,7 @@ export const suspendParticipant = operation({
   since: 1,
   run(ctx, { participant: id }) {
     const { status, suspensionBarredUntil } = requireActingRegistrarOf(ctx, id);
-    check(status === "VERIFIED", "WRONG_STATUS");
+    check(status === "VERIFIED", "WRONG_STATUS", { expected: "VERIFIED" });
     // Otherwise back-to-back suspensions would amount to an indefinite one without a proposal.
     const isCooledDown = suspensionBarredUntil === undefined || ctx.now > suspensionBarredUntil;
     check(isCooledDown, "COOLDOWN");
@@ -431,7 +435,9 @@ export const reinstateParticipant = operation({
   since: 1,
   run(ctx, { participant: id }) {
     const { suspendedUntil } = requireActingRegistrarOf(ctx, id);
-    check(suspendedUntil !== undefined, "WRONG_STATUS");
+    check(suspendedUntil !== undefined, "WRONG_STATUS", {
+      reason: "no registrar has suspended the participant",
+    });
     ctx.cancelTimer(suspensionEnds, suspendedUntil, { participant: id });
     liftSuspension(ctx, id, ctx.acting);
   },
@@ -444,7 +450,9 @@ export function confirmSuspension(ctx: Context, id: Id<"acct">): void {
     imposeSuspension(ctx, id, undefined, undefined);
     return;
   }
-  check(suspendedUntil !== undefined, "WRONG_STATUS");
+  check(suspendedUntil !== undefined, "WRONG_STATUS", {
+    reason: "no registrar has suspended the participant",
+  });
   ctx.cancelTimer(suspensionEnds, suspendedUntil, { participant: id });
   updateParticipant(ctx, id, { suspendedUntil: undefined });
   ctx.emit(participantSuspended, { participant: id, until: undefined, by: undefined });
@@ -453,7 +461,7 @@ export function confirmSuspension(ctx: Context, id: Id<"acct">): void {
 /** Executes `participant.reinstate`, which lifts any suspension. */
 export function endSuspension(ctx: Context, id: Id<"acct">): void {
   const { status, suspendedUntil } = ctx.require(participants, id);
-  check(status === "SUSPENDED", "WRONG_STATUS");
+  check(status === "SUSPENDED", "WRONG_STATUS", { expected: "SUSPENDED" });
   if (suspendedUntil !== undefined) ctx.cancelTimer(suspensionEnds, suspendedUntil, { participant: id });
   liftSuspension(ctx, id, undefined);
 }

@@ -46,7 +46,7 @@ export const sessionExpires = timer({
 
 function endSession(ctx: Context, id: Id<"sess">): Session {
   const session = ctx.require(sessions, id);
-  check(!session.revoked, "WRONG_STATUS");
+  check(!session.revoked, "WRONG_STATUS", { reason: "the session is already revoked" });
   ctx.cancelTimer(sessionExpires, session.until, { session: id });
   ctx.put(sessions, id, { ...session, revoked: true });
   closeObject(ctx, session.grantor);

@@ -104,7 +104,7 @@ function requirePassedTestJob(ctx: Context, id: Id<"job">): Job {
 function requireOwnKit(ctx: Context, id: Id<"kit">): Kit {
   const kit = ctx.require(kits, id);
   requireActing(ctx, kit.author);
-  check(kit.status === "LIVE", "WRONG_STATUS");
+  check(kit.status === "LIVE", "WRONG_STATUS", { expected: "LIVE" });
   return kit;
 }
 

@@ -5,7 +5,7 @@
  */
 
 import { binary, boolean, equalBytes, type Id, idSchema, Nanos, optional } from "@touchmark/core";
-import { fromNow, requireActing } from "../../engine/checks.ts";
+import { requireActing, requireWithin } from "../../engine/checks.ts";
 import { type Context, event, type Module, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
@@ -88,7 +88,7 @@ type NewLicence = Omit<Licence, "used" | "reserved" | "keyDeliveredAt" | "status
 
 function addLicence(ctx: Context, licence: NewLicence): void {
   const { subject, grantor, grantee, taken, quota, until } = licence;
-  check(until <= fromNow(ctx, "deadlineMax"), "DEADLINE_OUT_OF_BOUNDS");
+  requireWithin(ctx, until, "deadlineMax");
   const keyDeliveredAt = licence.wrappedKey === undefined ? undefined : ctx.now;
   const record: Licence = { ...licence, used: 0, reserved: 0, keyDeliveredAt, status: "ACTIVE" };
   openObject(ctx, creatorOf(record));
@@ -145,7 +145,7 @@ function requireLicensable(ctx: Context, id: Id<"vers">, order: Id<"ordr"> | und
 
 function requireLiveKitVersion(ctx: Context, id: Id<"kit">): Id<"vers"> {
   const { status, version } = ctx.require(kits, id);
-  check(status === "LIVE", "WRONG_STATUS");
+  check(status === "LIVE", "WRONG_STATUS", { expected: "LIVE" });
   return version;
 }
 
@@ -180,12 +180,12 @@ function requireOwnOrder(ctx: Context, id: Id<"ordr">, version: Id<"vers">): voi
   const { terms, status } = ctx.require(orders, id);
   requireActing(ctx, terms.maker);
   check(equalBytes(terms.version, version), "LICENCE_MISMATCH");
-  check(status === "ACCEPTED" || status === "MAKING", "WRONG_STATUS");
+  check(status === "ACCEPTED" || status === "MAKING", "WRONG_STATUS", { expected: "ACCEPTED or MAKING" });
 }
 
 function requireActiveLicence(ctx: Context, id: Id<"licn">): Licence {
   const licence = ctx.require(licences, id);
-  check(licence.status === "ACTIVE", "WRONG_STATUS");
+  check(licence.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
   return licence;
 }
 
@@ -266,7 +266,7 @@ export function reserveQuota(ctx: Context, id: Id<"licn">, request: QuotaRequest
   const licence = ctx.require(licences, id);
   check(equalBytes(licence.grantee, request.maker), "NOT_YOURS");
   if (request.isAward !== true) {
-    check(licence.status === "ACTIVE", "WRONG_STATUS");
+    check(licence.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
     check(ctx.now <= licence.until, "DEADLINE_PASSED");
   }
   check(licenceCovers(licence, request), "LICENCE_MISMATCH");

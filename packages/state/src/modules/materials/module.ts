@@ -16,7 +16,7 @@ import {
   optional,
   Quantity,
 } from "@touchmark/core";
-import { fromNow, includesId, isSameId, requireActing, requireDistinct } from "../../engine/checks.ts";
+import { includesId, isSameId, requireActing, requireDistinct, requireWithin } from "../../engine/checks.ts";
 import { type Context, event, type Module, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
@@ -165,8 +165,12 @@ export const register = operation({
     const owner = ctx.acting;
     requireRole(ctx, owner, "supplier");
     requirePositiveQuantity(quantity);
-    check(producedAt <= ctx.now, "DEADLINE_OUT_OF_BOUNDS");
-    check(bestBefore === undefined || producedAt < bestBefore, "DEADLINE_OUT_OF_BOUNDS");
+    check(producedAt <= ctx.now, "DEADLINE_OUT_OF_BOUNDS", {
+      reason: "the production time is in the future",
+    });
+    check(bestBefore === undefined || producedAt < bestBefore, "DEADLINE_OUT_OF_BOUNDS", {
+      reason: "the best-before time is before production",
+    });
     if (programme !== undefined) drawCapacity(ctx, programme, fields);
     const { class: materialClass, unit, digest } = fields;
     const description = { class: materialClass, unit, programme, producedAt, bestBefore, digest };
@@ -190,7 +194,7 @@ const lose = operation({
   run(ctx, { lot: id, quantity }) {
     const lot = requireOwnLot(ctx, id);
     // Blocked material may have to be destroyed, so BLOCKED is allowed. An OFFERED lot must not change.
-    check(lot.status === "OPEN" || lot.status === "BLOCKED", "WRONG_STATUS");
+    check(lot.status === "OPEN" || lot.status === "BLOCKED", "WRONG_STATUS", { expected: "OPEN or BLOCKED" });
     requirePositiveQuantity(quantity);
     requireUnreserved(lot, quantity);
     putReducedLot(ctx, id, {
@@ -408,7 +412,9 @@ const block = operation({
     const { certifier } = programmeOf(ctx, lot);
     requireActing(ctx, certifier);
     requireRole(ctx, ctx.acting, "certifier");
-    check(!lot.isBlocked && lot.status !== "WITHDRAWN", "WRONG_STATUS");
+    check(!lot.isBlocked && lot.status !== "WITHDRAWN", "WRONG_STATUS", {
+      reason: "the lot is already blocked or withdrawn",
+    });
     // Cancel any offer, so that the recipient cannot accept a blocked lot unknowingly.
     if (lot.offer !== undefined) {
       ctx.cancelTimer(offerExpires, lot.offer.until, { lot: id });
@@ -433,7 +439,7 @@ const unblock = operation({
   run(ctx, { lot: id }) {
     const lot = requireLot(ctx, id);
     requireOverseer(ctx, programmeOf(ctx, lot));
-    check(lot.isBlocked, "WRONG_STATUS");
+    check(lot.isBlocked, "WRONG_STATUS", { reason: "the lot is not blocked" });
     ctx.put(lots, id, { ...lot, isBlocked: false, status: lot.left === 0 ? "EXHAUSTED" : "OPEN" });
     ctx.emit(lotUnblocked, { lot: id, by: ctx.acting });
   },
@@ -484,7 +490,7 @@ export function checkTransferOffer(ctx: Context, to: Id<"acct">, price: Price, u
     check(price.amount > 0, "AMOUNT_ZERO");
     ctx.require(currencies, price.currency);
   }
-  check(until <= fromNow(ctx, "deadlineMax"), "DEADLINE_OUT_OF_BOUNDS");
+  requireWithin(ctx, until, "deadlineMax");
 }
 
 /** Pays an offer's price, if any, from the acting participant. Emits `transferred`. */
@@ -514,7 +520,7 @@ export const accept = operation({
   run(ctx, { lot: id, quantity, price }) {
     const lot = requireLot(ctx, id);
     const { offer: terms, owner: from } = lot;
-    if (terms === undefined) return refuse("WRONG_STATUS");
+    if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
     const to = ctx.acting;
     requireActing(ctx, terms.to);
     check(quantity === lot.left && isSamePrice(price, terms.price), "TERMS_CHANGED");
@@ -539,7 +545,7 @@ const rescind = operation({
   run(ctx, { lot: id }) {
     const lot = requireLot(ctx, id);
     const { offer: terms, owner } = lot;
-    if (terms === undefined) return refuse("WRONG_STATUS");
+    if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
     requireActing(ctx, owner, terms.to);
     ctx.cancelTimer(offerExpires, terms.until, { lot: id });
     ctx.put(lots, id, { ...lot, offer: undefined, status: "OPEN" });
@@ -570,7 +576,7 @@ export function reserveLot(
 ): void {
   const lot = requireLot(ctx, id);
   check(equalBytes(lot.owner, owner), "NOT_YOURS");
-  check(lot.status === "OPEN", "WRONG_STATUS");
+  check(lot.status === "OPEN", "WRONG_STATUS", { expected: "OPEN" });
   requirePositiveQuantity(quantity);
   requireUnreserved(lot, quantity);
   ctx.put(lots, id, { ...lot, reserved: addQuantities(lot.reserved, quantity) });
@@ -589,7 +595,7 @@ export function releaseLot(ctx: Context, { lot: id, quantity }: LotQuantity): vo
 /** Consumes reserved material. Refuses if the lot is blocked. */
 export function consumeLot(ctx: Context, { lot: id, quantity }: LotQuantity): void {
   const lot = ctx.require(lots, id);
-  check(lot.status === "OPEN", "WRONG_STATUS");
+  check(lot.status === "OPEN", "WRONG_STATUS", { expected: "OPEN" });
   requirePositiveQuantity(quantity);
   if (quantity > lot.reserved) refuse("QUANTITY_EXCEEDED", { reserved: lot.reserved, quantity });
   putReducedLot(ctx, id, {

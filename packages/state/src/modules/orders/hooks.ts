@@ -115,7 +115,7 @@ export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
   // The maker keeps units that the ruling voids. If the buyer accepted one now, settlement would scrap it.
   const isVoid = status === "RULED" && ruling !== undefined && includesId(ruling.ruling.voidUnits, unit);
   const isNewReceipt = equalBytes(by, terms.buyer) && !includesId(received, unit);
-  check(!(isVoid && isNewReceipt), "WRONG_STATUS");
+  check(!(isVoid && isNewReceipt), "WRONG_STATUS", { reason: "the unit was voided" });
   // A unit still counts as received if the buyer passes it on, unless it goes back to the maker (ADR 16).
   if (equalBytes(by, terms.maker)) {
     changeOrder(ctx, id, { received: withoutId(received, unit) });

@@ -6,6 +6,7 @@ import {
   boolean,
   Duration,
   digestSchema,
+  durationToText,
   equalBytes,
   type Id,
   integer,
@@ -13,7 +14,7 @@ import {
   optional,
   text,
 } from "@touchmark/core";
-import { fromNow, includesId, requireActing } from "../../engine/checks.ts";
+import { includesId, requireActing, requireWithin } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
@@ -90,7 +91,7 @@ export function feeOf(ctx: Context, { version, kit: id, currency }: PriceQuery):
   if (id === undefined) return { kit: undefined, feeSeq: undefined, fee: ZERO };
   const kit = ctx.require(kits, id);
   check(equalBytes(kit.version, version), "KIT_MISMATCH");
-  check(kit.status === "LIVE", "WRONG_STATUS");
+  check(kit.status === "LIVE", "WRONG_STATUS", { expected: "LIVE" });
   check(kit.fee === 0 || kit.currency === currency, "CURRENCY_MISMATCH");
   return { kit: id, feeSeq: kit.feeSeq, fee: kit.fee };
 }
@@ -99,7 +100,9 @@ export function feeOf(ctx: Context, { version, kit: id, currency }: PriceQuery):
 function checkPlacement(ctx: Context, terms: Terms): void {
   checkTerms(ctx, terms);
   if (ctx.now > terms.acceptBy) refuse("DEADLINE_PASSED");
-  check(terms.acceptBy <= terms.dueAt, "DEADLINE_OUT_OF_BOUNDS");
+  check(terms.acceptBy <= terms.dueAt, "DEADLINE_OUT_OF_BOUNDS", {
+    reason: "the acceptance deadline is after the due date",
+  });
   checkRoles(ctx, terms);
   checkIndependence(ctx, terms);
 }
@@ -119,10 +122,14 @@ export function checkTerms(ctx: Context, terms: Omit<Terms, "maker">): void {
   const hasStandards = lotStandards.length + unitStandards.length > 0;
   check(hasStandards === releaseCertificates, "TERMS_INCOMPLETE", { missing: "standards" });
   const [minWindow, maxWindow] = [ctx.parameter("windowMin"), ctx.parameter("windowMax")];
-  check(minWindow <= terms.window && terms.window <= maxWindow, "DEADLINE_OUT_OF_BOUNDS");
+  check(minWindow <= terms.window && terms.window <= maxWindow, "DEADLINE_OUT_OF_BOUNDS", {
+    field: "window",
+    min: durationToText(minWindow),
+    max: durationToText(maxWindow),
+  });
   const deadline = finalDeadline(terms);
   if (ctx.now >= deadline) refuse("DEADLINE_PASSED");
-  check(deadline <= fromNow(ctx, "deadlineMax"), "DEADLINE_OUT_OF_BOUNDS");
+  requireWithin(ctx, deadline, "deadlineMax");
 }
 
 /** An RFQ has no maker yet. */
@@ -303,7 +310,7 @@ export const useLicence = operation({
     const { maker, version } = order.terms;
     requireActing(ctx, maker);
     // Switching licences lets the maker replace a scrapped unit after the old licence is used up or ends.
-    check(order.quota === 0, "WRONG_STATUS");
+    check(order.quota === 0, "WRONG_STATUS", { reason: "the order has already reserved licence quota" });
     const quota = unplannedUnits(ctx, order);
     reserveQuota(ctx, licence, { maker, version, order: id, test: false }, quota);
     changeOrder(ctx, id, { licence, quota });
@@ -431,7 +438,7 @@ export const publish = operation({
     const terms = termsOf(ctx, offer, { buyer: maker, qty: 1, configDigest: undefined });
     checkTerms(ctx, terms);
     const { version, currency } = agreement;
-    check(until <= fromNow(ctx, "deadlineMax"), "DEADLINE_OUT_OF_BOUNDS");
+    requireWithin(ctx, until, "deadlineMax");
     openObject(ctx, maker);
     const id = ctx.newId("offr");
     ctx.put(offers, id, { ...offer, priceSeq: terms.priceSeq, feeSeq: terms.feeSeq });
@@ -459,7 +466,7 @@ export const withdrawOffer = operation({
 
 function requireOpenOffer(ctx: Context, id: Id<"offr">): Offer {
   const offer = ctx.require(offers, id);
-  check(offer.status === "OPEN", "WRONG_STATUS");
+  check(offer.status === "OPEN", "WRONG_STATUS", { expected: "OPEN" });
   check(ctx.now <= offer.until, "DEADLINE_PASSED");
   return offer;
 }

@@ -101,7 +101,7 @@ export const deliver = operation({
   since: 1,
   run(ctx, { order: id }) {
     const order = requireOrder(ctx, id, "SHIPPED", "DISPUTED");
-    check(isInTransit(order), "WRONG_STATUS");
+    check(isInTransit(order), "WRONG_STATUS", { reason: "the order is not in transit" });
     requireActing(ctx, order.terms.carrier);
     const undelivered = order.units.filter((unit) => !includesId(order.received, unit));
     for (const unit of undelivered) check(isHeldBy(ctx.require(units, unit), ctx.acting), "NOT_YOURS");

@@ -4,7 +4,7 @@
  */
 
 import { Amount, digestSchema, type Id, idSchema, Nanos } from "@touchmark/core";
-import { fromNow, requireActing } from "../../engine/checks.ts";
+import { fromNow, requireActing, requireWithin } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { currencyCode } from "../../records/fields.ts";
@@ -80,7 +80,7 @@ export const attest = operation({
     requireRole(ctx, ctx.acting, "attestor");
     requireIndependent(ctx, currency.issuer, ctx.acting);
     check(until > ctx.now, "DEADLINE_PASSED");
-    check(until <= fromNow(ctx, "attestationMax"), "DEADLINE_OUT_OF_BOUNDS");
+    requireWithin(ctx, until, "attestationMax");
     // The attested reserves may be less than the money in circulation. That shortfall stops minting.
     ctx.put(currencies, code, { ...currency, attested: amount, attestedUntil: until });
     ctx.emit(attested, { currency: code, amount, until, digest });
@@ -180,14 +180,14 @@ export function licenseCurrency(ctx: Context, { code, issuer, attestor, decimals
 /** Executes `currency.pause`: stops minting and debits of free money. */
 export function pauseCurrency(ctx: Context, code: string): void {
   const currency = ctx.require(currencies, code);
-  check(!currency.paused, "WRONG_STATUS");
+  check(!currency.paused, "WRONG_STATUS", { reason: "the currency is already paused" });
   ctx.put(currencies, code, { ...currency, paused: true });
   ctx.emit(currencyPaused, { currency: code });
 }
 
 export function resumeCurrency(ctx: Context, code: string): void {
   const currency = ctx.require(currencies, code);
-  check(currency.paused, "WRONG_STATUS");
+  check(currency.paused, "WRONG_STATUS", { reason: "the currency is not paused" });
   ctx.put(currencies, code, { ...currency, paused: false });
   ctx.emit(currencyResumed, { currency: code });
 }

@@ -91,7 +91,10 @@ function requireDebitable(ctx: Context, key: BalanceKey, amount: Amount): Balanc
   if (balance.free < amount) {
     // L-38: the sender reads the details. It may be a delegate, or a buyer that triggers a maker's bond.
     const isHolder = isOwn && ctx.delegate === undefined;
-    refuse("INSUFFICIENT_FUNDS", isHolder ? { free: balance.free, amount } : { account, amount });
+    refuse(
+      "INSUFFICIENT_FUNDS",
+      isHolder ? { free: balance.free, amount, currency } : { account, amount, currency },
+    );
   }
   // L-8: spending limits apply only to the sender's own account. Other debits were authorised earlier.
   if (isOwn) ctx.spend(currency, amount);

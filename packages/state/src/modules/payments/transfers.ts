@@ -1,7 +1,7 @@
 /** Payments between participants: transfers, holds that are paid out later, and freezes by the issuer. */
 
 import { Amount, digestSchema, equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
-import { fromNow } from "../../engine/checks.ts";
+import { requireWithin } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { currencyCode } from "../../records/fields.ts";
@@ -107,7 +107,7 @@ export const hold = operation({
     check(!equalBytes(payer, payee), "SAME_PARTY");
     ctx.require(participants, releaser);
     addDependent(ctx, payee);
-    check(until <= fromNow(ctx, "holdMax"), "DEADLINE_OUT_OF_BOUNDS");
+    requireWithin(ctx, until, "holdMax");
     openObject(ctx, payer);
     const owner = { kind: "parties", releaser, payee } as const;
     const id = money.takeHold(ctx, { payer, currency, amount, owner, until });

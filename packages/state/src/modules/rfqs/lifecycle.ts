@@ -279,10 +279,12 @@ export const choose = operation({
     const rfq = ctx.require(rfqs, parentId);
     requireActing(ctx, rfq.buyer);
     const last = lastPriceAt(rfq);
-    check(rfq.chooseBy !== undefined && last !== undefined && ctx.now > last, "WRONG_STATUS");
+    check(rfq.chooseBy !== undefined && last !== undefined && ctx.now > last, "WRONG_STATUS", {
+      reason: "the buyer does not choose, or bidding is not over",
+    });
     check(ctx.now <= rfq.chooseBy, "DEADLINE_PASSED");
     const bid = standingBids(ctx, rfq).find((it) => equalBytes(it.id, id));
-    check(bid !== undefined, "WRONG_STATUS");
+    check(bid !== undefined, "WRONG_STATUS", { reason: "the RFQ has no such bid" });
     // The timer that ends the reveal period may still be queued (L-11).
     forfeitUnrevealed(ctx, rfq);
     if (!award(ctx, parentId, bid) && standingBids(ctx, rfq).length === 0) endRfq(ctx, parentId, "FAILED");

@@ -89,7 +89,7 @@ function checkDeadlines(ctx: Context, { bidding, chooseBy, dueAt, closesAt }: De
   const decidedBy = chooseBy ?? pricesBy;
   const isInOrder =
     earliest <= pricesBy && (chooseBy === undefined || pricesBy < chooseBy) && decidedBy < dueAt;
-  check(isInOrder, "DEADLINE_OUT_OF_BOUNDS");
+  check(isInOrder, "DEADLINE_OUT_OF_BOUNDS", { reason: "the deadlines are out of order or too close" });
   return decidedBy;
 }
 
@@ -156,7 +156,7 @@ export const cancel = operation({
   run(ctx, { rfq: id }) {
     const { buyer, until, status, bids: ids } = ctx.require(rfqs, id);
     requireActing(ctx, buyer);
-    check(status === "OPEN", "WRONG_STATUS");
+    check(status === "OPEN", "WRONG_STATUS", { expected: "OPEN" });
     check(until !== undefined && ctx.now <= until, "DEADLINE_PASSED");
     if (ids.length === 0) endRfq(ctx, id, "CANCELLED");
     else cancelWithCompensation(ctx, id);
@@ -240,8 +240,8 @@ function checkResources(
 
 function requireLicenceUntil(ctx: Context, id: Id<"licn">, until: Nanos): void {
   const licence = ctx.require(licences, id);
-  check(licence.status === "ACTIVE", "WRONG_STATUS");
-  check(until < licence.until, "DEADLINE_OUT_OF_BOUNDS");
+  check(licence.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
+  check(until < licence.until, "DEADLINE_OUT_OF_BOUNDS", { reason: "the licence ends before the award" });
 }
 
 /** Dry-runs the order that the bid would create, because most checks are skipped at the award. */
@@ -367,7 +367,9 @@ export const reveal = operation({
     requireActing(ctx, bidder);
     const rfq = ctx.require(rfqs, parentId);
     const { bidding, until, status } = rfq;
-    check(bid.status === "SEALED" && bidding.kind === "sealed", "WRONG_STATUS");
+    check(bid.status === "SEALED" && bidding.kind === "sealed", "WRONG_STATUS", {
+      reason: "the bid is not sealed",
+    });
     // A price revealed while others can still commit could be undercut.
     check(status === "REVEALING" || ctx.now > must(until, "the deadline of an open RFQ"), "TOO_EARLY");
     check(ctx.now <= bidding.revealsBy, "DEADLINE_PASSED");

@@ -148,13 +148,13 @@ export const bind = operation({
   verifiesChip: true,
   run(ctx, { seal: id, unit: targetId, slot, response }) {
     const seal = ctx.require(seals, id);
-    check(seal.status === "PROVISIONED", "WRONG_STATUS");
+    check(seal.status === "PROVISIONED", "WRONG_STATUS", { expected: "PROVISIONED" });
     const unit = ctx.require(units, targetId);
     const { owner, custodian } = holdersOf(ctx, unit);
     const by = ctx.acting;
     check(equalBytes(owner, by) && equalBytes(custodian, by), "NOT_YOURS");
     check(seal.chip.kind !== "attested" || equalBytes(seal.chip.binder, by), "NOT_YOURS");
-    check(unit.status === "MADE" || unit.status === "LIVE", "WRONG_STATUS");
+    check(unit.status === "MADE" || unit.status === "LIVE", "WRONG_STATUS", { expected: "MADE or LIVE" });
     requireNotInDelivery(ctx, unit);
     const slots = ctx.get(sealSlots, targetId) ?? [];
     check(!slots.some((it) => it.slot === slot), "SLOT_TAKEN");
@@ -208,7 +208,7 @@ const suspend = operation({
   since: 1,
   run(ctx, { seal: id }) {
     const { seal, unit } = requireOwnSeal(ctx, id);
-    check(seal.status === "ACTIVE", "WRONG_STATUS");
+    check(seal.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
     const by = ctx.acting;
     ctx.put(seals, id, { ...seal, suspendedBy: by, status: "SUSPENDED" });
     emitUnitEvent(ctx, suspended, { seal: id, unit, by });
@@ -228,7 +228,7 @@ const resume = operation({
   run(ctx, { seal: id }) {
     const { seal, unit } = requireOwnSeal(ctx, id);
     const { suspendedBy, issuer } = seal;
-    if (suspendedBy === undefined) return refuse("WRONG_STATUS");
+    if (suspendedBy === undefined) return refuse("WRONG_STATUS", { reason: "the seal is not suspended" });
     const by = ctx.acting;
     const isRecalled = equalBytes(suspendedBy, issuer);
     check(isRecalled === equalBytes(by, issuer), "NOT_YOURS");
@@ -250,7 +250,9 @@ const retire = operation({
   since: 1,
   run(ctx, { seal: id }) {
     const seal = ctx.require(seals, id);
-    check(seal.status !== "RETIRED" && ctx.get(sealCases, id) === undefined, "WRONG_STATUS");
+    check(seal.status !== "RETIRED" && ctx.get(sealCases, id) === undefined, "WRONG_STATUS", {
+      reason: "the seal is retired or has an open case",
+    });
     if (seal.unit === undefined) {
       requireActing(ctx, seal.issuer);
       ctx.emit(discarded, { seal: id, by: ctx.acting });

@@ -189,7 +189,7 @@ function applyProof(
 function markSuspect(ctx: Context, id: Id<"seal">, by: Id<"acct">, isCloned: boolean): void {
   const seal = ctx.require(seals, id);
   const { unit } = seal;
-  if (unit === undefined) return refuse("WRONG_STATUS");
+  if (unit === undefined) return refuse("WRONG_STATUS", { reason: "the seal is not attached to a unit" });
   ctx.put(seals, id, { ...seal, suspendedBy: undefined, status: "SUSPECT" });
   emitUnitEvent(ctx, suspected, { seal: id, unit, by, isCloned });
   sealSuspected(ctx, ctx.require(units, unit).order, unit, isCloned ? "CLONED" : "REPORTED");
@@ -199,13 +199,13 @@ function applyPurpose(ctx: Context, { seal: id, height, purpose }: ChallengeRequ
   const seal = requireLiveSeal(ctx, id);
   const { unit } = seal;
   if (purpose.kind === "activate") {
-    check(seal.status === "BOUND", "WRONG_STATUS");
+    check(seal.status === "BOUND", "WRONG_STATUS", { expected: "BOUND" });
     requireActivator(ctx, seal, by);
     activateSeal(ctx, id, seal);
     emitUnitEvent(ctx, activated, { seal: id, unit, by });
     return;
   }
-  check(seal.status === "ACTIVE", "WRONG_STATUS");
+  check(seal.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
   const order = purpose.kind === "receive" ? purpose.order : undefined;
   if (order !== undefined) {
     requireReceiver(ctx, unit, order, by);
@@ -406,7 +406,7 @@ export const caseEnds = timer({
 
 function restore(ctx: Context, id: Id<"seal">, seal: Seal, by: Id<"acct"> | undefined): void {
   const { unit } = seal;
-  if (unit === undefined) return refuse("WRONG_STATUS");
+  if (unit === undefined) return refuse("WRONG_STATUS", { reason: "the seal is not attached to a unit" });
   activateSeal(ctx, id, { ...seal, unit });
   emitUnitEvent(ctx, cleared, { seal: id, unit, by });
 }
@@ -437,7 +437,9 @@ export const reportClone = operation({
     const seal = ctx.require(seals, id);
     const isKnownClone = seal.status === "SUSPECT" && ctx.get(sealCases, id) === undefined;
     const isAttached = seal.unit !== undefined && seal.status !== "TAMPERED" && seal.status !== "RETIRED";
-    check(isAttached && !isKnownClone, "WRONG_STATUS");
+    check(isAttached && !isKnownClone, "WRONG_STATUS", {
+      reason: "the seal is not attached, or is a known clone",
+    });
     const [a, b] = [verifyEvidence(ctx, seal, first), verifyEvidence(ctx, seal, second)];
     check(a.counter === b.counter && !equalBytes(a.message, b.message), "EVIDENCE_INVALID");
     // Evidence that was already reviewed cannot be reused to stall an order.
@@ -469,7 +471,9 @@ export const report = operation({
   since: 1,
   run(ctx, { seal: id, currency, digest }) {
     const seal = ctx.require(seals, id);
-    check(seal.status === "ACTIVE" && seal.unit !== undefined, "WRONG_STATUS");
+    check(seal.status === "ACTIVE" && seal.unit !== undefined, "WRONG_STATUS", {
+      reason: "the seal is not active",
+    });
     check(mayReport(ctx, seal, ctx.require(units, seal.unit)), "NOT_YOURS");
     const by = ctx.acting;
     const amount = Amount.of(ctx.parameter("reportBond"));

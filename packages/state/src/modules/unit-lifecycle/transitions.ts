@@ -1,7 +1,7 @@
 /** Checks and transitions on units that several modules share. See docs/spec/modules/units.md. */
 
 import { assert, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
-import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
+import { isSameId, requireActing, requireWithin } from "../../engine/checks.ts";
 import { type Context, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
@@ -85,7 +85,7 @@ export function holdersOf(state: StateView, unit: Unit): Holders {
 export const SELLABLE_CODES: readonly RefusalCode[] = ["UNIT_FLAGGED", "UNIT_PLEDGED"];
 
 export function requireSellable({ status, flag, lien }: Unit): void {
-  check(status === "LIVE", "WRONG_STATUS");
+  check(status === "LIVE", "WRONG_STATUS", { expected: "LIVE" });
   check(flag === "none", "UNIT_FLAGGED");
   check(lien === undefined, "UNIT_PLEDGED");
 }
@@ -93,7 +93,7 @@ export function requireSellable({ status, flag, lien }: Unit): void {
 export function requireOwnUnit(ctx: Context, id: Id<"unit">): Unit {
   const unit = requireUnit(ctx, id);
   requireActing(ctx, holdersOf(ctx, unit).owner);
-  check(unit.status === "MADE" || unit.status === "LIVE", "WRONG_STATUS");
+  check(unit.status === "MADE" || unit.status === "LIVE", "WRONG_STATUS", { expected: "MADE or LIVE" });
   return unit;
 }
 
@@ -112,7 +112,7 @@ export function offerCustody(ctx: Context, id: Id<"unit">, to: Id<"acct">, until
     "custody cannot be offered to the custodian, because an order's parties are independent",
   );
   requireNotClosed(ctx, to);
-  check(until <= fromNow(ctx, "deadlineMax"), "DEADLINE_OUT_OF_BOUNDS");
+  requireWithin(ctx, until, "deadlineMax");
   endOffer(ctx, id);
   ctx.setTimer(offerExpires, until, { unit: id });
   const terms = { what: "custody", to, price: undefined, until } as const;

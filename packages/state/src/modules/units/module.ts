@@ -101,9 +101,10 @@ const offer = operation({
     const by = ctx.acting;
     requireActing(ctx, transferorOf(unit, what));
     if (what === "both") requireActing(ctx, transferorOf(unit, "custody"));
-    check(unit.offer === undefined, "WRONG_STATUS");
+    check(unit.offer === undefined, "WRONG_STATUS", { reason: "the unit is already on offer" });
     if (what !== "custody" || price !== undefined) requireSellable(unit);
-    else check(unit.status === "MADE" || unit.status === "LIVE", "WRONG_STATUS");
+    else
+      check(unit.status === "MADE" || unit.status === "LIVE", "WRONG_STATUS", { expected: "MADE or LIVE" });
     checkTransferOffer(ctx, to, price, until);
     ctx.setTimer(offerExpires, until, { unit: id });
     changeUnit(ctx, id, { offer: { what, to, price, until } });
@@ -128,7 +129,7 @@ export const accept = operation({
   run(ctx, { unit: id, what, price }) {
     const unit = requireUnit(ctx, id);
     const { offer: terms } = unit;
-    if (terms === undefined) return refuse("WRONG_STATUS");
+    if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
     const to = ctx.acting;
     requireActing(ctx, terms.to);
     check(isSamePrice(price, terms.price) && what === terms.what, "TERMS_CHANGED");
@@ -159,12 +160,14 @@ const rescind = operation({
   run(ctx, { unit: id }) {
     const unit = requireUnit(ctx, id);
     const { offer: terms } = unit;
-    if (terms === undefined) return refuse("WRONG_STATUS");
+    if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
     const by = ctx.acting;
     if (!equalBytes(terms.to, by)) {
       // The owner may rescind too. Otherwise a custodian could block a sale by keeping an offer pending.
       check(isSameId(unit.owner, by) || equalBytes(transferorOf(unit, terms.what), by), "NOT_YOURS");
-      check(!isDeliveryOffer(ctx, unit, terms.to), "WRONG_STATUS");
+      check(!isDeliveryOffer(ctx, unit, terms.to), "WRONG_STATUS", {
+        reason: "the offer is the delivery of an order",
+      });
     }
     endOffer(ctx, id);
     emitUnitEvent(ctx, rescinded, { unit: id, by });
@@ -182,10 +185,10 @@ function isDeliveryOffer(ctx: Context, { order: id, maker }: Unit, to: Id<"acct"
 /** An offered or shipped assembly cannot be modified: it must stay as its receiver expects it. */
 function requireModifiableAssembly(ctx: Context, id: Id<"unit">): Unit {
   const assembly = requireOwnUnit(ctx, id);
-  check(assembly.offer === undefined, "WRONG_STATUS");
+  check(assembly.offer === undefined, "WRONG_STATUS", { reason: "the assembly is on offer" });
   // Modifying a pledged unit would change the collateral.
   check(assembly.lien === undefined, "UNIT_PLEDGED");
-  check(!isInDelivery(ctx, assembly.order), "WRONG_STATUS");
+  check(!isInDelivery(ctx, assembly.order), "WRONG_STATUS", { reason: "the assembly is being delivered" });
   return assembly;
 }
 
@@ -209,7 +212,7 @@ const install = operation({
     check(!equalBytes(id, into), "DUPLICATE");
     const part = requireOwnUnit(ctx, id);
     requireSellable(part);
-    check(part.offer === undefined, "WRONG_STATUS");
+    check(part.offer === undefined, "WRONG_STATUS", { reason: "the part is on offer" });
     const assembly = requireModifiableAssembly(ctx, into);
     // Otherwise the part's custodian would lose custody without consent.
     check(isSameId(part.custodian, assembly.custodian), "CUSTODY_MISMATCH");
@@ -244,7 +247,7 @@ const remove = operation({
   since: 1,
   run(ctx, { unit: id }) {
     const { parent } = ctx.require(units, id);
-    if (parent === undefined) return refuse("WRONG_STATUS");
+    if (parent === undefined) return refuse("WRONG_STATUS", { reason: "the unit is not installed" });
     const assembly = requireModifiableAssembly(ctx, parent);
     const children = assembly.children.filter((it) => !equalBytes(it.unit, id));
     changeUnit(ctx, parent, {
@@ -259,7 +262,9 @@ const remove = operation({
 // U-4: units that failed inspection. U-5: paying overdue royalties, scrapping and retiring.
 
 function requireFailed(unit: Unit): void {
-  check(unit.quality === "FAIL" && !isEndOfLife(unit), "WRONG_STATUS");
+  check(unit.quality === "FAIL" && !isEndOfLife(unit), "WRONG_STATUS", {
+    reason: "the unit has not failed, or is out of service",
+  });
 }
 
 const rework = operation({
@@ -280,7 +285,7 @@ const rework = operation({
     check(isMakerWithCustody || equalBytes(owner, by), "NOT_YOURS");
     requireFailed(unit);
     // Otherwise a maker could clear the FAIL of a unit that is with the buyer and get paid for it.
-    check(!isInDelivery(ctx, unit.order), "WRONG_STATUS");
+    check(!isInDelivery(ctx, unit.order), "WRONG_STATUS", { reason: "the unit is being delivered" });
     changeUnit(ctx, id, { quality: "NONE", concession: undefined });
     emitUnitEvent(ctx, reworked, { unit: id, by, digest });
   },
@@ -341,8 +346,10 @@ const regularise = operation({
     const unit = ctx.require(units, id);
     const payer = ctx.acting;
     requireActing(ctx, unit.maker);
-    check(unit.status === "MADE" && unit.royalty === "DUE", "WRONG_STATUS");
-    check(!isOrderOpen(ctx, unit.order), "WRONG_STATUS");
+    check(unit.status === "MADE" && unit.royalty === "DUE", "WRONG_STATUS", {
+      reason: "no royalty is due for the unit",
+    });
+    check(!isOrderOpen(ctx, unit.order), "WRONG_STATUS", { reason: "the unit's order is still open" });
     const job = ctx.require(jobs, unit.job);
     const amount = addAmounts(royaltyPerUnit(job.table), job.fee);
     const owner = { kind: "object", id } as const;
@@ -367,7 +374,7 @@ const scrap = operation({
   run(ctx, { unit: id, how }) {
     const { lien, order } = requireOwnUnit(ctx, id);
     check(lien === undefined, "UNIT_PLEDGED");
-    check(!isInDelivery(ctx, order), "WRONG_STATUS");
+    check(!isInDelivery(ctx, order), "WRONG_STATUS", { reason: "the unit is being delivered" });
     voidUnit(ctx, id, how);
     unitScrapped(ctx, order, id);
   },
@@ -412,7 +419,7 @@ const flag = operation({
   objects: (fields) => [fields.unit],
   since: 1,
   run(ctx, { unit: id, flag: value }) {
-    check(requireOwner(ctx, id).flag !== value, "WRONG_STATUS");
+    check(requireOwner(ctx, id).flag !== value, "WRONG_STATUS", { reason: "the unit already has this flag" });
     changeUnit(ctx, id, { flag: value });
     emitUnitEvent(ctx, flagged, { unit: id, flag: value });
   },
@@ -428,7 +435,7 @@ const unflag = operation({
   objects: (fields) => [fields.unit],
   since: 1,
   run(ctx, { unit: id }) {
-    check(requireOwner(ctx, id).flag !== "none", "WRONG_STATUS");
+    check(requireOwner(ctx, id).flag !== "none", "WRONG_STATUS", { reason: "the unit is not flagged" });
     changeUnit(ctx, id, { flag: "none" });
     emitUnitEvent(ctx, flagged, { unit: id, flag: "none" });
   },
@@ -467,7 +474,7 @@ const release = operation({
   run(ctx, { unit: id }) {
     const unit = ctx.require(units, id);
     const { lien } = unit;
-    check(lien !== undefined, "WRONG_STATUS");
+    check(lien !== undefined, "WRONG_STATUS", { reason: "the unit is not pledged" });
     const by = ctx.acting;
     if (!equalBytes(lien, by)) {
       check(ctx.require(participants, lien).status === "CLOSED", "NOT_YOURS");
@@ -504,12 +511,14 @@ const condition = operation({
   run(ctx, { unit: id, measured, in: measuredIn, min, max, from, to, digest }) {
     const unit = ctx.require(units, id);
     requireActing(ctx, holdersOf(ctx, unit).custodian);
-    check(!isEndOfLife(unit), "WRONG_STATUS");
+    check(!isEndOfLife(unit), "WRONG_STATUS", { reason: "the unit is scrapped or retired" });
     const { machine } = ctx;
     check(machine !== undefined && ctx.require(machines, machine).kind === "reader", "MACHINE_UNSUITABLE");
     check(min <= max, "INVALID_BOUNDS");
     const isValidPeriod = from <= to && to <= fromNow(ctx, "skew");
-    check(isValidPeriod, "DEADLINE_OUT_OF_BOUNDS");
+    check(isValidPeriod, "DEADLINE_OUT_OF_BOUNDS", {
+      reason: "the period is reversed or outside its limits",
+    });
     const report = { measured, in: measuredIn, min, max, from, to, digest };
     emitUnitEvent(ctx, conditionReported, { unit: id, machine, ...report });
   },
@@ -535,7 +544,7 @@ const fingerprint = operation({
   run(ctx, { unit: id, fingerprint: added }) {
     const unit = ctx.require(units, id);
     requireWitness(ctx, unit);
-    check(!isEndOfLife(unit), "WRONG_STATUS");
+    check(!isEndOfLife(unit), "WRONG_STATUS", { reason: "the unit is scrapped or retired" });
     check(!includesId(unit.fingerprints, added), "DUPLICATE");
     check(unit.fingerprints.length < FINGERPRINTS_MAX, "LIST_FULL", { max: FINGERPRINTS_MAX });
     changeUnit(ctx, id, { fingerprints: [...unit.fingerprints, added] });
