@@ -74,6 +74,7 @@ export function buildGenesis(plan: GenesisPlan): BuiltGenesis {
     validators: plan.validators.map((it) => ({
       key: it.signer.publicKey,
       participant: it.participant.publicKey,
+      encryptionKey: undefined,
     })),
     currencies: plan.currencies.map(({ code, decimals, issuer, attestor }) => ({
       code,

@@ -203,7 +203,7 @@ export class GenesisDraft {
       throw invalid("add the participant before adding its validator");
     this.body = {
       ...this.body,
-      validators: upsert(this.body.validators, { key: validatorKey, participant }),
+      validators: upsert(this.body.validators, { key: validatorKey, participant, encryptionKey: undefined }),
     };
   }
 

@@ -38,6 +38,8 @@ const ENTITIES = {
   versions: "vers",
   kits: "kit",
   licences: "licn",
+  files: "file",
+  requests: "freq",
   offers: "offr",
   orders: "ordr",
   rfqs: "rfq",

@@ -197,7 +197,7 @@ test("N-41 a block or certificate that contradicts the chain stops the executor"
 });
 
 test("N-41 L-18 the executor stops at a height whose version it does not support, also after a restart", async () => {
-  const validator = { key: keyOf(validatorName(0)), participant: keyOf("Ada") };
+  const validator = { key: keyOf(validatorName(0)), participant: keyOf("Ada"), encryptionKey: undefined };
   const genesis = genesisOf({ validators: [validator] });
   const builder = new ChainBuilder(genesis);
   const now = builder.nextTime;

@@ -104,6 +104,7 @@ export function genesisOf(changes: Partial<GenesisBody> = {}): Uint8Array {
     validators: OPERATORS.map((name, index) => ({
       key: keyOf(validatorName(index)),
       participant: keyOf(name),
+      encryptionKey: undefined,
     })),
     currencies: [{ code: "EUR", decimals: 2, issuer: keyOf("Iss"), attestor: keyOf("Att") }],
     fund: keyOf("Fund"),

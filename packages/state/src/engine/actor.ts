@@ -55,6 +55,7 @@ export const MACHINE_KEY_OPERATIONS: ReadonlySet<string> = new Set([
   "job.produce",
   "unit.condition",
   "seal.prove",
+  "file.request",
 ]);
 
 const NON_DELEGABLE_GROUPS =

@@ -36,7 +36,8 @@ import {
 } from "@touchmark/core";
 import { type LedgerSecret, ZERO_SECRET } from "../merkle/ledger-secret.ts";
 import { ENGINE_KEYSPACES, VALIDATORS_MAX } from "../records/engine.ts";
-import { currencyCode } from "../records/fields.ts";
+import { currencyCode, encryptionKeySchema, isUsableEncryptionKey } from "../records/fields.ts";
+import { encryptionKeys } from "../records/files.ts";
 import { arbiterRoster } from "../records/governance.ts";
 import {
   accountUsage,
@@ -81,8 +82,12 @@ export const genesisParticipant = tuple({
 });
 export type GenesisParticipant = ValueOf<typeof genesisParticipant>;
 
-/** A validator key and the key of the participant that operates it. */
-export const genesisValidator = tuple({ key: publicKey, participant: publicKey });
+/** A validator key, the key of the participant that operates it, and its key as a custodian (F-4). */
+export const genesisValidator = tuple({
+  key: publicKey,
+  participant: publicKey,
+  encryptionKey: optional(encryptionKeySchema),
+});
 
 export const genesisName = where(text(3, 32), (name) => NAME.test(name));
 
@@ -216,6 +221,8 @@ function validateGenesis(ports: GenesisPorts, genesis: Genesis): GenesisCode | u
   if (!isUnique(all.map(bytesToKey))) return "GENESIS_DUPLICATE";
   // W-26: keys with a small-order component are never registered.
   if (!all.every((key) => ports.isRegistrableKey("ed25519", key))) return "GENESIS_KEY";
+  const isUsable = (key: Uint8Array | undefined) => key === undefined || isUsableEncryptionKey(key);
+  if (!body.validators.every((it) => isUsable(it.encryptionKey))) return "GENESIS_KEY";
   return validateReferences(body) ?? validateParameters(body) ?? validateProofs(ports, genesis);
 }
 
@@ -325,7 +332,7 @@ function writeState({ hasher }: GenesisPorts, body: GenesisBody, digest: Digest,
     overlay.put(currencies, code, newCurrency(idOf(issuer), idOf(attestor), decimals));
   }
   for (const { number, value } of body.parameters) overlay.put(parameters, number, value);
-  for (const { key, participant } of body.validators) {
+  for (const { key, participant, encryptionKey } of body.validators) {
     const record = {
       participant: idOf(participant),
       since: body.time,
@@ -334,6 +341,7 @@ function writeState({ hasher }: GenesisPorts, body: GenesisBody, digest: Digest,
       suspendedAt: undefined,
     };
     overlay.put(validators, key, { ...record, status: "ACTIVE" });
+    if (encryptionKey !== undefined) overlay.put(encryptionKeys, idOf(participant), encryptionKey);
     // Registering the key prevents it from being reused for any other purpose.
     overlay.put(keys, key, { kind: "validator", id: idOf(participant) });
   }

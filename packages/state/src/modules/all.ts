@@ -13,6 +13,7 @@ import type { Keyspace } from "../store/keyspace.ts";
 import { certificationModule } from "./certification/module.ts";
 import { designsModule } from "./designs/module.ts";
 import { fabricationModule } from "./fabrication/module.ts";
+import { filesModule } from "./files/module.ts";
 import { governanceModule } from "./governance/module.ts";
 import { identityModule } from "./identity/module.ts";
 import { kitsModule } from "./kits/module.ts";
@@ -27,7 +28,7 @@ import { unitsModule } from "./units/module.ts";
 /**
  * Every module of the ledger. A directory under `modules/` may import only the ones listed before it here:
  *
- * identity, payments, unit-lifecycle, certification, materials, designs, kits, licences, reputation,
+ * identity, payments, unit-lifecycle, certification, materials, designs, kits, licences, files, reputation,
  * job-lifecycle, orders, rfqs, fabrication, units, seals, governance.
  *
  * `unit-lifecycle`, `job-lifecycle` and `reputation` have no operations. They hold the transitions that several
@@ -40,6 +41,7 @@ export const MODULES = [
   designsModule,
   kitsModule,
   licencesModule,
+  filesModule,
   paymentsModule,
   ordersModule,
   rfqsModule,

@@ -4,6 +4,7 @@ import { certificationManifest } from "./certification.ts";
 import { designsManifest } from "./designs.ts";
 import { engineManifest } from "./engine.ts";
 import { fabricationManifest } from "./fabrication.ts";
+import { filesManifest } from "./files.ts";
 import { governanceManifest } from "./governance.ts";
 import { identityManifest } from "./identity.ts";
 import { kitsManifest } from "./kits.ts";
@@ -20,6 +21,7 @@ import { unitsManifest } from "./units.ts";
 export * from "./certification.ts";
 export * from "./designs.ts";
 export * from "./fabrication.ts";
+export * from "./files.ts";
 export * from "./governance.ts";
 export * from "./identity.ts";
 export * from "./kits.ts";
@@ -40,6 +42,7 @@ const ALL = [
   designsManifest,
   kitsManifest,
   licencesManifest,
+  filesManifest,
   paymentsManifest,
   ordersManifest,
   rfqsManifest,

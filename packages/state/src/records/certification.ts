@@ -17,7 +17,7 @@ import {
   variant,
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
-import { choice, measureSchema } from "./fields.ts";
+import { choice, encryptionKeySchema, measureSchema } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 
@@ -154,6 +154,8 @@ const certificate = tuple({
   issuedAt: Nanos.schema,
   until: optional(Nanos.schema),
   revokedBy: optional(acct),
+  /** F-6: the key of a certified machine, to which files that are restricted to machines are released. */
+  encryptionKey: optional(encryptionKeySchema),
 });
 export type Certificate = ValueOf<typeof certificate>;
 export const certificates = entity(keyspace("certificates", 34, certificateId, certificate, "public"), {

@@ -1,5 +1,5 @@
 /** Field schemas that several modules use. */
-import { assert, integer, must, type Schema, text, where } from "@touchmark/core";
+import { assert, binary, byteAt, bytesToHex, integer, must, type Schema, text, where } from "@touchmark/core";
 
 /**
  * An enum, encoded as the 1-based position of the name. Positions are part of the wire format: append new
@@ -35,3 +35,22 @@ export const countSchema = integer(0, Number.MAX_SAFE_INTEGER);
 
 /** A measured value, which may be negative. */
 export const measureSchema = integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
+
+/** An X25519 public key. It encrypts and never signs. */
+export const encryptionKeySchema = binary(32);
+
+/** Every encoding of an X25519 point of small order, with the unused top bit cleared (RFC 7748). */
+const SMALL_ORDER_KEYS: readonly string[] = [
+  "0000000000000000000000000000000000000000000000000000000000000000",
+  "0100000000000000000000000000000000000000000000000000000000000000",
+  "e0eb7a7c3b41b8ae1656e3faf19fc46ada098deb9c32b1fd866205165f49b800",
+  "5f9c95bca3508c24b1d0b1559c83ef5b04445cc4581c8e86d8224eddd09f1157",
+  "ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f",
+  "edffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f",
+  "eeffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f",
+];
+
+/** F-4: false for a key whose shared secret is always zero. Encryption libraries reject such keys. */
+export function isUsableEncryptionKey(key: Uint8Array): boolean {
+  return !SMALL_ORDER_KEYS.includes(bytesToHex(key.with(31, byteAt(key, 31) & 0x7f)));
+}

@@ -1,4 +1,4 @@
-import { binary, boolean, idSchema, Nanos, optional, tuple, type ValueOf, variant } from "@touchmark/core";
+import { boolean, idSchema, Nanos, optional, tuple, type ValueOf, variant } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
 import { isAmong, recordParties } from "../store/visibility.ts";
 import { versionId } from "./designs.ts";
@@ -7,7 +7,6 @@ import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 
 export const licenceId = idSchema("licn");
-export const WRAPPED_KEY_BYTES_MAX = 512;
 
 export const licenceSubject = variant({
   version: [1, { id: versionId }],
@@ -33,9 +32,6 @@ const licence = tuple({
   /** Remaining allowances for scrap and for test units. Neither counts against the quota. */
   scrapLeft: countSchema,
   testLeft: countSchema,
-  wrappedKey: optional(binary(1, WRAPPED_KEY_BYTES_MAX)),
-  /** When a key was first delivered. */
-  keyDeliveredAt: optional(Nanos.schema),
   until: Nanos.schema,
   status: choice(["ACTIVE", "REVOKED", "EXPIRED"]),
 });

@@ -215,6 +215,11 @@ export const orderDocuments = keyspace(
   orderReaders,
 );
 
+/** The arbiter that must rule on the order's dispute. */
+export function currentArbiter({ dispute, terms: agreed }: Order): Id<"acct"> {
+  return dispute?.isBackup === true ? agreed.backupArbiter : agreed.arbiter;
+}
+
 /** An offer's terms never change. Only `qtyLeft` and `status` do. */
 const offer = tuple({
   maker: acct,

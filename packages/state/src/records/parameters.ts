@@ -108,6 +108,9 @@ export const PARAMETERS = {
   roleDelay: duration(142, DAY, [HOUR, 30n * DAY]),
   versionDelay: duration(143, 7n * DAY, [7n * DAY, 60n * DAY]),
   fundDelay: duration(144, 3n * DAY, [DAY, 30n * DAY]),
+  // Files: 160 to 169.
+  storageQuotaMiB: count(160, 10_240, [1, 1_048_576]),
+  challengeTerm: duration(161, 72n * HOUR, [HOUR, 30n * DAY]),
 } as const satisfies Readonly<Record<string, NumberParameter | DurationParameter>>;
 
 export type ParameterName = keyof typeof PARAMETERS;

@@ -9,7 +9,6 @@ import { type Case, casesOf, close, dropRoles, exhaustOpenObjects } from "./case
 
 const NO_VERSION = toId("vers", new Uint8Array(20));
 const NO_LICENCE = toId("licn", new Uint8Array(20));
-const KEY = Uint8Array.of(1, 2, 3);
 
 const setUp = (options: LedgerOptions) => new RoyaltyFixture(options);
 
@@ -18,7 +17,6 @@ function grantOp(fixture: RoyaltyFixture, version = fixture.register("Ada")) {
   const restrictions = {
     machine: undefined,
     order: undefined,
-    wrappedKey: undefined,
     until: fixture.after(DAY),
   };
   const grantee = fixture.ledger.id("Mia");
@@ -39,10 +37,6 @@ function takeOp(fixture: RoyaltyFixture, version: Id<"vers">, order?: Id<"ordr">
 
 function take(fixture: RoyaltyFixture, changes: object = {}, by = "Mia"): string {
   return fixture.sendStub(by, { ...takeOp(fixture, fixture.register("Ada")), ...changes });
-}
-
-function deliver(fixture: RoyaltyFixture, licence: Id<"licn">, by = "Ada"): string {
-  return fixture.code(by, { kind: "licence.deliver", licence, wrappedKey: KEY });
 }
 
 function revoke(fixture: RoyaltyFixture, licence: Id<"licn">, by = "Ada"): string {
@@ -90,16 +84,6 @@ const LICENCE_CASES = casesOf(setUp, {
     LICENCE_MISMATCH: (it) => take(it, { order: it.order("Mia", it.register("Ben")) }),
     QUANTITY_ZERO: (it) => take(it, { quota: 0 }),
     DEADLINE_OUT_OF_BOUNDS: (it) => take(it, { until: it.after(731n * DAY) }),
-  },
-  "licence.deliver": {
-    ok: (it) => deliver(it, granted(it)),
-    NOT_FOUND: (it) => deliver(it, NO_LICENCE),
-    NOT_YOURS: (it) => deliver(it, granted(it), "Mia"),
-    WRONG_STATUS: (it) => {
-      const licence = granted(it);
-      revoke(it, licence);
-      deliver(it, licence);
-    },
   },
   "licence.revoke": {
     ok: (it) => revoke(it, granted(it)),

@@ -41,7 +41,7 @@ when | who                   | action                                           
 
 # Otto tests settings for this printer model and publishes them as a kit.
 +1 s | Ben                   | licence.grant subject={version id=d2} grantee=Otto quota=0 scrap=0 tests=1 until=@300 d -> licn forTest | ok
-=    | Ben                   | licence.grant subject={version id=d2} grantee=Mia quota=10 scrap=0 tests=0 wrappedKey=key(wrapped to Mia)
+=    | Ben                   | licence.grant subject={version id=d2} grantee=Mia quota=10 scrap=0 tests=0
                                ... until=@300 d -> licn ten | ok
 +1 s | Otto                  | job.open purpose={test version=d2 licence=forTest} machine=jet lots=[{lot=grey quantity=500000}] qty=1
                                ... settingsDigest=digest(settings) dueBy=due -> job trial              | ok

@@ -55,7 +55,11 @@ export function genesisBodyOf(changes: Partial<GenesisBody> = {}): GenesisBody {
       country: "DE",
       roles,
     })),
-    validators: VALIDATORS.map((name) => ({ key: keyOf(`validator of ${name}`), participant: keyOf(name) })),
+    validators: VALIDATORS.map((name) => ({
+      key: keyOf(`validator of ${name}`),
+      participant: keyOf(name),
+      encryptionKey: undefined,
+    })),
     currencies: [{ code: "EUR", decimals: 2, issuer: keyOf("Iss"), attestor: keyOf("Att") }],
     fund: keyOf("Fund"),
     arbiters: [keyOf("Arb"), keyOf("Backup")],

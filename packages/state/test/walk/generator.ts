@@ -10,6 +10,7 @@ import { type Seal, seals } from "../../src/records/seals.ts";
 import { certificationActions } from "./actions/certification.ts";
 import { designActions } from "./actions/designs.ts";
 import { fabricationActions } from "./actions/fabrication.ts";
+import { fileActions } from "./actions/files.ts";
 import { governanceActions } from "./actions/governance.ts";
 import { identityActions } from "./actions/identity.ts";
 import { kitActions } from "./actions/kits.ts";
@@ -30,6 +31,7 @@ const ALL_ACTIONS: ActionTable<Op["kind"]> = {
   ...materialActions,
   ...designActions,
   ...licenceActions,
+  ...fileActions,
   ...paymentActions,
   ...orderActions,
   ...kitActions,

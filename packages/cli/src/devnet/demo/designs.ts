@@ -50,6 +50,7 @@ export async function setUpDesigns(demo: Demo, workshop: Workshop, run: string):
       values: [],
       digest: digestOf(`type approval ${run}`),
       until: undefined,
+      encryptionKey: undefined,
     }),
   );
   const licences = new Map<string, Id<"licn">>();
@@ -110,7 +111,6 @@ async function grantLicence(
       quota,
       scrap: 0,
       tests,
-      wrappedKey: randomBytes(80),
       until: inDays(90),
     }),
   );

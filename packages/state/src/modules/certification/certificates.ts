@@ -20,6 +20,7 @@ import {
   verdict,
 } from "../../records/certification.ts";
 import { designs, designVersions } from "../../records/designs.ts";
+import { encryptionKeySchema, isUsableEncryptionKey } from "../../records/fields.ts";
 import { acct, machines } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
 import { CERTIFICATES_MAX, lots } from "../../records/materials.ts";
@@ -61,23 +62,26 @@ export const issue = operation({
     values: certificateValues,
     digest: digestSchema,
     until: optional(Nanos.schema),
+    encryptionKey: optional(encryptionKeySchema),
   },
   who: "An accredited certifier or laboratory",
   description:
-    "Certify that a design version, kit, lot, unit or machine passed or failed a standard. You must be independent of its owner, makers and authors. The standard must not be withdrawn.",
+    "Certify that a design version, kit, lot, unit or machine passed or failed a standard. You must be independent of its owner, makers and authors. The standard must not be withdrawn. For a machine, `encryptionKey` names an X25519 key that only the machine holds.",
   codes: ["NOT_ACCREDITED", "STANDARD_NOT_CURRENT", "LIST_FULL"],
   events: [certificateIssued, certified],
   objects: (fields) => [fields.subject.id],
   since: 1,
-  run(ctx, { subject, standard, verdict: result, values, digest, until }) {
+  run(ctx, { subject, standard, verdict: result, values, digest, until, encryptionKey }) {
     check(ctx.require(standards, standard).status !== "WITHDRAWN", "STANDARD_NOT_CURRENT");
     const accreditation = requireAccredited(ctx, standard, "certifier", "lab");
     const issuer = ctx.acting;
     for (const party of partiesOf(ctx, subject)) requireIndependent(ctx, issuer, party);
     requireDistinct(values.map((it) => it.code));
     check(until === undefined || until > ctx.now, "DEADLINE_PASSED");
+    if (encryptionKey !== undefined)
+      check(subject.kind === "machine" && isUsableEncryptionKey(encryptionKey), "KEY_INVALID");
     const certificate = ctx.newId("cert");
-    const statement = { subject, standard, issuer, verdict: result, values, digest, until };
+    const statement = { subject, standard, issuer, verdict: result, values, digest, until, encryptionKey };
     const issuedAt = ctx.now;
     ctx.put(certificates, certificate, { ...statement, accreditation, issuedAt, revokedBy: undefined });
     attachCertificate(ctx, statement, certificate);

@@ -15,8 +15,7 @@
  * friends must not be able to raise everyone's bond without losing their own (ADR 38).
  */
 
-import { Amount, boolean, byteAt, type Digest, digestSchema, Height, type Id, Nanos } from "@touchmark/core";
-import { blocks } from "../../engine/block-ring.ts";
+import { Amount, boolean, type Digest, digestSchema, type Id, Nanos } from "@touchmark/core";
 import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -31,11 +30,10 @@ import {
   versionId,
 } from "../../records/designs.ts";
 import { currencyCode } from "../../records/fields.ts";
-import { arbiterRoster } from "../../records/governance.ts";
-import { acct, hasRole, participants } from "../../records/identity.ts";
+import { acct } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
-import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { named } from "../../store/visibility.ts";
+import { drawArbiters } from "../identity/arbiters.ts";
 import {
   addDependent,
   closeObject,
@@ -112,8 +110,6 @@ const contestLapsed = event(
   "members",
 );
 
-/** Roster entries examined per contest. Bounds the execution cost. */
-const ARBITER_CANDIDATES_MAX = 16;
 /** An arbiter should be independent of every author with at least this share. */
 const MAJOR_AUTHOR_BPS = BPS / 4;
 const BOND_DOUBLINGS_MAX = 16;
@@ -201,19 +197,11 @@ function drawArbiter(
   replaced?: Id<"acct">,
 ): Id<"acct"> | undefined {
   const sides = [contester, ctx.require(designs, design).owner];
-  const roster = ctx.require(arbiterRoster, SINGLETON_KEY);
-  const { hash } = ctx.get(blocks, Height.of(ctx.height - 1)) ?? { hash: ctx.cause };
-  const first = byteAt(hash, 0) % roster.length;
-  const drawn = [...roster.slice(first), ...roster.slice(0, first)].slice(0, ARBITER_CANDIDATES_MAX);
-  const isIndependentOfAll = (a: Id<"acct">, others: readonly Id<"acct">[]) =>
-    others.every((it) => isIndependent(ctx, a, it, ctx.now));
-  const eligible = drawn.filter((it) => {
-    const participant = ctx.require(participants, it);
-    const isArbiter = participant.status === "VERIFIED" && hasRole(participant, "arbiter", ctx.now);
-    return isArbiter && !isSameId(it, replaced) && isIndependentOfAll(it, sides);
-  });
+  const eligible = drawArbiters(ctx, sides).filter((it) => !isSameId(it, replaced));
   const majorAuthors = authors.filter((it) => it.bps >= MAJOR_AUTHOR_BPS).map((it) => it.payee);
-  const impartial = eligible.filter((it) => isIndependentOfAll(it, majorAuthors));
+  const impartial = eligible.filter((it) =>
+    majorAuthors.every((author) => isIndependent(ctx, it, author, ctx.now)),
+  );
   const [arbiter] = 2 * impartial.length >= eligible.length ? impartial : eligible;
   return arbiter;
 }

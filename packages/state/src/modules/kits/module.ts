@@ -21,14 +21,14 @@ import { type Context, event, type Module, operation } from "../../engine/module
 import { check } from "../../engine/refusal.ts";
 import { type Job, jobs } from "../../records/fabrication.ts";
 import { currencyCode } from "../../records/fields.ts";
-import { acct, machines, participants } from "../../records/identity.ts";
+import { acct, machines } from "../../records/identity.ts";
 import { type Kit, kitId, kitSettings, kits, settingsAuthors } from "../../records/kits.ts";
 import { holds } from "../../records/payments.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { named } from "../../store/visibility.ts";
 import { requireAvailableVersion } from "../designs/versions.ts";
 import { closeObject, openObject, requireRole } from "../identity/guards.ts";
-import { fundAccount, multiplyAmount, postHold } from "../payments/money.ts";
+import { multiplyAmount, payeeOrFund, postHold } from "../payments/money.ts";
 
 const price = { currency: currencyCode, fee: Amount.schema } as const;
 
@@ -190,12 +190,7 @@ export function postKitFee(
   if (amount === 0) return;
   const from = must(hold, "the hold that pays the kit fee");
   const { currency } = ctx.require(holds, from);
-  const payee = payeeOf(ctx, kit.author);
+  const payee = payeeOrFund(ctx, kit.author);
   postHold(ctx, from, payee, amount);
   ctx.emit(feePaid, { kit: id, hold: from, payee, currency, amount, units });
-}
-
-/** An order can outlive both its kit and the author's account. The fee then goes to the fund. */
-function payeeOf(ctx: Context, author: Id<"acct">): Id<"acct"> {
-  return ctx.require(participants, author).status === "CLOSED" ? fundAccount(ctx) : author;
 }

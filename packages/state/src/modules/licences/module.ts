@@ -1,10 +1,10 @@
 /**
- * Licences (D-10): the right to make a number of units of a version (the quota), and the key to the design
- * file, encrypted for the grantee or its machine. A licence starts ACTIVE and ends REVOKED or EXPIRED. Units
+ * Licences (D-10): the right to make a number of units of a version (the quota), and to request the key
+ * to its files (F-6). A licence starts ACTIVE and ends REVOKED or EXPIRED. Units
  * already reserved can be made after it ends.
  */
 
-import { binary, boolean, equalBytes, type Id, idSchema, Nanos, optional } from "@touchmark/core";
+import { boolean, equalBytes, type Id, idSchema, Nanos, optional } from "@touchmark/core";
 import { requireActing, requireWithin } from "../../engine/checks.ts";
 import { type Context, event, type Module, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -13,13 +13,7 @@ import { designs, designVersions, type Version, versionId } from "../../records/
 import { countSchema } from "../../records/fields.ts";
 import { acct, machines } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
-import {
-  type Licence,
-  licenceId,
-  licenceSubject,
-  licences,
-  WRAPPED_KEY_BYTES_MAX,
-} from "../../records/licences.ts";
+import { type Licence, licenceId, licenceSubject, licences } from "../../records/licences.ts";
 import { orders } from "../../records/orders.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { requireAvailableVersion } from "../designs/versions.ts";
@@ -40,12 +34,6 @@ const granted = event(
   },
   readersOf(licences, "licence"),
 );
-const keyDelivered = event(
-  "licence.keyDelivered",
-  451,
-  { licence: licenceId, grantee: acct },
-  readersOf(licences, "licence"),
-);
 /** `by` is absent if the licence expired. */
 const ended = event(
   "licence.ended",
@@ -53,8 +41,6 @@ const ended = event(
   { licence: licenceId, by: optional(acct) },
   readersOf(licences, "licence"),
 );
-
-const wrappedKey = binary(1, WRAPPED_KEY_BYTES_MAX);
 
 const licenceExpires = timer({
   name: "licence.expires",
@@ -84,13 +70,12 @@ function licensorOf(ctx: Context, { subject }: Pick<Licence, "subject">): Id<"ac
   return ctx.require(designs, ctx.require(designVersions, subject.id).design).owner;
 }
 
-type NewLicence = Omit<Licence, "used" | "reserved" | "keyDeliveredAt" | "status">;
+type NewLicence = Omit<Licence, "used" | "reserved" | "status">;
 
 function addLicence(ctx: Context, licence: NewLicence): void {
   const { subject, grantor, grantee, taken, quota, until } = licence;
   requireWithin(ctx, until, "deadlineMax");
-  const keyDeliveredAt = licence.wrappedKey === undefined ? undefined : ctx.now;
-  const record: Licence = { ...licence, used: 0, reserved: 0, keyDeliveredAt, status: "ACTIVE" };
+  const record: Licence = { ...licence, used: 0, reserved: 0, status: "ACTIVE" };
   openObject(ctx, creatorOf(record));
   const id = ctx.newId("licn");
   ctx.setTimer(licenceExpires, until, { licence: id });
@@ -110,17 +95,16 @@ const grant = operation({
     /** Allowances for scrap and for test units. Neither counts against the quota. */
     scrap: countSchema,
     tests: countSchema,
-    wrappedKey: optional(wrappedKey),
     until: Nanos.schema,
   },
   who: "The design's owner, or the kit's author",
   description:
-    "Grant a licence to make `quota` units of a version, optionally for one machine or order. It expires at `until`. A licence for a kit only delivers the key to the kit's settings.",
+    "Grant a licence to make `quota` units of a version, optionally for one machine or order. It expires at `until`. A licence for a kit only gives access to the kit's files.",
   codes: ["QUANTITY_ZERO", "LICENCE_MISMATCH"],
   events: [granted],
   objects: (fields) => [fields.subject.id],
   since: 1,
-  run(ctx, { subject, grantee, machine, order, quota, scrap, tests, wrappedKey: key, until }) {
+  run(ctx, { subject, grantee, machine, order, quota, scrap, tests, until }) {
     const grantor = ctx.acting;
     check(equalBytes(licensorOf(ctx, { subject }), grantor), "NOT_YOURS");
     requireNotClosed(ctx, grantee);
@@ -132,7 +116,7 @@ const grant = operation({
     if (subject.kind === "kit") check(!hasUnits && scrap === 0, "LICENCE_MISMATCH");
     else check(hasUnits, "QUANTITY_ZERO");
     requireLicensable(ctx, version, order);
-    const restrictions = { machine, order, wrappedKey: key, until };
+    const restrictions = { machine, order, until };
     addLicence(ctx, { subject, version, grantor, grantee, taken: false, ...counts, ...restrictions });
   },
 });
@@ -155,7 +139,7 @@ const take = operation({
   fields: { version: versionId, order: optional(idSchema("ordr")), quota: countSchema, until: Nanos.schema },
   who: "A maker",
   description:
-    "Issue yourself a licence to make units for stock or for an order that you accepted. The version's `policy` must be `licensed`. The design's owner delivers the key to the design file separately.",
+    "Issue yourself a licence to make units for stock or for an order that you accepted. The version's `policy` must be `licensed`. The licence also lets you request the design file.",
   codes: ["LICENCE_GRANT_REQUIRED", "LICENCE_MISMATCH", "QUANTITY_ZERO"],
   events: [granted],
   objects: ({ version, order }) => (order === undefined ? [version] : [version, order]),
@@ -169,7 +153,7 @@ const take = operation({
     check(quota > 0, "QUANTITY_ZERO");
     const { owner: grantor } = ctx.require(designs, version.design);
     const subject = { kind: "version", id } as const;
-    const restrictions = { machine: undefined, order, wrappedKey: undefined, until };
+    const restrictions = { machine: undefined, order, until };
     // Scrap and test units pay no royalties, so only the owner can grant them.
     const counts = { quota, scrapLeft: 0, testLeft: 0 };
     addLicence(ctx, { subject, version: id, grantor, grantee, taken: true, ...counts, ...restrictions });
@@ -188,24 +172,6 @@ function requireActiveLicence(ctx: Context, id: Id<"licn">): Licence {
   check(licence.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
   return licence;
 }
-
-const deliver = operation({
-  name: "licence.deliver",
-  number: 452,
-  fields: { licence: licenceId, wrappedKey },
-  who: "The design's owner, or the kit's author",
-  description: "Deliver the key to an active licence's content, encrypted for the grantee or its machine.",
-  events: [keyDelivered],
-  objects: (fields) => [fields.licence],
-  since: 1,
-  run(ctx, { licence: id, wrappedKey: key }) {
-    const licence = requireActiveLicence(ctx, id);
-    requireActing(ctx, licensorOf(ctx, licence));
-    check(ctx.now <= licence.until, "DEADLINE_PASSED");
-    ctx.put(licences, id, { ...licence, wrappedKey: key, keyDeliveredAt: licence.keyDeliveredAt ?? ctx.now });
-    ctx.emit(keyDelivered, { licence: id, grantee: licence.grantee });
-  },
-});
 
 const revoke = operation({
   name: "licence.revoke",
@@ -229,7 +195,6 @@ export const licencesModule = {
   operations: {
     "licence.grant": grant,
     "licence.take": take,
-    "licence.deliver": deliver,
     "licence.revoke": revoke,
   },
   timers: [licenceExpires],
@@ -278,7 +243,7 @@ export function reserveQuota(ctx: Context, id: Id<"licn">, request: QuotaRequest
   else ctx.put(licences, id, { ...licence, reserved: licence.reserved + units });
 }
 
-/** A kit licence only carries a key, so it never covers a request. */
+/** A kit licence only gives access to files, so it never covers a request. */
 export function licenceCovers({ subject, version, machine, order }: Licence, request: QuotaRequest): boolean {
   return (
     subject.kind === "version" &&

@@ -12,7 +12,7 @@ import {
   withdrawOffer,
 } from "./placement.ts";
 import { approve, note, propose } from "./proposals.ts";
-import { dispute, productionEnds, rule, rulingTakesEffect, rulingTermEnds } from "./settlement.ts";
+import { dispute, leave, productionEnds, rule, rulingTakesEffect, rulingTermEnds } from "./settlement.ts";
 import { confirm, deliver, ship, windowEnds } from "./shipping.ts";
 
 /** Offers, orders, escrow, settlement and disputes. See docs/spec/modules/orders.md. */
@@ -35,6 +35,7 @@ export const ordersModule = {
     "order.approve": approve,
     "order.note": note,
     "order.useLicence": useLicence,
+    "order.leave": leave,
   },
   timers: [offerEnds, acceptanceEnds, productionEnds, windowEnds, rulingTermEnds, rulingTakesEffect],
 } as const satisfies Module;

@@ -14,15 +14,16 @@ import {
   must,
   type Nanos,
 } from "@touchmark/core";
-import { fromNow, includesId, requireActing } from "../../engine/checks.ts";
+import { fromNow, includesId, isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { certificates, unitCertificates } from "../../records/certification.ts";
 import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
-import { licences } from "../../records/licences.ts";
+import { attachments, fileRequestId, fileRequests, files, firstRequests } from "../../records/files.ts";
 import { lots } from "../../records/materials.ts";
 import {
+  currentArbiter,
   type Order,
   orderId,
   orders,
@@ -251,15 +252,14 @@ export const rule = operation({
   since: 1,
   run(ctx, { order: id, ruling, digest }) {
     const order = requireOrder(ctx, id, "DISPUTED");
-    const { arbiter, backupArbiter } = order.terms;
-    const currentArbiter = order.dispute?.isBackup === true ? backupArbiter : arbiter;
-    requireActing(ctx, currentArbiter);
+    const by = currentArbiter(order);
+    requireActing(ctx, by);
     checkVoidUnits(order, ruling);
     const until = fromNow(ctx, "settlementDelay");
-    changeOrder(ctx, id, { ruling: { by: currentArbiter, at: ctx.now, ruling }, until, status: "RULED" });
+    changeOrder(ctx, id, { ruling: { by, at: ctx.now, ruling }, until, status: "RULED" });
     addDocument(ctx, id, "ruling", digest);
     const { voidUnits, buyerBps } = ruling;
-    ctx.emit(ruled, { order: id, by: currentArbiter, voided: voidUnits.length, buyerBps, digest });
+    ctx.emit(ruled, { order: id, by, voided: voidUnits.length, buyerBps, digest });
   },
 });
 
@@ -278,7 +278,7 @@ export const productionEnds = timer({
   ...TIMERS.productionEnds,
   number: 611,
   description:
-    "Cancel an order that has not shipped by `dueAt` plus the grace period `lateMax`. The buyer receives a refund and the maker's bond. If the order is in transit, a third party blocked shipping, or the design's owner may have withheld the licence or its key, open a dispute instead.",
+    "Cancel an order that has not shipped by `dueAt` plus the grace period `lateMax`. The buyer receives a refund and the maker's bond. If the order is in transit, a third party blocked shipping, or the design's owner may have withheld the licence or the file, open a dispute instead.",
   events: [...CANCELLATION_EVENTS, disputed],
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
@@ -290,17 +290,56 @@ export const productionEnds = timer({
 
 /**
  * A-11: whether the design's owner may have kept the maker from starting. The owner can be the buyer or its
- * friend, and the ledger cannot check that a delivered key works, so an arbiter must decide (ADR 38). A maker
- * that had the key before it committed could check it, and a maker that opened a job declared itself ready.
+ * friend, and the ledger cannot check that a file decrypts, so an arbiter must decide (ADR 38). A maker that
+ * had the file before it committed could check it, and a maker that opened a job declared itself ready.
  */
-function mayLackLicence(ctx: Context, { status, terms, licence, committedAt }: Order): boolean {
+function mayLackLicence(ctx: Context, order: Order): boolean {
+  const { status, terms, licence } = order;
   if (status !== "ACCEPTED") return false;
   const version = ctx.require(designVersions, terms.version);
-  if (isLicenceFree(version)) return false;
-  const keyAt = licence === undefined ? undefined : ctx.require(licences, licence).keyDeliveredAt;
-  if (keyAt !== undefined && keyAt < must(committedAt, "the time at which the maker committed")) return false;
+  if (isLicenceFree(version) || (licence !== undefined && hadFileBeforeCommitting(ctx, order))) return false;
   return isIndependent(ctx, ctx.require(designs, version.design).owner, terms.maker, ctx.now);
 }
+
+/** A request that is being challenged does not count. A refunded one is no longer in `firstRequests`. */
+function hadFileBeforeCommitting(ctx: Context, order: Order): boolean {
+  const { version, maker } = order.terms;
+  const content = ctx.get(attachments, { kind: "version", id: version })?.find((it) => it.role === "content");
+  const first = content && ctx.get(firstRequests, { file: content.file, requester: maker });
+  if (first === undefined) return false;
+  const { at, status } = ctx.require(fileRequests, first);
+  return at < commitTime(order) && status !== "CHALLENGED";
+}
+
+function commitTime({ committedAt }: Order): Nanos {
+  return must(committedAt, "the time at which the maker committed");
+}
+
+export const leave = operation({
+  name: "order.leave",
+  number: 623,
+  fields: { order: orderId, request: fileRequestId },
+  who: "The order's maker",
+  description:
+    "Cancel an accepted order without penalty, because an arbiter upheld your challenge of a file of its design or kit. The ruling must be later than your commitment to the order, and you must not have opened a job for it. The buyer is refunded and you get the bond back.",
+  codes: ["NO_RULING"],
+  events: CANCELLATION_EVENTS,
+  alwaysAllowed: true,
+  objects: (fields) => [fields.order],
+  since: 1,
+  run(ctx, { order: id, request }) {
+    const order = requireOrder(ctx, id, "ACCEPTED");
+    const { maker, version, kit } = order.terms;
+    requireActing(ctx, maker);
+    const { file, requester, status, statusAt } = ctx.require(fileRequests, request);
+    const subject = ctx.require(files, file).attachedTo?.id;
+    const isRelevant = equalBytes(requester, maker) && (isSameId(subject, version) || isSameId(subject, kit));
+    // F-7: otherwise one ruling would let the maker leave every later order for free.
+    check(isRelevant && status === "REFUNDED" && statusAt > commitTime(order), "NO_RULING");
+    const { escrow, reserve, bond } = endOrder(ctx, id, "CANCELLED");
+    for (const hold of [escrow, reserve, bond]) refundHold(ctx, hold);
+  },
+});
 
 /** A-10: the maker forfeits its bond. It keeps the units it made, with their royalties still due. */
 function cancelForDefault(ctx: Context, id: Id<"ordr">): void {

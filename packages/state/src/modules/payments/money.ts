@@ -13,6 +13,7 @@ import type { Context } from "../../engine/module.ts";
 import { refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { currencyCode } from "../../records/fields.ts";
+import { participants } from "../../records/identity.ts";
 import {
   type Balance,
   balances,
@@ -42,6 +43,11 @@ const EMPTY_BALANCE: Balance = { free: Amount.of(0), held: Amount.of(0), frozen:
 /** The participant that holds the community fund. */
 export function fundAccount(ctx: Context): Id<"acct"> {
   return ctx.require(chainSpace, SINGLETON_KEY).fund;
+}
+
+/** For a payment that can outlive its payee's account. If the account is closed, the fund receives it. */
+export function payeeOrFund(ctx: Context, payee: Id<"acct">): Id<"acct"> {
+  return ctx.require(participants, payee).status === "CLOSED" ? fundAccount(ctx) : payee;
 }
 
 export function balanceOf(state: StateView, account: Id<"acct">, currency: string): Balance {

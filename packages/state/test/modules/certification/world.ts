@@ -183,7 +183,16 @@ export class CertificationWorld {
     const values = [{ code: "melt", value: 178, unit: "C" }];
     const { standard } = this;
     const digest = digestOf("report");
-    return { kind: "certificate.issue", subject, standard, verdict, values, digest, until } as const;
+    return {
+      kind: "certificate.issue",
+      subject,
+      standard,
+      verdict,
+      values,
+      encryptionKey: undefined,
+      digest,
+      until,
+    } as const;
   }
 
   issue(lot: Id<"lot">, verdict: "PASS" | "FAIL" = "PASS", by = "Otto", until?: Nanos): Id<"cert"> {

@@ -24,7 +24,7 @@ class LicenceFixture extends RoyaltyFixture {
 
   grantOp({ quota = 10, scrap = 0, tests = 0, machine }: Counts = {}) {
     const subject = { kind: "version", id: this.subject } as const;
-    const restrictions = { machine, order: undefined, wrappedKey: undefined, until: this.after(DAY) };
+    const restrictions = { machine, order: undefined, until: this.after(DAY) };
     const grantee = this.ledger.id("Mia");
     return { kind: "licence.grant", subject, grantee, ...restrictions, quota, scrap, tests } as const;
   }
@@ -144,10 +144,6 @@ describe("D-10 granting and taking licences", () => {
     expect(fixture.licence(licence)).toMatchObject({ taken: true, quota: 5, scrapLeft: 0, testLeft: 0 });
     const open = ["Ada", "Mia"].map((name) => participantOf(fixture.ledger, name)?.openObjects);
     expect(open).toEqual([1, 1]);
-    const wrappedKey = Uint8Array.of(1, 2, 3);
-    expect(fixture.code("Mia", { kind: "licence.deliver", licence, wrappedKey })).toBe("NOT_YOURS");
-    expect(fixture.code("Ada", { kind: "licence.deliver", licence, wrappedKey })).toBe("ok");
-    expect(fixture.licence(licence).wrappedKey).toEqual(wrappedKey);
     expect(fixture.code("Mia", { kind: "licence.revoke", licence })).toBe("ok");
     expect(participantOf(fixture.ledger, "Mia")).toMatchObject({ openObjects: 0 });
     fixture.expectInvariants();

@@ -258,8 +258,6 @@ export class FabricationFixture extends CertificationWorld {
       reserved: 0,
       scrapLeft: 1,
       testLeft: 2,
-      wrappedKey: undefined,
-      keyDeliveredAt: undefined,
       until: this.after(100n * DAY),
       status: "ACTIVE",
       ...changes,

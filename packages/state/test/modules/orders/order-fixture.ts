@@ -130,8 +130,6 @@ export class OrderFixture {
       reserved: 0,
       scrapLeft: 0,
       testLeft: 0,
-      wrappedKey: undefined,
-      keyDeliveredAt: undefined,
       until: this.after(30n * DAY),
       status: "ACTIVE",
       ...change,

@@ -202,6 +202,7 @@ function certificate(world: World): WalkAction | undefined {
     values: world.pick([[], [value], [value], [value, value]]),
     digest: world.digest(),
     until: world.chance(0.5) ? world.deadline(200n * DAY) : undefined,
+    encryptionKey: world.chance(0.1) ? world.prng.bytes(32) : undefined,
   });
 }
 

@@ -11,7 +11,7 @@ function grant(world: World): WalkAction | undefined {
   const [id] = found;
   const [quota, scrap, tests] = [world.prng.below(20), world.prng.below(3), world.prng.below(3)];
   const until = world.deadline(world.parameter("deadlineMax"));
-  const restrictions = { machine: undefined, order: undefined, wrappedKey: undefined, until };
+  const restrictions = { machine: undefined, order: undefined, until };
   const subject = { kind: "version", id } as const;
   const grantee = world.withRole("maker");
   return world.by(design.owner, {
@@ -49,16 +49,6 @@ type LicenceOperation = keyof (typeof licencesModule)["operations"];
 export const licenceActions: ActionTable<LicenceOperation> = {
   "licence.grant": [1.5, grant],
   "licence.take": [1, take],
-  "licence.deliver": [
-    1,
-    (world) => {
-      const found = activeLicence(world);
-      if (found === undefined) return undefined;
-      const [licence, record] = found;
-      const wrappedKey = world.prng.bytes(48);
-      return world.by(licensorOf(world, record), { kind: "licence.deliver", licence, wrappedKey });
-    },
-  ],
   "licence.revoke": [
     0.7,
     (world) => {

@@ -3,6 +3,7 @@ import { isIndependent } from "../../../src/modules/identity/guards.ts";
 import type { ordersModule } from "../../../src/modules/orders/module.ts";
 import { proposalDigest } from "../../../src/modules/orders/proposals.ts";
 import { designVersions, type Version } from "../../../src/records/designs.ts";
+import { fileRequests } from "../../../src/records/files.ts";
 import { arbiterRoster } from "../../../src/records/governance.ts";
 import { hasRole, keys, participants, type Role } from "../../../src/records/identity.ts";
 import { kits } from "../../../src/records/kits.ts";
@@ -313,6 +314,17 @@ export const orderActions: ActionTable<keyof (typeof ordersModule)["operations"]
       (order, { terms }, world) => {
         const licence = licenceOf(world, terms.maker, terms.version);
         return { kind: "order.accept", order, licence };
+      },
+    ),
+  ],
+  "order.leave": [
+    0.5,
+    orderAction(
+      ["ACCEPTED"],
+      (it) => it.maker,
+      (order, _, world) => {
+        const found = world.pickLikely(fileRequests, (it) => it.status === "REFUNDED");
+        return { kind: "order.leave", order, request: found?.[0] ?? world.unknownId("freq") };
       },
     ),
   ],

@@ -34,7 +34,6 @@ const versionFields = {
   characteristics: [{ code: "D1", nominal: 10_000, lower: 9_950, upper: 10_050, unit: "um" }],
 };
 const subject = { kind: "version", id: version };
-const wrappedKey = Uint8Array.of(1, 2, 3);
 
 export const designSamples: Samples = {
   operations: [
@@ -53,10 +52,9 @@ export const designSamples: Samples = {
     { kind: "design.resolve", version, upheld: true, reason },
     {
       ...{ kind: "licence.grant", subject, grantee: cy, machine, order, quota: 10, scrap: 2, tests: 1 },
-      ...{ wrappedKey, until },
+      until,
     },
     { kind: "licence.take", version, order: undefined, quota: 10, until },
-    { kind: "licence.deliver", licence, wrappedKey },
     { kind: "licence.revoke", licence },
     { kind: "kit.publish", job: sampleId("job", 19), reportDigest: digest, fee: SAMPLE_AMOUNT },
     { kind: "kit.reprice", kit: sampleId("kit", 18), fee: SAMPLE_AMOUNT },
@@ -105,7 +103,6 @@ export const designSamples: Samples = {
     { kind: "design.rescinded", design, by: cy },
     { kind: "design.offerLapsed", design },
     { kind: "licence.granted", licence, subject, grantor: ada, grantee: cy, taken: true, quota: 10, until },
-    { kind: "licence.keyDelivered", licence, grantee: cy },
     { kind: "licence.ended", licence, by: undefined },
   ],
 };

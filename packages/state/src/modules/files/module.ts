@@ -1,0 +1,25 @@
+import type { Module } from "../../engine/module.ts";
+import { setKey } from "./custody.ts";
+import { grant, restrict, revoke, setFee } from "./permissions.ts";
+import { challenge, request, requestEnds, rule } from "./requests.ts";
+import { attach, register, rekey, remove } from "./storage.ts";
+
+/** File records, key custody and access. See docs/spec/modules/files.md. */
+export const filesModule = {
+  name: "files",
+  operations: {
+    "file.register": register,
+    "file.remove": remove,
+    "file.attach": attach,
+    "file.rekey": rekey,
+    "file.grant": grant,
+    "file.revoke": revoke,
+    "file.restrict": restrict,
+    "file.setFee": setFee,
+    "file.request": request,
+    "file.challenge": challenge,
+    "file.rule": rule,
+    "custodian.setKey": setKey,
+  },
+  timers: [requestEnds],
+} as const satisfies Module;

@@ -1,0 +1,140 @@
+/** The owner's control over who may read an encrypted file: grants and restrictions (F-6), and the fee (F-7). */
+
+import { type Id, optional } from "@touchmark/core";
+import { includesId, requireActing, withoutId } from "../../engine/checks.ts";
+import { type Context, event, operation } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import { standards } from "../../records/certification.ts";
+import {
+  accessFee,
+  FILE_GRANTS_MAX,
+  type FileRecord,
+  fileGrantees,
+  fileGrants,
+  fileId,
+  fileOwner,
+  fileRestriction,
+  files,
+  hasFileGrant,
+  ownerOfFile,
+} from "../../records/files.ts";
+import { acct } from "../../records/identity.ts";
+import { currencies } from "../../records/payments.ts";
+import { either, named, readersOf } from "../../store/visibility.ts";
+import { requireNotClosed } from "../identity/guards.ts";
+
+const grantFields = { file: fileId, grantee: acct } as const;
+const granted = event("file.granted", 1104, grantFields, either(named("grantee"), ownerOfFile));
+const revoked = event("file.revoked", 1105, grantFields, either(named("grantee"), ownerOfFile));
+const restrictionFields = { file: fileId, restriction: optional(fileRestriction) } as const;
+const restricted = event("file.restricted", 1106, restrictionFields, readersOf(files, "file"));
+const feeFields = { file: fileId, fee: accessFee } as const;
+const feeSet = event("file.feeSet", 1107, feeFields, readersOf(files, "file"));
+
+export function requireOwnFile(ctx: Context, id: Id<"file">): FileRecord {
+  const file = ctx.require(files, id);
+  requireActing(ctx, fileOwner(ctx, file));
+  check(file.status === "LIVE", "WRONG_STATUS");
+  return file;
+}
+
+export function requireOwnEncryptedFile(ctx: Context, id: Id<"file">): FileRecord {
+  const file = requireOwnFile(ctx, id);
+  check(file.plainDigest !== undefined, "NOT_ENCRYPTED");
+  return file;
+}
+
+/** Makes `kept` the file's list of grantees, and deletes the grants of all others. */
+function keepGrantees(ctx: Context, file: Id<"file">, kept: readonly Id<"acct">[]): void {
+  const before = ctx.get(fileGrantees, file);
+  for (const grantee of before ?? [])
+    if (!includesId(kept, grantee)) ctx.remove(fileGrants, { file, grantee });
+  if (kept.length > 0) ctx.put(fileGrantees, file, kept);
+  else if (before !== undefined) ctx.remove(fileGrantees, file);
+}
+
+export function removeGrants(ctx: Context, file: Id<"file">): void {
+  keepGrantees(ctx, file, []);
+}
+
+export const grant = operation({
+  name: "file.grant",
+  number: 1104,
+  fields: grantFields,
+  who: "The file's owner",
+  description:
+    "Let a participant read an encrypted file without a licence, fee or restriction. Repeating a grant changes nothing. The grant ends when the file's owner changes.",
+  codes: ["NOT_ENCRYPTED", "LIST_FULL"],
+  events: [granted],
+  objects: (fields) => [fields.file],
+  since: 1,
+  run(ctx, { file, grantee }) {
+    requireOwnEncryptedFile(ctx, file);
+    requireNotClosed(ctx, grantee);
+    // A previous owner's grants are dropped, so that they cannot fill the list.
+    const listed = withoutId(ctx.get(fileGrantees, file) ?? [], grantee);
+    const others = listed.filter((it) => hasFileGrant(ctx, file, it));
+    check(others.length < FILE_GRANTS_MAX, "LIST_FULL", { max: FILE_GRANTS_MAX });
+    keepGrantees(ctx, file, [...others, grantee]);
+    ctx.put(fileGrants, { file, grantee }, { by: ctx.acting });
+    ctx.emit(granted, { file, grantee });
+  },
+});
+
+export const revoke = operation({
+  name: "file.revoke",
+  number: 1105,
+  fields: grantFields,
+  who: "The file's owner",
+  description: "End a grant. Requests that the grantee has already made stay valid until they expire.",
+  events: [revoked],
+  objects: (fields) => [fields.file],
+  since: 1,
+  run(ctx, { file, grantee }) {
+    requireOwnFile(ctx, file);
+    ctx.require(fileGrants, { file, grantee });
+    keepGrantees(ctx, file, withoutId(ctx.require(fileGrantees, file), grantee));
+    ctx.emit(revoked, { file, grantee });
+  },
+});
+
+export const restrict = operation({
+  name: "file.restrict",
+  number: 1106,
+  fields: restrictionFields,
+  who: "The file's owner",
+  description:
+    "Require licence holders to have a machine that is certified to a standard. With `machine`, the key is released only to the encryption key in that certificate. Omit `restriction` to lift it.",
+  codes: ["NOT_ENCRYPTED"],
+  events: [restricted],
+  objects: (fields) => [fields.file],
+  since: 1,
+  run(ctx, { file: id, restriction }) {
+    const file = requireOwnEncryptedFile(ctx, id);
+    if (restriction !== undefined) ctx.require(standards, restriction.standard);
+    ctx.put(files, id, { ...file, restriction });
+    ctx.emit(restricted, { file: id, restriction });
+  },
+});
+
+export const setFee = operation({
+  name: "file.setFee",
+  number: 1107,
+  fields: feeFields,
+  who: "The file's owner",
+  description:
+    "Set the fee that a licence holder pays at its first request for the file. Omit `fee` to charge nothing.",
+  codes: ["NOT_ENCRYPTED", "AMOUNT_ZERO"],
+  events: [feeSet],
+  objects: (fields) => [fields.file],
+  since: 1,
+  run(ctx, { file: id, fee }) {
+    const file = requireOwnEncryptedFile(ctx, id);
+    if (fee !== undefined) {
+      ctx.require(currencies, fee.currency);
+      check(fee.amount > 0, "AMOUNT_ZERO");
+    }
+    ctx.put(files, id, { ...file, fee });
+    ctx.emit(feeSet, { file: id, fee });
+  },
+});

@@ -1,0 +1,218 @@
+/**
+ * Requests for a file's key (F-5), and the access fee (F-7).
+ *
+ *   first request under a licence → PENDING → challenge → CHALLENGED → upheld → REFUNDED
+ *                                   PENDING or CHALLENGED → dismissed, or no action in time → CONFIRMED
+ *   any other request → OPEN → EXPIRED
+ *
+ * The ledger cannot tell whether a file decrypts, so only an arbiter's ruling refunds the fee. A request is one
+ * of the requester's open objects until its status is final, and has exactly one timer until then.
+ */
+
+import { addNanos, boolean, type Digest, digestSchema, type Id, Nanos, optional } from "@touchmark/core";
+import { fromNow, requireActing } from "../../engine/checks.ts";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import { encryptionKeySchema, isUsableEncryptionKey } from "../../records/fields.ts";
+import {
+  accessFee,
+  accessReason,
+  FILE_REQUEST_TERM,
+  type FileRecord,
+  type FileRequest,
+  fileId,
+  fileOwner,
+  fileRequestId,
+  fileRequests,
+  files,
+  firstRequests,
+} from "../../records/files.ts";
+import { acct } from "../../records/identity.ts";
+import { licences } from "../../records/licences.ts";
+import { readersOf } from "../../store/visibility.ts";
+import { drawArbiters } from "../identity/arbiters.ts";
+import { closeObject, openObject, requireRole } from "../identity/guards.ts";
+import { isSamePrice } from "../materials/module.ts";
+import { HOLDING_CODES, payeeOrFund, postHold, releaseHold, takeHold } from "../payments/money.ts";
+import { ENTITLEMENT_CODES, requireEntitled } from "./entitlement.ts";
+
+const about = { request: fileRequestId, file: fileId, requester: acct } as const;
+const readers = readersOf(fileRequests, "request");
+
+/** `fee` is the fee that this request put on hold. */
+const requested = event(
+  "file.requested",
+  1110,
+  { ...about, owner: acct, reason: accessReason, fee: accessFee, until: Nanos.schema },
+  readers,
+);
+const challenged = event(
+  "file.challenged",
+  1111,
+  { ...about, arbiter: acct, digest: digestSchema, until: Nanos.schema },
+  readers,
+);
+/** `digest` identifies the arbiter's ruling. It is absent if a deadline passed. */
+const ending = { ...about, fee: accessFee, digest: optional(digestSchema) } as const;
+const confirmed = event("file.accessConfirmed", 1112, { ...ending, payee: acct }, readers);
+const refunded = event("file.accessRefunded", 1113, ending, readers);
+const expired = event("file.requestExpired", 1114, about, readers);
+
+export const requestEnds = timer({
+  name: "file.requestEnds",
+  number: 1100,
+  fields: { request: fileRequestId },
+  description:
+    "End a request. If it was not challenged in time, or the arbiter did not rule in time, the file's owner receives the access fee.",
+  events: [expired, confirmed],
+  run(ctx, { request: id }) {
+    const record = ctx.require(fileRequests, id);
+    if (record.status !== "OPEN") return confirm(ctx, id, record, undefined);
+    ctx.emit(expired, endRequest(ctx, id, record, "EXPIRED"));
+  },
+});
+
+function changePending(ctx: Context, id: Id<"file">, change: 1 | -1): void {
+  const file = ctx.require(files, id);
+  ctx.put(files, id, { ...file, pending: file.pending + change });
+}
+
+/** Stores the final status, and returns the fields that every event about a request has. */
+function endRequest(ctx: Context, id: Id<"freq">, record: FileRequest, status: FileRequest["status"]) {
+  const { file, requester } = record;
+  ctx.put(fileRequests, id, { ...record, hold: undefined, statusAt: ctx.now, status });
+  closeObject(ctx, requester);
+  if (record.status !== "OPEN") changePending(ctx, file, -1);
+  return { request: id, file, requester };
+}
+
+/** The fee goes to the owner at this time, so that the loser of a contest does not collect it. */
+function confirm(ctx: Context, id: Id<"freq">, record: FileRequest, digest: Digest | undefined): void {
+  const { fee, hold } = record;
+  const payee = payeeOrFund(ctx, fileOwner(ctx, ctx.require(files, record.file)));
+  if (hold !== undefined && fee !== undefined) postHold(ctx, hold, payee, fee.amount);
+  ctx.emit(confirmed, { ...endRequest(ctx, id, record, "CONFIRMED"), fee, digest, payee });
+}
+
+function refund(ctx: Context, id: Id<"freq">, record: FileRequest, digest: Digest | undefined): void {
+  const { file, requester, fee, hold } = record;
+  if (hold !== undefined) releaseHold(ctx, hold);
+  // The next request pays again, because the owner may have repaired the file by then.
+  ctx.remove(firstRequests, { file, requester });
+  ctx.emit(refunded, { ...endRequest(ctx, id, record, "REFUNDED"), fee, digest });
+}
+
+type Phase = Pick<FileRequest, "fee" | "hold" | "statusAt" | "status">;
+
+/** Starts the challenge period of a first request, and holds the fee if there is one. */
+function startChallengePeriod(
+  ctx: Context,
+  id: Id<"freq">,
+  file: Id<"file">,
+  agreed: FileRecord["fee"],
+): Phase {
+  const { fee } = ctx.require(files, file);
+  // No spending limit applies to a machine's key.
+  if (fee !== undefined) check(ctx.via !== "machine" && isSamePrice(agreed, fee), "FEE_NOT_AGREED", fee);
+  const hold = fee && takeHold(ctx, { payer: ctx.acting, ...fee, owner: { kind: "object", id } });
+  ctx.put(firstRequests, { file, requester: ctx.acting }, id);
+  changePending(ctx, file, 1);
+  return { fee, hold, statusAt: fromNow(ctx, "challengeTerm"), status: "PENDING" };
+}
+
+export const request = operation({
+  name: "file.request",
+  number: 1110,
+  fields: { file: fileId, reason: accessReason, recipient: encryptionKeySchema, fee: accessFee },
+  who: "The file's owner, a grantee, a licence holder or its machine, or the arbiter of a case about the file",
+  description:
+    "Ask the custodians to release the key of an encrypted file to the X25519 key `recipient`. They answer for 15 minutes. A licence holder's first request must state the file's access fee in `fee`, which is then held for the `challengeTerm` parameter.",
+  codes: ["NOT_ENCRYPTED", ...ENTITLEMENT_CODES, "FEE_NOT_AGREED", ...HOLDING_CODES],
+  events: [requested],
+  by: ["key", "session", "delegation", "machine"],
+  objects: (fields) => [fields.file],
+  since: 1,
+  run(ctx, { file, reason, recipient, fee: agreed }) {
+    const requester = ctx.acting;
+    const record = ctx.require(files, file);
+    requireEntitled(ctx, record, { file, reason, recipient });
+    check(record.status === "LIVE", "WRONG_STATUS");
+    check(record.plainDigest !== undefined, "NOT_ENCRYPTED");
+    check(isUsableEncryptionKey(recipient), "KEY_INVALID");
+    openObject(ctx, requester);
+    const id = ctx.newId("freq");
+    const expiry = addNanos(ctx.now, FILE_REQUEST_TERM);
+    const isFirst = reason.kind === "licence" && ctx.get(firstRequests, { file, requester }) === undefined;
+    const phase: Phase = isFirst
+      ? startChallengePeriod(ctx, id, file, agreed)
+      : { fee: undefined, hold: undefined, statusAt: expiry, status: "OPEN" };
+    if (reason.kind === "challenge") markExamined(ctx, reason.request);
+    const limit = reason.kind === "licence" ? ctx.require(licences, reason.licence).until : expiry;
+    const summary = { file, requester, reason, until: limit < expiry ? limit : expiry };
+    const details = { machine: ctx.machine, recipient, at: ctx.now, challenge: undefined };
+    ctx.put(fileRequests, id, { ...summary, ...details, ...phase });
+    ctx.setTimer(requestEnds, phase.statusAt, { request: id });
+    ctx.emit(requested, { request: id, ...summary, owner: fileOwner(ctx, record), fee: phase.fee });
+  },
+});
+
+function markExamined(ctx: Context, id: Id<"freq">): void {
+  const record = ctx.require(fileRequests, id);
+  const challenge = record.challenge && { ...record.challenge, isExamined: true };
+  ctx.put(fileRequests, id, { ...record, challenge });
+}
+
+/** Requires the status and its deadline, and cancels the timer that would end it. */
+function leaveStatus(ctx: Context, id: Id<"freq">, record: FileRequest, status: FileRequest["status"]): void {
+  check(record.status === status, "WRONG_STATUS", { status: record.status });
+  check(ctx.now <= record.statusAt, "DEADLINE_PASSED");
+  ctx.cancelTimer(requestEnds, record.statusAt, { request: id });
+}
+
+export const challenge = operation({
+  name: "file.challenge",
+  number: 1111,
+  fields: { request: fileRequestId, digest: digestSchema },
+  who: "The participant that made the request",
+  description:
+    "Claim, before the challenge period of your first request ends, that the file is unavailable or differs from its digest. The ledger picks an arbiter that is independent of you and the owner. It has the `rulingTerm` parameter to rule.",
+  events: [challenged],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.request],
+  since: 1,
+  run(ctx, { request: id, digest }) {
+    const record = ctx.require(fileRequests, id);
+    const { file, requester } = record;
+    requireActing(ctx, requester);
+    leaveStatus(ctx, id, record, "PENDING");
+    const sides = [requester, fileOwner(ctx, ctx.require(files, file))];
+    const arbiter = drawArbiters(ctx, sides)[0] ?? refuse("NOT_INDEPENDENT");
+    const until = fromNow(ctx, "rulingTerm");
+    ctx.setTimer(requestEnds, until, { request: id });
+    const opened = { arbiter, digest, isExamined: false };
+    ctx.put(fileRequests, id, { ...record, challenge: opened, statusAt: until, status: "CHALLENGED" });
+    ctx.emit(challenged, { request: id, file, requester, arbiter, digest, until });
+  },
+});
+
+export const rule = operation({
+  name: "file.rule",
+  number: 1112,
+  fields: { request: fileRequestId, upheld: boolean, digest: digestSchema },
+  who: "The challenge's arbiter",
+  description:
+    "Decide a challenge before its deadline. To uphold it you must first have requested the file. The requester then gets the fee back and may leave its orders with `order.leave`. Otherwise the file's owner receives the fee.",
+  codes: ["NOT_EXAMINED"],
+  events: [confirmed, refunded],
+  objects: (fields) => [fields.request],
+  since: 1,
+  run(ctx, { request: id, upheld, digest }) {
+    const record = ctx.require(fileRequests, id);
+    requireActing(ctx, record.challenge?.arbiter);
+    requireRole(ctx, ctx.acting, "arbiter");
+    leaveStatus(ctx, id, record, "CHALLENGED");
+    if (!upheld) return confirm(ctx, id, record, digest);
+    check(record.challenge?.isExamined === true, "NOT_EXAMINED");
+    refund(ctx, id, record, digest);
+  },
+});

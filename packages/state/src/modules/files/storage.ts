@@ -1,0 +1,214 @@
+/** Registering, attaching, rekeying and removing files (F-1, F-8). */
+
+import { type Digest, digestSchema, equalBytes, optional, tuple } from "@touchmark/core";
+import { isSameId, requireActing } from "../../engine/checks.ts";
+import { type Context, event, operation } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import { designOffers, designVersions } from "../../records/designs.ts";
+import {
+  type Attachment,
+  attachmentRole,
+  attachments,
+  ciphertexts,
+  contentDigestOf,
+  custodyFields,
+  FILE_CHARGE_BYTES_MIN,
+  type FileRecord,
+  type FileSubject,
+  fileCustody,
+  fileDigests,
+  fileId,
+  fileSize,
+  fileSubject,
+  files,
+  mediaTypeSchema,
+  storageUsage,
+  storedFiles,
+  subjectOwner,
+  VERSION_IMAGES_MAX,
+} from "../../records/files.ts";
+import { acct } from "../../records/identity.ts";
+import { kits } from "../../records/kits.ts";
+import type { Keyspace } from "../../store/keyspace.ts";
+import { readersOf } from "../../store/visibility.ts";
+import { requireVerified } from "../identity/guards.ts";
+import { CUSTODY_CODES, putCustody } from "./custody.ts";
+import { removeGrants, requireOwnEncryptedFile, requireOwnFile } from "./permissions.ts";
+
+const MIB = 1024 * 1024;
+
+const stored = { file: fileId, size: fileSize, digest: digestSchema } as const;
+const registered = event(
+  "file.registered",
+  1100,
+  { ...stored, registrant: acct, plainDigest: optional(digestSchema) },
+  readersOf(files, "file"),
+);
+const removed = event("file.removed", 1101, stored, readersOf(files, "file"));
+/** `digest` is the file's content digest. */
+const attached = event(
+  "file.attached",
+  1102,
+  { file: fileId, subject: fileSubject, role: attachmentRole, digest: digestSchema },
+  "public",
+);
+const rekeyed = event("file.rekeyed", 1103, { file: fileId, by: acct }, readersOf(files, "file"));
+
+/** Adds to a counter whose entry exists only while it is positive. Returns the new value. */
+function addTo<K>(ctx: Context, counters: Keyspace<K, number>, key: K, change: number): number {
+  const count = (ctx.get(counters, key) ?? 0) + change;
+  if (count === 0) ctx.remove(counters, key);
+  else ctx.put(counters, key, count);
+  return count;
+}
+
+function chargeFor(size: number): number {
+  return Math.max(size, FILE_CHARGE_BYTES_MIN);
+}
+
+export const register = operation({
+  name: "file.register",
+  number: 1100,
+  fields: {
+    size: fileSize,
+    mediaType: mediaTypeSchema,
+    digest: digestSchema,
+    encryption: optional(tuple({ plainDigest: digestSchema, ...custodyFields })),
+  },
+  who: "Any verified participant",
+  description:
+    "Register a file, so that nodes accept its bytes. `size` and `digest` describe the stored bytes. The size counts against the `storageQuotaMiB` parameter. An encrypted file also has the digest of its plaintext and one key share per custodian.",
+  codes: ["STORAGE_QUOTA", ...CUSTODY_CODES],
+  events: [registered],
+  since: 1,
+  run(ctx, { size, mediaType, digest, encryption }) {
+    const registrant = ctx.acting;
+    requireVerified(ctx, registrant);
+    const quota = ctx.parameter("storageQuotaMiB") * MIB;
+    check(addTo(ctx, storageUsage, registrant, chargeFor(size)) <= quota, "STORAGE_QUOTA", { size, quota });
+    const id = ctx.newId("file");
+    if (encryption !== undefined) {
+      check(ctx.get(ciphertexts, { registrant, digest }) === undefined, "DUPLICATE");
+      ctx.put(ciphertexts, { registrant, digest }, id);
+      putCustody(ctx, id, encryption);
+    }
+    const summary = { registrant, size, digest, plainDigest: encryption?.plainDigest };
+    const unset = { attachedTo: undefined, restriction: undefined, fee: undefined, pending: 0 };
+    const record: FileRecord = { ...summary, ...unset, mediaType, registeredAt: ctx.now, status: "LIVE" };
+    ctx.put(files, id, record);
+    ctx.put(fileDigests, { registrant, digest: contentDigestOf(record) }, id);
+    addTo(ctx, storedFiles, { digest, size }, 1);
+    ctx.emit(registered, { file: id, ...summary });
+  },
+});
+
+export const remove = operation({
+  name: "file.remove",
+  number: 1101,
+  fields: { file: fileId },
+  who: "The file's owner",
+  description:
+    "Remove a file with its key shares and grants, and free its storage quota. The file must not be attached, and no request for it may be open to a challenge or awaiting a ruling.",
+  codes: ["FILE_IN_USE"],
+  events: [removed],
+  objects: (fields) => [fields.file],
+  since: 1,
+  run(ctx, { file: id }) {
+    const file = requireOwnFile(ctx, id);
+    const { registrant, size, digest, attachedTo, pending } = file;
+    const isAttached = attachedTo && ctx.get(attachments, attachedTo)?.some((it) => equalBytes(it.file, id));
+    check(isAttached !== true && pending === 0, "FILE_IN_USE");
+    ctx.put(files, id, { ...file, status: "REMOVED" });
+    if (file.plainDigest !== undefined) {
+      ctx.remove(fileCustody, id);
+      ctx.remove(ciphertexts, { registrant, digest });
+    }
+    const lookup = { registrant, digest: contentDigestOf(file) };
+    if (isSameId(ctx.get(fileDigests, lookup), id)) ctx.remove(fileDigests, lookup);
+    removeGrants(ctx, id);
+    addTo(ctx, storageUsage, registrant, -chargeFor(size));
+    addTo(ctx, storedFiles, { digest, size }, -1);
+    ctx.emit(removed, { file: id, size, digest });
+  },
+});
+
+/**
+ * Refuses while a version is contested or its design is on offer. The owner could otherwise make the file
+ * unreadable just before the arbiter or the buyer needs it.
+ */
+function requireUndisputedOwnership(ctx: Context, subject: FileSubject | undefined): void {
+  if (subject?.kind !== "version") return;
+  const { status, design, wrongful } = ctx.require(designVersions, subject.id);
+  // After an upheld contest, a sale of the design no longer includes this version's files.
+  const offer = wrongful ? undefined : ctx.get(designOffers, design);
+  check(status !== "CONTESTED" && (offer === undefined || ctx.now > offer.until), "WRONG_STATUS");
+}
+
+/** The content digests that the subject allows in each role. Only the metadata file names the images. */
+function digestsByRole(
+  ctx: Context,
+  subject: FileSubject,
+  offered: Digest,
+): Partial<Record<Attachment["role"], readonly (Digest | undefined)[]>> {
+  if (subject.kind === "kit") {
+    const kit = ctx.require(kits, subject.id);
+    return { settings: [kit.settingsDigest], report: [kit.reportDigest] };
+  }
+  const version = ctx.require(designVersions, subject.id);
+  return {
+    content: [version.contentDigest],
+    representation: version.representations,
+    metadata: [version.metaDigest],
+    image: [offered],
+    terms: [version.termsDigest],
+    process: [version.processDigest],
+  };
+}
+
+export const attach = operation({
+  name: "file.attach",
+  number: 1102,
+  fields: { file: fileId, subject: fileSubject, role: attachmentRole },
+  who: "The owner of both the file and the version or kit",
+  description:
+    "Attach a file to a design version or kit, whose owner then controls it. The digest of the file's plaintext must be the one on record for `role`. The file replaces any other with the same role and digest. The version must not be contested or on offer.",
+  codes: ["ATTACHMENT_MISMATCH", "LIST_FULL"],
+  events: [attached],
+  objects: ({ file, subject }) => [file, subject.id],
+  since: 1,
+  run(ctx, { file: id, subject, role }) {
+    const file = requireOwnFile(ctx, id);
+    const digest = contentDigestOf(file);
+    const allowed = digestsByRole(ctx, subject, digest)[role] ?? [];
+    requireActing(ctx, subjectOwner(ctx, subject));
+    check(file.attachedTo === undefined, "WRONG_STATUS");
+    requireUndisputedOwnership(ctx, subject);
+    const isHidden = file.plainDigest !== undefined && (role === "metadata" || role === "image");
+    check(!isHidden && allowed.some((it) => isSameId(it, digest)), "ATTACHMENT_MISMATCH");
+    const others = (ctx.get(attachments, subject) ?? []).filter(
+      (it) => it.role !== role || !equalBytes(it.digest, digest),
+    );
+    check(others.filter((it) => it.role === role).length < VERSION_IMAGES_MAX, "LIST_FULL");
+    ctx.put(attachments, subject, [...others, { role, digest, file: id }]);
+    ctx.put(files, id, { ...file, attachedTo: subject });
+    ctx.emit(attached, { file: id, subject, role, digest });
+  },
+});
+
+export const rekey = operation({
+  name: "file.rekey",
+  number: 1103,
+  fields: { file: fileId, ...custodyFields },
+  who: "The file's owner",
+  description:
+    "Replace the key shares of an encrypted file, for example after the validators changed. The key and the stored bytes stay the same. The file's version must not be contested or on offer.",
+  codes: ["NOT_ENCRYPTED", ...CUSTODY_CODES],
+  events: [rekeyed],
+  objects: (fields) => [fields.file],
+  since: 1,
+  run(ctx, { file: id, threshold, shares }) {
+    requireUndisputedOwnership(ctx, requireOwnEncryptedFile(ctx, id).attachedTo);
+    putCustody(ctx, id, { threshold, shares });
+    ctx.emit(rekeyed, { file: id, by: ctx.acting });
+  },
+});

@@ -1,0 +1,378 @@
+/**
+ * File records. Nodes store a file's bytes outside the ledger. The key of an encrypted file is split into
+ * shares, one per custodian, and a custodian releases its share only for a request that the ledger accepted.
+ */
+import {
+  binary,
+  boolean,
+  Duration,
+  digestSchema,
+  equalBytes,
+  type Id,
+  idSchema,
+  integer,
+  list,
+  MINUTE,
+  Nanos,
+  optional,
+  text,
+  tuple,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
+import { type Keyspace, keyspace, type Member, type Parties, type StateView } from "../store/keyspace.ts";
+import { canRead, isAmong, keyParties, recordParties } from "../store/visibility.ts";
+import { standardId } from "./certification.ts";
+import { designs, designVersions, versionId } from "./designs.ts";
+import { VALIDATORS_MAX } from "./engine.ts";
+import { choice, countSchema, encryptionKeySchema } from "./fields.ts";
+import { acct } from "./identity.ts";
+import { kits } from "./kits.ts";
+import { licenceId, licenceSubject } from "./licences.ts";
+import { entity, type Manifest } from "./manifest.ts";
+import { priceSchema } from "./materials.ts";
+import { orderId } from "./orders.ts";
+
+export const fileId = idSchema("file");
+export const fileRequestId = idSchema("freq");
+
+export const FILE_BYTES_MAX = 1024 * 1024 * 1024;
+/** A smaller file uses this much storage quota, so that the quota also limits the number of records. */
+export const FILE_CHARGE_BYTES_MIN = 64 * 1024;
+export const CUSTODIANS_MAX = VALIDATORS_MAX;
+export const ENCRYPTED_SHARE_BYTES_MAX = 768;
+export const FILE_GRANTS_MAX = 64;
+export const VERSION_IMAGES_MAX = 16;
+/** Enough for a version's content, representations, metadata, terms, process description and images. */
+const ATTACHMENTS_MAX = 32;
+/** F-5: how long custodians answer a request. */
+export const FILE_REQUEST_TERM: Duration = Duration.of(15n * MINUTE);
+
+export const fileSize = integer(1, FILE_BYTES_MAX);
+export const mediaTypeSchema = text(1, 128);
+export const accessFee = priceSchema;
+
+/** The design version or kit that a file is attached to. It is also what a licence covers. */
+export const fileSubject = licenceSubject;
+export type FileSubject = ValueOf<typeof fileSubject>;
+
+/**
+ * F-6: what a licence holder also needs. Both kinds require a valid certificate under `standard` for one of
+ * the holder's machines. With `machine`, the key goes only to the encryption key in that certificate.
+ */
+export const fileRestriction = variant({
+  certificate: [1, { standard: standardId }],
+  machine: [2, { standard: standardId }],
+});
+
+const fileSchema = tuple({
+  /** Pays the storage quota, and owns the file until it is attached. See `fileOwner`. */
+  registrant: acct,
+  /** The size and SHA-256 digest of the stored bytes, which are the ciphertext if the file is encrypted. */
+  size: fileSize,
+  digest: digestSchema,
+  /** The media type of the plaintext. */
+  mediaType: mediaTypeSchema,
+  /** Present if and only if the file is encrypted. */
+  plainDigest: optional(digestSchema),
+  attachedTo: optional(fileSubject),
+  restriction: optional(fileRestriction),
+  fee: accessFee,
+  /** The number of requests that are PENDING or CHALLENGED. The file cannot be removed while there are any. */
+  pending: countSchema,
+  registeredAt: Nanos.schema,
+  status: choice(["LIVE", "REMOVED"]),
+});
+export type FileRecord = ValueOf<typeof fileSchema>;
+
+/** F-1: who controls the files of a version or kit. After an upheld contest, that is the rightful author. */
+export function subjectOwner(state: StateView, subject: FileSubject): Id<"acct"> | undefined {
+  if (subject.kind === "kit") return state.get(kits, subject.id)?.author;
+  const version = state.get(designVersions, subject.id);
+  if (version === undefined) return undefined;
+  return version.wrongful ? version.authors[0]?.payee : state.get(designs, version.design)?.owner;
+}
+
+/** F-1: the participant that controls the file now. */
+export function fileOwner(state: StateView, { registrant, attachedTo }: FileRecord): Id<"acct"> {
+  return (attachedTo && subjectOwner(state, attachedTo)) ?? registrant;
+}
+
+/** The digest by which other records name the file: that of its plaintext. */
+export function contentDigestOf({ plainDigest, digest }: FileRecord): FileRecord["digest"] {
+  return plainDigest ?? digest;
+}
+
+/** Whether the file belongs to the public catalogue, so that its bytes need no sign-in. */
+export function isCatalogueFile({ attachedTo, plainDigest }: FileRecord): boolean {
+  return attachedTo !== undefined && plainDigest === undefined;
+}
+
+/** F-6: a grant counts only while the participant that made it owns the file. */
+export function hasFileGrant(state: StateView, file: Id<"file">, grantee: Id<"acct">): boolean {
+  const [record, grant] = [state.get(files, file), state.get(fileGrants, { file, grantee })];
+  return record !== undefined && grant !== undefined && equalBytes(grant.by, fileOwner(state, record));
+}
+
+export const files = entity(
+  keyspace("files", 170, fileId, fileSchema, {
+    who: "The owner and its grantees, and every member if the file is attached or not encrypted",
+    includes: (member, { key, value }): boolean =>
+      value !== undefined &&
+      (value.attachedTo !== undefined ||
+        value.plainDigest === undefined ||
+        isAmong(member, [value.registrant]) ||
+        member.state.get(fileGrants, { file: key, grantee: member.id }) !== undefined),
+  }),
+  { noun: "file", columns: ["mediaType", "size", "status", "registrant"], linkIndex: 18 },
+);
+
+function ownsFile(member: Member, id: Id<"file">): boolean {
+  const record = member.state.get(files, id);
+  return record !== undefined && isAmong(member, [fileOwner(member.state, record)]);
+}
+
+/** The current owner of the file that an event names. */
+export const ownerOfFile: Parties<{ readonly file: Id<"file"> }> = {
+  who: "the file's owner",
+  includes: (member, event) => ownsFile(member, event.file),
+};
+
+/** F-4: the ledger does not interpret `encrypted`. `digest` lets a recipient check the released share. */
+const keyShare = tuple({
+  custodian: acct,
+  /** The custodian's encryption key that the share was encrypted to. */
+  key: encryptionKeySchema,
+  encrypted: binary(1, ENCRYPTED_SHARE_BYTES_MAX),
+  digest: digestSchema,
+});
+export type KeyShare = ValueOf<typeof keyShare>;
+
+/** Any `threshold` of the shares recover the file's key. */
+export const custodyFields = {
+  threshold: integer(1, CUSTODIANS_MAX),
+  shares: list(keyShare, 1, CUSTODIANS_MAX),
+} as const;
+const custody = tuple({ ...custodyFields, sharedAt: Nanos.schema });
+export type FileCustody = ValueOf<typeof custody>;
+
+/** The key shares of each live encrypted file. They are large, so they are not in the file's record. */
+export const fileCustody = keyspace("fileCustody", 171, fileId, custody, {
+  who: "Readers of the file",
+  includes: (member, { key }) => canRead(member, files, key),
+});
+
+/** F-4: the X25519 key to which a participant wants new shares to be encrypted. */
+export const encryptionKeys = keyspace("encryptionKeys", 172, acct, encryptionKeySchema, "public");
+
+const registrantDigest = tuple({ registrant: acct, digest: digestSchema });
+
+/**
+ * A registrant's newest live file with this content digest (`contentDigestOf`). The registrant is part of the
+ * key, so that registering a digest cannot block or redirect anyone else's lookup.
+ */
+export const fileDigests = keyspace("fileDigests", 173, registrantDigest, fileId, {
+  who: "The registrant and readers of the file",
+  includes: (member, { key, value }) => isAmong(member, [key.registrant]) || canRead(member, files, value),
+});
+
+/** F-4: shares are bound to a registrant and a ciphertext digest, so only one live file may have that pair. */
+export const ciphertexts = keyspace(
+  "ciphertexts",
+  174,
+  registrantDigest,
+  fileId,
+  keyParties("The registrant", ({ registrant }) => [registrant]),
+);
+
+/** The number of live files with these stored bytes. A node deletes the bytes once the entry is gone. */
+export const storedFiles = keyspace(
+  "storedFiles",
+  175,
+  tuple({ digest: digestSchema, size: fileSize }),
+  integer(1, Number.MAX_SAFE_INTEGER),
+  "operator",
+);
+
+/** The bytes of storage quota that a participant uses. Absent if zero. */
+export const storageUsage = keyspace(
+  "storageUsage",
+  176,
+  acct,
+  integer(1, Number.MAX_SAFE_INTEGER),
+  keyParties("The participant", (id) => [id]),
+);
+
+/** `settings` and `report` belong to a kit, and the others to a version. */
+export const attachmentRole = choice([
+  "content",
+  "representation",
+  "metadata",
+  "image",
+  "terms",
+  "process",
+  "settings",
+  "report",
+]);
+/** `digest` is the file's content digest. */
+const attachment = tuple({ role: attachmentRole, digest: digestSchema, file: fileId });
+export type Attachment = ValueOf<typeof attachment>;
+
+/** The files of each version and kit. */
+export const attachments = keyspace(
+  "attachments",
+  177,
+  fileSubject,
+  list(attachment, 1, ATTACHMENTS_MAX),
+  "public",
+);
+
+export const fileGrants: Keyspace<
+  { readonly file: Id<"file">; readonly grantee: Id<"acct"> },
+  { readonly by: Id<"acct"> }
+> = keyspace("fileGrants", 178, tuple({ file: fileId, grantee: acct }), tuple({ by: acct }), {
+  who: "The file's owner and the grantee",
+  includes: (member, { key }) => isAmong(member, [key.grantee]) || ownsFile(member, key.file),
+});
+
+/** The participants with an entry in `fileGrants`. It is separate so that grantees cannot see each other. */
+export const fileGrantees = keyspace("fileGrantees", 179, fileId, list(acct, 1, FILE_GRANTS_MAX), {
+  who: "The file's owner",
+  includes: (member, { key }) => ownsFile(member, key),
+});
+
+/** F-6: why the requester may read the file. */
+export const accessReason = variant({
+  owner: [1, {}],
+  grant: [2, {}],
+  /** `certificate` is required if the file has a restriction. */
+  licence: [3, { licence: licenceId, certificate: optional(idSchema("cert")) }],
+  dispute: [4, { order: orderId }],
+  contest: [5, { version: versionId }],
+  challenge: [6, { request: fileRequestId }],
+});
+export type AccessReason = ValueOf<typeof accessReason>;
+
+const fileRequest = tuple({
+  file: fileId,
+  requester: acct,
+  /** The machine that signed for the requester, if one did. */
+  machine: optional(idSchema("mach")),
+  reason: accessReason,
+  /** Custodians encrypt their shares to `recipient`, and release them until `until`, whatever the status. */
+  recipient: encryptionKeySchema,
+  at: Nanos.schema,
+  until: Nanos.schema,
+  /** The fee that this request paid, and the hold that has it while the request is PENDING or CHALLENGED. */
+  fee: accessFee,
+  hold: optional(idSchema("hold")),
+  /** `isExamined` is set once the arbiter has requested the file. */
+  challenge: optional(tuple({ arbiter: acct, digest: digestSchema, isExamined: boolean })),
+  /** When the current status ends or, if the status is final, when it began. */
+  statusAt: Nanos.schema,
+  /**
+   * F-7: a participant's first request under a licence is PENDING, possibly CHALLENGED, and then CONFIRMED or
+   * REFUNDED. Any other request is OPEN and then EXPIRED.
+   */
+  status: choice(["OPEN", "EXPIRED", "PENDING", "CHALLENGED", "CONFIRMED", "REFUNDED"]),
+});
+export type FileRequest = ValueOf<typeof fileRequest>;
+
+/** F-5: requests are never deleted, because they are the file's access log. */
+export const fileRequests = entity(
+  keyspace(
+    "fileRequests",
+    180,
+    fileRequestId,
+    fileRequest,
+    recordParties(
+      "The requester, the file's owner and the arbiter of a challenge",
+      (member, it) => isAmong(member, [it.requester, it.challenge?.arbiter]) || ownsFile(member, it.file),
+    ),
+  ),
+  { noun: "request", path: "requests", columns: ["at", "requester", "file", "status"], linkIndex: 19 },
+);
+
+/** F-7: a participant's first request under a licence. While the entry exists, no further fee is due. */
+export const firstRequests = keyspace(
+  "firstRequests",
+  181,
+  tuple({ file: fileId, requester: acct }),
+  fileRequestId,
+  {
+    who: "The requester and the file's owner",
+    includes: (member, { key }) => isAmong(member, [key.requester]) || ownsFile(member, key.file),
+  },
+);
+
+export const filesManifest = {
+  name: "files",
+  keyspaces: [
+    files,
+    fileCustody,
+    encryptionKeys,
+    fileDigests,
+    ciphertexts,
+    storedFiles,
+    storageUsage,
+    attachments,
+    fileGrants,
+    fileGrantees,
+    fileRequests,
+    firstRequests,
+  ],
+  commands: {
+    file: "Store files and control who can read them",
+    custodian: "Hold shares of the keys of encrypted files",
+  },
+  refusals: {
+    STORAGE_QUOTA: [1100, "Storage quota is used up", "Remove files that you no longer need."],
+    THRESHOLD_INVALID: [
+      1101,
+      "Threshold does not fit the number of custodians",
+      "Use a threshold from 2 to the number of custodians, or 1 with a single custodian.",
+    ],
+    NOT_A_CUSTODIAN: [
+      1102,
+      "Custodian has no encryption key",
+      "Choose custodians that have registered a key with `custodian.setKey`.",
+    ],
+    FILE_IN_USE: [
+      1103,
+      "File is attached, or a request for it can still be challenged",
+      "An attached file stays until it is replaced. Otherwise wait until its challenge periods end.",
+    ],
+    ATTACHMENT_MISMATCH: [
+      1104,
+      "File is not the one that the version or kit names for this role",
+      "Attach the file with the digest on record. Metadata and images must not be encrypted.",
+    ],
+    NOT_ENCRYPTED: [1105, "File is not encrypted", "Download it directly. It needs no key."],
+    NOT_ENTITLED: [
+      1106,
+      "Not entitled to read this file",
+      "Get an active licence for its design or kit, or ask the file's owner to grant you access.",
+    ],
+    RESTRICTION_UNMET: [
+      1107,
+      "File is restricted to certified makers or machines",
+      "Name a valid certificate of one of your active machines, under the `standard` in the error details.",
+    ],
+    RECIPIENT_MISMATCH: [
+      1108,
+      "Recipient is not the certified machine",
+      "Use the encryption key that the machine's certificate names.",
+    ],
+    FEE_NOT_AGREED: [
+      1109,
+      "Access fee was not agreed",
+      "Read the file's fee and state it in the request. A machine key cannot pay: sign the first request as its owner.",
+    ],
+    NOT_EXAMINED: [1110, "Arbiter has not requested the file", "Fetch the file first, then rule."],
+    NO_RULING: [
+      1111,
+      "No ruling releases the maker from this order",
+      "Name a request for the order's design or kit whose challenge was upheld after you committed.",
+    ],
+  },
+} as const satisfies Manifest;

@@ -1,0 +1,188 @@
+import { type Id, must } from "@touchmark/core";
+import type { Op } from "../../../src/modules/all.ts";
+import type { filesModule } from "../../../src/modules/files/module.ts";
+import { certificates, standards } from "../../../src/records/certification.ts";
+import { contests, designVersions } from "../../../src/records/designs.ts";
+import {
+  type AccessReason,
+  contentDigestOf,
+  encryptionKeys,
+  FILE_BYTES_MAX,
+  type FileRecord,
+  type FileSubject,
+  fileGrants,
+  fileOwner,
+  fileRequests,
+  files,
+  subjectOwner,
+} from "../../../src/records/files.ts";
+import { licences } from "../../../src/records/licences.ts";
+import { currentArbiter, orders } from "../../../src/records/orders.ts";
+import type { StateView } from "../../../src/store/keyspace.ts";
+import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
+
+function viewOf(world: World): StateView {
+  return { get: (space, key) => world.find(space, key) };
+}
+
+function custodyOf(world: World) {
+  const custodians = world.all(encryptionKeys).slice(0, world.prng.between(1, 3));
+  if (custodians.length === 0) return undefined;
+  const shares = custodians.map(([id, key]) => ({
+    custodian: world.chance(0.02) ? world.anyParticipant() : id,
+    key,
+    encrypted: world.prng.bytes(48),
+    digest: world.digest(),
+  }));
+  return { threshold: world.chance(0.9) ? shares.length : world.prng.between(1, 4), shares };
+}
+
+/** Usually the encrypted content of a version, so that the file can be attached. */
+function register(world: World): WalkAction {
+  const version = world.pickLikely(designVersions, (it) => it.status === "LIVE");
+  const owner = version && subjectOwner(viewOf(world), { kind: "version", id: version[0] });
+  const custody = world.chance(0.85) ? custodyOf(world) : undefined;
+  const content = version?.[1].contentDigest ?? world.digest();
+  return world.by(owner ?? world.anyParticipant(), {
+    kind: "file.register",
+    size: world.pick([1, 100_000, FILE_BYTES_MAX]),
+    mediaType: "model/stl",
+    digest: custody === undefined ? content : world.digest(),
+    encryption: custody && { plainDigest: content, ...custody },
+  });
+}
+
+function ownerAction(
+  opOf: (file: Id<"file">, world: World, record: FileRecord) => Op | undefined,
+  matches: (record: FileRecord) => boolean = (it) => it.plainDigest !== undefined,
+) {
+  return (world: World): WalkAction | undefined => {
+    const found = world.pickLikely(files, (it) => it.status === "LIVE" && matches(it));
+    const op = found && opOf(found[0], world, found[1]);
+    return found && op && world.by(fileOwner(viewOf(world), found[1]), op);
+  };
+}
+
+function attachOp(file: Id<"file">, world: World, record: FileRecord): Op | undefined {
+  const found = world.pickLikely(designVersions, (it) => isSame(it.contentDigest, contentDigestOf(record)));
+  const role = world.chance(0.9) ? "content" : "image";
+  return found && { kind: "file.attach", file, subject: { kind: "version", id: found[0] }, role };
+}
+
+type Claim = readonly [requester: Id<"acct">, reason: AccessReason];
+
+/** Every participant that may have a reason to read the file. */
+function claimsTo(world: World, file: Id<"file">, subject: FileSubject | undefined): readonly Claim[] {
+  const certificate = world.pickMatching(certificates, (it) => it.subject.kind === "machine")?.[0];
+  const matching = <K, V>(
+    space: Parameters<typeof world.all<K, V>>[0],
+    claimOf: (key: K, value: V) => Claim | false,
+  ) =>
+    world.all(space).flatMap(([key, value]) => {
+      const claim = claimOf(key, value);
+      return claim === false ? [] : [claim];
+    });
+  return [
+    ...matching(fileGrants, (key) => isSame(key.file, file) && [key.grantee, { kind: "grant" }]),
+    ...matching(
+      licences,
+      (licence, it) =>
+        isSame(it.subject.id, subject?.id) && [it.grantee, { kind: "licence", licence, certificate }],
+    ),
+    ...matching(
+      orders,
+      (order, it) => it.status === "DISPUTED" && [currentArbiter(it), { kind: "dispute", order }],
+    ),
+    ...matching(
+      contests,
+      (version, it) => isSame(version, subject?.id) && [it.arbiter, { kind: "contest", version }],
+    ),
+    ...matching(
+      fileRequests,
+      (id, it) =>
+        isSame(it.file, file) &&
+        it.challenge !== undefined && [it.challenge.arbiter, { kind: "challenge", request: id }],
+    ),
+  ];
+}
+
+function request(world: World): WalkAction | undefined {
+  const found =
+    world.pickLikely(files, (it) => it.attachedTo !== undefined && it.plainDigest !== undefined) ??
+    world.pickLikely(files, (it) => it.status === "LIVE");
+  if (found === undefined) return undefined;
+  const [file, record] = found;
+  const claims = claimsTo(world, file, record.attachedTo);
+  const own: Claim = [fileOwner(viewOf(world), record), { kind: "owner" }];
+  const [requester, reason] = claims.length === 0 || world.chance(0.1) ? own : world.pick(claims);
+  const fee = world.chance(0.95) ? record.fee : undefined;
+  return world.by(requester, { kind: "file.request", file, reason, recipient: world.prng.bytes(32), fee });
+}
+
+export const fileActions: ActionTable<keyof (typeof filesModule)["operations"]> = {
+  "custodian.setKey": [
+    0.7,
+    (world) => world.by(world.anyParticipant(), { kind: "custodian.setKey", key: world.prng.bytes(32) }),
+  ],
+  "file.register": [1.5, register],
+  "file.attach": [3, ownerAction(attachOp, (it) => it.attachedTo === undefined)],
+  "file.remove": [
+    0.3,
+    ownerAction(
+      (file) => ({ kind: "file.remove", file }),
+      () => true,
+    ),
+  ],
+  "file.rekey": [
+    0.3,
+    ownerAction((file, world) => {
+      const custody = custodyOf(world);
+      return custody && { kind: "file.rekey", file, ...custody };
+    }),
+  ],
+  "file.grant": [
+    0.5,
+    ownerAction((file, world) => ({ kind: "file.grant", file, grantee: world.anyParticipant() })),
+  ],
+  "file.revoke": [
+    0.3,
+    (world) => {
+      const found = world.pickMatching(fileGrants, () => true);
+      return found && world.by(found[1].by, { kind: "file.revoke", ...found[0] });
+    },
+  ],
+  "file.restrict": [
+    0.3,
+    ownerAction((file, world) => {
+      const standard = world.chance(0.4) ? world.pickMatching(standards, () => true)?.[0] : undefined;
+      const kind = world.pick(["certificate", "machine"] as const);
+      return { kind: "file.restrict", file, restriction: standard && { kind, standard } };
+    }),
+  ],
+  "file.setFee": [
+    1.5,
+    ownerAction((file, world) => {
+      const fee = { currency: world.currency(), amount: world.amountNear(40) };
+      return { kind: "file.setFee", file, fee: world.chance(0.9) ? fee : undefined };
+    }),
+  ],
+  "file.request": [4, request],
+  "file.challenge": [
+    4,
+    (world) => {
+      const found = world.pickLikely(fileRequests, (it) => it.status === "PENDING");
+      const digest = world.digest();
+      return found && world.by(found[1].requester, { kind: "file.challenge", request: found[0], digest });
+    },
+  ],
+  "file.rule": [
+    3,
+    (world) => {
+      const found = world.pickMatching(fileRequests, (it) => it.status === "CHALLENGED");
+      if (found === undefined) return undefined;
+      const { arbiter } = must(found[1].challenge, "a challenge");
+      const ruling = { request: found[0], upheld: world.chance(0.7), digest: world.digest() };
+      return world.by(arbiter, { kind: "file.rule", ...ruling });
+    },
+  ],
+};
