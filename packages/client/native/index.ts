@@ -8,3 +8,5 @@ export * from "./encryption-key-file.ts";
 export { downloadToPath, pathSource } from "./file-transfer.ts";
 export { createDirectory, type KeyFileCode, KeyFileError } from "./files.ts";
 export { readKeyFile, readPublicKey, writeKeyFile } from "./key-file.ts";
+export { directorySpool } from "./directory-spool.ts";
+export { saveStream } from "./save-stream.ts";

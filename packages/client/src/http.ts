@@ -27,6 +27,7 @@ import type { ListedEntity } from "@touchmark/state";
 import * as schemas from "./api-schemas.ts";
 import { Authorizer, discard, type TokenSource } from "./authorizer.ts";
 import * as blockProofs from "./block-proof-schemas.ts";
+import { type SharesResponse, sharesResponse } from "./custody/share-schemas.ts";
 import { ApiError, ClientError, parseProblemDetails } from "./errors.ts";
 import { type CopiesResponse, copiesResponse, type UploadResponse, uploadResponse } from "./file-schemas.ts";
 import {
@@ -390,6 +391,12 @@ export class Api {
   /** F-3: how many validators hold a file. This is one node's word. */
   fileCopies(id: Id<"file">, { signal }: CallOptions = {}): Promise<CopiesResponse> {
     return this.json(copiesResponse, { path: `/v1/files/${idToText("file", id)}/copies`, signal });
+  }
+
+  /** N-195: the unverified responses of one custodian to a request. Use `fetchFile` to verify them. */
+  shares(request: Id<"freq">, custodian: Id<"acct">, { signal }: CallOptions = {}): Promise<SharesResponse> {
+    const path = `/v1/requests/${idToText("freq", request)}/shares/${idToText("acct", custodian)}`;
+    return this.json(sharesResponse, { path, signal });
   }
 
   private async json<T>(schema: Schema<T>, request: Request): Promise<T> {

@@ -1,9 +1,9 @@
 /** Reads input files and writes the CLI's own files durably. */
 
-import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeSync } from "node:fs";
-import { dirname } from "node:path";
-import type { Json } from "@touchmark/client";
-import { createDirectory } from "@touchmark/client/native";
+import { accessSync, closeSync, constants, fsyncSync, openSync, readFileSync, renameSync, writeSync } from "node:fs";
+import { basename, dirname } from "node:path";
+import type { FileInput, Json } from "@touchmark/client";
+import { createDirectory, pathSource } from "@touchmark/client/native";
 import { usageError } from "./errors.ts";
 import type { Io } from "./io.ts";
 
@@ -20,6 +20,16 @@ export async function readFileOrInput(io: Pick<Io, "readInput">, file: string): 
   if (bytes.length > FILE_BYTES_MAX)
     throw usageError(`${file} is larger than 1 MiB`, "Check that it is the right file.");
   return Uint8Array.from(bytes);
+}
+
+/** A document or design file that a workflow reads as a stream. */
+export async function fileInput(path: string): Promise<FileInput> {
+  try {
+    accessSync(path, constants.R_OK);
+    return { source: await pathSource(path), name: basename(path) };
+  } catch (cause) {
+    throw usageError(`cannot read ${path}`, "Check that the path is a file that you may read.", cause);
+  }
 }
 
 export async function readText(io: Pick<Io, "readInput">, file: string): Promise<string> {

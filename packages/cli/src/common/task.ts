@@ -16,6 +16,8 @@ import {
   WorkflowClient,
   type WorkflowOptions,
 } from "@touchmark/client";
+import { directorySpool } from "@touchmark/client/native";
+import { join } from "node:path";
 import type { Command } from "commander";
 import { CliError, EXIT, usageError } from "./errors.ts";
 import { checkName, parseDuration, withExample } from "./flags.ts";
@@ -79,6 +81,7 @@ export class Task {
         open: (name) => Journal.workflow(home, name),
         remove: (name) => Promise.resolve(void this.finished.add(name)),
       },
+      spool: directorySpool(join(home, "spool")),
       confirm: (summary) => this.confirm(summary),
       onProgress: (progress) => this.progress.show(progress),
       onWarning: (message) => this.warn(message),

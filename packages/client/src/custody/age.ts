@@ -40,5 +40,22 @@ export async function decryptStream(
   ciphertext: ReadableStream<Uint8Array>,
   key: EncryptionKeyPair,
 ): Promise<ReadableStream<Uint8Array>> {
-  return await (await decrypterFor(key)).decrypt(ciphertext);
+  return await (await decrypterFor(key)).decrypt(ciphertext.pipeThrough(headerLimit()));
+}
+
+/** The library buffers a header of any length. A header for one recipient has 168 bytes. */
+const HEADER_BYTES_MAX = 4_096;
+
+function headerLimit(): TransformStream<Uint8Array, Uint8Array> {
+  let start = "";
+  return new TransformStream({
+    transform(chunk, controller) {
+      if (start.length < HEADER_BYTES_MAX) {
+        start += String.fromCharCode(...chunk.subarray(0, HEADER_BYTES_MAX - start.length));
+        const isEnded = /\n--- [^\n]*\n/.test(start);
+        if (start.length === HEADER_BYTES_MAX && !isEnded) throw new Error("the age header is too long");
+      }
+      controller.enqueue(chunk);
+    },
+  });
 }

@@ -22,6 +22,7 @@ import {
   encryptionKeyPairOf,
   sharedSecret,
 } from "./encryption-keys.ts";
+import type { ShareResponse } from "./share-schemas.ts";
 
 /** The file record that a share belongs to. No operation changes these fields. */
 export interface ShareBinding {
@@ -32,21 +33,13 @@ export interface ShareBinding {
 }
 
 /** One custodian's share, as the file record stores it. */
-export interface SealedShare {
+export interface EncryptedShare {
   /** The custodian's public encryption key. */
   readonly key: Uint8Array;
   /** The binding and the share, encrypted to `key`. */
-  readonly sealed: Uint8Array;
+  readonly encrypted: Uint8Array;
   /** The digest of the share itself. */
   readonly digest: Digest;
-}
-
-/** A custodian's response to a request. */
-export interface ShareResponse {
-  /** The share, encrypted to the recipient. Absent if the record holds no valid share for this custodian. */
-  readonly share: Uint8Array | undefined;
-  /** Proves to the recipient that the custodian wrote this response. */
-  readonly tag: Uint8Array;
 }
 
 function digestOf(type: string, chainId: string, ...fields: readonly Uint8Array[]): Digest {
@@ -67,30 +60,30 @@ export function defaultThreshold(custodians: number): number {
 }
 
 /** N-192: returns one share for each custodian key, in the same order. */
-export async function sealShares(
+export async function splitKey(
   fileKey: EncryptionKeyPair,
   binding: ShareBinding,
   { keys, threshold }: { readonly keys: readonly Uint8Array[]; readonly threshold: number },
-): Promise<readonly SealedShare[]> {
+): Promise<readonly EncryptedShare[]> {
   // The library accepts only a plain Uint8Array. A single custodian holds the key itself.
   const secret = Uint8Array.from(fileKey.secret);
   const shares = keys.length === 1 ? [secret] : await split(secret, keys.length, threshold);
   return await Promise.all(
     keys.map(async (key, at) => {
       const share = must(shares[at], "a share for each custodian");
-      const sealed = await encryptBytes(concatBytes(bindingDigest(binding), share), key);
-      return { key, sealed, digest: shareDigest(binding, share) };
+      const encrypted = await encryptBytes(concatBytes(bindingDigest(binding), share), key);
+      return { key, encrypted, digest: shareDigest(binding, share) };
     }),
   );
 }
 
-/** N-193: undefined unless the share was sealed for exactly this record and matches its digest. */
-export async function unsealShare(
+/** N-193: undefined unless the share was encrypted for exactly this record and matches its digest. */
+export async function decryptShare(
   custodian: EncryptionKeyPair,
   binding: ShareBinding,
-  { sealed, digest }: SealedShare,
+  { encrypted, digest }: EncryptedShare,
 ): Promise<Uint8Array | undefined> {
-  const plaintext = await decryptBytes(sealed, custodian);
+  const plaintext = await decryptBytes(encrypted, custodian);
   if (plaintext === undefined || !equalBytes(plaintext.subarray(0, DIGEST_BYTES), bindingDigest(binding)))
     return undefined;
   const share = plaintext.slice(DIGEST_BYTES);
@@ -100,23 +93,23 @@ export async function unsealShare(
 /** What a custodian and a recipient both know about one release. */
 export interface Release {
   readonly binding: ShareBinding;
-  readonly share: SealedShare;
+  readonly share: EncryptedShare;
   /** The recipient's public encryption key, from the request. */
   readonly recipient: Uint8Array;
 }
 
 /**
- * N-194: a MAC under the Diffie-Hellman secret of the custodian and the recipient. It covers the sealed share,
+ * N-194: a MAC under the Diffie-Hellman secret of the custodian and the recipient. It covers the encrypted share,
  * so that a response from before a rekey is ignored instead of being taken for a wrong share.
  *
- * A requester chooses the recipient key, and could choose the ephemeral key of any sealed share. The secret is
+ * A requester chooses the recipient key, and could choose the ephemeral key of any encrypted share. The secret is
  * then the one that opens that share, so it must only be used through this key derivation.
  */
 function tagOf(secret: Uint8Array, release: Release, encrypted: Uint8Array | undefined): Uint8Array {
   const { binding, share, recipient } = release;
   const label = utf8ToBytes("touchmark/v1/share-response");
   const key = hkdf(sha256, secret, concatBytes(share.key, recipient), label, DIGEST_BYTES);
-  const context = [bindingDigest(binding), share.digest, sha256(share.sealed)];
+  const context = [bindingDigest(binding), share.digest, sha256(share.encrypted)];
   return hmac(sha256, key, concatBytes(...context, encrypted ?? new Uint8Array()));
 }
 

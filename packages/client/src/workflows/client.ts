@@ -16,7 +16,7 @@ import {
 import { systemTimer } from "../backoff.ts";
 import { ClientError, InputError } from "../errors.ts";
 import type { Api } from "../http.ts";
-import { LightClient } from "../light/light-client.ts";
+import { LightClient, type Proven, type ReadOptions } from "../light/light-client.ts";
 import type { TrustPoint } from "../light/trusted-set.ts";
 import { type CurrencyFormat, formatMoney } from "../money.ts";
 import { ProofBuilder } from "../proof-builder.ts";
@@ -27,6 +27,7 @@ import { TransactionBuilder } from "../transaction.ts";
 import { keyText } from "./ids.ts";
 import { StepReceipt } from "./receipt.ts";
 import { type BuildStep, Run, type StepOptions, type StepRequest, storageName } from "./run.ts";
+import { memorySpool, type Spool } from "./spool.ts";
 import { getOrCreate, memoryStore, type WorkflowStore } from "./store.ts";
 
 /** A key that is unlocked only if something must be signed. */
@@ -68,6 +69,8 @@ export interface WorkflowOptions {
   readonly for?: Id<"acct"> | undefined;
   /** The default is in memory, so an interrupted process cannot resume and loses its bid salts. */
   readonly store?: WorkflowStore | undefined;
+  /** The default is in memory, so it suits only small files. */
+  readonly spool?: Spool | undefined;
   /** Resolves to false to cancel. The default accepts everything. */
   readonly confirm?: ((summary: Summary) => Promise<boolean>) | undefined;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
@@ -95,6 +98,7 @@ export class WorkflowClient {
   readonly chainId: string;
   readonly proofs: ProofBuilder;
   readonly signal: AbortSignal;
+  readonly spool: Spool;
   private readonly store: WorkflowStore;
   private readonly submitter: Submitter;
   private readonly formats = new Map<string, CurrencyFormat>();
@@ -113,6 +117,7 @@ export class WorkflowClient {
     this.chainId = trusted.chainId;
     this.proofs = new ProofBuilder(trusted.chainId);
     this.signal = signal;
+    this.spool = options.spool ?? memorySpool();
     this.store = store;
     this.submitter = new Submitter({ apis, trusted });
   }
@@ -148,9 +153,18 @@ export class WorkflowClient {
 
   /** Reads a state entry with a proof. Undefined if it provably does not exist. */
   async get<K, V>(space: Keyspace<K, V>, key: K): Promise<V | undefined> {
+    return await this.readFresh((options) => this.light.read(space, key, options));
+  }
+
+  /** Like `get`, for an encoded key and value. */
+  async getEntry(key: Uint8Array): Promise<Uint8Array | undefined> {
+    return await this.readFresh((options) => this.light.readEntry(key, options));
+  }
+
+  private async readFresh<V>(read: (options: ReadOptions) => Promise<Proven<V>>): Promise<V | undefined> {
     for (let retries = 0; ; retries++) {
       try {
-        return (await this.light.read(space, key, { minHeight: this.minHeight })).value;
+        return (await read({ minHeight: this.minHeight })).value;
       } catch (error) {
         const isLagging = error instanceof ClientError && error.code === "STALE" && this.minHeight > 0;
         if (!isLagging || retries === STALE_RETRIES_MAX) throw error;
@@ -209,7 +223,11 @@ export class WorkflowClient {
 
   async sleep(ms: number): Promise<void> {
     await systemTimer.sleep(ms, this.signal);
-    if (this.signal.aborted) throw new ClientError("ABORTED", "waiting");
+    this.checkAborted();
+  }
+
+  checkAborted(): void {
+    if (this.signal.aborted) throw new ClientError("ABORTED", "the workflow");
   }
 
   /** N-242: throws CANCELLED unless the user agrees. Call it in a step's `build`, so that every signature is covered. */

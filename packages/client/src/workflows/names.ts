@@ -102,7 +102,7 @@ function isIdPrefix(kind: IdKind, text: string): boolean {
 }
 
 /** The records that match, without those that the caller may not read. */
-async function candidates<Kind extends IdKind, V>(
+export async function candidates<Kind extends IdKind, V>(
   client: WorkflowClient,
   entity: Entity<Id<Kind>, V>,
   text: string,

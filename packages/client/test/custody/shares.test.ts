@@ -13,21 +13,21 @@ import {
   recipientToText,
   respondWith,
   type ShareBinding,
-  sealShares,
-  unsealShare,
+  splitKey,
+  decryptShare,
 } from "../../src/index.ts";
 
 const account = (fill: number) => toId("acct", new Uint8Array(ID_BYTES).fill(fill));
 const digest = (fill: number) => toDigest(new Uint8Array(32).fill(fill));
 const BINDING: ShareBinding = { chainId: "mint-1", registrant: account(1), digest: digest(2) };
 
-async function sealed(custodianCount: number) {
+async function custodyOf(custodianCount: number) {
   const fileKey = newEncryptionKeyPair();
   const custodians = Array.from({ length: custodianCount }, newEncryptionKeyPair);
   const keys = custodians.map((it) => it.publicKey);
-  const records = await sealShares(fileKey, BINDING, { keys, threshold: defaultThreshold(custodianCount) });
+  const records = await splitKey(fileKey, BINDING, { keys, threshold: defaultThreshold(custodianCount) });
   const shares = await Promise.all(
-    records.map(async (it, at) => must(await unsealShare(must(custodians[at], "key"), BINDING, it), "share")),
+    records.map(async (it, at) => must(await decryptShare(must(custodians[at], "key"), BINDING, it), "share")),
   );
   const recipient = newEncryptionKeyPair();
   const release = { binding: BINDING, share: must(records[0], "share"), recipient: recipient.publicKey };
@@ -47,7 +47,7 @@ test("N-192 the threshold is max(2, f + 1), and 1 for a single custodian", () =>
 });
 
 test("N-192 any k shares give the file key, and k - 1 shares do not", async () => {
-  const { fileKey, shares } = await sealed(7);
+  const { fileKey, shares } = await custodyOf(7);
   for (const from of [0, 2, 4]) {
     expect(await combineShares(shares.slice(from, from + 3))).toEqual(fileKey);
     expect(await combineShares(shares.slice(from, from + 2))).not.toEqual(fileKey);
@@ -56,7 +56,7 @@ test("N-192 any k shares give the file key, and k - 1 shares do not", async () =
 });
 
 test("N-192 a single custodian's share gives the file key", async () => {
-  const { fileKey, shares } = await sealed(1);
+  const { fileKey, shares } = await custodyOf(1);
   expect(await combineShares(shares)).toEqual(fileKey);
 });
 
@@ -64,18 +64,18 @@ test.each([
   ["registrant", { registrant: account(9) }],
   ["ciphertext", { digest: digest(9) }],
   ["chain", { chainId: "mint-2" }],
-])("N-193 a share that is copied to a record with another %s stays sealed", async (_, change) => {
-  const { custodian, release } = await sealed(2);
-  expect(await unsealShare(custodian, { ...BINDING, ...change }, release.share)).toBeUndefined();
+])("N-193 a share that is copied to a record with another %s is not released", async (_, change) => {
+  const { custodian, release } = await custodyOf(2);
+  expect(await decryptShare(custodian, { ...BINDING, ...change }, release.share)).toBeUndefined();
 });
 
 test("N-193 an owner who records a false share digest cannot make a custodian send a wrong share", async () => {
-  const { custodian, release } = await sealed(2);
-  expect(await unsealShare(custodian, BINDING, { ...release.share, digest: digest(9) })).toBeUndefined();
+  const { custodian, release } = await custodyOf(2);
+  expect(await decryptShare(custodian, BINDING, { ...release.share, digest: digest(9) })).toBeUndefined();
 });
 
 test("N-194 the recipient tells a valid share from a wrong one and from a declined request", async () => {
-  const { custodian, release, recipient, shares } = await sealed(2);
+  const { custodian, release, recipient, shares } = await custodyOf(2);
   const outcomeOf = async (share: Uint8Array | undefined) =>
     await receiveShare(recipient, release, [must(await respondWith(custodian, release, share), "response")]);
   expect(await outcomeOf(shares[0])).toEqual({ kind: "valid", share: shares[0] });
@@ -84,7 +84,7 @@ test("N-194 the recipient tells a valid share from a wrong one and from a declin
 });
 
 test("N-194 a relay cannot read a share, and its forgeries neither frame a custodian nor hide its response", async () => {
-  const { custodian, release, recipient, shares } = await sealed(2);
+  const { custodian, release, recipient, shares } = await custodyOf(2);
   const relay = newEncryptionKeyPair();
   const honest = must(await respondWith(custodian, release, shares[0]), "response");
   expect(await decryptBytes(must(honest.share, "share"), relay)).toBeUndefined();
@@ -98,15 +98,15 @@ test("N-194 a relay cannot read a share, and its forgeries neither frame a custo
 });
 
 test("N-194 a response from before a rekey is not taken for a wrong share", async () => {
-  const { fileKey, keys, custodian, release, recipient, shares } = await sealed(2);
+  const { fileKey, keys, custodian, release, recipient, shares } = await custodyOf(2);
   const old = must(await respondWith(custodian, release, shares[0]), "response");
-  const [share] = await sealShares(fileKey, BINDING, { keys, threshold: 2 });
+  const [share] = await splitKey(fileKey, BINDING, { keys, threshold: 2 });
   const rekeyed = { ...release, share: must(share, "share") };
   expect(await receiveShare(recipient, rekeyed, [old])).toEqual({ kind: "missing" });
 });
 
 test("N-194 a custodian does not encrypt to a low-order recipient key", async () => {
-  const { custodian, release, shares } = await sealed(2);
+  const { custodian, release, shares } = await custodyOf(2);
   const unsafe = { ...release, recipient: new Uint8Array(32) };
   expect(await respondWith(custodian, unsafe, shares[0])).toBeUndefined();
 });

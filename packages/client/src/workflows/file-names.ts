@@ -1,0 +1,64 @@
+/** Finds the file that a person means by an id, a design's title, a kit or an order. */
+import { type Id, type IdKind } from "@touchmark/core";
+import {
+  attachments,
+  designVersions,
+  type FileSubject,
+  files,
+  kits,
+  licences,
+  orders,
+} from "@touchmark/state";
+import { InputError } from "../errors.ts";
+import type { WorkflowClient } from "./client.ts";
+import { isUsableLicence } from "./file-access.ts";
+import { shortId } from "./ids.ts";
+import { candidates, resolve } from "./names.ts";
+
+export interface FileName {
+  /** An id or id prefix of a file, version, kit or order, or a design's title. */
+  readonly text: string;
+  /** Makes a title mean the design's kit. */
+  readonly isKit?: boolean | undefined;
+  /** Makes a title mean the version that this participant is licensed for, which may not be the newest. */
+  readonly licensee?: Id<"acct"> | undefined;
+}
+
+function isIdOf(kind: IdKind, text: string): boolean {
+  return new RegExp(`^${kind}1[a-z0-9]{4,}$`).test(text);
+}
+
+/** Returns a version's design file or a kit's settings file, unless `text` names a file. */
+export async function resolveFile(client: WorkflowClient, name: FileName): Promise<Id<"file">> {
+  if (isIdOf("file", name.text)) return (await resolve(client, files, name.text)).id;
+  const subject = await resolveSubject(client, name);
+  const role = subject.kind === "kit" ? "settings" : "content";
+  const file = (await client.get(attachments, subject))?.find((it) => it.role === role)?.file;
+  if (file !== undefined) return file;
+  throw new InputError(
+    `the ${subject.kind} ${JSON.stringify(name.text)} has no stored file`,
+    "Its owner has registered only a digest. Ask the owner to store and attach the file.",
+    "NOT_FOUND",
+  );
+}
+
+async function resolveSubject(client: WorkflowClient, { text, isKit, licensee }: FileName): Promise<FileSubject> {
+  if (isKit === true || isIdOf("kit", text)) return { kind: "kit", id: (await resolve(client, kits, text)).id };
+  if (isIdOf("ordr", text)) return { kind: "version", id: (await resolve(client, orders, text)).record.terms.version };
+  const licensed = licensee && !isIdOf("vers", text) ? await licensedVersion(client, text, licensee) : undefined;
+  return { kind: "version", id: licensed ?? (await resolve(client, designVersions, text)).id };
+}
+
+/** The version with this title that the participant holds licences for. Several such versions are an error. */
+async function licensedVersion(client: WorkflowClient, title: string, licensee: Id<"acct">) {
+  const versions = new Map<string, Id<"vers">>();
+  for (const { record } of await candidates(client, licences, title))
+    if (record.subject.kind === "version" && isUsableLicence(record, licensee, client.now()))
+      versions.set(shortId("vers", record.version), record.version);
+  if (versions.size <= 1) return [...versions.values()][0];
+  throw new InputError(
+    `you hold licences for ${versions.size} versions named ${JSON.stringify(title)}`,
+    `Use your order's id, or one of these: ${[...versions.keys()].join(", ")}.`,
+    "AMBIGUOUS",
+  );
+}

@@ -1,0 +1,152 @@
+/** The owner's workflows for a stored file: access (F-6), the fee (F-7), rekeying (F-8) and removal. */
+import { type Amount, equalBytes, type Id, idToText } from "@touchmark/core";
+import {
+  attachments,
+  type FileRecord,
+  type FileRequest,
+  fileGrants,
+  fileRequests,
+} from "@touchmark/state";
+import { InputError } from "../errors.ts";
+import { formatSize } from "../file-text.ts";
+import { op } from "../transaction.ts";
+import type { WorkflowClient } from "./client.ts";
+import { currentCustodians, shareKey } from "./custodians.ts";
+import { liveFile, verifyKey } from "./fetch-file.ts";
+import { type FileRef, linkedRecords, fileOwnerOf } from "./file-access.ts";
+import { recoverKey, requestKey } from "./file-key.ts";
+import { shortId } from "./ids.ts";
+import { participantName } from "./names.ts";
+import { grantAccess } from "./store-file.ts";
+
+interface AboutFile {
+  readonly file: Id<"file">;
+}
+
+async function ownFile(client: WorkflowClient, id: Id<"file">): Promise<FileRef> {
+  const file = await liveFile(client, id);
+  const owner = await fileOwnerOf(client, file.record);
+  if (equalBytes(owner, await client.me())) return file;
+  const message = `${shortId("file", id)} belongs to ${await participantName(client, owner)}`;
+  throw new InputError(message, "Only a file's owner can do this. Choose its key with --as.", "NOT_YOURS");
+}
+
+async function ownEncryptedFile(client: WorkflowClient, id: Id<"file">): Promise<FileRef> {
+  const file = await ownFile(client, id);
+  if (file.record.plainDigest !== undefined) return file;
+  throw new InputError(
+    `${shortId("file", id)} is public, so access to it cannot be controlled`,
+    "Store an encrypted copy with `touchmark file put PATH`.",
+    "NOT_ENCRYPTED",
+  );
+}
+
+/** A fee and a restriction apply only to licence holders, and only an attached file has any. */
+async function requireLicensable(client: WorkflowClient, id: Id<"file">): Promise<void> {
+  if ((await ownEncryptedFile(client, id)).record.attachedTo !== undefined) return;
+  throw new InputError(
+    `${shortId("file", id)} does not belong to a design or kit, so nobody reads it under a licence`,
+    "Publish it with `touchmark design publish`, or choose its readers with `touchmark file grant`.",
+  );
+}
+
+export async function grantFile(
+  client: WorkflowClient,
+  input: AboutFile & { readonly readers: readonly Id<"acct">[] },
+): Promise<void> {
+  await ownEncryptedFile(client, input.file);
+  await client.run("file.grant", input, (run) => grantAccess(client, run, input.file, input.readers));
+}
+
+export async function revokeFileGrant(
+  client: WorkflowClient,
+  { file, grantee }: AboutFile & { readonly grantee: Id<"acct"> },
+): Promise<void> {
+  await client.submit("file.revoke", { file, grantee }, async () => {
+    await ownFile(client, file);
+    if ((await client.get(fileGrants, { file, grantee })) !== undefined) return op("file.revoke", { file, grantee });
+    throw new InputError(
+      `${await participantName(client, grantee)} has no grant for ${shortId("file", file)}`,
+      "To end the access of a licence holder, run `touchmark licence revoke`.",
+      "NOT_FOUND",
+    );
+  });
+}
+
+/** An undefined restriction lifts the current one. */
+export async function restrictFile(
+  client: WorkflowClient,
+  input: AboutFile & Pick<FileRecord, "restriction">,
+): Promise<void> {
+  await client.submit("file.restrict", input, async () => {
+    await requireLicensable(client, input.file);
+    return op("file.restrict", input);
+  });
+}
+
+/** An amount of zero removes the fee. */
+export async function setFileFee(
+  client: WorkflowClient,
+  { file, ...fee }: AboutFile & { readonly amount: Amount; readonly currency: string },
+): Promise<void> {
+  await client.submit("file.setFee", { file, fee }, async () => {
+    await requireLicensable(client, file);
+    return op("file.setFee", { file, fee: fee.amount === 0 ? undefined : fee });
+  });
+}
+
+export interface RekeyResult {
+  readonly threshold: number;
+  readonly custodians: readonly Id<"acct">[];
+}
+
+/**
+ * N-199: recovers the file's key and shares it among the current validators. The shares stay bound to the
+ * registrant, so the buyer of a design can rekey a file that the seller registered.
+ */
+export async function rekeyFile(client: WorkflowClient, { file: id }: AboutFile): Promise<RekeyResult> {
+  const file = await ownEncryptedFile(client, id);
+  const custodians = await currentCustodians(client);
+  await client.run("file.rekey", id, (run) =>
+    run.submit("rekey", async () => {
+      const key = await recoverKey(client, file, await requestKey(client, run, file, {}));
+      // The new shares replace the only record of the key, so a wrong key would lose the file.
+      await verifyKey(client, file, key);
+      const binding = { chainId: client.chainId, registrant: file.record.registrant, digest: file.record.digest };
+      return op("file.rekey", { file: id, ...(await shareKey(key, binding, custodians)) });
+    }),
+  );
+  return { threshold: custodians.threshold, custodians: custodians.members.map((it) => it.custodian) };
+}
+
+export async function removeFile(client: WorkflowClient, { file }: AboutFile): Promise<void> {
+  await client.submit("file.remove", file, async () => {
+    const { attachedTo, mediaType, size } = (await ownFile(client, file)).record;
+    const attached = attachedTo && (await client.get(attachments, attachedTo));
+    if (attached?.some((it) => equalBytes(it.file, file)) === true)
+      throw new InputError(
+        `${shortId("file", file)} belongs to a published ${attachedTo?.kind}, so it cannot be removed`,
+        "Licence holders and arbiters may still need it. To stop new orders, retire the design or kit.",
+        "FILE_IN_USE",
+      );
+    await client.confirm({
+      title: `Remove ${shortId("file", file)}`,
+      lines: [{ label: mediaType, value: formatSize(size) }],
+      notes: ["Every node deletes its copy. This cannot be undone."],
+    });
+    return op("file.remove", { file });
+  });
+}
+
+export interface LoggedRequest {
+  readonly id: Id<"freq">;
+  readonly record: FileRequest;
+}
+
+/** F-5: the requests for a file that the caller may see, oldest first. Each is proven, but a node can omit some. */
+export async function fileAccessLog(client: WorkflowClient, { file }: AboutFile): Promise<readonly LoggedRequest[]> {
+  const log: LoggedRequest[] = [];
+  for await (const it of linkedRecords(client, fileRequests, idToText("file", file), (request) => equalBytes(request.file, file)))
+    log.push(it);
+  return log.sort((a, b) => Number(a.record.at - b.record.at));
+}

@@ -1,0 +1,22 @@
+import { bytesToKey } from "@touchmark/core";
+import { type StateView, viewOf } from "@touchmark/state";
+import type { WorkflowClient } from "./client.ts";
+
+/**
+ * Runs one of the ledger's own synchronous functions on proven entries. `read` must have no side effects: it is
+ * repeated after each entry that it needs has been fetched.
+ */
+export async function withProvenState<T>(client: WorkflowClient, read: (state: StateView) => T): Promise<T> {
+  const entries = new Map<string, Uint8Array | undefined>();
+  for (;;) {
+    const missing: Uint8Array[] = [];
+    const get = (key: Uint8Array) => {
+      if (!entries.has(bytesToKey(key))) missing.push(key.slice());
+      return entries.get(bytesToKey(key));
+    };
+    const result = read(viewOf({ get }));
+    const [first] = missing;
+    if (first === undefined) return result;
+    entries.set(bytesToKey(first), await client.getEntry(first));
+  }
+}

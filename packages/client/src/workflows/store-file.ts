@@ -1,0 +1,204 @@
+/** N-197: registers a file, encrypted unless it is public, and uploads it. */
+import { bytesToHex, bytesToKey, createSha256, type Digest, equalBytes, type Id } from "@touchmark/core";
+import {
+  FILE_BYTES_MAX,
+  FILE_CHARGE_BYTES_MIN,
+  type FileRecord,
+  files,
+  type Op,
+  storageUsage,
+} from "@touchmark/state";
+import { encryptStream } from "../custody/age.ts";
+import { newEncryptionKeyPair } from "../custody/encryption-keys.ts";
+import { InputError } from "../errors.ts";
+import { formatSize, mediaTypeOf } from "../file-text.ts";
+import { op } from "../transaction.ts";
+import { waitForCopies } from "../transfer/copies.ts";
+import { digestOfSource, type FileSource } from "../transfer/file-source.ts";
+import { uploadFile } from "../transfer/upload.ts";
+import { batchesOf } from "./batches.ts";
+import type { WorkflowClient } from "./client.ts";
+import { currentCustodians, shareKey } from "./custodians.ts";
+import { shortId } from "./ids.ts";
+import type { Run } from "./run.ts";
+
+export interface FileInput {
+  readonly source: FileSource;
+  /** Used in messages and to infer the media type. It is not stored. */
+  readonly name: string;
+  readonly mediaType?: string | undefined;
+  /** The SHA-256 of `source`, if the caller has already computed it. */
+  readonly digest?: Digest | undefined;
+}
+
+export interface StoreFileInput extends FileInput {
+  /** Stores the file unencrypted. */
+  readonly isPublic?: boolean | undefined;
+  /** The participants that are granted access to an encrypted file. */
+  readonly readers?: readonly Id<"acct">[] | undefined;
+}
+
+export interface StoreFileResult {
+  readonly id: Id<"file">;
+  /** The digest and size of the plaintext. */
+  readonly digest: Digest;
+  readonly size: number;
+}
+
+interface Upload extends StoreFileInput {
+  readonly digest: Digest;
+  readonly mediaType: string;
+}
+
+const MIB = 1024 * 1024;
+
+/** Resolves once f + 1 validators hold the file. With `run`, the steps become part of that workflow. */
+export async function storeFile(
+  client: WorkflowClient,
+  input: StoreFileInput,
+  run?: Run,
+): Promise<StoreFileResult> {
+  const { source, name, isPublic = false, readers = [], mediaType = mediaTypeOf(name) } = input;
+  checkSize(name, source.size);
+  client.progress({ message: `Reading ${name}` });
+  const digest = input.digest ?? (await digestOfSource(source));
+  const upload = { ...input, digest, mediaType };
+  const step = `store ${bytesToHex(digest)} ${mediaType} ${isPublic}`;
+  const store = async (within: Run) => {
+    const { id, record } = await registerOnce(client, within, step, upload);
+    await transfer(client, id, record, upload);
+    if (!isPublic) await grantAccess(client, within, id, readers);
+    return { id, digest, size: source.size };
+  };
+  return await (run === undefined ? client.run("file.store", { step, readers }, store) : store(run));
+}
+
+function checkSize(name: string, size: number): void {
+  if (size === 0) throw new InputError(`${name} is empty`, "Check that it is the right file.");
+  if (size > FILE_BYTES_MAX)
+    throw new InputError(
+      `${name} needs ${formatSize(size)} of storage, which is above the limit of ${formatSize(FILE_BYTES_MAX)}`,
+      "Compress or split the file. Encryption adds 0.03% to its size.",
+    );
+}
+
+async function checkQuota(client: WorkflowClient, name: string, size: number): Promise<void> {
+  const used = (await client.get(storageUsage, await client.me())) ?? 0;
+  const left = (await client.parameter("storageQuotaMiB")) * MIB - used;
+  const needed = Math.max(size, FILE_CHARGE_BYTES_MIN);
+  if (needed <= left) return;
+  throw new InputError(
+    `${name} needs ${formatSize(needed)} of storage quota, but you have ${formatSize(Math.max(0, left))} left`,
+    "Find files that you no longer need with `touchmark file list`, and run `touchmark file remove FILE`.",
+    "STORAGE_QUOTA",
+  );
+}
+
+function spoolName(ciphertext: Digest): string {
+  return `upload-${bytesToHex(ciphertext)}`;
+}
+
+/** Registers the file again only if the user has removed the record of an earlier attempt. */
+async function registerOnce(client: WorkflowClient, run: Run, step: string, upload: Upload) {
+  for (let attempt = 0; ; attempt++) {
+    const receipt = await run.submit(`${step} ${attempt}`, () => registration(client, upload));
+    const id = receipt.id("file", "file.registered", "file");
+    const record = await client.require(files, id);
+    if (record.status === "LIVE") return { id, record };
+  }
+}
+
+/** The file's key is not saved: once this operation is signed, the shares in it hold the key. */
+async function registration(client: WorkflowClient, upload: Upload): Promise<Op> {
+  const { name, source, mediaType, digest: plainDigest } = upload;
+  await checkQuota(client, name, source.size);
+  if (upload.isPublic === true)
+    return op("file.register", { size: source.size, mediaType, digest: plainDigest, encryption: undefined });
+  const custodians = await currentCustodians(client);
+  const key = newEncryptionKeyPair();
+  const { digest, size } = await encryptToSpool(client, upload, key.publicKey);
+  const binding = { chainId: client.chainId, registrant: await client.me(), digest };
+  const encryption = { plainDigest, ...(await shareKey(key, binding, custodians)) };
+  return op("file.register", { size, mediaType, digest, encryption });
+}
+
+/** Encryption is randomised, so an upload can only resume from a saved copy of the ciphertext. */
+async function encryptToSpool(client: WorkflowClient, upload: Upload, publicKey: Uint8Array) {
+  const { name, source } = upload;
+  const [plain, encrypted] = [createSha256(), createSha256()];
+  let size = 0;
+  const hashPlaintext = new TransformStream<Uint8Array, Uint8Array>({
+    transform(chunk, controller) {
+      plain.update(chunk);
+      controller.enqueue(chunk);
+    },
+  });
+  async function* ciphertext(): AsyncGenerator<Uint8Array> {
+    const plaintext = source.stream(0).pipeThrough(hashPlaintext);
+    for await (const chunk of await encryptStream(plaintext, publicKey)) {
+      client.checkAborted();
+      encrypted.update(chunk);
+      size += chunk.length;
+      client.progress({ message: `Encrypting ${name}`, done: size, total: source.size });
+      yield chunk;
+    }
+  }
+  const temporary = `encrypting-${bytesToHex(publicKey)}`;
+  try {
+    await client.spool.append(temporary, ciphertext());
+    checkSize(name, size);
+    if (!equalBytes(plain.digest(), upload.digest))
+      throw new InputError(`${name} changed while it was being read`, "Wait until it is saved, then repeat.");
+    const digest = encrypted.digest();
+    await client.spool.rename(temporary, spoolName(digest));
+    return { digest, size };
+  } finally {
+    await client.spool.remove(temporary);
+  }
+}
+
+async function transfer(client: WorkflowClient, id: Id<"file">, record: FileRecord, upload: Upload) {
+  const { api, chainId, signal, spool } = client;
+  const { digest, size } = record;
+  const { name } = upload;
+  const file = { id, digest, size };
+  const source = record.plainDigest === undefined ? upload.source : await spool.read(spoolName(digest));
+  const onProgress = (done: number) => client.progress({ message: `Uploading ${name}`, done, total: size });
+  const options = { chainId, signer: await client.signer(), signal, onProgress };
+  await uploadFile(api, file, source ?? lostSource(id, size, name), options);
+  await waitForCopies(api, file, {
+    signal,
+    onProgress: ({ copies, required }) =>
+      client.progress({ message: `Replicating ${name}`, done: copies, total: required }),
+  });
+  await spool.remove(spoolName(digest));
+}
+
+/** A resumed run has no ciphertext after a finished upload. The source is read only if the node lacks bytes. */
+function lostSource(id: Id<"file">, size: number, name: string): FileSource {
+  return {
+    size,
+    stream() {
+      throw new InputError(
+        `the upload of ${name} cannot resume, because its encrypted copy was deleted`,
+        `Run \`touchmark file remove ${shortId("file", id)}\`, then repeat this command.`,
+        "UPLOAD_LOST",
+      );
+    },
+  };
+}
+
+/** F-6: lets participants read an encrypted file, as steps of `run`. The owner and duplicates are skipped. */
+export async function grantAccess(
+  client: WorkflowClient,
+  run: Run,
+  file: Id<"file">,
+  readers: readonly Id<"acct">[],
+): Promise<void> {
+  const me = await client.me();
+  const others = new Map(readers.filter((it) => !equalBytes(it, me)).map((it) => [bytesToKey(it), it]));
+  for (const batch of batchesOf([...others.values()]))
+    await run.submit(`grant ${[file, ...batch].map(bytesToHex).join()}`, () =>
+      batch.map((grantee) => op("file.grant", { file, grantee })),
+    );
+}

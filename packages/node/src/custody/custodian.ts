@@ -1,0 +1,54 @@
+/** N-193: releases this node's share of a file's key for a request that the ledger accepted. */
+import { decryptShare, type EncryptionKeyPair, respondWith, type ShareResponse } from "@touchmark/client";
+import { bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
+import { fileCustody, fileRequests, files, type StateView } from "@touchmark/state";
+
+export interface CustodianOptions {
+  readonly chainId: string;
+  /** All keys that this node has had, because a share stays encrypted to the key of its time. */
+  readonly keys: readonly EncryptionKeyPair[];
+  /** The latest executed state, which may not be final yet. */
+  readonly state: StateView;
+  /** Resolves to true once everything that `state` shows now is final, or to false after a timeout. */
+  whenFinal(): Promise<boolean>;
+  /** The later of the consensus time and this host's clock. A lagging node's consensus time is in the past. */
+  now(): Nanos;
+}
+
+/** Repeating a request is free, so responses are cached. A new one costs the requester a transaction. */
+const CACHED_RESPONSES_MAX = 4_096;
+
+export class Custodian {
+  private readonly options: CustodianOptions;
+  private readonly responses = new Map<string, Promise<ShareResponse | undefined>>();
+
+  constructor(options: CustodianOptions) {
+    this.options = options;
+  }
+
+  /** Undefined if the request is unknown, not final or expired, or this node lacks the custodian's key. */
+  async respond(id: Id<"freq">, custodian: Id<"acct">): Promise<ShareResponse | undefined> {
+    const { chainId, keys, state, whenFinal, now } = this.options;
+    const request = state.get(fileRequests, id);
+    if (request === undefined) return undefined;
+    const file = state.get(files, request.file);
+    const custody = state.get(fileCustody, request.file);
+    const share = custody?.shares.find((it) => equalBytes(it.custodian, custodian));
+    const key = share && keys.find((it) => equalBytes(it.publicKey, share.key));
+    if (file === undefined || share === undefined || key === undefined) return undefined;
+    if (!(await whenFinal()) || now() > request.until) return undefined;
+    const binding = { chainId, registrant: file.registrant, digest: file.digest };
+    const release = { binding, share, recipient: request.recipient };
+    return await this.cached([id, share.key, share.digest, share.encrypted].map(bytesToKey).join(), async () =>
+      respondWith(key, release, await decryptShare(key, binding, share)),
+    );
+  }
+
+  private cached(name: string, make: () => Promise<ShareResponse | undefined>) {
+    const response = this.responses.get(name) ?? make();
+    this.responses.set(name, response);
+    const oldest = this.responses.size > CACHED_RESPONSES_MAX ? this.responses.keys().next().value : undefined;
+    if (oldest !== undefined) this.responses.delete(oldest);
+    return response;
+  }
+}
