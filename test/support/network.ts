@@ -2,8 +2,8 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type BuiltGenesis, buildGenesis, ledgerSecretToText, newLedgerSecret } from "@touchmark/client";
-import { readKeyFile, writeKeyFile } from "@touchmark/client/native";
+import { type BuiltGenesis, buildGenesis, type EncryptionKeyPair, encryptionKeyPairOf, ledgerSecretToText, newLedgerSecret } from "@touchmark/client";
+import { addEncryptionKey, encryptionKeyPathOf, readKeyFile, writeKeyFile } from "@touchmark/client/native";
 import { isValidatorKey, type ValidatorKey } from "@touchmark/consensus";
 import {
   bytesToHex,
@@ -24,6 +24,11 @@ const HEALTHY_WITHIN_MS = 240_000;
 
 function keyOf(seed: number): SecretKey {
   return secretKeyFromSeed("ed25519", new Uint8Array(32).fill(seed));
+}
+
+/** The encryption key that the genesis names for a validator. */
+export function custodianKeyOf(i: number): EncryptionKeyPair {
+  return encryptionKeyPairOf(new Uint8Array(32).fill(200 + i));
 }
 
 export interface StartOptions {
@@ -97,6 +102,7 @@ export class TestNetwork {
       validators: keys.map((key, i) => ({
         signer: nativeSigner(key),
         participant: must(registrars[i], "node"),
+        encryptionKey: custodianKeyOf(i).publicKey,
       })),
       currencies: [{ code: "EUR", decimals: 2, issuer, attestor }],
       fund,
@@ -134,6 +140,8 @@ export class TestNetwork {
     const keyFile = join(this.directory, `key-${i}.json`);
     rmSync(keyFile, { force: true });
     await writeKeyFile(keyFile, node.key, undefined);
+    rmSync(encryptionKeyPathOf(keyFile), { force: true });
+    await addEncryptionKey(encryptionKeyPathOf(keyFile), custodianKeyOf(i));
     const flags = this.homeFlags(node, { peers, peerPortOffset });
     await this.run("init", "--home", node.home, ...flags, "--validator-key", keyFile);
   }

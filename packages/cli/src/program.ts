@@ -4,6 +4,7 @@ import { addAdminCommands } from "./commands/admin.ts";
 import { addAuthCommands, addSignInFlag } from "./commands/auth.ts";
 import { addChipCommands } from "./commands/chip.ts";
 import { addCompletionCommand } from "./commands/completion.ts";
+import { addCustodianCommands } from "./commands/custodian.ts";
 import { addDevnetCommand } from "./commands/devnet.ts";
 import { addGenesisCommands } from "./commands/genesis.ts";
 import { addKeyCommands } from "./commands/key.ts";
@@ -80,6 +81,7 @@ export function createProgram(argv: readonly string[], io: Io, { err, setExit }:
   addReadCommands(program, sessionOf);
   addAuditCommand(program, sessionOf, setExit);
   addValidatorCommands(program, sessionOf);
+  addCustodianCommands(program, sessionOf);
   addAccountCommands(program, sessionOf);
   addUnitCommands(program, sessionOf);
   program.commandsGroup("Additional commands:");

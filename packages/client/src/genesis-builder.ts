@@ -33,7 +33,11 @@ export interface GenesisPlan {
   readonly time: Nanos;
   /** Each is registered as a separate legal entity. */
   readonly participants: readonly PlannedParticipant[];
-  readonly validators: readonly { readonly signer: Signer; readonly participant: Signer }[];
+  readonly validators: readonly {
+ readonly signer: Signer;
+ readonly participant: Signer;
+ /** F-4: without one, the node registers its key when it starts. */
+ readonly encryptionKey?: Uint8Array }[];
   readonly currencies: readonly {
     readonly code: string;
     readonly decimals: number;
@@ -74,7 +78,7 @@ export function buildGenesis(plan: GenesisPlan): BuiltGenesis {
     validators: plan.validators.map((it) => ({
       key: it.signer.publicKey,
       participant: it.participant.publicKey,
-      encryptionKey: undefined,
+      encryptionKey: it.encryptionKey,
     })),
     currencies: plan.currencies.map(({ code, decimals, issuer, attestor }) => ({
       code,

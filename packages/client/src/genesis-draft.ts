@@ -198,12 +198,12 @@ export class GenesisDraft {
     };
   }
 
-  putValidator(validatorKey: Uint8Array, participant: Uint8Array): void {
+  putValidator(validatorKey: Uint8Array, participant: Uint8Array, encryptionKey?: Uint8Array): void {
     if (!this.body.participants.some((it) => equalBytes(it.key, participant)))
       throw invalid("add the participant before adding its validator");
     this.body = {
       ...this.body,
-      validators: upsert(this.body.validators, { key: validatorKey, participant, encryptionKey: undefined }),
+      validators: upsert(this.body.validators, { key: validatorKey, participant, encryptionKey }),
     };
   }
 

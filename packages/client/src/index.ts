@@ -76,6 +76,7 @@ export {
   publicUnits,
   ROLES,
   type Role,
+  standards,
   storageUsage,
   storeKey,
   units,

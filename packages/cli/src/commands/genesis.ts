@@ -185,7 +185,10 @@ function addValidator(genesis: Command, sessionOf: SessionOf): void {
       const session = sessionOf(self);
       const draft = await readDraft(session, file);
       const { key, localName } = await resolveKey(session, options.key);
-      draft.putValidator(key, (await resolveKey(session, options.participant)).key);
+      const participant = await resolveKey(session, options.participant);
+      // N-191: `init` copies this key with the validator key. Any other node registers its key when it starts.
+      const encryption = localName === undefined ? undefined : await session.keys.encryptionKey(localName);
+      draft.putValidator(key, participant.key, encryption?.publicKey);
       await signAndSave(session, file, draft, [localName]);
     });
   withExample(command, "genesis add-validator genesis.json --key acme-validator --participant acme");

@@ -97,6 +97,12 @@ export class Task {
     return this.session.out;
   }
 
+  /** Whether --as, the environment or the only key in the key store selects a key. */
+  get hasKey(): boolean {
+    const { io, keys } = this.session;
+    return (this.flags.as ?? io.env["TOUCHMARK_AS"]) !== undefined || keys.names().length === 1;
+  }
+
   /** Finds a participant by the name of a local key, its name on the ledger, its id or an id prefix. */
   participant(text: string): Promise<Id<"acct">> {
     return resolveParticipant(this.client, text);

@@ -8,12 +8,13 @@ import {
   idToText,
   ledgerSecretToText,
   Nanos,
+  newEncryptionKeyPair,
   newKey,
   newLedgerSecret,
   type SecretKey,
   signerOf,
 } from "@touchmark/client";
-import { createDirectory, writeKeyFile } from "@touchmark/client/native";
+import { addEncryptionKey, createDirectory, encryptionKeyPathOf, writeKeyFile } from "@touchmark/client/native";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { type Io, nodeEnv } from "../common/io.ts";
 import { DEVNET_FILE } from "../common/key-store.ts";
@@ -158,11 +159,14 @@ async function createDevnet(
     roles: [],
     secret: newKey(),
     validator: newKey(),
+    encryption: newEncryptionKeyPair(),
   }));
   for (const { name, secret } of [...people, ...nodes])
     await writePlain(join(directory, "keys", name), secret);
-  for (const [index, { validator }] of nodes.entries())
+  for (const [index, { validator, encryption }] of nodes.entries()) {
     await writePlain(join(directory, "validators", `${index}`), validator);
+    await addEncryptionKey(encryptionKeyPathOf(join(directory, "validators", `${index}.json`)), encryption);
+  }
 
   const all = [...people, ...nodes].map(({ name, roles, secret }) => ({
     name,
@@ -182,7 +186,8 @@ async function createDevnet(
     // V-3: the first block is then due at once. Nothing can be proven before it.
     time: Nanos.of(BigInt(Date.now() - IDLE_INTERVAL_MS) * 1_000_000n),
     participants: all,
-    validators: nodes.map(({ name, validator }) => ({
+    validators: nodes.map(({ name, validator, encryption }) => ({
+      encryptionKey: encryption.publicKey,
       signer: signerOf(validator),
       participant: signerNamed(name),
     })),

@@ -1,9 +1,15 @@
 import type { Command } from "commander";
 import type { SessionOf } from "../common/session.ts";
+import { addFileTasks } from "./file.ts";
+import { addFileAccessTasks } from "./file-access.ts";
+import { addFileShowTasks } from "./file-show.ts";
 
 /** Each function adds task commands to the program, or to one of its nouns. */
 const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
   // Designs and files
+  addFileTasks,
+  addFileShowTasks,
+  addFileAccessTasks,
   // Trade
   // Production
   // Participants and governance

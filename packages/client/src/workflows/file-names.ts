@@ -10,6 +10,7 @@ import {
   orders,
 } from "@touchmark/state";
 import { InputError } from "../errors.ts";
+import { extensionOf } from "../file-text.ts";
 import type { WorkflowClient } from "./client.ts";
 import { isUsableLicence } from "./file-access.ts";
 import { shortId } from "./ids.ts";
@@ -61,4 +62,10 @@ async function licensedVersion(client: WorkflowClient, title: string, licensee: 
     `Use your order's id, or one of these: ${[...versions.keys()].join(", ")}.`,
     "AMBIGUOUS",
   );
+}
+
+/** A name under which to save a file in the current directory. */
+export async function defaultFileName(client: WorkflowClient, id: Id<"file">): Promise<string> {
+  const record = await client.require(files, id);
+  return `${shortId("file", id)}.${extensionOf(record.mediaType)}`;
 }

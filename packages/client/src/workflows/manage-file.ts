@@ -4,10 +4,12 @@ import {
   attachments,
   type FileRecord,
   type FileRequest,
+  fileGrantees,
   fileGrants,
+  hasFileGrant,
   fileRequests,
 } from "@touchmark/state";
-import { InputError } from "../errors.ts";
+import { ApiError, InputError } from "../errors.ts";
 import { formatSize } from "../file-text.ts";
 import { op } from "../transaction.ts";
 import type { WorkflowClient } from "./client.ts";
@@ -17,6 +19,7 @@ import { type FileRef, linkedRecords, fileOwnerOf } from "./file-access.ts";
 import { recoverKey, requestKey } from "./file-key.ts";
 import { shortId } from "./ids.ts";
 import { participantName } from "./names.ts";
+import { withProvenState } from "./proven-state.ts";
 import { grantAccess } from "./store-file.ts";
 
 interface AboutFile {
@@ -149,4 +152,18 @@ export async function fileAccessLog(client: WorkflowClient, { file }: AboutFile)
   for await (const it of linkedRecords(client, fileRequests, idToText("file", file), (request) => equalBytes(request.file, file)))
     log.push(it);
   return log.sort((a, b) => Number(a.record.at - b.record.at));
+}
+
+/** The participants with a valid grant. Undefined if the node shows them only to the owner. */
+export async function fileGrantsOf(
+  client: WorkflowClient,
+  { file }: AboutFile,
+): Promise<readonly Id<"acct">[] | undefined> {
+  try {
+    const listed = (await client.get(fileGrantees, file)) ?? [];
+    return await withProvenState(client, (state) => listed.filter((it) => hasFileGrant(state, file, it)));
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 403) return undefined;
+    throw error;
+  }
 }

@@ -11,5 +11,6 @@ type PeerRequestHandler = (
 ) => Promise<Uint8Array | undefined>;
 
 export const PEER_REQUESTS: Readonly<Record<ApiRequestName, PeerRequestHandler>> = {
+  share: ({ shares }, _, body) => shares.serve(body),
   file: () => Promise.resolve(undefined),
 };

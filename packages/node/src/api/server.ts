@@ -1,3 +1,4 @@
+import type { EncryptionKeyPair } from "@touchmark/client";
 import type { Hasher, Height } from "@touchmark/core";
 import type { SaltSource } from "@touchmark/state";
 import type { FastifyReply, FastifyRequest, HookHandlerDoneFunction } from "fastify";
@@ -23,6 +24,8 @@ export interface ApiSettings extends HttpSettings {
   readonly access: AccessMode;
   /** L-31: needed to derive salts. No response may contain the secret. */
   readonly ledger: Omit<SaltSource, "hasher">;
+  /** N-191: The keys with which this node acts as a custodian. */
+  readonly encryptionKeys?: readonly EncryptionKeyPair[];
   readonly limits?: ApiLimits;
   /** N-100: Reads per second for each client address. 0 disables rate limiting. */
   readonly readsPerSecond?: number;
@@ -69,7 +72,8 @@ export class ApiServer {
     this.finality = new FinalityTracker(chain, finalHeight);
     const feed = new EventFeed({ chain, finality: this.finality, limits, onFailure });
     const salts = { ...options.ledger, hasher };
-    this.service = new Service({ access, chain, link, finality: this.finality, feed, hasher, salts, limits });
+    const { encryptionKeys = [] } = options;
+    this.service = new Service({ encryptionKeys, access, chain, link, finality: this.finality, feed, hasher, salts, limits });
     const { metrics, finality } = this;
     this.responses = metrics.counter("api_responses_total", "API responses by HTTP status", ["status"]);
     this.duration = metrics.histogram(

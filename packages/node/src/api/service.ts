@@ -1,4 +1,4 @@
-import { type BatchItem, signedEnvelope, statusOfCode } from "@touchmark/client";
+import { type BatchItem, type EncryptionKeyPair, signedEnvelope, statusOfCode } from "@touchmark/client";
 import { bytesToKey, type Hasher, type Height, isRejection, Nanos, type Txid, toTxid } from "@touchmark/core";
 import {
   decodeTransaction,
@@ -7,11 +7,13 @@ import {
   type Transaction,
   validUntilOf,
 } from "@touchmark/state";
+import type { ShareRelay } from "../custody/share-relay.ts";
 import type { ChainReader, FoundTransaction } from "../execution/chain-reader.ts";
 import type { SubmitResult } from "../mempool/ports.ts";
 import { Authenticator } from "./authenticator.ts";
 import { BatchShedder } from "./batch-shedder.ts";
 import type { AccessMode, Caller } from "./caller.ts";
+import { createShareRelay } from "./custody.ts";
 import type { EventFeed } from "./event-feed.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
 import type { ApiLimits } from "./limits.ts";
@@ -28,6 +30,7 @@ export interface ServiceOptions {
   readonly hasher: Hasher;
   readonly salts: SaltSource;
   readonly limits: ApiLimits;
+  readonly encryptionKeys: readonly EncryptionKeyPair[];
 }
 
 type WaitMode = "received" | "final";
@@ -52,11 +55,12 @@ export class Service {
   readonly feed: EventFeed;
   readonly limits: ApiLimits;
   readonly salts: SaltSource;
+  readonly shares: ShareRelay;
   private readonly hasher: Hasher;
   private readonly shedder: BatchShedder;
   private readonly expired = new Set<string>();
 
-  constructor({ access, chain, link, finality, feed, hasher, salts, limits }: ServiceOptions) {
+  constructor({ access, chain, link, finality, feed, hasher, salts, limits, encryptionKeys }: ServiceOptions) {
     this.access = access;
     this.authenticator = new Authenticator(access, chain.view);
     this.chain = chain;
@@ -66,6 +70,7 @@ export class Service {
     this.hasher = hasher;
     this.salts = salts;
     this.limits = limits;
+    this.shares = createShareRelay({ chain, finality, link, chainId: salts.chainId, keys: encryptionKeys });
     this.shedder = new BatchShedder(limits.batchShedMs, () => performance.now());
   }
 

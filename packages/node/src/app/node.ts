@@ -352,7 +352,7 @@ export class TouchmarkNode {
   }
 
   private startApi(
-    { paths, config, genesis, secret, tls }: OpenedHome,
+    { paths, config, genesis, secret, tls, encryptionKeys }: OpenedHome,
     { mempool, submit }: Protocol,
     apiKeys: ApiKeyStore,
   ): Promise<ApiThread> {
@@ -366,6 +366,7 @@ export class TouchmarkNode {
       access: config["api.access"],
       apiKeys: apiKeys.digests,
       ledger: { chainId: genesis.chainId, secret },
+      encryptionKeys,
       readsPerSecond: config["api.reads-per-second"],
       tls,
       hosts: splitList(config["api.hosts"]),

@@ -11,6 +11,7 @@ import {
 } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
+import type { EncryptionKeyPair } from "@touchmark/client";
 import {
   addEncryptionKey,
   adminSocketPath,
@@ -218,6 +219,8 @@ export interface OpenedHome {
   /** Undefined if a remote signer holds the key (N-102). */
   readonly validatorKey: SecretKey | undefined;
   readonly nodeKey: SecretKey;
+  /** N-191: Oldest first. */
+  readonly encryptionKeys: readonly EncryptionKeyPair[];
   readonly tls: TlsFiles | undefined;
 }
 
@@ -243,5 +246,6 @@ export async function openHome(
   const nodeKey = await readKeyFile(paths.nodeKey, passphrase);
   const usesSigner = config["signer.socket"] !== "";
   const validatorKey = usesSigner ? undefined : await readKeyFile(paths.validatorKey, passphrase);
-  return { paths, config, genesis, secret, nodeKey, validatorKey, tls };
+  const encryptionKeys = await readEncryptionKeys(paths.encryptionKeys);
+  return { paths, config, genesis, secret, nodeKey, encryptionKeys, validatorKey, tls };
 }

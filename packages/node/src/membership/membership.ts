@@ -98,7 +98,8 @@ export class Membership {
     const cancelWarning = () => clearTimeout(this.slowCheckTimer);
     void this.check.passed.then(cancelWarning, cancelWarning);
     const signing = { chainId, hasher, signer, view, clock };
-    this.duties = new ValidatorDuties({ ...signing, isCaughtUp, submit, log });
+    const encryptionKey = home.encryptionKeys.at(-1)?.publicKey;
+    this.duties = new ValidatorDuties({ ...signing, encryptionKey, isCaughtUp, submit, log });
   }
 
   /** Publishes this node's addresses to its peers. Call once the transport is listening. */

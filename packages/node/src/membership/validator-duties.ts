@@ -6,11 +6,13 @@ import {
   encode,
   equalBytes,
   type Hasher,
+  type Id,
   type Nanos,
   SECOND,
   type Signer,
 } from "@touchmark/core";
 import {
+  encryptionKeys,
   envelopeSchema,
   joiningPeriod,
   type Op,
@@ -50,6 +52,8 @@ export interface ValidatorDutiesOptions {
   /** Signs with the validator key, which the ledger accepts for these operations. */
   readonly signer: Signer;
   readonly view: StateView;
+  /** The newest public encryption key in the node's home. */
+  readonly encryptionKey?: Uint8Array | undefined;
   readonly clock: Clock;
   /** Whether this node has reached the height that its peers report. */
   isCaughtUp(): boolean;
@@ -59,13 +63,14 @@ export interface ValidatorDutiesOptions {
 
 /**
  * The transactions that a node submits on its own with its validator key: the declaration that it is ready to
- * validate (E-2), and evidence of equivocation (S-5).
+ * validate (E-2), its encryption key (N-191), and evidence of equivocation (S-5).
  */
 export class ValidatorDuties {
   private readonly options: ValidatorDutiesOptions;
   private readonly timer: NodeJS.Timeout;
   private readonly pendingEvidence = new Map<string, PendingEvidence>();
   private nextReadyAt = 0n;
+  private nextKeyAt = 0n;
 
   constructor(options: ValidatorDutiesOptions) {
     this.options = options;
@@ -99,7 +104,17 @@ export class ValidatorDuties {
       this.nextReadyAt = now + RESUBMIT_AFTER;
       this.submitOperation("submitted validator.ready", { kind: "validator.ready", key: signer.publicKey });
     }
+    // An operator has one active validator, so two of its nodes never replace each other's key.
+    if (record.status === "ACTIVE") this.registerEncryptionKey(record.participant, now);
     for (const [name, pending] of this.pendingEvidence) this.submitEvidence(name, pending, now);
+  }
+
+  private registerEncryptionKey(operator: Id<"acct">, now: Nanos): void {
+    const { view, encryptionKey: key } = this.options;
+    const registered = view.get(encryptionKeys, operator);
+    if (key === undefined || now < this.nextKeyAt || (registered && equalBytes(registered, key))) return;
+    this.nextKeyAt = now + RESUBMIT_AFTER;
+    this.submitOperation("submitted this node's encryption key", { kind: "custodian.setKey", key });
   }
 
   private submitEvidence(name: string, pending: PendingEvidence, now: Nanos): void {

@@ -9,6 +9,7 @@ import { ENTITY_ROUTES } from "./entities.ts";
 import { EVENT_ROUTES } from "./events.ts";
 import { LEDGER_ROUTES } from "./ledger.ts";
 import { NODE_ROUTES } from "./node.ts";
+import { SHARE_ROUTES } from "./shares.ts";
 import { TRADE_ROUTES } from "./trade.ts";
 import { SUBMIT_ROUTES, TRANSACTION_ROUTES } from "./transactions.ts";
 
@@ -21,6 +22,7 @@ export const ROUTES: readonly Route[] = [
   ...LEDGER_ROUTES,
   ...ENTITY_ROUTES,
   ...TRADE_ROUTES,
+  ...SHARE_ROUTES,
   ...NODE_ROUTES,
   ...BLOCK_PROOF_ROUTES,
   ...EVENT_ROUTES,

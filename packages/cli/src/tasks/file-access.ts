@@ -1,0 +1,207 @@
+/** Commands with which an owner controls a file, and a licence holder or arbiter settles a challenge. */
+import {
+  bytesSource,
+  challengeFile,
+  type FileInput,
+  fileRequests,
+  grantFile,
+  type Id,
+  idToText,
+  participantName,
+  rekeyFile,
+  removeFile,
+  resolve,
+  resolveFile,
+  restrictFile,
+  revokeFileGrant,
+  ruleOnFile,
+  setFileFee,
+  shortId,
+  standards,
+} from "@touchmark/client";
+import type { Command } from "commander";
+import { usageError } from "../common/errors.ts";
+import { fileInput } from "../common/files.ts";
+import { subcommand } from "../common/flags.ts";
+import { formatTime } from "../common/output.ts";
+import type { SessionOf } from "../common/session.ts";
+import { defineTask, onWrite, type Task, type TaskHelp } from "../common/task.ts";
+
+export interface FileFlags {
+  readonly kit?: true;
+}
+
+/** Adds a command whose first argument is a file's id or a design's title. */
+export function defineFileTask(file: Command, usage: string, help: TaskHelp): Command {
+  return defineTask(file, usage, help).option("--kit", "Use the settings file of the design's kit");
+}
+
+export function findFile({ client }: Task, text: string, { kit }: FileFlags): Promise<Id<"file">> {
+  return resolveFile(client, { text, isKit: kit });
+}
+
+function finish(task: Task, file: Id<"file">, message: string): void {
+  task.done({ message, fields: { file: idToText("file", file) }, next: [`file show ${shortId("file", file)}`] });
+}
+
+function addGrants(parent: Command, sessionOf: SessionOf): void {
+  const grant = defineFileTask(parent, "grant <file> <participant...>", {
+    summary: "Let participants read your encrypted file",
+    details: "They need no licence and pay no fee.",
+    examples: ['file grant "Wheel hub" ivo --as ada'],
+  });
+  onWrite(grant, sessionOf, async (task, text: string, names: readonly string[], flags: FileFlags) => {
+    const file = await findFile(task, text, flags);
+    await grantFile(task.client, { file, readers: await Promise.all(names.map((it) => task.participant(it))) });
+    finish(task, file, `${names.join(", ")} can now read the file.`);
+  });
+  const revoke = defineFileTask(parent, "revoke <file> <participant>", {
+    summary: "End a participant's grant",
+    details: "The participant keeps any copy that it has already decrypted.",
+    examples: ['file revoke "Wheel hub" ivo --as ada'],
+  });
+  onWrite(revoke, sessionOf, async (task, text: string, name: string, flags: FileFlags) => {
+    const file = await findFile(task, text, flags);
+    await revokeFileGrant(task.client, { file, grantee: await task.participant(name) });
+    finish(task, file, `Revoked the grant of ${name}.`);
+  });
+}
+
+interface RestrictFlags extends FileFlags {
+  readonly makers?: string;
+  readonly machines?: string;
+  readonly none?: true;
+}
+
+function addRestrict(parent: Command, sessionOf: SessionOf): void {
+  const command = defineFileTask(parent, "restrict <file>", {
+    summary: "Require a certificate from licence holders",
+    examples: ['file restrict "Wheel hub" --makers DEV-1 --as ada', 'file restrict "Wheel hub" --none --as ada'],
+  })
+    .option("--makers <standard>", "Only makers that have a machine certified to this standard")
+    .option("--machines <standard>", "Only the certified machines themselves, with the key in their certificate")
+    .option("--none", "Lift the restriction");
+  onWrite(command, sessionOf, async (task, text: string, flags: RestrictFlags) => {
+    const { makers, machines, none } = flags;
+    if ([makers, machines, none].filter((it) => it !== undefined).length !== 1)
+      throw usageError("choose one restriction", "Pass --makers STANDARD, --machines STANDARD or --none.");
+    const file = await findFile(task, text, flags);
+    const code = makers ?? machines;
+    const standard = code === undefined ? undefined : await resolve(task.client, standards, code);
+    const kind = makers === undefined ? "machine" : "certificate";
+    await restrictFile(task.client, { file, restriction: standard && { kind, standard: standard.id } });
+    const who = makers === undefined ? "machines" : "makers with a machine";
+    const limited = `Licences now open the file only to ${who} certified to ${standard?.record.code}.`;
+    finish(task, file, standard === undefined ? "Every licence holder can now read the file." : limited);
+  });
+}
+
+function addFee(parent: Command, sessionOf: SessionOf): void {
+  const command = defineFileTask(parent, "fee <file> <amount>", {
+    summary: "Set the fee that a licence holder pays once to read the file",
+    details: "An amount of 0 removes the fee. You receive a fee when its challenge period ends.",
+    examples: ['file fee "Wheel hub" 5.00 --as ada'],
+  }).option("--currency <code>", "Currency of the fee (default: the network's only one)");
+  onWrite(command, sessionOf, async (task, text: string, price: string, flags: FileFlags & { readonly currency?: string }) => {
+    const file = await findFile(task, text, flags);
+    const { amount, currency } = await task.money(price, flags.currency);
+    await setFileFee(task.client, { file, amount, currency: currency.code });
+    const fee = await task.client.money(amount, currency.code);
+    finish(task, file, amount === 0 ? "Removed the access fee." : `The access fee is now ${fee}.`);
+  });
+}
+
+function addMaintenance(parent: Command, sessionOf: SessionOf): void {
+  const rekey = defineFileTask(parent, "rekey <file>", {
+    summary: "Share a file's key among the current validators",
+    details: "Run this after validators have left, while enough of the file's custodians remain.",
+    examples: ['file rekey "Wheel hub" --as ada'],
+  });
+  onWrite(rekey, sessionOf, async (task, text: string, flags: FileFlags) => {
+    const file = await findFile(task, text, flags);
+    const { threshold, custodians } = await rekeyFile(task.client, { file });
+    finish(task, file, `Shared the key again. Reading needs ${threshold} of ${custodians.length} custodians.`);
+  });
+  const remove = defineTask(parent, "remove <file>", {
+    summary: "Delete a file from every node, and free its storage quota",
+    examples: ["file remove file1… --as ada"],
+  });
+  onWrite(remove, sessionOf, async (task, text: string) => {
+    const file = await findFile(task, text, {});
+    await removeFile(task.client, { file });
+    task.done({ message: "Removed the file.", fields: { file: idToText("file", file) }, next: ["file list"] });
+  });
+}
+
+interface StatementFlags {
+  readonly reason?: string;
+  readonly report?: string;
+}
+
+function withStatement(command: Command): Command {
+  return command
+    .option("--reason <text>", "Your reasons, stored encrypted for the other parties")
+    .option("--report <path>", "A document to store instead of --reason");
+}
+
+async function statementOf({ reason, report }: StatementFlags): Promise<FileInput> {
+  if (report !== undefined && reason === undefined) return await fileInput(report);
+  if (report === undefined && reason !== undefined && reason !== "")
+    return { source: bytesSource(new TextEncoder().encode(`${reason}\n`)), name: "statement.txt" };
+  throw usageError("give your reasons", "Pass either --reason TEXT or --report PATH.");
+}
+
+function addChallenge(parent: Command, sessionOf: SessionOf): void {
+  const command = defineFileTask(parent, "challenge <file>", {
+    summary: "Ask an arbiter to confirm that a licensed file is unavailable or wrong",
+    details: "If the arbiter agrees, you get the access fee back and may leave your order without penalty.",
+    examples: ['file challenge "Wheel hub" --reason "It does not decrypt" --as mia'],
+  });
+  onWrite(withStatement(command), sessionOf, async (task, text: string, flags: FileFlags & StatementFlags) => {
+    const { client } = task;
+    const statement = await statementOf(flags);
+    const file = await resolveFile(client, { text, isKit: flags.kit, licensee: await client.me() });
+    const result = await challengeFile(client, { file, statement });
+    task.done({
+      message: `Challenged the file. ${await participantName(client, result.arbiter)} must rule by ${formatTime(`${result.until}`)}.`,
+      fields: {
+        request: idToText("freq", result.request),
+        arbiter: idToText("acct", result.arbiter),
+        statement: idToText("file", result.statement),
+      },
+      next: [`file log ${shortId("file", file)}`],
+    });
+  });
+}
+
+interface RuleFlags extends StatementFlags {
+  readonly uphold?: true;
+  readonly dismiss?: true;
+}
+
+function addRule(parent: Command, sessionOf: SessionOf): void {
+  const command = defineTask(parent, "rule <request>", {
+    summary: "Decide a challenge, as its arbiter",
+    details: "The command fetches the file, and shows you the result before you confirm.",
+    examples: ['file rule freq1… --dismiss --reason "The file decrypts" --as arbiter'],
+  })
+    .option("--uphold", "The file is unavailable or wrong: refund the fee")
+    .option("--dismiss", "The file is sound: pay the fee to its owner");
+  onWrite(withStatement(command), sessionOf, async (task, text: string, flags: RuleFlags) => {
+    if (flags.uphold === flags.dismiss) throw usageError("choose a ruling", "Pass either --uphold or --dismiss.");
+    const statement = await statementOf(flags);
+    const { id: request } = await resolve(task.client, fileRequests, text);
+    const isUpheld = flags.uphold === true;
+    const result = await ruleOnFile(task.client, { request, isUpheld, statement });
+    task.done({
+      message: `${isUpheld ? "Upheld" : "Dismissed"} the challenge.`,
+      fields: { request: idToText("freq", request), statement: idToText("file", result.statement) },
+      next: ["inbox"],
+    });
+  });
+}
+
+export function addFileAccessTasks(program: Command, sessionOf: SessionOf): void {
+  const file = subcommand(program, "file");
+  for (const add of [addGrants, addRestrict, addFee, addMaintenance, addChallenge, addRule]) add(file, sessionOf);
+}

@@ -1,0 +1,107 @@
+/** Commands that show a file and its access log. */
+import {
+  bytesToHex,
+  contentDigestOf,
+  type FileRecord,
+  fileAccessLog,
+  fileCustody,
+  fileGrantsOf,
+  fileOwnerOf,
+  files,
+  formatSize,
+  type Id,
+  idToText,
+  participantName,
+  shortId,
+  standards,
+  toJson,
+  type WorkflowClient,
+} from "@touchmark/client";
+import type { Command } from "commander";
+import { subcommand } from "../common/flags.ts";
+import type { SessionOf } from "../common/session.ts";
+import { onRead } from "../common/task.ts";
+import { defineFileTask, type FileFlags, findFile } from "./file-access.ts";
+
+async function namesOf(client: WorkflowClient, ids: readonly Id<"acct">[]): Promise<string> {
+  return (await Promise.all(ids.map((it) => participantName(client, it)))).join(", ");
+}
+
+async function restrictionText(client: WorkflowClient, { restriction }: FileRecord) {
+  if (restriction === undefined) return undefined;
+  const { code } = await client.require(standards, restriction.standard);
+  return `${restriction.kind === "machine" ? "machines" : "makers with a machine"} certified to ${code}`;
+}
+
+function addShow(parent: Command, sessionOf: SessionOf): void {
+  const command = defineFileTask(parent, "show <file>", {
+    summary: "Show a file's owner, readers, fee, custodians and copies",
+    examples: ['file show "Wheel hub" --as ada'],
+  });
+  onRead(command, sessionOf, async (task, text: string, flags: FileFlags) => {
+    const { client } = task;
+    const id = await findFile(task, text, flags);
+    const record = await client.require(files, id);
+    const { attachedTo, fee, status } = record;
+    const owner = await fileOwnerOf(client, record);
+    const custody = await client.get(fileCustody, id);
+    const custodians = custody?.shares.map((it) => it.custodian) ?? [];
+    const grantees = await fileGrantsOf(client, { file: id });
+    const stored = status === "LIVE" ? await client.api.fileCopies(id) : undefined;
+    if (task.session.isJson)
+      return task.out.record({
+        id: idToText("file", id),
+        record: toJson(files.value, record),
+        owner: idToText("acct", owner),
+        threshold: custody?.threshold,
+        custodians: custodians.map((it) => idToText("acct", it)),
+        grantees: grantees?.map((it) => idToText("acct", it)),
+        copies: stored?.copies,
+      });
+    task.out.record({
+      file: idToText("file", id),
+      status,
+      owner: await participantName(client, owner),
+      "belongs to": attachedTo && (attachedTo.kind === "kit" ? shortId("kit", attachedTo.id) : shortId("vers", attachedTo.id)),
+      contents: `${record.mediaType}, ${formatSize(record.size)}, ${record.plainDigest ? "encrypted" : "public"}`,
+      digest: bytesToHex(contentDigestOf(record)),
+      "access fee": fee && (await client.money(fee.amount, fee.currency)),
+      "restricted to": await restrictionText(client, record),
+      "granted to": grantees?.length ? await namesOf(client, grantees) : undefined,
+      custodians: custody && `any ${custody.threshold} of ${await namesOf(client, custodians)}`,
+      copies: stored && `${stored.copies} (not verified)`,
+    });
+    if (status === "LIVE") task.hint(`file get ${shortId("file", id)}`);
+  });
+}
+
+function addLog(parent: Command, sessionOf: SessionOf): void {
+  const command = defineFileTask(parent, "log <file>", {
+    summary: "List who has requested a file's key",
+    examples: ['file log "Wheel hub" --as ada'],
+  });
+  onRead(command, sessionOf, async (task, text: string, flags: FileFlags) => {
+    const { client } = task;
+    const log = await fileAccessLog(client, { file: await findFile(task, text, flags) });
+    const rows = await Promise.all(
+      log.map(async ({ id, record: { at, requester, machine, reason, fee, status } }) => ({
+        time: `${at}`,
+        requester: await participantName(client, requester),
+        account: idToText("acct", requester),
+        machine: machine && idToText("mach", machine),
+        reason: reason.kind,
+        fee: fee && (await client.money(fee.amount, fee.currency)),
+        status,
+        request: task.session.isJson ? idToText("freq", id) : shortId("freq", id),
+      })),
+    );
+    task.out.list(["time", "requester", "reason", "fee", "status", "request"], rows, "No requests.");
+    if (rows.length > 0) task.out.note("Each entry is verified. That the list is complete is the node's own report.");
+  });
+}
+
+export function addFileShowTasks(program: Command, sessionOf: SessionOf): void {
+  const file = subcommand(program, "file");
+  addShow(file, sessionOf);
+  addLog(file, sessionOf);
+}
