@@ -2,7 +2,14 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type BuiltGenesis, buildGenesis, type EncryptionKeyPair, encryptionKeyPairOf, ledgerSecretToText, newLedgerSecret } from "@touchmark/client";
+import {
+  type BuiltGenesis,
+  buildGenesis,
+  type EncryptionKeyPair,
+  encryptionKeyPairOf,
+  ledgerSecretToText,
+  newLedgerSecret,
+} from "@touchmark/client";
 import { addEncryptionKey, encryptionKeyPathOf, readKeyFile, writeKeyFile } from "@touchmark/client/native";
 import { isValidatorKey, type ValidatorKey } from "@touchmark/consensus";
 import {

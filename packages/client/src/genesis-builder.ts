@@ -34,10 +34,11 @@ export interface GenesisPlan {
   /** Each is registered as a separate legal entity. */
   readonly participants: readonly PlannedParticipant[];
   readonly validators: readonly {
- readonly signer: Signer;
- readonly participant: Signer;
- /** F-4: without one, the node registers its key when it starts. */
- readonly encryptionKey?: Uint8Array }[];
+    readonly signer: Signer;
+    readonly participant: Signer;
+    /** F-4: without one, the node registers its key when it starts. */
+    readonly encryptionKey?: Uint8Array;
+  }[];
   readonly currencies: readonly {
     readonly code: string;
     readonly decimals: number;

@@ -90,6 +90,7 @@ export * from "./catalogue/metadata.ts";
 export * from "./catalogue/read-model.ts";
 export * from "./custody/age.ts";
 export * from "./custody/encryption-keys.ts";
+export * from "./custody/share-schemas.ts";
 export * from "./custody/shares.ts";
 export {
   ApiError,
@@ -99,6 +100,7 @@ export {
 } from "./errors.ts";
 export { type FeedOptions, parseCursor, readEvents } from "./events.ts";
 export * from "./file-schemas.ts";
+export * from "./file-text.ts";
 export * from "./genesis-builder.ts";
 export * from "./genesis-draft.ts";
 export {
@@ -143,18 +145,16 @@ export * from "./transfer/file-source.ts";
 export type { StoredFile, TransferOptions } from "./transfer/transfer.ts";
 export * from "./transfer/upload.ts";
 export * from "./workflows/client.ts";
-export * from "./workflows/ids.ts";
-export * from "./workflows/names.ts";
-export * from "./workflows/receipt.ts";
-export type { BuildStep, Run, StepOptions } from "./workflows/run.ts";
-export * from "./workflows/seal-scans.ts";
-export { memoryStore, type WorkflowStore } from "./workflows/store.ts";
-export * from "./custody/share-schemas.ts";
-export * from "./file-text.ts";
 export { type FetchFileInput, type FetchFileResult, fetchFile } from "./workflows/fetch-file.ts";
 export { fileOwnerOf } from "./workflows/file-access.ts";
 export * from "./workflows/file-challenges.ts";
 export * from "./workflows/file-names.ts";
+export * from "./workflows/ids.ts";
 export * from "./workflows/manage-file.ts";
+export * from "./workflows/names.ts";
+export * from "./workflows/receipt.ts";
+export type { BuildStep, Run, StepOptions } from "./workflows/run.ts";
+export * from "./workflows/seal-scans.ts";
 export type { Spool } from "./workflows/spool.ts";
+export { memoryStore, type WorkflowStore } from "./workflows/store.ts";
 export * from "./workflows/store-file.ts";

@@ -1,6 +1,15 @@
 /** Reads input files and writes the CLI's own files durably. */
 
-import { accessSync, closeSync, constants, fsyncSync, openSync, readFileSync, renameSync, writeSync } from "node:fs";
+import {
+  accessSync,
+  closeSync,
+  constants,
+  fsyncSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  writeSync,
+} from "node:fs";
 import { basename, dirname } from "node:path";
 import type { FileInput, Json } from "@touchmark/client";
 import { createDirectory, pathSource } from "@touchmark/client/native";

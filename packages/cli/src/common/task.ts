@@ -1,4 +1,6 @@
 /** N-242: the shared behaviour of task commands, which parse their flags, call a workflow and print its result. */
+
+import { join } from "node:path";
 import {
   type Amount,
   type CurrencyFormat,
@@ -17,7 +19,6 @@ import {
   type WorkflowOptions,
 } from "@touchmark/client";
 import { directorySpool } from "@touchmark/client/native";
-import { join } from "node:path";
 import type { Command } from "commander";
 import { CliError, EXIT, usageError } from "./errors.ts";
 import { checkName, parseDuration, withExample } from "./flags.ts";

@@ -14,7 +14,12 @@ import {
   type SecretKey,
   signerOf,
 } from "@touchmark/client";
-import { addEncryptionKey, createDirectory, encryptionKeyPathOf, writeKeyFile } from "@touchmark/client/native";
+import {
+  addEncryptionKey,
+  createDirectory,
+  encryptionKeyPathOf,
+  writeKeyFile,
+} from "@touchmark/client/native";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { type Io, nodeEnv } from "../common/io.ts";
 import { DEVNET_FILE } from "../common/key-store.ts";

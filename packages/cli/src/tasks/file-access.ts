@@ -41,7 +41,11 @@ export function findFile({ client }: Task, text: string, { kit }: FileFlags): Pr
 }
 
 function finish(task: Task, file: Id<"file">, message: string): void {
-  task.done({ message, fields: { file: idToText("file", file) }, next: [`file show ${shortId("file", file)}`] });
+  task.done({
+    message,
+    fields: { file: idToText("file", file) },
+    next: [`file show ${shortId("file", file)}`],
+  });
 }
 
 function addGrants(parent: Command, sessionOf: SessionOf): void {
@@ -52,7 +56,10 @@ function addGrants(parent: Command, sessionOf: SessionOf): void {
   });
   onWrite(grant, sessionOf, async (task, text: string, names: readonly string[], flags: FileFlags) => {
     const file = await findFile(task, text, flags);
-    await grantFile(task.client, { file, readers: await Promise.all(names.map((it) => task.participant(it))) });
+    await grantFile(task.client, {
+      file,
+      readers: await Promise.all(names.map((it) => task.participant(it))),
+    });
     finish(task, file, `${names.join(", ")} can now read the file.`);
   });
   const revoke = defineFileTask(parent, "revoke <file> <participant>", {
@@ -76,10 +83,16 @@ interface RestrictFlags extends FileFlags {
 function addRestrict(parent: Command, sessionOf: SessionOf): void {
   const command = defineFileTask(parent, "restrict <file>", {
     summary: "Require a certificate from licence holders",
-    examples: ['file restrict "Wheel hub" --makers DEV-1 --as ada', 'file restrict "Wheel hub" --none --as ada'],
+    examples: [
+      'file restrict "Wheel hub" --makers DEV-1 --as ada',
+      'file restrict "Wheel hub" --none --as ada',
+    ],
   })
     .option("--makers <standard>", "Only makers that have a machine certified to this standard")
-    .option("--machines <standard>", "Only the certified machines themselves, with the key in their certificate")
+    .option(
+      "--machines <standard>",
+      "Only the certified machines themselves, with the key in their certificate",
+    )
     .option("--none", "Lift the restriction");
   onWrite(command, sessionOf, async (task, text: string, flags: RestrictFlags) => {
     const { makers, machines, none } = flags;
@@ -102,13 +115,17 @@ function addFee(parent: Command, sessionOf: SessionOf): void {
     details: "An amount of 0 removes the fee. You receive a fee when its challenge period ends.",
     examples: ['file fee "Wheel hub" 5.00 --as ada'],
   }).option("--currency <code>", "Currency of the fee (default: the network's only one)");
-  onWrite(command, sessionOf, async (task, text: string, price: string, flags: FileFlags & { readonly currency?: string }) => {
-    const file = await findFile(task, text, flags);
-    const { amount, currency } = await task.money(price, flags.currency);
-    await setFileFee(task.client, { file, amount, currency: currency.code });
-    const fee = await task.client.money(amount, currency.code);
-    finish(task, file, amount === 0 ? "Removed the access fee." : `The access fee is now ${fee}.`);
-  });
+  onWrite(
+    command,
+    sessionOf,
+    async (task, text: string, price: string, flags: FileFlags & { readonly currency?: string }) => {
+      const file = await findFile(task, text, flags);
+      const { amount, currency } = await task.money(price, flags.currency);
+      await setFileFee(task.client, { file, amount, currency: currency.code });
+      const fee = await task.client.money(amount, currency.code);
+      finish(task, file, amount === 0 ? "Removed the access fee." : `The access fee is now ${fee}.`);
+    },
+  );
 }
 
 function addMaintenance(parent: Command, sessionOf: SessionOf): void {
@@ -120,7 +137,11 @@ function addMaintenance(parent: Command, sessionOf: SessionOf): void {
   onWrite(rekey, sessionOf, async (task, text: string, flags: FileFlags) => {
     const file = await findFile(task, text, flags);
     const { threshold, custodians } = await rekeyFile(task.client, { file });
-    finish(task, file, `Shared the key again. Reading needs ${threshold} of ${custodians.length} custodians.`);
+    finish(
+      task,
+      file,
+      `Shared the key again. Reading needs ${threshold} of ${custodians.length} custodians.`,
+    );
   });
   const remove = defineTask(parent, "remove <file>", {
     summary: "Delete a file from every node, and free its storage quota",
@@ -129,7 +150,11 @@ function addMaintenance(parent: Command, sessionOf: SessionOf): void {
   onWrite(remove, sessionOf, async (task, text: string) => {
     const file = await findFile(task, text, {});
     await removeFile(task.client, { file });
-    task.done({ message: "Removed the file.", fields: { file: idToText("file", file) }, next: ["file list"] });
+    task.done({
+      message: "Removed the file.",
+      fields: { file: idToText("file", file) },
+      next: ["file list"],
+    });
   });
 }
 
@@ -157,21 +182,25 @@ function addChallenge(parent: Command, sessionOf: SessionOf): void {
     details: "If the arbiter agrees, you get the access fee back and may leave your order without penalty.",
     examples: ['file challenge "Wheel hub" --reason "It does not decrypt" --as mia'],
   });
-  onWrite(withStatement(command), sessionOf, async (task, text: string, flags: FileFlags & StatementFlags) => {
-    const { client } = task;
-    const statement = await statementOf(flags);
-    const file = await resolveFile(client, { text, isKit: flags.kit, licensee: await client.me() });
-    const result = await challengeFile(client, { file, statement });
-    task.done({
-      message: `Challenged the file. ${await participantName(client, result.arbiter)} must rule by ${formatTime(`${result.until}`)}.`,
-      fields: {
-        request: idToText("freq", result.request),
-        arbiter: idToText("acct", result.arbiter),
-        statement: idToText("file", result.statement),
-      },
-      next: [`file log ${shortId("file", file)}`],
-    });
-  });
+  onWrite(
+    withStatement(command),
+    sessionOf,
+    async (task, text: string, flags: FileFlags & StatementFlags) => {
+      const { client } = task;
+      const statement = await statementOf(flags);
+      const file = await resolveFile(client, { text, isKit: flags.kit, licensee: await client.me() });
+      const result = await challengeFile(client, { file, statement });
+      task.done({
+        message: `Challenged the file. ${await participantName(client, result.arbiter)} must rule by ${formatTime(`${result.until}`)}.`,
+        fields: {
+          request: idToText("freq", result.request),
+          arbiter: idToText("acct", result.arbiter),
+          statement: idToText("file", result.statement),
+        },
+        next: [`file log ${shortId("file", file)}`],
+      });
+    },
+  );
 }
 
 interface RuleFlags extends StatementFlags {
@@ -188,7 +217,8 @@ function addRule(parent: Command, sessionOf: SessionOf): void {
     .option("--uphold", "The file is unavailable or wrong: refund the fee")
     .option("--dismiss", "The file is sound: pay the fee to its owner");
   onWrite(withStatement(command), sessionOf, async (task, text: string, flags: RuleFlags) => {
-    if (flags.uphold === flags.dismiss) throw usageError("choose a ruling", "Pass either --uphold or --dismiss.");
+    if (flags.uphold === flags.dismiss)
+      throw usageError("choose a ruling", "Pass either --uphold or --dismiss.");
     const statement = await statementOf(flags);
     const { id: request } = await resolve(task.client, fileRequests, text);
     const isUpheld = flags.uphold === true;
@@ -203,5 +233,6 @@ function addRule(parent: Command, sessionOf: SessionOf): void {
 
 export function addFileAccessTasks(program: Command, sessionOf: SessionOf): void {
   const file = subcommand(program, "file");
-  for (const add of [addGrants, addRestrict, addFee, addMaintenance, addChallenge, addRule]) add(file, sessionOf);
+  for (const add of [addGrants, addRestrict, addFee, addMaintenance, addChallenge, addRule])
+    add(file, sessionOf);
 }

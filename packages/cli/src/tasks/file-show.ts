@@ -62,7 +62,9 @@ function addShow(parent: Command, sessionOf: SessionOf): void {
       file: idToText("file", id),
       status,
       owner: await participantName(client, owner),
-      "belongs to": attachedTo && (attachedTo.kind === "kit" ? shortId("kit", attachedTo.id) : shortId("vers", attachedTo.id)),
+      "belongs to":
+        attachedTo &&
+        (attachedTo.kind === "kit" ? shortId("kit", attachedTo.id) : shortId("vers", attachedTo.id)),
       contents: `${record.mediaType}, ${formatSize(record.size)}, ${record.plainDigest ? "encrypted" : "public"}`,
       digest: bytesToHex(contentDigestOf(record)),
       "access fee": fee && (await client.money(fee.amount, fee.currency)),
@@ -96,7 +98,8 @@ function addLog(parent: Command, sessionOf: SessionOf): void {
       })),
     );
     task.out.list(["time", "requester", "reason", "fee", "status", "request"], rows, "No requests.");
-    if (rows.length > 0) task.out.note("Each entry is verified. That the list is complete is the node's own report.");
+    if (rows.length > 0)
+      task.out.note("Each entry is verified. That the list is complete is the node's own report.");
   });
 }
 

@@ -61,7 +61,11 @@ interface GetFlags {
 }
 
 /** Runs before the request, so that nobody pays a fee for a file that cannot be saved. */
-function checkDestination(flag: string, path: string | undefined, { mayExist }: { readonly mayExist: boolean }) {
+function checkDestination(
+  flag: string,
+  path: string | undefined,
+  { mayExist }: { readonly mayExist: boolean },
+) {
   if (path === undefined) return;
   const existing = statSync(path, { throwIfNoEntry: false });
   if (existing !== undefined && !(mayExist && existing.isFile()))

@@ -1,12 +1,6 @@
 /** F-4: chooses the custodians of a file's key, and gives each one its share. */
 import { bytesToKey, type Id, must } from "@touchmark/core";
-import {
-  encryptionKeys,
-  type FileCustody,
-  SINGLETON_KEY,
-  validatorSet,
-  validators,
-} from "@touchmark/state";
+import { encryptionKeys, type FileCustody, SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
 import type { EncryptionKeyPair } from "../custody/encryption-keys.ts";
 import { defaultThreshold, type ShareBinding, splitKey } from "../custody/shares.ts";
 import { InputError } from "../errors.ts";

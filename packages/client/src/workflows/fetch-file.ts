@@ -63,7 +63,11 @@ export async function fetchFile(
 }
 
 /** Throws unless the key decrypts the stored file to the plaintext on record. */
-export async function verifyKey(client: WorkflowClient, file: FileRef, key: EncryptionKeyPair): Promise<void> {
+export async function verifyKey(
+  client: WorkflowClient,
+  file: FileRef,
+  key: EncryptionKeyPair,
+): Promise<void> {
   await withStoredBytes(client, file, (stored) => discardBytes(verifiedPlaintext(client, file, stored, key)));
 }
 
@@ -102,7 +106,10 @@ async function withStoredBytes(
 }
 
 /** Checks the spooled bytes again, because another process that fetches the same file shares the entry. */
-async function* checked(bytes: AsyncIterable<Uint8Array>, { id, record }: FileRef): AsyncGenerator<Uint8Array> {
+async function* checked(
+  bytes: AsyncIterable<Uint8Array>,
+  { id, record }: FileRef,
+): AsyncGenerator<Uint8Array> {
   const hash = createSha256();
   for await (const chunk of bytes) {
     hash.update(chunk);
@@ -137,5 +144,6 @@ async function* verifiedPlaintext(
     const isIntact = equalBytes(await digestOfSource(stored), file.record.digest);
     throw isIntact ? mismatch("does not decrypt with the key that its owner shared") : error;
   }
-  if (!equalBytes(hash.digest(), contentDigestOf(file.record))) throw mismatch("decrypts to other contents than its record states");
+  if (!equalBytes(hash.digest(), contentDigestOf(file.record)))
+    throw mismatch("decrypts to other contents than its record states");
 }

@@ -64,7 +64,11 @@ export async function* linkedRecords<K, V>(
   } while (after !== undefined);
 }
 
-export function isUsableLicence({ grantee, status, until }: Licence, holder: Id<"acct">, now: Nanos): boolean {
+export function isUsableLicence(
+  { grantee, status, until }: Licence,
+  holder: Id<"acct">,
+  now: Nanos,
+): boolean {
   return status === "ACTIVE" && now <= until && equalBytes(grantee, holder);
 }
 
@@ -78,7 +82,8 @@ export async function findEntitlement(
   const holder = await client.get(keys, signingKey);
   const machine = holder?.kind === "machine" ? holder.id : undefined;
   const owner = await fileOwnerOf(client, file.record);
-  const roles = machine === undefined ? (await client.require(participants, me)).roles : [];
+  const roles =
+    machine === undefined ? (await client.require(participants, me)).roles.map((it) => it.role) : [];
   if (machine === undefined) {
     if (equalBytes(owner, me)) return { kind: "owner" };
     if (await withProvenState(client, (state) => hasFileGrant(state, file.id, me))) return { kind: "grant" };

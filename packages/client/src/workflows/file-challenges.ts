@@ -51,7 +51,9 @@ async function challengeableRequest(client: WorkflowClient, file: Id<"file">): P
   const { status } = await client.require(fileRequests, id);
   if (status === "PENDING") return id;
   throw new InputError(
-    status === "CHALLENGED" ? `you have already challenged ${name}` : `the challenge period for ${name} has ended`,
+    status === "CHALLENGED"
+      ? `you have already challenged ${name}`
+      : `the challenge period for ${name} has ended`,
     `Run \`touchmark file log ${name}\` to see the request.`,
     "WRONG_STATUS",
   );
@@ -81,8 +83,19 @@ export async function ruleOnFile(
       const { fee } = record;
       await client.confirm({
         title: `${isUpheld ? "Uphold" : "Dismiss"} the challenge of ${shortId("file", record.file)}`,
-        lines: fee ? [{ label: `${payee} receives the access fee`, value: await client.money(fee.amount, fee.currency) }] : [],
-        notes: [problem === undefined ? "The file decrypts and matches its digest." : `Fetching the file failed: ${problem}.`],
+        lines: fee
+          ? [
+              {
+                label: `${payee} receives the access fee`,
+                value: await client.money(fee.amount, fee.currency),
+              },
+            ]
+          : [],
+        notes: [
+          problem === undefined
+            ? "The file decrypts and matches its digest."
+            : `Fetching the file failed: ${problem}.`,
+        ],
       });
       return op("file.rule", { request, upheld: isUpheld, digest });
     });

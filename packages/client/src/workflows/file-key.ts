@@ -10,12 +10,22 @@ import {
   licences,
 } from "@touchmark/state";
 import { type CustodianOutcome, collectShares } from "../custody/collect-shares.ts";
-import { type EncryptionKeyPair, encryptionKeyPairOf, newEncryptionKeyPair } from "../custody/encryption-keys.ts";
+import {
+  type EncryptionKeyPair,
+  encryptionKeyPairOf,
+  newEncryptionKeyPair,
+} from "../custody/encryption-keys.ts";
 import { combineShares } from "../custody/shares.ts";
 import { InputError } from "../errors.ts";
 import { op } from "../transaction.ts";
 import type { WorkflowClient } from "./client.ts";
-import { type Entitlement, type FileRef, findEntitlement, meetRestriction, fileOwnerOf } from "./file-access.ts";
+import {
+  type Entitlement,
+  type FileRef,
+  fileOwnerOf,
+  findEntitlement,
+  meetRestriction,
+} from "./file-access.ts";
 import { shortId } from "./ids.ts";
 import { participantName } from "./names.ts";
 import type { Run } from "./run.ts";
@@ -96,7 +106,8 @@ async function confirmAccess(
   const title = `${takesLicence ? "Take a licence for one unit, and read" : "Read"} ${shortId("file", id)}`;
   const owner = await participantName(client, await fileOwnerOf(client, record));
   const notes = [`${owner} will see your request in the file's access log.`];
-  if (fee === undefined) return await client.confirm({ title, lines: [{ label: "Access fee", value: "none" }], notes });
+  if (fee === undefined)
+    return await client.confirm({ title, lines: [{ label: "Access fee", value: "none" }], notes });
   const { amount, currency } = fee;
   const value = await client.money(amount, currency);
   const free = (await client.get(balances, { account: await client.me(), currency }))?.free ?? 0;
@@ -106,7 +117,9 @@ async function confirmAccess(
       "Add money to your account, then repeat the command.",
       "INSUFFICIENT_FUNDS",
     );
-  notes.push("You pay once. If the file is unavailable or wrong, `touchmark file challenge` can get the fee back.");
+  notes.push(
+    "You pay once. If the file is unavailable or wrong, `touchmark file challenge` can get the fee back.",
+  );
   await client.confirm({ title, lines: [{ label: `You pay ${owner} (access fee)`, value }], notes });
 }
 
@@ -164,12 +177,17 @@ export async function recoverKey(
     );
   }
   for (const it of outcomes)
-    if (it.outcome.kind === "wrong" || it.outcome.kind === "declined") client.warn(await describe(client, it));
+    if (it.outcome.kind === "wrong" || it.outcome.kind === "declined")
+      client.warn(await describe(client, it));
   const key = await combineShares(shares.slice(0, custody.threshold));
   if (key !== undefined) return key;
   throw new InputError(`the shares of ${name} do not form a key`, challengeAdvice(file), "FILE_MISMATCH");
 }
 
 export function removedError(id: Id<"file">): InputError {
-  return new InputError(`${shortId("file", id)} was removed`, "Ask its owner to store it again.", "NOT_FOUND");
+  return new InputError(
+    `${shortId("file", id)} was removed`,
+    "Ask its owner to store it again.",
+    "NOT_FOUND",
+  );
 }

@@ -1,5 +1,5 @@
 /** Finds the file that a person means by an id, a design's title, a kit or an order. */
-import { type Id, type IdKind } from "@touchmark/core";
+import type { Id, IdKind } from "@touchmark/core";
 import {
   attachments,
   designVersions,
@@ -43,10 +43,16 @@ export async function resolveFile(client: WorkflowClient, name: FileName): Promi
   );
 }
 
-async function resolveSubject(client: WorkflowClient, { text, isKit, licensee }: FileName): Promise<FileSubject> {
-  if (isKit === true || isIdOf("kit", text)) return { kind: "kit", id: (await resolve(client, kits, text)).id };
-  if (isIdOf("ordr", text)) return { kind: "version", id: (await resolve(client, orders, text)).record.terms.version };
-  const licensed = licensee && !isIdOf("vers", text) ? await licensedVersion(client, text, licensee) : undefined;
+async function resolveSubject(
+  client: WorkflowClient,
+  { text, isKit, licensee }: FileName,
+): Promise<FileSubject> {
+  if (isKit === true || isIdOf("kit", text))
+    return { kind: "kit", id: (await resolve(client, kits, text)).id };
+  if (isIdOf("ordr", text))
+    return { kind: "version", id: (await resolve(client, orders, text)).record.terms.version };
+  const licensed =
+    licensee && !isIdOf("vers", text) ? await licensedVersion(client, text, licensee) : undefined;
   return { kind: "version", id: licensed ?? (await resolve(client, designVersions, text)).id };
 }
 

@@ -6,8 +6,8 @@ import {
   type FileRequest,
   fileGrantees,
   fileGrants,
-  hasFileGrant,
   fileRequests,
+  hasFileGrant,
 } from "@touchmark/state";
 import { ApiError, InputError } from "../errors.ts";
 import { formatSize } from "../file-text.ts";
@@ -15,7 +15,7 @@ import { op } from "../transaction.ts";
 import type { WorkflowClient } from "./client.ts";
 import { currentCustodians, shareKey } from "./custodians.ts";
 import { liveFile, verifyKey } from "./fetch-file.ts";
-import { type FileRef, linkedRecords, fileOwnerOf } from "./file-access.ts";
+import { type FileRef, fileOwnerOf, linkedRecords } from "./file-access.ts";
 import { recoverKey, requestKey } from "./file-key.ts";
 import { shortId } from "./ids.ts";
 import { participantName } from "./names.ts";
@@ -67,7 +67,8 @@ export async function revokeFileGrant(
 ): Promise<void> {
   await client.submit("file.revoke", { file, grantee }, async () => {
     await ownFile(client, file);
-    if ((await client.get(fileGrants, { file, grantee })) !== undefined) return op("file.revoke", { file, grantee });
+    if ((await client.get(fileGrants, { file, grantee })) !== undefined)
+      return op("file.revoke", { file, grantee });
     throw new InputError(
       `${await participantName(client, grantee)} has no grant for ${shortId("file", file)}`,
       "To end the access of a licence holder, run `touchmark licence revoke`.",
@@ -115,7 +116,11 @@ export async function rekeyFile(client: WorkflowClient, { file: id }: AboutFile)
       const key = await recoverKey(client, file, await requestKey(client, run, file, {}));
       // The new shares replace the only record of the key, so a wrong key would lose the file.
       await verifyKey(client, file, key);
-      const binding = { chainId: client.chainId, registrant: file.record.registrant, digest: file.record.digest };
+      const binding = {
+        chainId: client.chainId,
+        registrant: file.record.registrant,
+        digest: file.record.digest,
+      };
       return op("file.rekey", { file: id, ...(await shareKey(key, binding, custodians)) });
     }),
   );
@@ -147,9 +152,14 @@ export interface LoggedRequest {
 }
 
 /** F-5: the requests for a file that the caller may see, oldest first. Each is proven, but a node can omit some. */
-export async function fileAccessLog(client: WorkflowClient, { file }: AboutFile): Promise<readonly LoggedRequest[]> {
+export async function fileAccessLog(
+  client: WorkflowClient,
+  { file }: AboutFile,
+): Promise<readonly LoggedRequest[]> {
   const log: LoggedRequest[] = [];
-  for await (const it of linkedRecords(client, fileRequests, idToText("file", file), (request) => equalBytes(request.file, file)))
+  for await (const it of linkedRecords(client, fileRequests, idToText("file", file), (request) =>
+    equalBytes(request.file, file),
+  ))
     log.push(it);
   return log.sort((a, b) => Number(a.record.at - b.record.at));
 }

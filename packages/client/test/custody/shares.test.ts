@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import {
   combineShares,
   decryptBytes,
+  decryptShare,
   defaultThreshold,
   encryptBytes,
   identityFromText,
@@ -14,7 +15,6 @@ import {
   respondWith,
   type ShareBinding,
   splitKey,
-  decryptShare,
 } from "../../src/index.ts";
 
 const account = (fill: number) => toId("acct", new Uint8Array(ID_BYTES).fill(fill));
@@ -27,7 +27,9 @@ async function custodyOf(custodianCount: number) {
   const keys = custodians.map((it) => it.publicKey);
   const records = await splitKey(fileKey, BINDING, { keys, threshold: defaultThreshold(custodianCount) });
   const shares = await Promise.all(
-    records.map(async (it, at) => must(await decryptShare(must(custodians[at], "key"), BINDING, it), "share")),
+    records.map(async (it, at) =>
+      must(await decryptShare(must(custodians[at], "key"), BINDING, it), "share"),
+    ),
   );
   const recipient = newEncryptionKeyPair();
   const release = { binding: BINDING, share: must(records[0], "share"), recipient: recipient.publicKey };

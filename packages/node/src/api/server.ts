@@ -73,7 +73,17 @@ export class ApiServer {
     const feed = new EventFeed({ chain, finality: this.finality, limits, onFailure });
     const salts = { ...options.ledger, hasher };
     const { encryptionKeys = [] } = options;
-    this.service = new Service({ encryptionKeys, access, chain, link, finality: this.finality, feed, hasher, salts, limits });
+    this.service = new Service({
+      encryptionKeys,
+      access,
+      chain,
+      link,
+      finality: this.finality,
+      feed,
+      hasher,
+      salts,
+      limits,
+    });
     const { metrics, finality } = this;
     this.responses = metrics.counter("api_responses_total", "API responses by HTTP status", ["status"]);
     this.duration = metrics.histogram(

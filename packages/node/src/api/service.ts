@@ -60,7 +60,17 @@ export class Service {
   private readonly shedder: BatchShedder;
   private readonly expired = new Set<string>();
 
-  constructor({ access, chain, link, finality, feed, hasher, salts, limits, encryptionKeys }: ServiceOptions) {
+  constructor({
+    access,
+    chain,
+    link,
+    finality,
+    feed,
+    hasher,
+    salts,
+    limits,
+    encryptionKeys,
+  }: ServiceOptions) {
     this.access = access;
     this.authenticator = new Authenticator(access, chain.view);
     this.chain = chain;

@@ -39,15 +39,17 @@ export class Custodian {
     if (!(await whenFinal()) || now() > request.until) return undefined;
     const binding = { chainId, registrant: file.registrant, digest: file.digest };
     const release = { binding, share, recipient: request.recipient };
-    return await this.cached([id, share.key, share.digest, share.encrypted].map(bytesToKey).join(), async () =>
-      respondWith(key, release, await decryptShare(key, binding, share)),
+    return await this.cached(
+      [id, share.key, share.digest, share.encrypted].map(bytesToKey).join(),
+      async () => respondWith(key, release, await decryptShare(key, binding, share)),
     );
   }
 
   private cached(name: string, make: () => Promise<ShareResponse | undefined>) {
     const response = this.responses.get(name) ?? make();
     this.responses.set(name, response);
-    const oldest = this.responses.size > CACHED_RESPONSES_MAX ? this.responses.keys().next().value : undefined;
+    const oldest =
+      this.responses.size > CACHED_RESPONSES_MAX ? this.responses.keys().next().value : undefined;
     if (oldest !== undefined) this.responses.delete(oldest);
     return response;
   }

@@ -1,7 +1,16 @@
 /** N-195: passes a client's request for a share to the custodian's nodes, and serves such requests from peers. */
 import { CUSTODIAN_NODES_MAX, type ShareResponse, shareResponse } from "@touchmark/client";
 import type { PeerKey } from "@touchmark/consensus";
-import { bytesToKey, decode, encode, equalBytes, type Id, idSchema, isRejection, tuple } from "@touchmark/core";
+import {
+  bytesToKey,
+  decode,
+  encode,
+  equalBytes,
+  type Id,
+  idSchema,
+  isRejection,
+  tuple,
+} from "@touchmark/core";
 import { SINGLETON_KEY, type StateView, validatorSet, validators } from "@touchmark/state";
 import { toValidatorKeys } from "../execution/chain-genesis.ts";
 import type { Custodian } from "./custodian.ts";
@@ -55,7 +64,8 @@ export class ShareRelay {
 
   /** Identical requests share one call, so that repeating a request cannot use up a peer's limit. */
   private async ask(peer: PeerKey, body: Uint8Array): Promise<ShareResponse | undefined> {
-    const calls = this.inFlight.get(bytesToKey(peer)) ?? new Map<string, Promise<ShareResponse | undefined>>();
+    const calls =
+      this.inFlight.get(bytesToKey(peer)) ?? new Map<string, Promise<ShareResponse | undefined>>();
     this.inFlight.set(bytesToKey(peer), calls);
     const running = calls.get(bytesToKey(body));
     if (running !== undefined || calls.size >= RELAYS_PER_PEER_MAX) return await running;

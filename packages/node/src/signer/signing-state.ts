@@ -31,7 +31,7 @@ export interface SigningSlot {
 
 /**
  * Types that may be signed any number of times. Including transactions is safe: from a validator key, the
- * ledger accepts only readiness and evidence operations (L-7).
+ * ledger accepts only readiness, encryption key and evidence operations (L-7).
  */
 const UNSLOTTED_TYPES: ReadonlySet<string> = new Set([
   "complaint",

@@ -97,7 +97,7 @@ export function* readAll<K, V>(reader: Reader, space: Keyspace<K, V>): Iterable<
 }
 
 /** An uncached, typed view of a store. */
-export function viewOf(reader: Reader): StateView {
+export function viewOf(reader: Pick<Reader, "get">): StateView {
   return {
     get(space, key) {
       const value = reader.get(storeKey(space, key));
