@@ -16,7 +16,6 @@ class Chain {
   private readonly entries = new Map<string, Uint8Array>();
   readonly view: StateView = viewOf({
     get: (key) => this.entries.get(bytesToKey(key)),
-    entries: () => [],
   });
 
   setMembers(...numbers: readonly number[]): void {

@@ -59,7 +59,7 @@ beforeEach(() => {
     chainId: "chain",
     hasher: nativeHasher,
     signer: signerOf(1),
-    view: viewOf({ get: (key) => entries.get(bytesToKey(key)), entries: () => [] }),
+    view: viewOf({ get: (key) => entries.get(bytesToKey(key)) }),
     clock: { now: () => Nanos.of(now) },
     isCaughtUp: () => isCaughtUp,
     submit: (bytes) => {
