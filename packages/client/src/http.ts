@@ -12,6 +12,7 @@ import {
   type Height,
   ID_BYTES,
   type Id,
+  type IdKind,
   idToText,
   isRejection,
   type Nanos,
@@ -30,6 +31,7 @@ import * as blockProofs from "./block-proof-schemas.ts";
 import { type SharesResponse, sharesResponse } from "./custody/share-schemas.ts";
 import { ApiError, ClientError, parseProblemDetails } from "./errors.ts";
 import { type CopiesResponse, copiesResponse, type UploadResponse, uploadResponse } from "./file-schemas.ts";
+import * as search from "./search-schemas.ts";
 import {
   challengeResponse,
   signInDigest,
@@ -299,6 +301,16 @@ export class Api {
     const result = await this.json(schemas.threadResponse, { path, query, signal });
     if (!equalBytes(result.unit, unit)) throw this.malformed("got a different unit");
     return result;
+  }
+
+  /** N-207: the records of one kind with this name or id prefix, unverified. Use `resolve` to verify them. */
+  names(
+    kind: IdKind,
+    text: string,
+    { signal, party }: CallOptions & { readonly party?: Id<"acct"> | undefined } = {},
+  ): Promise<search.NamesResponse> {
+    const query = { kind, q: text.toWellFormed(), party: party && idToText("acct", party) };
+    return this.json(search.namesResponse, { path: "/v1/names", query, signal });
   }
 
   validators({ signal }: CallOptions = {}): Promise<schemas.ValidatorsResponse> {

@@ -131,6 +131,7 @@ export * from "./money.ts";
 export * from "./operation-text.ts";
 export { ProofBuilder } from "./proof-builder.ts";
 export * from "./seals.ts";
+export * from "./search-schemas.ts";
 export * from "./sign-in.ts";
 export { SseError, SseParser } from "./sse.ts";
 export { describeEntry, type EntryDescription, parseEntryKey, projectionKeyOf } from "./state-entries.ts";

@@ -51,6 +51,15 @@ export function addAdminCommands(program: Command, sessionOf: SessionOf): void {
       return send(command, { kind: "profile", seconds });
     });
   withExample(profile, "admin profile --seconds 30 --home net/node-0");
+  const reindex = admin
+    .command("reindex")
+    .description("Rebuild the search index from the node's state and blocks")
+    .action(async (_: object, command: Command) => {
+      const session = sessionOf(command);
+      const advice = "Set index.enabled = true in the node's config.toml, and restart it.";
+      session.out.record({ message: textOf((await execute(session, { kind: "reindex" }, advice))["message"]) });
+    });
+  withExample(reindex, "admin reindex --home net/node-0");
   const stop = admin
     .command("stop")
     .description("Stop the node cleanly")

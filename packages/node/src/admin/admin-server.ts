@@ -116,7 +116,7 @@ export interface AdminServerOptions {
   readonly executor: ExecutorThread;
   readonly admin: Admin;
   readonly apiKeys: ApiKeyStore;
-  readonly api: Pick<ApiThread, "setApiKeys">;
+  readonly api: Pick<ApiThread, "setApiKeys" | "reindex">;
   readonly log: Log;
   status(): NodeStatus;
   metrics(): Promise<string>;
@@ -159,6 +159,10 @@ export async function startAdminServer(options: AdminServerOptions): Promise<Adm
       return await manageApiKeys(request);
     if (request.kind === "backup" || request.kind === "snapshot")
       return await runInWorker(request.kind, request.to);
+    if (request.kind === "reindex")
+      return (await api.reindex())
+        ? success("The index is being rebuilt. Searches fail until it has caught up.")
+        : failure("This node has no index.");
     if (request.kind !== "dump") return admin.execute(request);
     const { key, genesis, ...rest } = status();
     return createDump(paths, executor.reader, {
@@ -203,12 +207,13 @@ export const adminRequest = variant({
   backup: [7, { to: text(1, PATH_BYTES_MAX) }],
   snapshot: [8, { to: text(1, PATH_BYTES_MAX) }],
   dump: [9, {}],
+  reindex: [30, {}],
   ...API_KEY_REQUESTS,
 });
 type AdminRequest = ValueOf<typeof adminRequest>;
 export type AdminCommand = Exclude<
   AdminRequest,
-  { readonly kind: "backup" | "snapshot" | "dump" } | ApiKeyRequest
+  { readonly kind: "backup" | "snapshot" | "dump" | "reindex" } | ApiKeyRequest
 >;
 
 export interface AdminResult {

@@ -1,6 +1,7 @@
 import type { Worker } from "node:worker_threads";
 import { type FinalityCertificate, finalityCertificate, type PeerKey } from "@touchmark/consensus";
 import { type Digest, encode, type Height, must, unpackList } from "@touchmark/core";
+import type { IndexSettings } from "../indexer/indexer.ts";
 import type { SubmitResult } from "../mempool/ports.ts";
 import type { NodeError } from "../runtime/errors.ts";
 import { onWorkerFailure, serializeError, startWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
@@ -25,6 +26,8 @@ export interface ApiConfig extends ApiSettings {
   readonly path: string;
   readonly api: ListenAddress;
   readonly metrics: ListenAddress;
+  /** N-200: Absent if the index is disabled. */
+  readonly index?: IndexSettings | undefined;
   /** N-169: The digests of the API keys at startup. */
   readonly apiKeys?: readonly string[];
 }
@@ -107,6 +110,11 @@ export class ApiThread {
    */
   readFile(digest: Digest, bytesMax: number): Promise<Uint8Array | undefined> {
     return this.rpc.call("readFile", [digest, bytesMax]);
+  }
+
+  /** N-203: Starts a rebuild of the index. Resolves to false if the index is disabled. */
+  reindex(): Promise<boolean> {
+    return this.rpc.call("reindex", []);
   }
 
   async close(): Promise<void> {

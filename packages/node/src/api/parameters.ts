@@ -104,6 +104,10 @@ export function idParameter<Kind extends IdKind>(kind: Kind): Parameter<Id<Kind>
   });
 }
 
+export function optionalId<Kind extends IdKind>(kind: Kind, description: string): Parameter<Id<Kind> | undefined> {
+  return optional<Id<Kind> | undefined>({ ...idParameter(kind), description }, undefined);
+}
+
 /** An optional string that matches the pattern. */
 export function textParameter(description: string, pattern: RegExp): Parameter<string | undefined> {
   return optional<string | undefined>(requiredText(description, pattern), undefined);

@@ -127,6 +127,21 @@ const API_PROBLEMS = {
     "Too many event subscribers",
     "Reconnect with your cursor after the time in Retry-After.",
   ],
+  INDEX_DISABLED: [
+    501,
+    "This node has no index",
+    "Use full ids instead of names, or query a node that runs with index.enabled.",
+  ],
+  INDEX_BEHIND: [
+    503,
+    "The node's index is still catching up",
+    "Retry after the time in Retry-After, use full ids instead of names, or query another node.",
+  ],
+  INDEX_UNAVAILABLE: [
+    503,
+    "The node's index database has failed",
+    "Use full ids instead of names, or query another node. Operators: the node's log gives the reason, and `touchmark admin reindex` rebuilds the index.",
+  ],
   NODE_UNRESPONSIVE: [
     503,
     "The consensus thread did not respond in time",

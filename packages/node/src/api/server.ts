@@ -3,6 +3,7 @@ import type { Hasher, Height } from "@touchmark/core";
 import type { SaltSource } from "@touchmark/state";
 import type { FastifyReply, FastifyRequest, HookHandlerDoneFunction } from "fastify";
 import type { ChainReader } from "../execution/chain-reader.ts";
+import type { Index } from "../indexer/indexer.ts";
 import { Metrics } from "../telemetry/metrics.ts";
 import { ASK_FOR_TOKEN } from "./authenticator.ts";
 import { addRawBodyParser, bodyLimitOf, checkBodyHeaders, decodeBody } from "./body.ts";
@@ -35,6 +36,7 @@ export interface ApiServerOptions extends ApiSettings {
   readonly listen: ListenAddress;
   readonly chain: ChainReader;
   readonly link: NodeLink;
+  readonly index?: Index | undefined;
   readonly hasher: Hasher;
   /** Called with unexpected errors. The client only receives INTERNAL. */
   readonly onFailure: (error: unknown) => void;
@@ -65,7 +67,7 @@ export class ApiServer {
   private readonly duration;
 
   private constructor(options: ApiServerOptions, http: HttpServer, rateLimiter: RateLimiter | undefined) {
-    const { access, chain, link, finalHeight, hasher, limits = API_LIMITS, onFailure } = options;
+    const { access, chain, link, index, finalHeight, hasher, limits = API_LIMITS, onFailure } = options;
     this.http = http;
     this.rateLimiter = rateLimiter;
     this.slots = new RequestSlots(limits);
@@ -80,6 +82,7 @@ export class ApiServer {
       link,
       finality: this.finality,
       feed,
+ index,
       hasher,
       salts,
       limits,

@@ -9,6 +9,7 @@ import {
 } from "@touchmark/state";
 import type { ShareRelay } from "../custody/share-relay.ts";
 import type { ChainReader, FoundTransaction } from "../execution/chain-reader.ts";
+import type { Index } from "../indexer/indexer.ts";
 import type { SubmitResult } from "../mempool/ports.ts";
 import { Authenticator } from "./authenticator.ts";
 import { BatchShedder } from "./batch-shedder.ts";
@@ -27,6 +28,7 @@ export interface ServiceOptions {
   readonly link: NodeLink;
   readonly finality: FinalityTracker;
   readonly feed: EventFeed;
+  readonly index: Index | undefined;
   readonly hasher: Hasher;
   readonly salts: SaltSource;
   readonly limits: ApiLimits;
@@ -53,6 +55,8 @@ export class Service {
   readonly link: NodeLink;
   readonly finality: FinalityTracker;
   readonly feed: EventFeed;
+  /** Undefined if the index is disabled. Routes use it through `currentIndex`. */
+  readonly index: Index | undefined;
   readonly limits: ApiLimits;
   readonly salts: SaltSource;
   readonly shares: ShareRelay;
@@ -66,6 +70,7 @@ export class Service {
     link,
     finality,
     feed,
+ index,
     hasher,
     salts,
     limits,
@@ -77,6 +82,7 @@ export class Service {
     this.link = link;
     this.finality = finality;
     this.feed = feed;
+    this.index = index;
     this.hasher = hasher;
     this.salts = salts;
     this.limits = limits;

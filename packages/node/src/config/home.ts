@@ -61,6 +61,8 @@ export interface HomePaths {
   readonly data: string;
   readonly chain: string;
   readonly wal: string;
+  /** N-200: The SQLite database of the index. */
+  readonly index: string;
   readonly adminSocket: string;
   /** S-3: A file that marks that this validator has signed. Being outside the WAL, it reveals a lost WAL. */
   readonly signed: string;
@@ -80,6 +82,7 @@ export function homePaths(home: string): HomePaths {
     apiKeys: at("config", "api_keys.json"),
     data: at("data"),
     chain: at("data", "chain"),
+    index: at("data", "index.sqlite"),
     wal: at("data", "wal"),
     adminSocket: adminSocketPath(home),
     signed: at("config", "validator_has_signed.json"),

@@ -150,6 +150,19 @@ export const SETTINGS = {
     defaultValue: false,
     description: "Keep past values of all records for queries with ?height=",
   },
+  "index.enabled": {
+    kind: "switch",
+    defaultValue: true,
+    description: "Keep an index for search, the inbox and looking up records by name",
+  },
+  "index.url": {
+    kind: "text",
+    pattern: /^(?:postgres(?:ql)?:\/\/\S{1,2048})?$/,
+    expected: "a URL such as postgres://touchmark@localhost/touchmark",
+    defaultValue: "",
+    description:
+      "PostgreSQL database for the index, which no other node may use. Give the password in PGPASSWORD. Empty uses SQLite in data/index.sqlite",
+  },
   "threads.verifiers": {
     kind: "integer",
     defaultValue: 1,

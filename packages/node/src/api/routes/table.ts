@@ -10,6 +10,7 @@ import { EVENT_ROUTES } from "./events.ts";
 import { LEDGER_ROUTES } from "./ledger.ts";
 import { NODE_ROUTES } from "./node.ts";
 import { SHARE_ROUTES } from "./shares.ts";
+import { SEARCH_ROUTES } from "./search.ts";
 import { TRADE_ROUTES } from "./trade.ts";
 import { SUBMIT_ROUTES, TRANSACTION_ROUTES } from "./transactions.ts";
 
@@ -23,6 +24,7 @@ export const ROUTES: readonly Route[] = [
   ...ENTITY_ROUTES,
   ...TRADE_ROUTES,
   ...SHARE_ROUTES,
+  ...SEARCH_ROUTES,
   ...NODE_ROUTES,
   ...BLOCK_PROOF_ROUTES,
   ...EVENT_ROUTES,

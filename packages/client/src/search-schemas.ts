@@ -1,0 +1,9 @@
+/** N-207, N-208: responses of the routes that query a node's index. They are that node's word, without proofs. */
+import { list, text, tuple, type ValueOf } from "@touchmark/core";
+
+export const NAMES_MAX = 50;
+
+const label = text(1, 256);
+
+export const namesResponse = tuple({ items: list(tuple({ id: text(1, 90), name: label }), 0, NAMES_MAX) });
+export type NamesResponse = ValueOf<typeof namesResponse>;

@@ -1,0 +1,197 @@
+/** N-200: keeps an index database in step with the final blocks, and answers queries on it. */
+import { rmSync } from "node:fs";
+import { setImmediate } from "node:timers/promises";
+import type { LogFields } from "../telemetry/log.ts";
+import { Conditions } from "./conditions.ts";
+import type { Database, Dialect, Row, Sql, SqlValue } from "./database.ts";
+import { type IndexedChain, IndexWriter } from "./index-writer.ts";
+import { type Attempt, type ReadFile, readDueMetadata } from "./metadata-reader.ts";
+
+export interface IndexSettings {
+  /** The SQLite file, which is used if `url` is empty. */
+  readonly path: string;
+  /** A PostgreSQL connection URL. */
+  readonly url: string;
+  readonly chainId: string;
+}
+
+export interface IndexerOptions extends IndexSettings {
+  readonly chain: IndexedChain;
+  readonly readFile: ReadFile;
+  log(level: "info" | "warn", message: string, fields: LogFields): void;
+}
+
+export type Readiness = "ready" | "behind" | "failed";
+
+/** What the API needs from the index, on the same thread or another. */
+export interface Index extends Sql {
+  /** N-204: waits until the index includes this final height, for at most `ms` milliseconds. */
+  reach(height: number, ms: number): Promise<Readiness>;
+}
+
+/** While no query waits, blocks are collected for this long. Larger groups cost less per block. */
+const GROUP_DELAY_MS = 250;
+/** How long a query waits for the first attempt to read new metadata files. */
+const METADATA_WAIT_MS = 2_000;
+const METADATA_POLL_MS = 500;
+const RECONNECT_DELAY_MS = 2_000;
+
+export function dialectOf({ url }: Pick<IndexSettings, "url">): Dialect {
+  return url === "" ? "sqlite" : "postgres";
+}
+
+/** Loads only the driver that is in use. */
+async function openDatabase({ path, url }: IndexSettings): Promise<Database> {
+  if (url === "") return (await import("./sqlite.ts")).openSqlite(path);
+  return await (await import("./postgres.ts")).openPostgres(url);
+}
+
+/** One connection to the database, from opening it until the first failure. */
+interface Session {
+  readonly database: Database;
+  readonly writer: IndexWriter;
+  /** The height up to which every metadata file has had its first attempt. */
+  metadataHeight: number;
+  isOver: boolean;
+}
+
+export class Indexer implements Index {
+  readonly dialect: Dialect;
+  private readonly options: IndexerOptions;
+  private readonly conditions = new Conditions();
+  private readonly running: Promise<void>;
+  private session: Session | undefined;
+  private finalHeight = 0;
+  /** The highest height that a query has waited for. */
+  private wantedHeight = 0;
+  private failure: string | undefined;
+  private wantsRebuild = false;
+  private isClosed = false;
+
+  constructor(options: IndexerOptions) {
+    this.options = options;
+    this.dialect = dialectOf(options);
+    this.running = this.run();
+  }
+
+  /** The height that queries see. Undefined while the database is unavailable or being scanned. */
+  get height(): number | undefined {
+    return this.session?.writer.committed;
+  }
+
+  final(height: number): void {
+    this.finalHeight = Math.max(this.finalHeight, height);
+  }
+
+  async reach(height: number, ms: number): Promise<Readiness> {
+    this.final(height);
+    this.wantedHeight = Math.max(this.wantedHeight, height);
+    this.conditions.changed();
+    const hasReached = () => this.session?.isOver === false && this.session.writer.hasReached(height);
+    await this.conditions.until(() => hasReached() || this.failure !== undefined, ms);
+    if (!hasReached()) return this.failure === undefined ? "behind" : "failed";
+    await this.conditions.until(() => (this.session?.metadataHeight ?? height) >= height, METADATA_WAIT_MS);
+    return "ready";
+  }
+
+  async query(statement: string, parameters?: readonly SqlValue[]): Promise<readonly Row[]> {
+    if (this.session === undefined) throw new Error("the index database is not open");
+    return await this.session.database.reader.query(statement, parameters);
+  }
+
+  /** N-203: discards the index and builds it again. */
+  rebuild(): void {
+    this.wantsRebuild = true;
+    this.failure = undefined;
+    this.endSession();
+  }
+
+  async close(): Promise<void> {
+    this.isClosed = true;
+    this.endSession();
+    await this.running;
+  }
+
+  private endSession(): void {
+    if (this.session !== undefined) this.session.isOver = true;
+    this.conditions.changed();
+  }
+
+  /** N-203: no failure leaves this loop. The indexer reconnects and continues from the stored cursor. */
+  private async run(): Promise<void> {
+    while (!this.isClosed) {
+      try {
+        await this.runSession();
+      } catch (error) {
+        const failure = `${error instanceof AggregateError ? error.errors[0] : error}`;
+        if (failure !== this.failure) this.options.log("warn", "the index failed; retrying", { error: failure });
+        this.failure = failure;
+        this.conditions.changed();
+        const wasWanted = this.wantsRebuild;
+        await this.conditions.until(() => this.isClosed || this.wantsRebuild !== wasWanted, RECONNECT_DELAY_MS);
+      }
+    }
+  }
+
+  private async runSession(): Promise<void> {
+    const { chain, chainId, path } = this.options;
+    const isRebuild = this.wantsRebuild;
+    // Deleting the file also replaces one that is corrupt.
+    if (isRebuild && this.dialect === "sqlite")
+      for (const suffix of ["-wal", "-shm", ""]) rmSync(`${path}${suffix}`, { force: true });
+    const database = await openDatabase(this.options);
+    try {
+      const writer = await IndexWriter.open(database.writer, chain, chainId);
+      if (isRebuild) {
+        await writer.rebuild();
+        this.wantsRebuild = false;
+      }
+      const session = { database, writer, metadataHeight: -1, isOver: this.isClosed || this.wantsRebuild };
+      this.session = session;
+      const loops = [this.followBlocks(session), this.readMetadata(session, "first"), this.readMetadata(session, "retry")];
+      const results = await Promise.allSettled(loops.map((it) => it.finally(() => this.endSession())));
+      for (const it of results) if (it.status === "rejected") throw it.reason;
+    } finally {
+      this.session = undefined;
+      await database.close();
+    }
+  }
+
+  private async followBlocks(session: Session): Promise<void> {
+    const { writer } = session;
+    while (!session.isOver) {
+      const target = this.finalHeight;
+      while (!session.isOver && !writer.hasReached(target)) {
+        await writer.step(target);
+        this.conditions.changed();
+        // SQLite is synchronous, so queries run only if the loop yields.
+        await setImmediate();
+      }
+      if (this.failure !== undefined && !session.isOver) {
+        this.failure = undefined;
+        this.options.log("info", "the index has recovered", { height: target });
+      }
+      await this.conditions.until(() => session.isOver || !writer.hasReached(this.wantedHeight), GROUP_DELAY_MS);
+    }
+  }
+
+  private async readMetadata(session: Session, attempt: Attempt): Promise<void> {
+    const { database, writer } = session;
+    const { chain, readFile } = this.options;
+    while (!session.isOver) {
+      const height = writer.committed;
+      const results = await readDueMetadata(database.reader, chain.view, readFile, attempt);
+      if (results.length > 0) {
+        await writer.storeMetadata(results);
+        await setImmediate();
+        continue;
+      }
+      if (attempt === "first") {
+        session.metadataHeight = height ?? -1;
+        this.conditions.changed();
+      }
+      const hasNewBlocks = () => attempt === "first" && writer.committed !== height;
+      await this.conditions.until(() => session.isOver || hasNewBlocks(), METADATA_POLL_MS);
+    }
+  }
+}

@@ -1,0 +1,205 @@
+/** N-201: the rows that the index holds for a record. They depend only on the ledger state. */
+import { bytesToHex, type Id, type IdKind, idToText, MILLISECOND, must, type Nanos, type Shape, toId } from "@touchmark/core";
+import {
+  bids,
+  certificates,
+  contests,
+  designOffers,
+  designs,
+  designVersions,
+  jobs,
+  type Keyspace,
+  kits,
+  licences,
+  lots,
+  machines,
+  NO_REPUTATION,
+  offers,
+  orders,
+  participants,
+  programmes,
+  reputations,
+  rfqs,
+  type StateView,
+  seals,
+  standards,
+  units,
+} from "@touchmark/state";
+import { idsIn } from "../execution/block-records.ts";
+import type { SqlValue } from "./database.ts";
+import { accountText, INDEXED_ENTITIES } from "./ids.ts";
+import type { TableName } from "./schema.ts";
+
+export type NewRow = Readonly<Record<string, SqlValue>>;
+
+/** The tables that hold the details of a record, each with the column that names the record. */
+export const DETAIL_TABLES = [
+  ["parties", "record"],
+  ["versions", "id"],
+  ["orders", "id"],
+  ["makers", "id"],
+  ["machines", "id"],
+  ["machine_tags", "machine"],
+  ["qualifications", "id"],
+  ["lot_parents", "lot"],
+  ["job_lots", "job"],
+  ["units", "id"],
+] as const satisfies readonly (readonly [TableName, string])[];
+
+type Details = { readonly [Table in (typeof DETAIL_TABLES)[number][0]]?: readonly NewRow[] };
+
+export interface Reference {
+  readonly kind: IdKind;
+  readonly id: Uint8Array;
+}
+
+/** What one kind of record adds to the columns and parties that every record has. */
+interface Specifics {
+  /** The text by which people refer to the record. */
+  readonly name?: string | undefined;
+  /** The design version whose title also names the record. */
+  readonly version?: Id<"vers"> | undefined;
+  /** Parties that the record does not name itself, by role. */
+  readonly parties?: Readonly<Record<string, Id<"acct"> | undefined>>;
+  readonly details?: Details;
+  /** Records whose rows may have changed with this one, even if no event names them. */
+  readonly related?: readonly Reference[];
+}
+
+export interface RecordRows extends Required<Pick<Specifics, "details" | "related">> {
+  readonly status: string | undefined;
+  readonly name: string | undefined;
+  readonly version: string | undefined;
+}
+
+type SpecificsOf = (state: StateView, id: Uint8Array, text: string) => Specifics;
+
+function specificsOf<Kind extends IdKind, V>(
+  kind: Kind,
+  space: Keyspace<Id<Kind>, V>,
+  describe: (record: V, context: { state: StateView; id: Id<Kind>; text: string }) => Specifics,
+): readonly [IdKind, SpecificsOf] {
+  return [
+    kind,
+    (state, bytes, text) => {
+      const id = toId(kind, bytes);
+      const record = state.get(space, id);
+      return record === undefined ? {} : describe(record, { state, id, text });
+    },
+  ];
+}
+
+export function toMilliseconds(time: Nanos): number {
+  return Number(time / MILLISECOND);
+}
+
+function orderParties(state: StateView, id: Id<"ordr"> | undefined) {
+  const terms = id && state.get(orders, id)?.terms;
+  return { buyer: terms?.buyer, inspector: terms?.inspector };
+}
+
+const SPECIFICS = new Map([
+  specificsOf("acct", participants, ({ name, roles, country }, { state, id, text }) => {
+    const { completed, late, disputed, ruledAgainst } =
+      state.get(reputations, { who: id, side: "maker" }) ?? NO_REPUTATION;
+    const maker = { id: text, country, completed, late, disputed, ruled_against: ruledAgainst };
+    return { name, details: { makers: roles.some((it) => it.role === "maker") ? [maker] : [] } };
+  }),
+  specificsOf("mach", machines, ({ owner, kind, model, serial, region: stated, tags, status }, { state, text }) => {
+    const region = (stated || (state.get(participants, owner)?.country ?? "")).toUpperCase();
+    const country = region.split("-")[0];
+    return {
+      name: serial,
+      details: {
+        machines: [{ id: text, owner: accountText(owner), kind, model, region, country, status }],
+        machine_tags: tags.map((tag) => ({ machine: text, tag: tag.toLowerCase() })),
+      },
+    };
+  }),
+  specificsOf("stnd", standards, ({ code }) => ({ name: code })),
+  specificsOf("prog", programmes, ({ producer, standard, class: name }, { text }) => ({
+    name,
+    details: { qualifications: [{ id: text, holder: accountText(producer), standard: idToText("stnd", standard) }] },
+  })),
+  specificsOf("cert", certificates, ({ subject, standard, verdict }, { text }) => {
+    if (subject.kind !== "machine" || verdict !== "PASS") return {};
+    const row = { id: text, holder: idToText("mach", subject.id), standard: idToText("stnd", standard) };
+    return { details: { qualifications: [row] } };
+  }),
+  specificsOf("lot", lots, ({ class: name, parents }, { text }) => ({
+    name,
+    details: { lot_parents: parents.map((it) => ({ lot: text, parent: idToText("lot", it) })) },
+  })),
+  specificsOf("dsgn", designs, ({ head }, { state, id }) => ({
+    version: head,
+    parties: { offer: state.get(designOffers, id)?.to },
+  })),
+  specificsOf("vers", designVersions, ({ design, seq, metaDigest, status }, { state, id, text }) => {
+    const contest = state.get(contests, id);
+    const isAvailable = status === "LIVE" || contest?.wasLive === true;
+    const row = { id: text, design: idToText("dsgn", design), seq, meta_digest: bytesToHex(metaDigest) };
+    return {
+      version: id,
+      parties: { contester: contest?.contester, arbiter: contest?.arbiter },
+      details: { versions: [{ ...row, is_available: Number(isAvailable) }] },
+      related: [{ kind: "dsgn", id: design }],
+    };
+  }),
+  specificsOf("kit", kits, ({ version }) => ({ version })),
+  specificsOf("licn", licences, ({ version }) => ({ version })),
+  specificsOf("offr", offers, ({ agreement }) => ({ version: agreement.version })),
+  specificsOf("rfq", rfqs, ({ agreement }) => ({ version: agreement.version })),
+  specificsOf("bid", bids, ({ rfq }, { state }) => ({ version: state.get(rfqs, rfq)?.agreement.version })),
+  specificsOf("ordr", orders, ({ terms, placedAt, status }, { text }) => {
+    const { version, qty, currency, unitPrice } = terms;
+    const parties = { buyer: accountText(terms.buyer), maker: accountText(terms.maker) };
+    const times = { placed_at: toMilliseconds(placedAt), due_at: toMilliseconds(terms.dueAt) };
+    const goods = { version: idToText("vers", version), qty, currency, unit_price: unitPrice };
+    return { version, details: { orders: [{ id: text, ...parties, ...goods, ...times, status }] } };
+  }),
+  specificsOf("job", jobs, ({ version, order, lots: used }, { state, text }) => ({
+    version,
+    parties: orderParties(state, order),
+    details: { job_lots: used.map(({ lot }) => ({ job: text, lot: idToText("lot", lot) })) },
+  })),
+  specificsOf("unit", units, ({ serial, job, maker, order }, { state, text }) => ({
+    name: serial,
+    parties: orderParties(state, order),
+    details: { units: [{ id: text, job: idToText("job", job), maker: accountText(maker), serial }] },
+  })),
+  specificsOf("seal", seals, ({ uid }) => ({ name: bytesToHex(uid) })),
+]);
+
+function fieldOf(value: unknown, name: string): unknown {
+  return typeof value === "object" && value !== null ? Reflect.get(value, name) : undefined;
+}
+
+/** Every participant that a value names. Its role is the name of the field, looking inside an order's terms. */
+function* partiesIn(shape: Shape, value: unknown): Iterable<readonly [role: string, id: Id<"acct">]> {
+  if (shape.kind !== "tuple") return;
+  for (const [name, of] of Object.entries(shape.fields)) {
+    const field = fieldOf(value, name);
+    if (of.kind === "tuple" && (name === "terms" || name === "agreement")) yield* partiesIn(of, field);
+    else for (const { kind, id } of idsIn(of, field)) if (kind === "acct") yield [name, toId("acct", id)];
+  }
+}
+
+/** Undefined if the record does not exist. */
+export function rowsOf(state: StateView, { kind, id }: Reference, text: string): RecordRows | undefined {
+  const entity = must(INDEXED_ENTITIES.get(kind), "an indexed kind");
+  const record = state.get(entity, toId(kind, id));
+  if (record === undefined) return undefined;
+  const specifics = SPECIFICS.get(kind)?.(state, id, text) ?? {};
+  const { name, version, details, related = [] } = specifics;
+  const parties = [...partiesIn(entity.value.shape, record), ...Object.entries(specifics.parties ?? {})].flatMap(
+    ([role, it]) => (it === undefined ? [] : [{ record: text, participant: accountText(it), role }]),
+  );
+  const status = fieldOf(record, "status");
+  return {
+    status: typeof status === "string" ? status : undefined,
+    name,
+    version: version && idToText("vers", version),
+    details: { ...details, parties },
+    related,
+  };
+}

@@ -1,0 +1,35 @@
+import { DatabaseSync } from "node:sqlite";
+import { type Database, type Sql, toParameter } from "./database.ts";
+
+const CACHE_KIB = 32_768;
+
+function sqlOf(connection: DatabaseSync): Sql {
+  return {
+    dialect: "sqlite",
+    query: (statement, parameters = []) =>
+      new Promise((resolve) => resolve(connection.prepare(statement).all(...parameters.map(toParameter)))),
+  };
+}
+
+/** Write-ahead logging lets analysts read the file while the node writes to it. */
+export function openSqlite(path: string): Database {
+  const writer = new DatabaseSync(path);
+  try {
+    // A power failure may lose the last transactions, with their cursor. They are then applied again.
+    writer.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL");
+    const reader = new DatabaseSync(path, { readOnly: true });
+    reader.exec(`PRAGMA cache_size = -${CACHE_KIB}`);
+    return {
+      writer: sqlOf(writer),
+      reader: sqlOf(reader),
+      close() {
+        reader.close();
+        writer.close();
+        return Promise.resolve();
+      },
+    };
+  } catch (error) {
+    writer.close();
+    throw error;
+  }
+}

@@ -1,0 +1,72 @@
+/**
+ * N-206: the node splits text into terms itself, and the database only finds the designs that have all of
+ * some terms. Both databases therefore return the same results.
+ */
+import { createHash } from "node:crypto";
+import { type Dialect, insert, queryEach, type Sql, type SqlValue } from "./database.ts";
+
+const WORD_CHARACTERS_MAX = 40;
+/** Scripts that do not separate words with spaces have one term per character. */
+const WORD = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]|[[\p{L}\p{N}]--[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]]+/gv;
+const LABEL_HEX_DIGITS = 16;
+
+/** The form in which names are compared. */
+export function nameKey(name: string): string {
+  return name.normalize("NFC").toLowerCase();
+}
+
+/** Maps an English noun and its regular plural to the same term. The term need not be a word. */
+function withoutPlural(word: string): string {
+  if (word.length <= 3) return word;
+  if (/[^aeiou]ies$/.test(word)) return `${word.slice(0, -3)}y`;
+  if (/(?:ss|x|ch|sh)es$/.test(word)) return word.slice(0, -2);
+  return /[^s]s$/.test(word) ? word.slice(0, -1) : word;
+}
+
+/** The distinct words of a text, ignoring case, accents, punctuation and plurals. */
+export function wordsOf(text: string): readonly string[] {
+  const plain = text.normalize("NFKD").replaceAll(/\p{M}/gu, "").toLowerCase();
+  const words = plain.match(WORD) ?? [];
+  return [...new Set(words.map((it) => withoutPlural(it).slice(0, WORD_CHARACTERS_MAX).toWellFormed()))];
+}
+
+export function titleTerm(word: string): string {
+  return `title:${word}`;
+}
+
+/** A term for an exact value. The value is hashed, because it may contain any character. */
+export function labelTerm(label: "tag" | "owner" | "policy" | "licence" | "format", value: string): string {
+  return `${label}:${createHash("sha256").update(nameKey(value)).digest("hex").slice(0, LABEL_HEX_DIGITS)}`;
+}
+
+function toArray(terms: readonly string[]): string {
+  return `{${terms.map((it) => `"${it}"`).join(",")}}`;
+}
+
+function allOf(terms: readonly string[]): string {
+  return `(${terms.map((it) => `"${it}"`).join(" AND ")})`;
+}
+
+/** A condition on `design_terms`: the design has all of `terms`, but not all of `unless`. */
+export function hasTerms(
+  dialect: Dialect,
+  terms: readonly string[],
+  unless: readonly string[] = [],
+): readonly [condition: string, ...parameters: SqlValue[]] {
+  if (dialect === "sqlite")
+    return ["design_terms MATCH ?", unless.length === 0 ? allOf(terms) : `${allOf(terms)} NOT ${allOf(unless)}`];
+  return unless.length === 0
+    ? ["terms @> ?", toArray(terms)]
+    : ["terms @> ? AND NOT terms @> ?", toArray(terms), toArray(unless)];
+}
+
+/** Replaces the terms of designs, given by their numbers. A design without terms is never found. */
+export async function writeTerms(sql: Sql, terms: ReadonlyMap<number, readonly string[]>): Promise<void> {
+  await queryEach(sql, "DELETE FROM design_terms WHERE rowid IN (?)", [...terms.keys()]);
+  // FTS5 writes a new segment whenever a rowid is lower than the previous one.
+  const rows = [...terms]
+    .filter(([, it]) => it.length > 0)
+    .sort(([a], [b]) => a - b)
+    .map(([rowid, it]) => ({ rowid, terms: sql.dialect === "sqlite" ? it.join(" ") : toArray(it) }));
+  await insert(sql, "design_terms", rows);
+}
