@@ -2,6 +2,7 @@
 import { list, text, tuple, type ValueOf } from "@touchmark/core";
 
 export const NAMES_MAX = 50;
+export const NAME_CHARACTERS_MAX = 256;
 
 const label = text(1, 256);
 

@@ -154,6 +154,7 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
   const heights = Array.from({ length: world.height }, (_, at) => at + 1);
   const [design] = await world.list("designs", "ben");
   const [unit] = await world.list("units", "cy");
+  const order = must((await world.list("orders", "ivo"))[0], "an order");
   const fixed = (expected: Row, ...paths: readonly string[]) =>
     paths.map((it) => [`GET ${it}`, caseOf(expected, it)] as const);
   return new Map([
@@ -183,6 +184,17 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
     [
       "GET /v1/blocks/{height}",
       caseOf(ANYONE, "/v1/blocks/1", { more: heights.map((it) => `/v1/blocks/${it}`) }),
+    ],
+    [
+      "GET /v1/names",
+      caseOf(PARTY_LIST, `/v1/names?kind=ordr&q=${order.slice(0, 9)}`, {
+        party: "ivo",
+        evidence: order,
+        more: [...world.ids.values()].flat().flatMap((it) => {
+          const kind = /^([a-z]+)1/.exec(it)?.[1];
+          return kind === undefined ? [] : [`/v1/names?kind=${kind}&q=${it.slice(0, kind.length + 2)}`];
+        }),
+      }),
     ],
     ["GET /v1/events", caseOf(FILTERED, "/v1/events?from=0.0", payment)],
     [

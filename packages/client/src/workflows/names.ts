@@ -2,6 +2,7 @@
 import { fromBech32m, type Id, type IdKind, idFromText, idToText, isRejection, toId } from "@touchmark/core";
 import { type Entity, nameKey, participantNames, participants } from "@touchmark/state";
 import { ApiError, InputError } from "../errors.ts";
+import { NAME_CHARACTERS_MAX } from "../search-schemas.ts";
 import type { WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
 
@@ -109,7 +110,7 @@ export async function candidates<Kind extends IdKind, V>(
 ): Promise<readonly Found<Kind, V>[]> {
   const kind = kindOf(entity);
   const found: Found<Kind, V>[] = [];
-  for (const idText of new Set(await suggestions(client, entity, text))) {
+  for (const idText of new Set(await suggestions(client, kind, text))) {
     const id = idFromText(kind, idText);
     if (isRejection(id) || (isIdPrefix(kind, text) && !idText.startsWith(text))) continue;
     const record = await client.get(entity, id).catch((error: unknown) => {
@@ -121,12 +122,12 @@ export async function candidates<Kind extends IdKind, V>(
   return found;
 }
 
-function suggestions(
-  _client: WorkflowClient,
-  _entity: Pick<Entity, "idKind">,
-  _text: string,
-): Promise<readonly string[]> {
-  return Promise.resolve([]);
+async function suggestions(client: WorkflowClient, kind: IdKind, text: string): Promise<readonly string[]> {
+  if (text === "" || text.length > NAME_CHARACTERS_MAX) return [];
+  // The node returns the caller's records first. A caller without a registered key has none.
+  const party = await client.me().catch(() => undefined);
+  const { items } = await client.api.names(kind, text, { party, signal: client.signal });
+  return items.map((it) => it.id);
 }
 
 /** Fields that tell records with the same name apart. */

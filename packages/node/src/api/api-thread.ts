@@ -104,14 +104,6 @@ export class ApiThread {
     return this.rpc.call("servePeer", [from, name, body]);
   }
 
-  /**
-   * Reads a small file and verifies its digest, from a peer if this node has no copy. Undefined if no record
-   * of at most `bytesMax` bytes has this digest, if the digest is blocked, or if no node has the bytes yet.
-   */
-  readFile(digest: Digest, bytesMax: number): Promise<Uint8Array | undefined> {
-    return this.rpc.call("readFile", [digest, bytesMax]);
-  }
-
   /** N-203: Starts a rebuild of the index. Resolves to false if the index is disabled. */
   reindex(): Promise<boolean> {
     return this.rpc.call("reindex", []);

@@ -4,6 +4,8 @@ import { finalityCertificate } from "@touchmark/consensus";
 import { must } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { ChainReader } from "../execution/chain-reader.ts";
+import { IndexThread } from "../indexer/index-thread.ts";
+import type { ReadFile } from "../indexer/metadata-reader.ts";
 import { decodeTrusted, serializeError, workerPort } from "../runtime/worker-rpc.ts";
 import type { ApiConfig } from "./api-thread.ts";
 import type { HttpServer } from "./http.ts";
@@ -13,19 +15,24 @@ import { API_ORIGIN, connectToNode } from "./node-link.ts";
 import { PEER_REQUESTS } from "./peer-requests.ts";
 import { ApiServer } from "./server.ts";
 
-const { path, api, metrics, apiKeys = [], limits = API_LIMITS, ...config }: ApiConfig = workerData;
+const { path, api, metrics, index: indexSettings, apiKeys = [], limits = API_LIMITS, ...config }: ApiConfig = workerData;
 let running: { chain: ChainReader; server: ApiServer; metricsServer: HttpServer } | undefined;
+let index: IndexThread | undefined;
+const readFile: ReadFile = () => Promise.resolve(undefined);
 const started = () => must(running, "a started API");
 
 const link = connectToNode(workerPort(), limits.linkMs, {
   async start(): Promise<{ api: number; metrics: number }> {
     const chain = await ChainReader.open(path);
     const onFailure = (error: unknown) => link.internalError(serializeError(error, API_ORIGIN).cause);
+    index = indexSettings && new IndexThread(indexSettings, path, { readFile, log: link.log });
+    index?.final(config.finalHeight);
     const server = await ApiServer.start({
       ...config,
       listen: api,
       chain,
       link,
+      index,
       hasher: nativeHasher,
       limits,
       onFailure,
@@ -44,6 +51,7 @@ const link = connectToNode(workerPort(), limits.linkMs, {
   },
   final(height, encodedCertificate) {
     started().server.finality.final(height, decodeTrusted(finalityCertificate, encodedCertificate));
+    index?.final(height);
   },
   halted(diagnosis) {
     started().server.finality.halted = diagnosis;
@@ -52,9 +60,12 @@ const link = connectToNode(workerPort(), limits.linkMs, {
     started().server.setApiKeys(digests);
   },
   servePeer: (from, name, body) => PEER_REQUESTS[name](started().server.service, from, body),
-  readFile: () => undefined,
+  async reindex() {
+    await index?.rebuild();
+    return index !== undefined;
+  },
   async close() {
     const { metricsServer, server, chain } = started();
-    for (const resource of [metricsServer, server, chain]) await resource.close();
+    for (const resource of [metricsServer, server, index, chain]) await resource?.close();
   },
 });

@@ -77,7 +77,6 @@ export interface ApiMethods {
   setApiKeys(digests: readonly string[]): void;
   /** Undefined fails the request. */
   servePeer(from: PeerKey, name: ApiRequestName, body: Uint8Array): Promise<Uint8Array | undefined>;
-  readFile(digest: Digest, bytesMax: number): Promise<Uint8Array | undefined>;
   reindex(): Promise<boolean>;
   close(): Promise<void>;
 }

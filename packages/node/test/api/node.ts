@@ -35,6 +35,7 @@ import {
   validatorName,
 } from "../execution/test-chain.ts";
 import { Driver, temporaryDirectory } from "../execution/threads.ts";
+import { lazyIndex } from "../indexer/lazy-index.ts";
 
 const LOCAL = { host: "127.0.0.1", port: 0 } as const;
 const envelope = envelopeSchema(registry);
@@ -191,7 +192,9 @@ export async function startNode({
   onTestFinished(() => chain.close());
   const failures: unknown[] = [];
   const nodeLink = link?.(loop, limits) ?? loop;
+  const index = lazyIndex(chain, builder.start.chain.chainId);
   const server = await ApiServer.start({
+    index,
     access: "public",
     ledger: builder.start.chain,
     listen: LOCAL,

@@ -143,6 +143,8 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
     get("/v1/proposals/{id}", `/v1/proposals/${unknownProposal}`, 404),
     get("/v1/proposals/{id}", `/v1/proposals/${ada}`, 400),
     ...entitySamples(ada),
+    get("/v1/names", "/v1/names?kind=acct&q=ada"),
+    get("/v1/names", "/v1/names?kind=person&q=ada", 400),
     get(
       "/v1/units/{id}/thread",
       `/v1/units/${idToText("unit", toId("unit", new Uint8Array(20)))}/thread`,

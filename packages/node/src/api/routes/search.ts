@@ -1,5 +1,5 @@
 /** The routes that query the index. */
-import { namesResponse } from "@touchmark/client";
+import { NAME_CHARACTERS_MAX, namesResponse } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { INDEXED_ENTITIES } from "../../indexer/ids.ts";
 import { optionalId, requiredText } from "../parameters.ts";
@@ -8,7 +8,7 @@ import { currentIndex, INDEX_PROBLEMS } from "../search/index-access.ts";
 import { findNames } from "../search/names.ts";
 
 const KINDS = [...INDEXED_ENTITIES.keys()];
-const TEXT = /^[\s\S]{1,256}$/;
+const TEXT = new RegExp(`^[\\s\\S]{1,${NAME_CHARACTERS_MAX}}$`);
 
 export const SEARCH_ROUTES: readonly Route[] = [
   route({
