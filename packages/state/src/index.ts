@@ -118,6 +118,7 @@ export {
   decodeStored,
   KEYSPACE_NUMBER_BYTES,
   type Keyspace,
+  keyOf,
   keyspace,
   type Member,
   numberOfKey,

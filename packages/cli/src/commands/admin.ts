@@ -57,7 +57,9 @@ export function addAdminCommands(program: Command, sessionOf: SessionOf): void {
     .action(async (_: object, command: Command) => {
       const session = sessionOf(command);
       const advice = "Set index.enabled = true in the node's config.toml, and restart it.";
-      session.out.record({ message: textOf((await execute(session, { kind: "reindex" }, advice))["message"]) });
+      session.out.record({
+        message: textOf((await execute(session, { kind: "reindex" }, advice))["message"]),
+      });
     });
   withExample(reindex, "admin reindex --home net/node-0");
   const stop = admin

@@ -60,7 +60,11 @@ export function createDump(
     createdAt: new Date().toISOString(),
     platform: `${process.platform} ${process.arch}, Node ${process.version}`,
     // The URL may contain a password.
-    config: { ...settings, "index.url": settings["index.url"] && "(hidden)", peers: peers.map((it) => ({ ...it, key: bytesToHex(it.key) })) },
+    config: {
+      ...settings,
+      "index.url": settings["index.url"] && "(hidden)",
+      peers: peers.map((it) => ({ ...it, key: bytesToHex(it.key) })),
+    },
     hasSigned: existsSync(paths.signed),
     chain: toJson(dumpedChain, summarizeChain(reader, readGenesis(paths.genesis).chainId)),
     running: running ?? "stopped",

@@ -1,6 +1,6 @@
 import type { Worker } from "node:worker_threads";
 import { type FinalityCertificate, finalityCertificate, type PeerKey } from "@touchmark/consensus";
-import { type Digest, encode, type Height, must, unpackList } from "@touchmark/core";
+import { encode, type Height, must, unpackList } from "@touchmark/core";
 import type { IndexSettings } from "../indexer/indexer.ts";
 import type { SubmitResult } from "../mempool/ports.ts";
 import type { NodeError } from "../runtime/errors.ts";

@@ -15,7 +15,15 @@ import { API_ORIGIN, connectToNode } from "./node-link.ts";
 import { PEER_REQUESTS } from "./peer-requests.ts";
 import { ApiServer } from "./server.ts";
 
-const { path, api, metrics, index: indexSettings, apiKeys = [], limits = API_LIMITS, ...config }: ApiConfig = workerData;
+const {
+  path,
+  api,
+  metrics,
+  index: indexSettings,
+  apiKeys = [],
+  limits = API_LIMITS,
+  ...config
+}: ApiConfig = workerData;
 let running: { chain: ChainReader; server: ApiServer; metricsServer: HttpServer } | undefined;
 let index: IndexThread | undefined;
 const readFile: ReadFile = () => Promise.resolve(undefined);

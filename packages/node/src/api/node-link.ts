@@ -2,7 +2,7 @@
 
 import type { MessagePort } from "node:worker_threads";
 import type { PeerKey } from "@touchmark/consensus";
-import { copyBytes, type Digest, type Epoch, type Height, packList, type Txid } from "@touchmark/core";
+import { copyBytes, type Epoch, type Height, packList, type Txid } from "@touchmark/core";
 import type { ClockReport } from "../clock/clock-monitor.ts";
 import type { EntryProof } from "../execution/executor-thread.ts";
 import type { SubmitResult } from "../mempool/ports.ts";

@@ -104,7 +104,10 @@ export function idParameter<Kind extends IdKind>(kind: Kind): Parameter<Id<Kind>
   });
 }
 
-export function optionalId<Kind extends IdKind>(kind: Kind, description: string): Parameter<Id<Kind> | undefined> {
+export function optionalId<Kind extends IdKind>(
+  kind: Kind,
+  description: string,
+): Parameter<Id<Kind> | undefined> {
   return optional<Id<Kind> | undefined>({ ...idParameter(kind), description }, undefined);
 }
 

@@ -82,7 +82,7 @@ export class ApiServer {
       link,
       finality: this.finality,
       feed,
- index,
+      index,
       hasher,
       salts,
       limits,

@@ -70,7 +70,7 @@ export class Service {
     link,
     finality,
     feed,
- index,
+    index,
     hasher,
     salts,
     limits,

@@ -363,7 +363,9 @@ export class TouchmarkNode {
       finalHeight: this.finalHeights.latest,
       api: { host: config["api.host"], port: config["api.port"] },
       metrics: { host: config["metrics.host"], port: config["metrics.port"] },
-      index: config["index.enabled"] ? { path: paths.index, url: config["index.url"], chainId: genesis.chainId } : undefined,
+      index: config["index.enabled"]
+        ? { path: paths.index, url: config["index.url"], chainId: genesis.chainId }
+        : undefined,
       access: config["api.access"],
       apiKeys: apiKeys.digests,
       ledger: { chainId: genesis.chainId, secret },

@@ -1,5 +1,5 @@
 /** N-205: the searchable row of each design, from its newest available version and that version's metadata. */
-import { type DesignMetadata } from "@touchmark/client";
+import type { DesignMetadata } from "@touchmark/client";
 import { designs, designVersions, participants, type StateView } from "@touchmark/state";
 import { insert, numberIn, queryEach, type Row, type Sql, textIn } from "./database.ts";
 import { accountText, storedId } from "./ids.ts";
@@ -16,10 +16,16 @@ const DESIGN_SOURCES = `
 
 /** Tags are stored one per line. A tag cannot contain a line break. */
 export function tagsIn(row: Row): readonly string[] {
-  return textIn(row, "tags").split("\n").filter((it) => it !== "");
+  return textIn(row, "tags")
+    .split("\n")
+    .filter((it) => it !== "");
 }
 
-function termsOf(source: Row, designer: string, labels: Readonly<Record<"owner" | "policy" | "licence", string>>) {
+function termsOf(
+  source: Row,
+  designer: string,
+  labels: Readonly<Record<"owner" | "policy" | "licence", string>>,
+) {
   const title = textIn(source, "title");
   return [
     ...wordsOf([title, textIn(source, "tags"), textIn(source, "description"), designer].join(" ")),
@@ -50,7 +56,18 @@ export async function refreshDesigns(sql: Sql, state: StateView, ids: readonly s
     const designer = state.get(participants, design.owner)?.name ?? "";
     terms.set(number, isAvailable === 1 ? termsOf(source, designer, labels) : []);
     const titleKey = textIn(source, "title_key") || undefined;
-    return [{ number, id, version: versionId, is_available: isAvailable, title_key: titleKey, ...labels, currency, price }];
+    return [
+      {
+        number,
+        id,
+        version: versionId,
+        is_available: isAvailable,
+        title_key: titleKey,
+        ...labels,
+        currency,
+        price,
+      },
+    ];
   });
   await queryEach(sql, "DELETE FROM designs WHERE number IN (?)", [...terms.keys()]);
   await insert(sql, "designs", rows);
@@ -64,7 +81,11 @@ export type MetadataResult = { readonly digest: string } & (
   | { readonly status: "missing"; readonly retryAt: number }
 );
 
-export async function storeMetadata(sql: Sql, state: StateView, results: readonly MetadataResult[]): Promise<void> {
+export async function storeMetadata(
+  sql: Sql,
+  state: StateView,
+  results: readonly MetadataResult[],
+): Promise<void> {
   for (const result of results) {
     const where = "WHERE digest = ? AND status = 'missing'";
     if (result.status === "ok") {

@@ -3,9 +3,16 @@ import { bytesToHex, bytesToKey, type Height, idToText, must, toId, toJson } fro
 import { type Named, type Receipt, registry, type StateView } from "@touchmark/state";
 import { idsIn } from "../execution/block-records.ts";
 import { refreshDesigns } from "./catalogue.ts";
-import { insert, queryEach, type Sql } from "./database.ts";
-import { INDEXED_ENTITIES } from "./ids.ts";
-import { DETAIL_TABLES, type NewRow, type RecordRows, type Reference, rowsOf, toMilliseconds } from "./rows.ts";
+import { insert, queryEach, type Sql, textIn } from "./database.ts";
+import { INDEXED_ENTITIES, storedId } from "./ids.ts";
+import {
+  DETAIL_TABLES,
+  type NewRow,
+  type RecordRows,
+  type Reference,
+  rowsOf,
+  toMilliseconds,
+} from "./rows.ts";
 import { nameKey } from "./terms.ts";
 
 /** Transfers change no indexed record and can be most of a chain's events, so they are only counted. */
@@ -18,6 +25,10 @@ const KEEP_FIRST_EVENT = `ON CONFLICT (id) DO UPDATE SET
   first_position = CASE records.first_height WHEN 0 THEN excluded.first_position ELSE records.first_position END,
   first_height = CASE records.first_height WHEN 0 THEN excluded.first_height ELSE records.first_height END`;
 
+/** These records change hands with a design, without an event of their own. */
+const OWNED_WITH_DESIGN = `SELECT r.kind, r.id FROM versions v JOIN records r ON r.version = v.id
+  WHERE v.design IN (?) AND r.kind IN ('vers', 'file')`;
+
 interface Mention extends Reference {
   readonly height: number;
   readonly position: number;
@@ -26,6 +37,8 @@ interface Mention extends Reference {
 export class Changes {
   private readonly mentions = new Map<string, Mention>();
   private readonly events: NewRow[] = [];
+  /** The designs whose owner has changed. */
+  private readonly withNewOwner = new Set<string>();
   private readonly counts = new Map<string, number>();
 
   /** An estimate of the work that `write` has to do, in rows. */
@@ -36,7 +49,8 @@ export class Changes {
   /** Marks a record as changed. The first mention determines its age. */
   mention({ kind, id }: Reference, height = 0, position = 0): void {
     const key = bytesToKey(id);
-    if (INDEXED_ENTITIES.has(kind) && !this.mentions.has(key)) this.mentions.set(key, { kind, id, height, position });
+    if (INDEXED_ENTITIES.has(kind) && !this.mentions.has(key))
+      this.mentions.set(key, { kind, id, height, position });
   }
 
   addBlock(height: Height, receipts: Iterable<Receipt>): void {
@@ -59,22 +73,45 @@ export class Changes {
       [...this.counts].map(([kind, total]) => ({ kind, total })),
       "ON CONFLICT (kind) DO UPDATE SET total = event_counts.total + excluded.total",
     );
+    for (const row of await queryEach(sql, OWNED_WITH_DESIGN, [...this.withNewOwner])) {
+      const kind = textIn(row, "kind");
+      this.mention({ kind, id: storedId(kind, textIn(row, "id")) });
+    }
     const { found, removed } = this.readRecords(state);
     await queryEach(sql, "DELETE FROM records WHERE id IN (?)", removed);
     await insert(sql, "records", found.map(recordRow), KEEP_FIRST_EVENT);
     for (const [table, column] of DETAIL_TABLES) {
       const stale = [...removed, ...found.filter((it) => table in it.details).map((it) => it.text)];
       await queryEach(sql, `DELETE FROM ${table} WHERE ${column} IN (?)`, stale);
-      await insert(sql, table, found.flatMap((it) => it.details[table] ?? []), "ON CONFLICT DO NOTHING");
+      await insert(
+        sql,
+        table,
+        found.flatMap((it) => it.details[table] ?? []),
+        "ON CONFLICT DO NOTHING",
+      );
     }
     const metadata = found.flatMap(({ details }) =>
-      (details.versions ?? []).map((it) => ({ digest: it["meta_digest"], status: "missing", attempts: 0, retry_at: 0 })),
+      (details.versions ?? []).map((it) => ({
+        digest: it["meta_digest"],
+        status: "missing",
+        attempts: 0,
+        retry_at: 0,
+      })),
     );
     await insert(sql, "metadata", metadata, "ON CONFLICT DO NOTHING");
     // The event may have attached the file.
-    const retry = "UPDATE metadata SET attempts = 0, retry_at = 0 WHERE digest IN (?) AND retry_at > 0 AND status = 'missing'";
-    await queryEach(sql, retry, metadata.map((it) => it.digest));
-    await refreshDesigns(sql, state, found.filter((it) => it.kind === "dsgn").map((it) => it.text));
+    const retry =
+      "UPDATE metadata SET attempts = 0, retry_at = 0 WHERE digest IN (?) AND retry_at > 0 AND status = 'missing'";
+    await queryEach(
+      sql,
+      retry,
+      metadata.map((it) => it.digest),
+    );
+    await refreshDesigns(
+      sql,
+      state,
+      found.filter((it) => it.kind === "dsgn").map((it) => it.text),
+    );
   }
 
   private addEvent(event: Named, receipt: Receipt, height: Height, position: number): void {
@@ -83,6 +120,7 @@ export class Changes {
       if (event[name] !== undefined) data[name] = toJson(schema, event[name]);
       for (const it of idsIn(schema.shape, event[name])) this.mention(it, height, position);
     }
+    if (event.kind === "design.accepted") this.withNewOwner.add(String(data["design"]));
     const isTimer = receipt.kind === "timer";
     const cause = {
       time: toMilliseconds(isTimer ? receipt.due : receipt.time),

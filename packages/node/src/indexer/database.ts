@@ -32,7 +32,8 @@ export function marks(values: readonly unknown[]): string {
 }
 
 function* chunksOf<T>(items: readonly T[]): Iterable<readonly T[]> {
-  for (let at = 0; at < items.length; at += ROWS_PER_STATEMENT) yield items.slice(at, at + ROWS_PER_STATEMENT);
+  for (let at = 0; at < items.length; at += ROWS_PER_STATEMENT)
+    yield items.slice(at, at + ROWS_PER_STATEMENT);
 }
 
 /** Inserts rows that all have the same columns. */
@@ -46,7 +47,10 @@ export async function insert(
   for (const chunk of chunksOf(rows)) {
     const values = chunk.map(() => `(${marks(columns)})`).join(", ");
     const parameters = chunk.flatMap((row) => columns.map((it) => row[it]));
-    await sql.query(`INSERT INTO ${table} (${columns.join(", ")}) VALUES ${values} ${onConflict}`, parameters);
+    await sql.query(
+      `INSERT INTO ${table} (${columns.join(", ")}) VALUES ${values} ${onConflict}`,
+      parameters,
+    );
   }
 }
 
@@ -57,7 +61,8 @@ export async function queryEach(
   values: readonly SqlValue[],
 ): Promise<readonly Row[]> {
   const results: (readonly Row[])[] = [];
-  for (const chunk of chunksOf(values)) results.push(await sql.query(statement.replace("?", marks(chunk)), chunk));
+  for (const chunk of chunksOf(values))
+    results.push(await sql.query(statement.replace("?", marks(chunk)), chunk));
   return results.flat();
 }
 

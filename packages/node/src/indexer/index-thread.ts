@@ -2,7 +2,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Worker } from "node:worker_threads";
 import { type ErrorOrigin, onWorkerFailure, startWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
 import type { Dialect, Row, SqlValue } from "./database.ts";
-import { dialectOf, type Index, type Indexer, type IndexerOptions, type IndexSettings, type Readiness } from "./indexer.ts";
+import {
+  dialectOf,
+  type Index,
+  type Indexer,
+  type IndexerOptions,
+  type IndexSettings,
+  type Readiness,
+} from "./indexer.ts";
 
 /** Served by the index thread. */
 export interface IndexMethods extends Pick<Indexer, "final" | "reach" | "query" | "rebuild" | "close"> {
@@ -63,20 +70,29 @@ export class IndexThread implements Index {
     this.isClosed = true;
     clearTimeout(this.restartTimer);
     const { rpc, worker } = this.thread;
-    await Promise.race([rpc.call("close", []).catch(() => undefined), sleep(CLOSE_TIMEOUT_MS, undefined, { ref: false })]);
+    await Promise.race([
+      rpc.call("close", []).catch(() => undefined),
+      sleep(CLOSE_TIMEOUT_MS, undefined, { ref: false }),
+    ]);
     await worker.terminate();
   }
 
   private start(): IndexThread["thread"] {
     const worker = startWorker(new URL("./index-worker.ts", import.meta.url), "index", this.data);
     const timeout = { ms: CALL_TIMEOUT_MS, error: () => new Error("the index thread did not respond") };
-    const rpc = new WorkerRpc<IndexMethods, IndexHost>(worker, { handlers: this.host, origin: ORIGIN, timeout });
+    const rpc = new WorkerRpc<IndexMethods, IndexHost>(worker, {
+      handlers: this.host,
+      origin: ORIGIN,
+      timeout,
+    });
     let hasFailed = false;
     onWorkerFailure(worker, ORIGIN, (error) => {
       rpc.abort(error);
       if (this.isClosed || hasFailed) return;
       hasFailed = true;
-      this.host.log("warn", "the index thread crashed; restarting it", { error: `${error.cause ?? error.detail}` });
+      this.host.log("warn", "the index thread crashed; restarting it", {
+        error: `${error.cause ?? error.detail}`,
+      });
       this.restartTimer = setTimeout(() => {
         this.thread = this.start();
       }, RESTART_DELAY_MS);

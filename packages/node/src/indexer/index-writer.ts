@@ -10,7 +10,10 @@ import { INDEXED_ENTITIES } from "./ids.ts";
 import { clearTables, createTables, dropTables, hasSchema, SCHEMA_VERSION } from "./schema.ts";
 
 /** The part of the chain database that the indexer reads. */
-export type IndexedChain = Pick<ChainReader, "view" | "height" | "first" | "outcome" | "receipts" | "entries">;
+export type IndexedChain = Pick<
+  ChainReader,
+  "view" | "height" | "first" | "outcome" | "receipts" | "entries"
+>;
 
 /** A transaction ends with the block that reaches one of these limits. SQLite serves no query meanwhile. */
 const GROUP_ROWS_MAX = 1_000;
@@ -140,13 +143,19 @@ export class IndexWriter {
       this.scan = undefined;
       return;
     }
-    const entries = await this.chain.entries({ prefix: firstKeyOf(entity.number), after, limit: GROUP_ROWS_MAX });
+    const entries = await this.chain.entries({
+      prefix: firstKeyOf(entity.number),
+      after,
+      limit: GROUP_ROWS_MAX,
+    });
     const changes = new Changes();
     for (const { key } of entries) changes.mention({ kind: entity.idKind, id: keyOf(entity, key) });
     await changes.write(this.sql, this.chain.view);
     await this.moveCursor(0);
     const isComplete = entries.length < GROUP_ROWS_MAX;
-    this.scan = isComplete ? { kinds: kinds.slice(1), after: undefined } : { kinds, after: entries.at(-1)?.key };
+    this.scan = isComplete
+      ? { kinds: kinds.slice(1), after: undefined }
+      : { kinds, after: entries.at(-1)?.key };
   }
 
   private async applyBlocks(from: number, finalHeight: number): Promise<void> {

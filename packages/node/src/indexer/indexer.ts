@@ -124,11 +124,15 @@ export class Indexer implements Index {
         await this.runSession();
       } catch (error) {
         const failure = `${error instanceof AggregateError ? error.errors[0] : error}`;
-        if (failure !== this.failure) this.options.log("warn", "the index failed; retrying", { error: failure });
+        if (failure !== this.failure)
+          this.options.log("warn", "the index failed; retrying", { error: failure });
         this.failure = failure;
         this.conditions.changed();
         const wasWanted = this.wantsRebuild;
-        await this.conditions.until(() => this.isClosed || this.wantsRebuild !== wasWanted, RECONNECT_DELAY_MS);
+        await this.conditions.until(
+          () => this.isClosed || this.wantsRebuild !== wasWanted,
+          RECONNECT_DELAY_MS,
+        );
       }
     }
   }
@@ -148,7 +152,11 @@ export class Indexer implements Index {
       }
       const session = { database, writer, metadataHeight: -1, isOver: this.isClosed || this.wantsRebuild };
       this.session = session;
-      const loops = [this.followBlocks(session), this.readMetadata(session, "first"), this.readMetadata(session, "retry")];
+      const loops = [
+        this.followBlocks(session),
+        this.readMetadata(session, "first"),
+        this.readMetadata(session, "retry"),
+      ];
       const results = await Promise.allSettled(loops.map((it) => it.finally(() => this.endSession())));
       for (const it of results) if (it.status === "rejected") throw it.reason;
     } finally {
@@ -171,7 +179,10 @@ export class Indexer implements Index {
         this.failure = undefined;
         this.options.log("info", "the index has recovered", { height: target });
       }
-      await this.conditions.until(() => session.isOver || !writer.hasReached(this.wantedHeight), GROUP_DELAY_MS);
+      await this.conditions.until(
+        () => session.isOver || !writer.hasReached(this.wantedHeight),
+        GROUP_DELAY_MS,
+      );
     }
   }
 

@@ -28,12 +28,18 @@ export async function readDueMetadata(
      ORDER BY retry_at LIMIT ?`,
     [...(attempt === "first" ? [0, 0] : [1, Date.now()]), FILES_PER_ROUND[attempt]],
   );
-  const published = await publishedAmong(sql, state, due.map((it) => textIn(it, "digest")));
+  const published = await publishedAmong(
+    sql,
+    state,
+    due.map((it) => textIn(it, "digest")),
+  );
   return await Promise.all(
     due.map(async (row): Promise<MetadataResult> => {
       const digest = textIn(row, "digest");
       const bytes = published.has(digest)
-        ? await readFile(toDigest(must(hexToBytes(digest), "a digest")), METADATA_BYTES_MAX).catch(() => undefined)
+        ? await readFile(toDigest(must(hexToBytes(digest), "a digest")), METADATA_BYTES_MAX).catch(
+            () => undefined,
+          )
         : undefined;
       if (bytes === undefined) {
         const delay = Math.min(RETRY_MS_MAX, FIRST_RETRY_MS * 2 ** numberIn(row, "attempts"));
@@ -49,7 +55,11 @@ export async function readDueMetadata(
  * A version can name any digest. Only an attached file is public, so reading another one could publish the
  * contents of a private file through search.
  */
-async function publishedAmong(sql: Sql, state: StateView, digests: readonly string[]): Promise<ReadonlySet<string>> {
+async function publishedAmong(
+  sql: Sql,
+  state: StateView,
+  digests: readonly string[],
+): Promise<ReadonlySet<string>> {
   const versions = await queryEach(sql, "SELECT id FROM versions WHERE meta_digest IN (?)", digests);
   const attached = versions.flatMap(
     (it) => state.get(attachments, { kind: "version", id: storedId("vers", textIn(it, "id")) }) ?? [],

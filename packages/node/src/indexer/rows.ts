@@ -1,12 +1,25 @@
 /** N-201: the rows that the index holds for a record. They depend only on the ledger state. */
-import { bytesToHex, type Id, type IdKind, idToText, MILLISECOND, must, type Nanos, type Shape, toId } from "@touchmark/core";
 import {
+  bytesToHex,
+  type Id,
+  type IdKind,
+  idToText,
+  MILLISECOND,
+  must,
+  type Nanos,
+  type Shape,
+  toId,
+} from "@touchmark/core";
+import {
+  attachments,
   bids,
   certificates,
   contests,
   designOffers,
   designs,
   designVersions,
+  fileOwner,
+  files,
   jobs,
   type Keyspace,
   kits,
@@ -23,6 +36,7 @@ import {
   type StateView,
   seals,
   standards,
+  subjectOwner,
   units,
 } from "@touchmark/state";
 import { idsIn } from "../execution/block-records.ts";
@@ -105,21 +119,27 @@ const SPECIFICS = new Map([
     const maker = { id: text, country, completed, late, disputed, ruled_against: ruledAgainst };
     return { name, details: { makers: roles.some((it) => it.role === "maker") ? [maker] : [] } };
   }),
-  specificsOf("mach", machines, ({ owner, kind, model, serial, region: stated, tags, status }, { state, text }) => {
-    const region = (stated || (state.get(participants, owner)?.country ?? "")).toUpperCase();
-    const country = region.split("-")[0];
-    return {
-      name: serial,
-      details: {
-        machines: [{ id: text, owner: accountText(owner), kind, model, region, country, status }],
-        machine_tags: tags.map((tag) => ({ machine: text, tag: tag.toLowerCase() })),
-      },
-    };
-  }),
+  specificsOf(
+    "mach",
+    machines,
+    ({ owner, kind, model, serial, region: stated, tags, status }, { state, text }) => {
+      const region = (stated || (state.get(participants, owner)?.country ?? "")).toUpperCase();
+      const country = region.split("-")[0];
+      return {
+        name: serial,
+        details: {
+          machines: [{ id: text, owner: accountText(owner), kind, model, region, country, status }],
+          machine_tags: tags.map((tag) => ({ machine: text, tag: tag.toLowerCase() })),
+        },
+      };
+    },
+  ),
   specificsOf("stnd", standards, ({ code }) => ({ name: code })),
   specificsOf("prog", programmes, ({ producer, standard, class: name }, { text }) => ({
     name,
-    details: { qualifications: [{ id: text, holder: accountText(producer), standard: idToText("stnd", standard) }] },
+    details: {
+      qualifications: [{ id: text, holder: accountText(producer), standard: idToText("stnd", standard) }],
+    },
   })),
   specificsOf("cert", certificates, ({ subject, standard, verdict }, { text }) => {
     if (subject.kind !== "machine" || verdict !== "PASS") return {};
@@ -140,9 +160,20 @@ const SPECIFICS = new Map([
     const row = { id: text, design: idToText("dsgn", design), seq, meta_digest: bytesToHex(metaDigest) };
     return {
       version: id,
-      parties: { contester: contest?.contester, arbiter: contest?.arbiter },
+      parties: {
+        owner: subjectOwner(state, { kind: "version", id }),
+        contester: contest?.contester,
+        arbiter: contest?.arbiter,
+      },
       details: { versions: [{ ...row, is_available: Number(isAvailable) }] },
-      related: [{ kind: "dsgn", id: design }],
+      // An upheld contest gives the version's files to the rightful author.
+      related: [
+        { kind: "dsgn", id: design },
+        ...(state.get(attachments, { kind: "version", id }) ?? []).map((it) => ({
+          kind: "file",
+          id: it.file,
+        })),
+      ],
     };
   }),
   specificsOf("kit", kits, ({ version }) => ({ version })),
@@ -167,6 +198,11 @@ const SPECIFICS = new Map([
     parties: orderParties(state, order),
     details: { units: [{ id: text, job: idToText("job", job), maker: accountText(maker), serial }] },
   })),
+  specificsOf("file", files, (file, { state }) => {
+    const subject = file.attachedTo;
+    const version = subject?.kind === "kit" ? state.get(kits, subject.id)?.version : subject?.id;
+    return { version, parties: { owner: fileOwner(state, file) } };
+  }),
   specificsOf("seal", seals, ({ uid }) => ({ name: bytesToHex(uid) })),
 ]);
 
@@ -191,9 +227,10 @@ export function rowsOf(state: StateView, { kind, id }: Reference, text: string):
   if (record === undefined) return undefined;
   const specifics = SPECIFICS.get(kind)?.(state, id, text) ?? {};
   const { name, version, details, related = [] } = specifics;
-  const parties = [...partiesIn(entity.value.shape, record), ...Object.entries(specifics.parties ?? {})].flatMap(
-    ([role, it]) => (it === undefined ? [] : [{ record: text, participant: accountText(it), role }]),
-  );
+  const parties = [
+    ...partiesIn(entity.value.shape, record),
+    ...Object.entries(specifics.parties ?? {}),
+  ].flatMap(([role, it]) => (it === undefined ? [] : [{ record: text, participant: accountText(it), role }]));
   const status = fieldOf(record, "status");
   return {
     status: typeof status === "string" ? status : undefined,

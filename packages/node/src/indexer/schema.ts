@@ -12,7 +12,8 @@ const TABLES = {
   event_counts: "kind TEXT PRIMARY KEY, total INTEGER NOT NULL",
   records: `id TEXT PRIMARY KEY, kind TEXT NOT NULL, status TEXT, name TEXT, name_key TEXT, version TEXT,
     first_height INTEGER NOT NULL, first_position INTEGER NOT NULL`,
-  parties: "record TEXT NOT NULL, participant TEXT NOT NULL, role TEXT NOT NULL, PRIMARY KEY (record, participant, role)",
+  parties:
+    "record TEXT NOT NULL, participant TEXT NOT NULL, role TEXT NOT NULL, PRIMARY KEY (record, participant, role)",
   versions: `id TEXT PRIMARY KEY, design TEXT NOT NULL, seq INTEGER NOT NULL, meta_digest TEXT NOT NULL,
     is_available INTEGER NOT NULL`,
   metadata: `digest TEXT PRIMARY KEY, status TEXT NOT NULL, attempts INTEGER NOT NULL, retry_at INTEGER NOT NULL,
@@ -87,7 +88,8 @@ export async function clearTables(sql: Sql): Promise<void> {
 }
 
 export async function dropTables(sql: Sql): Promise<void> {
-  for (const name of [...Object.keys(TABLES), "design_terms"]) await sql.query(`DROP TABLE IF EXISTS ${name}`);
+  for (const name of [...Object.keys(TABLES), "design_terms"])
+    await sql.query(`DROP TABLE IF EXISTS ${name}`);
 }
 
 export async function createTables(sql: Sql): Promise<void> {

@@ -7,7 +7,8 @@ import { type Dialect, insert, queryEach, type Sql, type SqlValue } from "./data
 
 const WORD_CHARACTERS_MAX = 40;
 /** Scripts that do not separate words with spaces have one term per character. */
-const WORD = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]|[[\p{L}\p{N}]--[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]]+/gv;
+const WORD =
+  /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]|[[\p{L}\p{N}]--[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]]+/gv;
 const LABEL_HEX_DIGITS = 16;
 
 /** The form in which names are compared. */
@@ -54,7 +55,10 @@ export function hasTerms(
   unless: readonly string[] = [],
 ): readonly [condition: string, ...parameters: SqlValue[]] {
   if (dialect === "sqlite")
-    return ["design_terms MATCH ?", unless.length === 0 ? allOf(terms) : `${allOf(terms)} NOT ${allOf(unless)}`];
+    return [
+      "design_terms MATCH ?",
+      unless.length === 0 ? allOf(terms) : `${allOf(terms)} NOT ${allOf(unless)}`,
+    ];
   return unless.length === 0
     ? ["terms @> ?", toArray(terms)]
     : ["terms @> ? AND NOT terms @> ?", toArray(terms), toArray(unless)];

@@ -18,9 +18,15 @@ export const SEARCH_ROUTES: readonly Route[] = [
     description:
       "Finds up to 50 records by id prefix or by exact name, ignoring case, newest first. A name is a participant's name, a serial number, a standard's code, a material, or the title of a record's design.",
     query: {
-      kind: requiredText(`The prefix of the ids: ${KINDS.join(", ")}.`, new RegExp(`^(?:${KINDS.join("|")})$`)),
+      kind: requiredText(
+        `The prefix of the ids: ${KINDS.join(", ")}.`,
+        new RegExp(`^(?:${KINDS.join("|")})$`),
+      ),
       q: requiredText("A name or an id prefix, of at most 256 characters.", TEXT),
-      party: optionalId("acct", "If more than 50 records match, prefer this participant's. Defaults to the caller."),
+      party: optionalId(
+        "acct",
+        "If more than 50 records match, prefer this participant's. Defaults to the caller.",
+      ),
     },
     responses: { 200: json("The matching records.", namesResponse) },
     problems: INDEX_PROBLEMS,
@@ -28,7 +34,10 @@ export const SEARCH_ROUTES: readonly Route[] = [
       const entity = must(INDEXED_ENTITIES.get(kind), "an indexed kind");
       // Preferring another participant's records would show which records name it.
       const query = { entity, text: q, party: viewer.seesEverything ? party : undefined };
-      return reply(namesResponse, await findNames(await currentIndex(service), service.chain.view, viewer, query));
+      return reply(
+        namesResponse,
+        await findNames(await currentIndex(service), service.chain.view, viewer, query),
+      );
     },
   }),
 ];

@@ -9,8 +9,8 @@ import { ENTITY_ROUTES } from "./entities.ts";
 import { EVENT_ROUTES } from "./events.ts";
 import { LEDGER_ROUTES } from "./ledger.ts";
 import { NODE_ROUTES } from "./node.ts";
-import { SHARE_ROUTES } from "./shares.ts";
 import { SEARCH_ROUTES } from "./search.ts";
+import { SHARE_ROUTES } from "./shares.ts";
 import { TRADE_ROUTES } from "./trade.ts";
 import { SUBMIT_ROUTES, TRANSACTION_ROUTES } from "./transactions.ts";
 

@@ -2,7 +2,11 @@ import type { Sql } from "../../indexer/database.ts";
 import type { Index } from "../../indexer/indexer.ts";
 import { type ApiCode, Problem, RETRY_AFTER } from "../problems.ts";
 
-export const INDEX_PROBLEMS = ["INDEX_DISABLED", "INDEX_BEHIND", "INDEX_UNAVAILABLE"] as const satisfies readonly ApiCode[];
+export const INDEX_PROBLEMS = [
+  "INDEX_DISABLED",
+  "INDEX_BEHIND",
+  "INDEX_UNAVAILABLE",
+] as const satisfies readonly ApiCode[];
 
 /** With the wait for metadata files, this stays below a client's default timeout. */
 const CATCH_UP_MS = 7_000;
@@ -23,7 +27,9 @@ export async function currentIndex({ index, finality, link }: Source): Promise<S
     dialect: index.dialect,
     query: (statement, parameters) =>
       index.query(statement, parameters).catch((error: unknown) => {
-        link.log("warn", "an index query failed", { error: `${(error instanceof Error && error.cause) || error}` });
+        link.log("warn", "an index query failed", {
+          error: `${(error instanceof Error && error.cause) || error}`,
+        });
         throw new Problem("INDEX_UNAVAILABLE", "", RETRY_AFTER);
       }),
   };

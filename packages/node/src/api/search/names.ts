@@ -57,7 +57,12 @@ export async function findNames(
      LEFT JOIN versions v ON v.id = r.version LEFT JOIN metadata m ON m.digest = v.meta_digest
      WHERE r.id IN (${ids}) AND substr(r.id, 1, ${kind.length + 1}) = ?
      ORDER BY EXISTS (SELECT 1 FROM parties WHERE record = r.id AND participant = ?) DESC, ${NEWEST_FIRST} LIMIT ?`,
-    [...parameters, `${kind}1`, party === undefined ? "" : accountText(party), seesAll ? NAMES_MAX : CANDIDATES_MAX],
+    [
+      ...parameters,
+      `${kind}1`,
+      party === undefined ? "" : accountText(party),
+      seesAll ? NAMES_MAX : CANDIDATES_MAX,
+    ],
   );
   const isVisible = (row: Row) => {
     const id = storedId(kind, textIn(row, "id"));
