@@ -150,6 +150,7 @@ export { type FetchFileInput, type FetchFileResult, fetchFile } from "./workflow
 export { fileOwnerOf } from "./workflows/file-access.ts";
 export * from "./workflows/file-challenges.ts";
 export * from "./workflows/file-names.ts";
+export * from "./workflows/design-metadata.ts";
 export * from "./workflows/ids.ts";
 export * from "./workflows/manage-file.ts";
 export * from "./workflows/names.ts";
