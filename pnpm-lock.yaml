@@ -247,6 +247,9 @@ importers:
       prom-client:
         specifier: 15.1.3
         version: 15.1.3
+      sax:
+        specifier: 2.0.0
+        version: 2.0.0
       smol-toml:
         specifier: 1.9.1
         version: 1.9.1

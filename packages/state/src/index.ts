@@ -1,4 +1,4 @@
-export { resolveReader } from "./engine/actor.ts";
+export { resolveActor, resolveReader } from "./engine/actor.ts";
 export * from "./engine/admission.ts";
 export { blocks } from "./engine/block-ring.ts";
 export * from "./engine/digital-thread.ts";

@@ -1,7 +1,7 @@
 import { DAY, Duration, SECOND } from "@touchmark/client";
 import { sendAdminRequest } from "@touchmark/client/native";
 import { Argument, type Command } from "commander";
-import { CliError, EXIT } from "../common/errors.ts";
+import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { checkName, parseDuration, parseInteger, withExample } from "../common/flags.ts";
 import { type JsonObject, objectOf, rowsOf, textOf } from "../common/output.ts";
 import type { Session, SessionOf } from "../common/session.ts";
@@ -13,6 +13,10 @@ const PROFILE_SECONDS_MAX = 300;
 
 const PEER_ADVICE = "`touchmark peers` lists connected and banned peers.";
 const API_KEY_ADVICE = "`touchmark admin api-key list` lists the API keys.";
+
+const FILE_ADVICE = "`touchmark admin file status` lists the blocked digests.";
+const DIGEST_ADVICE = "`touchmark file show FILE --json` prints a file's digest.";
+const DIGEST = /^[0-9a-f]{64}$/i;
 
 type Send = (command: Command, request: JsonObject) => Promise<void>;
 
@@ -35,6 +39,7 @@ export function addAdminCommands(program: Command, sessionOf: SessionOf): void {
   withExample(logLevel, "admin log-level debug --home net/node-0");
   addBanCommands(admin, send);
   addApiKeyCommands(admin, sessionOf);
+  addFileCommands(admin, sessionOf);
   const dial = admin
     .command("dial <key> [address]")
     .description("Connect to a peer now, trying the given address first")
@@ -119,6 +124,44 @@ function addApiKeyCommands(admin: Command, sessionOf: SessionOf): void {
       session.out.record({ message: `Revoked the API key ${name}.` });
     });
   withExample(revoke, "admin api-key revoke erp --home net/node-0");
+}
+
+/** N-188: These commands affect only this node's copies. The file's record stays on the ledger. */
+function addFileCommands(admin: Command, sessionOf: SessionOf): void {
+  const file = admin.command("file").description("Inspect, verify and block the files that this node stores");
+  const send: Send = async (command, request) => {
+    const session = sessionOf(command);
+    session.out.record({ message: textOf((await execute(session, request, FILE_ADVICE))["message"]) });
+  };
+  const status = file
+    .command("status")
+    .description("Count the stored and missing files, and list the blocked digests")
+    .action(async (_: object, command: Command) => {
+      const session = sessionOf(command);
+      const { ok: _ok, ...result } = await execute(session, { kind: "fileStatus" }, "Check the node's log.");
+      session.out.record(result);
+    });
+  withExample(status, "admin file status --home net/node-0");
+  const scrub = file
+    .command("scrub")
+    .description("Verify every stored file now, and repair lost or corrupt copies from peers")
+    .action((_: object, command: Command) => send(command, { kind: "fileScrub" }));
+  withExample(scrub, "admin file scrub --home net/node-0");
+  for (const [name, kind, description] of [
+    ["block", "fileBlock", "Delete this node's copy of a file, and stop accepting and serving it"],
+    ["unblock", "fileUnblock", "Store and serve a blocked file again"],
+  ] as const) {
+    const change = file
+      .command(name)
+      .argument("<digest>", "The SHA-256 of the stored bytes, in hex: `digest` in `touchmark file show`")
+      .description(description)
+      .action((digest: string, _: object, command: Command) => {
+        if (!DIGEST.test(digest))
+          throw usageError(`Expected a digest of 64 hex digits, got ${digest}.`, DIGEST_ADVICE);
+        return send(command, { kind, digest: digest.toLowerCase() });
+      });
+    withExample(change, `admin file ${name} DIGEST --home net/node-0`);
+  }
 }
 
 async function execute(

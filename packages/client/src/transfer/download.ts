@@ -1,5 +1,5 @@
 import { createSha256, equalBytes, idToText } from "@touchmark/core";
-import { ClientError } from "../errors.ts";
+import { ClientError, type ClientErrorCode } from "../errors.ts";
 import type { Api } from "../http.ts";
 import type { FileSource } from "./file-source.ts";
 import { Retries, type StoredFile, type TransferOptions } from "./transfer.ts";
@@ -100,6 +100,8 @@ async function* responseChunks(
   const idle = new AbortController();
   const signal = caller === undefined ? idle.signal : AbortSignal.any([caller, idle.signal]);
   const startTimer = () => setTimeout(() => idle.abort(), IDLE_MS);
+  const networkError = (code: ClientErrorCode, options: ErrorOptions) =>
+    new ClientError(code, api.url, undefined, options);
   let timer = startTimer();
   let body: ReadableStream<Uint8Array> | undefined;
   try {
@@ -113,7 +115,7 @@ async function* responseChunks(
   } catch (cause) {
     if (body === undefined && !idle.signal.aborted) throw cause;
     const code = idle.signal.aborted ? "NODE_TIMEOUT" : "NODE_UNREACHABLE";
-    throw new ClientError(caller?.aborted === true ? "ABORTED" : code, api.url, undefined, { cause });
+    throw networkError(caller?.aborted === true ? "ABORTED" : code, { cause });
   } finally {
     clearTimeout(timer);
   }

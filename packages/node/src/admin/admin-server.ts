@@ -27,6 +27,7 @@ import type { NodeStatus } from "../api/node-link.ts";
 import { isAddress } from "../config/config.ts";
 import { type HomePaths, homePaths } from "../config/home.ts";
 import type { ExecutorThread } from "../execution/executor-thread.ts";
+import { FILE_ADMIN_REQUESTS, type FileAdminRequest, isFileAdminRequest } from "../files/file-admin.ts";
 import type { PeerManager } from "../p2p/peer-manager.ts";
 import { isKey } from "../p2p/peer-score.ts";
 import { writePrivateFile } from "../runtime/durable-file.ts";
@@ -116,7 +117,7 @@ export interface AdminServerOptions {
   readonly executor: ExecutorThread;
   readonly admin: Admin;
   readonly apiKeys: ApiKeyStore;
-  readonly api: Pick<ApiThread, "setApiKeys" | "reindex">;
+  readonly api: Pick<ApiThread, "setApiKeys" | "reindex" | "manageFiles">;
   readonly log: Log;
   status(): NodeStatus;
   metrics(): Promise<string>;
@@ -157,6 +158,7 @@ export async function startAdminServer(options: AdminServerOptions): Promise<Adm
   async function handle(request: AdminRequest): Promise<unknown> {
     if (request.kind === "apiKeyIssue" || request.kind === "apiKeyList" || request.kind === "apiKeyRevoke")
       return await manageApiKeys(request);
+    if (isFileAdminRequest(request)) return await api.manageFiles(request);
     if (request.kind === "backup" || request.kind === "snapshot")
       return await runInWorker(request.kind, request.to);
     if (request.kind === "reindex")
@@ -209,11 +211,12 @@ export const adminRequest = variant({
   dump: [9, {}],
   reindex: [30, {}],
   ...API_KEY_REQUESTS,
+  ...FILE_ADMIN_REQUESTS,
 });
 type AdminRequest = ValueOf<typeof adminRequest>;
 export type AdminCommand = Exclude<
   AdminRequest,
-  { readonly kind: "backup" | "snapshot" | "dump" | "reindex" } | ApiKeyRequest
+  { readonly kind: "backup" | "snapshot" | "dump" | "reindex" } | ApiKeyRequest | FileAdminRequest
 >;
 
 export interface AdminResult {

@@ -7,6 +7,7 @@ import type { Height } from "@touchmark/core";
 import { readOverrides } from "../config/config.ts";
 import { type CreatedHome, createHome, type HomePaths, homePaths, readGenesis } from "../config/home.ts";
 import { writeSecretFile } from "../config/secret-file.ts";
+import { DirectoryStore, storeDirectoryOf } from "../files/directory-store.ts";
 import { syncDirectoryOf, syncTree } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { LevelStore, openState } from "../storage/level-store.ts";
@@ -60,7 +61,8 @@ export async function createBackup(
   try {
     mkdirSync(dirname(copy.config), { mode: 0o700 });
     mkdirSync(copy.data, { mode: 0o700 });
-    const required = directorySize(paths.chain) + directorySize(paths.wal) + HEADROOM_BYTES;
+    const required =
+      directorySize(paths.chain) + directorySize(paths.wal) + directorySize(storeOf(paths)) + HEADROOM_BYTES;
     const free = freeBytesAt(tempPath);
     if (free < required)
       throw new NodeError("BACKUP_NO_SPACE", {
@@ -72,6 +74,7 @@ export async function createBackup(
     const checkpoint = await latestCheckpoint(copy.wal, chain, height);
     rmSync(copy.wal, { recursive: true });
     await createCheckpointWal(copy.wal, chain, checkpoint);
+    await copyFiles(paths, copy);
     copyFileSync(paths.config, copy.config);
     copyFileSync(paths.genesis, copy.genesis);
     writeSecretFile(copy.secret, chain.secret);
@@ -83,6 +86,16 @@ export async function createBackup(
     rmSync(tempPath, { recursive: true, force: true });
     throw error;
   }
+}
+
+function storeOf({ files }: HomePaths): string {
+  return storeDirectoryOf(files);
+}
+
+/** N-189: Copies the block list and the stored files, but not a bucket or partial files. */
+async function copyFiles(from: HomePaths, to: HomePaths): Promise<void> {
+  if (existsSync(from.blockedFiles)) copyFileSync(from.blockedFiles, to.blockedFiles);
+  await new DirectoryStore(storeOf(from)).copyTo(new DirectoryStore(storeOf(to)));
 }
 
 function freeBytes(directory: string): number {
@@ -139,6 +152,7 @@ export async function restoreHome({ backup, home, passphrase }: RestoreOptions):
     const options = { genesisFile: from.genesis, secretFile, validatorKeyFile: undefined, passphrase, peers };
     const created = await createHome({ ...options, home: tempPath, settings: localSettings });
     cpSync(from.data, homePaths(tempPath).data, { recursive: true });
+    if (existsSync(from.blockedFiles)) copyFileSync(from.blockedFiles, homePaths(tempPath).blockedFiles);
     renameSync(tempPath, home);
     return { ...created, home };
   } catch (error) {

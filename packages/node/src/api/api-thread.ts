@@ -1,6 +1,7 @@
 import type { Worker } from "node:worker_threads";
 import { type FinalityCertificate, finalityCertificate, type PeerKey } from "@touchmark/consensus";
 import { encode, type Height, must, unpackList } from "@touchmark/core";
+import type { FileAdminRequest } from "../files/file-admin.ts";
 import type { IndexSettings } from "../indexer/indexer.ts";
 import type { SubmitResult } from "../mempool/ports.ts";
 import type { NodeError } from "../runtime/errors.ts";
@@ -107,6 +108,10 @@ export class ApiThread {
   /** N-203: Starts a rebuild of the index. Resolves to false if the index is disabled. */
   reindex(): Promise<boolean> {
     return this.rpc.call("reindex", []);
+  }
+
+  manageFiles(request: FileAdminRequest): Promise<object> {
+    return this.rpc.call("manageFiles", [request]);
   }
 
   async close(): Promise<void> {

@@ -4,6 +4,7 @@ import { finalityCertificate } from "@touchmark/consensus";
 import { must } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { ChainReader } from "../execution/chain-reader.ts";
+import { executeFileAdmin } from "../files/file-admin.ts";
 import { IndexThread } from "../indexer/index-thread.ts";
 import type { ReadFile } from "../indexer/metadata-reader.ts";
 import { decodeTrusted, serializeError, workerPort } from "../runtime/worker-rpc.ts";
@@ -26,7 +27,8 @@ const {
 }: ApiConfig = workerData;
 let running: { chain: ChainReader; server: ApiServer; metricsServer: HttpServer } | undefined;
 let index: IndexThread | undefined;
-const readFile: ReadFile = () => Promise.resolve(undefined);
+const readFile: ReadFile = async (digest, bytesMax) =>
+  await running?.server.service.files.readByDigest(digest, bytesMax);
 const started = () => must(running, "a started API");
 
 const link = connectToNode(workerPort(), limits.linkMs, {
@@ -72,6 +74,7 @@ const link = connectToNode(workerPort(), limits.linkMs, {
     await index?.rebuild();
     return index !== undefined;
   },
+  manageFiles: (request) => executeFileAdmin(started().server.service.files, request),
   async close() {
     const { metricsServer, server, chain } = started();
     for (const resource of [metricsServer, server, index, chain]) await resource?.close();

@@ -98,8 +98,8 @@ export class HttpServer {
       await server.app.register(cors, {
         origin: [...origins],
         methods: [...METHODS],
-        allowedHeaders: ["authorization", "content-type", "last-event-id"],
-        exposedHeaders: ["retry-after", "www-authenticate"],
+        allowedHeaders: ["authorization", "content-type", "last-event-id", "range"],
+        exposedHeaders: ["content-range", "retry-after", "www-authenticate"],
         maxAge: PREFLIGHT_MAX_AGE_SECONDS,
         strictPreflight: false,
       });

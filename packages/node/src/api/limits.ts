@@ -30,6 +30,8 @@ export interface ApiLimits {
   readonly waiting: number;
   readonly subscribers: number;
   readonly subscribersPerClient: number;
+  readonly downloads: number;
+  readonly downloadsPerClient: number;
   readonly heartbeatMs: number;
   /** An event subscriber that accepts no data for this long is disconnected. */
   readonly slowSubscriberMs: number;
@@ -55,6 +57,8 @@ export const API_LIMITS: ApiLimits = {
   waiting: 50_000,
   subscribers: 256,
   subscribersPerClient: 32,
+  downloads: 128,
+  downloadsPerClient: 16,
   heartbeatMs: 15_000,
   slowSubscriberMs: 30_000,
 };

@@ -5,6 +5,7 @@ import type { PeerKey } from "@touchmark/consensus";
 import { copyBytes, type Epoch, type Height, packList, type Txid } from "@touchmark/core";
 import type { ClockReport } from "../clock/clock-monitor.ts";
 import type { EntryProof } from "../execution/executor-thread.ts";
+import type { FileAdminRequest } from "../files/file-admin.ts";
 import type { SubmitResult } from "../mempool/ports.ts";
 import type { PeerReport } from "../p2p/peer-manager.ts";
 import { NodeError } from "../runtime/errors.ts";
@@ -78,6 +79,7 @@ export interface ApiMethods {
   /** Undefined fails the request. */
   servePeer(from: PeerKey, name: ApiRequestName, body: Uint8Array): Promise<Uint8Array | undefined>;
   reindex(): Promise<boolean>;
+  manageFiles(request: FileAdminRequest): Promise<object>;
   close(): Promise<void>;
 }
 

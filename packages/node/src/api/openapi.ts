@@ -101,6 +101,7 @@ function bodyOf({ description, json }: BodyFormats<unknown>, names: ShapeNames):
 }
 
 function responseOf({ description, type, schema }: ResponseSpec, names: ShapeNames): JsonSchema {
+  if (type === "application/octet-stream") return { description, content: { [type]: {} } };
   const jsonSchema = schema === undefined ? { type: "object" } : jsonSchemaOf(schema.shape, names);
   return { description, content: { [type]: { schema: jsonSchema } } };
 }

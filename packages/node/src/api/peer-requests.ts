@@ -12,5 +12,5 @@ type PeerRequestHandler = (
 
 export const PEER_REQUESTS: Readonly<Record<ApiRequestName, PeerRequestHandler>> = {
   share: ({ shares }, _, body) => shares.serve(body),
-  file: () => Promise.resolve(undefined),
+  file: ({ files }, _, body) => files.servePeer(body),
 };

@@ -159,6 +159,33 @@ const API_PROBLEMS = {
     "Query a node that keeps all blocks, or start from a more recent validator set that you trust.",
   ],
   PROOF_PENDING: [503, "The state for this proof is not final yet", "Retry after the time in Retry-After."],
+  UPLOAD_DENIED: [
+    403,
+    "No such file, or the chunk is not signed for its owner",
+    "Register the file first, and sign with a key that acts for its owner.",
+  ],
+  UPLOAD_MISMATCH: [
+    400,
+    "The uploaded bytes do not have the digest in the file's record",
+    "The node has discarded them. Check that the file has not changed since it was registered.",
+  ],
+  FILE_NOT_FINAL: [503, "The file's record is not final yet", "Retry after the time in Retry-After."],
+  FILE_UNAVAILABLE: [
+    503,
+    "Neither this node nor its peers have the file",
+    "Retry later. If this persists, ask the file's owner to upload it again.",
+  ],
+  FILE_BLOCKED: [451, "This node's operator has blocked the file", "Use another node."],
+  FILE_STORE_FAILED: [
+    507,
+    "The node cannot store the file",
+    "Use another node. Operators: see the node's log.",
+  ],
+  RANGE_INVALID: [
+    416,
+    "The range starts after the end of the file",
+    "See Content-Range for the file's size.",
+  ],
   INTERNAL: [500, "Internal error", "Report a bug and include the node's log."],
 } as const satisfies Readonly<Record<string, readonly [status: number, ...Advice]>>;
 

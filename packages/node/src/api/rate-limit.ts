@@ -17,6 +17,8 @@ const ADDRESSES_MAX = 32_768;
 export function routeClassOf({ method, path, query }: Pick<Route, "method" | "path" | "query">): RouteClass {
   // The API thread itself verifies the signature of a sign-in.
   if (path === "/v1/auth/token") return "search";
+  // A count of copies sends a request to every peer.
+  if (path === "/v1/files/{id}/copies") return "search";
   if (method === "POST") return "submit";
   return "limit" in query || path.startsWith("/v1/proofs/") ? "search" : "read";
 }

@@ -17,12 +17,18 @@ export interface BodyFormats<B> {
 
 export type Reply =
   | { readonly kind: "json"; readonly status: number; readonly json: unknown }
-  | { readonly kind: "stream"; readonly start: (response: ServerResponse) => void };
+  | {
+      readonly kind: "stream";
+      readonly head: { readonly status: number; readonly headers: Readonly<Record<string, string>> };
+      readonly start: (response: ServerResponse) => void;
+      /** Called instead of `start` if the client has left. */
+      readonly abandon?: () => void;
+    };
 
 /** N-74: Describes one response of a route for the OpenAPI document. */
 export interface ResponseSpec {
   readonly description: string;
-  readonly type: "application/json" | "text/event-stream";
+  readonly type: "application/json" | "application/octet-stream" | "text/event-stream";
   /** Undefined means any JSON object. */
   readonly schema: Schema<unknown> | undefined;
 }
@@ -35,6 +41,7 @@ interface Client {
   /** The Authorization header that identified `caller`. */
   readonly authorization: string | undefined;
   readonly lastEventId: string | undefined;
+  readonly range: string | undefined;
 }
 
 interface Call<P extends Parameters, Q extends Parameters, B> {

@@ -3,12 +3,15 @@ import type { Hasher, Height } from "@touchmark/core";
 import type { SaltSource } from "@touchmark/state";
 import type { FastifyReply, FastifyRequest, HookHandlerDoneFunction } from "fastify";
 import type { ChainReader } from "../execution/chain-reader.ts";
+import { FileService } from "../files/file-service.ts";
+import type { FileSettings } from "../files/file-settings.ts";
 import type { Index } from "../indexer/indexer.ts";
 import { Metrics } from "../telemetry/metrics.ts";
 import { ASK_FOR_TOKEN } from "./authenticator.ts";
 import { addRawBodyParser, bodyLimitOf, checkBodyHeaders, decodeBody } from "./body.ts";
 import type { AccessMode } from "./caller.ts";
 import { EventFeed } from "./event-feed.ts";
+import { fileLedgerOf, fileNetworkOf } from "./file-ports.ts";
 import { FinalityTracker } from "./finality-tracker.ts";
 import { HttpServer, type HttpSettings, SECURITY_HEADERS, sendText } from "./http.ts";
 import { API_LIMITS, type ApiLimits } from "./limits.ts";
@@ -27,6 +30,7 @@ export interface ApiSettings extends HttpSettings {
   readonly ledger: Omit<SaltSource, "hasher">;
   /** N-191: The keys with which this node acts as a custodian. */
   readonly encryptionKeys?: readonly EncryptionKeyPair[];
+  readonly files: FileSettings;
   readonly limits?: ApiLimits;
   /** N-100: Reads per second for each client address. 0 disables rate limiting. */
   readonly readsPerSecond?: number;
@@ -74,9 +78,17 @@ export class ApiServer {
     this.finality = new FinalityTracker(chain, finalHeight);
     const feed = new EventFeed({ chain, finality: this.finality, limits, onFailure });
     const salts = { ...options.ledger, hasher };
+    const files = new FileService({
+      settings: options.files,
+      ledger: fileLedgerOf(chain, this.finality),
+      network: fileNetworkOf(link),
+      metrics: this.metrics,
+      log: (level, message, fields) => link.log(level, message, fields),
+    });
     const { encryptionKeys = [] } = options;
     this.service = new Service({
       encryptionKeys,
+      files,
       access,
       chain,
       link,
@@ -125,6 +137,7 @@ export class ApiServer {
   async close(): Promise<void> {
     this.service.feed.close();
     await this.http.close();
+    await this.service.files.close();
   }
 
   private addRoutes(): void {
@@ -185,6 +198,7 @@ export class ApiServer {
       caller: this.service.authenticator.authenticate(authorization),
       authorization,
       lastEventId: headers["last-event-id"]?.toString(),
+      range: headers.range,
     };
     const [path, query] = [parameterTexts(request.params), parameterTexts(request.query)];
     const result = await route.run(this.service, { path, query, body, client });
@@ -199,18 +213,20 @@ export class ApiServer {
       sendText(reply, result.status, "application/json", JSON.stringify(result.json));
       return;
     }
-    // An event stream gives up its slot, because the feed has its own limits.
-    this.finish(request, reply);
+    // A stream gives up its slot, because the event feed and downloads have their own limits.
+    const { status, headers: streamHeaders } = result.head;
+    this.finish(request, reply.code(status));
     const response = reply.hijack().raw;
     // A pipelined request has no socket yet, and its response would never report that the client has left.
     if (response.socket === null || response.destroyed) {
       request.socket.destroy();
+      result.abandon?.();
       return;
     }
     // The reply holds the CORS headers.
     for (const [name, value] of Object.entries(reply.getHeaders()))
       if (value !== undefined) response.setHeader(name, value);
-    response.writeHead(200, { "content-type": "text/event-stream", ...SECURITY_HEADERS }).flushHeaders();
+    response.writeHead(status, { ...streamHeaders, ...SECURITY_HEADERS }).flushHeaders();
     result.start(response);
   }
 

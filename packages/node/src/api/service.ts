@@ -9,12 +9,14 @@ import {
 } from "@touchmark/state";
 import type { ShareRelay } from "../custody/share-relay.ts";
 import type { ChainReader, FoundTransaction } from "../execution/chain-reader.ts";
+import type { FileService } from "../files/file-service.ts";
 import type { Index } from "../indexer/indexer.ts";
 import type { SubmitResult } from "../mempool/ports.ts";
 import { Authenticator } from "./authenticator.ts";
 import { BatchShedder } from "./batch-shedder.ts";
 import type { AccessMode, Caller } from "./caller.ts";
 import { createShareRelay } from "./custody.ts";
+import { DownloadSlots } from "./download-slots.ts";
 import type { EventFeed } from "./event-feed.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
 import type { ApiLimits } from "./limits.ts";
@@ -29,6 +31,7 @@ export interface ServiceOptions {
   readonly finality: FinalityTracker;
   readonly feed: EventFeed;
   readonly index: Index | undefined;
+  readonly files: FileService;
   readonly hasher: Hasher;
   readonly salts: SaltSource;
   readonly limits: ApiLimits;
@@ -57,6 +60,8 @@ export class Service {
   readonly feed: EventFeed;
   /** Undefined if the index is disabled. Routes use it through `currentIndex`. */
   readonly index: Index | undefined;
+  readonly files: FileService;
+  readonly downloadSlots: DownloadSlots;
   readonly limits: ApiLimits;
   readonly salts: SaltSource;
   readonly shares: ShareRelay;
@@ -70,6 +75,7 @@ export class Service {
     link,
     finality,
     feed,
+    files,
     index,
     hasher,
     salts,
@@ -83,6 +89,8 @@ export class Service {
     this.finality = finality;
     this.feed = feed;
     this.index = index;
+    this.files = files;
+    this.downloadSlots = new DownloadSlots(limits);
     this.hasher = hasher;
     this.salts = salts;
     this.limits = limits;

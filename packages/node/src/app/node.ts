@@ -25,6 +25,7 @@ import { ExecutorThread } from "../execution/executor-thread.ts";
 import { FinalHeights } from "../execution/final-heights.ts";
 import { retentionOf } from "../execution/pruner.ts";
 import { interruptedImport } from "../execution/state-import.ts";
+import { fileSettingsOf } from "../files/file-settings.ts";
 import { MEMBER_REQUESTS, Membership, type MembershipOptions } from "../membership/membership.ts";
 import { membersIn } from "../membership/peer-set.ts";
 import { listenAddress } from "../p2p/addresses.ts";
@@ -370,6 +371,7 @@ export class TouchmarkNode {
       apiKeys: apiKeys.digests,
       ledger: { chainId: genesis.chainId, secret },
       encryptionKeys,
+      files: fileSettingsOf({ paths, config, genesis }, process.env),
       readsPerSecond: config["api.reads-per-second"],
       tls,
       hosts: splitList(config["api.hosts"]),

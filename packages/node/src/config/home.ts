@@ -58,7 +58,10 @@ export interface HomePaths {
   readonly encryptionKeys: string;
   /** N-169: The digests of the API keys. */
   readonly apiKeys: string;
+  /** N-188: The digests that this node neither stores nor serves. */
+  readonly blockedFiles: string;
   readonly data: string;
+  readonly files: string;
   readonly chain: string;
   readonly wal: string;
   /** N-200: The SQLite database of the index. */
@@ -80,7 +83,9 @@ export function homePaths(home: string): HomePaths {
     nodeKey: at("config", "node_key.json"),
     encryptionKeys: encryptionKeyPathOf(at("config", "validator_key.json")),
     apiKeys: at("config", "api_keys.json"),
+    blockedFiles: at("config", "blocked_files.txt"),
     data: at("data"),
+    files: at("data", "files"),
     chain: at("data", "chain"),
     index: at("data", "index.sqlite"),
     wal: at("data", "wal"),

@@ -150,6 +150,50 @@ export const SETTINGS = {
     defaultValue: false,
     description: "Keep past values of all records for queries with ?height=",
   },
+  "files.replicate": {
+    kind: "choice",
+    defaultValue: "auto",
+    choices: ["auto", "always", "never"],
+    description:
+      "Whether to keep a copy of every file: auto (only on a validator), always or never. Any node serves files by fetching them",
+  },
+  "files.s3-url": {
+    kind: "text",
+    pattern: /^(?:https?:\/\/[0-9A-Za-z.:[\]-]{1,255}(?:\/[\w.-]{1,255}){1,8})?$/,
+    expected: "a bucket URL in path style, such as https://s3.eu-west-1.amazonaws.com/bucket/prefix",
+    defaultValue: "",
+    description:
+      "S3-compatible bucket for files, with credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Empty uses data/files",
+  },
+  "files.s3-region": {
+    kind: "text",
+    pattern: /^[\w-]{1,64}$/,
+    expected: "a region such as eu-west-1",
+    defaultValue: "us-east-1",
+    description: "Region of the bucket",
+  },
+  "files.mib-per-second": {
+    kind: "integer",
+    defaultValue: 32,
+    min: 1,
+    max: 10_000,
+    description:
+      "Rate limit for sending files to peers, for fetching them and for scrubbing, each. Keep it below the link's speed",
+  },
+  "files.min-free-mib": {
+    kind: "integer",
+    defaultValue: 512,
+    min: 0,
+    max: 100_000_000,
+    description: "Stop accepting files when the disk has less free space than this",
+  },
+  "files.scrub-hours": {
+    kind: "integer",
+    defaultValue: 168,
+    min: 0,
+    max: 8_760,
+    description: "Verify every stored file at this interval. 0 disables scrubbing",
+  },
   "index.enabled": {
     kind: "switch",
     defaultValue: true,

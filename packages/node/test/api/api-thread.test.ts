@@ -6,6 +6,7 @@ import { type ApiHost, ApiThread } from "../../src/api/api-thread.ts";
 import { API_LIMITS } from "../../src/api/limits.ts";
 import { finalityOf } from "../execution/test-chain.ts";
 import { Driver, temporaryDirectory } from "../execution/threads.ts";
+import { testFileSettings } from "../files/settings.ts";
 import { FeedClient } from "./feed-client.ts";
 import { call, GENESIS, hexTxid, payment, post, problem, TestLoop } from "./node.ts";
 
@@ -46,6 +47,7 @@ async function start(overrides: Partial<ApiHost> = {}): Promise<Started> {
     finalHeight: Height.of(0),
     access: "public" as const,
     ledger: ledgerOf(loop),
+    files: testFileSettings(),
     api: LOCAL,
     metrics: LOCAL,
     limits: { ...API_LIMITS, linkMs: 2_000 },
@@ -127,6 +129,7 @@ test("N-70 start fails with a specific code when the port is in use or the datab
     ledger: ledgerOf(loop),
     metrics: LOCAL,
     host: hostOf(loop),
+    files: testFileSettings(),
     onInternalError: () => undefined,
     onFailure: () => undefined,
   };

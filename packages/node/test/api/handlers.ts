@@ -35,7 +35,14 @@ export async function get(
     template,
   );
   const path = new Map(Object.keys(route.parameters).map((name) => [name, value]));
-  const client = { address: "", host: "", caller, authorization: undefined, lastEventId: undefined };
+  const client = {
+    address: "",
+    host: "",
+    caller,
+    authorization: undefined,
+    lastEventId: undefined,
+    range: undefined,
+  };
   try {
     const call = { path, query: new Map(Object.entries(query)), body: undefined, client };
     const reply = await route.run(server.service, call);

@@ -24,6 +24,7 @@ import { ApiServer } from "../../src/api/server.ts";
 import type { ClockReport } from "../../src/clock/clock-monitor.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
 import type { EntryProof } from "../../src/execution/executor-thread.ts";
+import type { FileSettings } from "../../src/files/file-settings.ts";
 import type { SubmitResult } from "../../src/mempool/ports.ts";
 import type { PeerReport } from "../../src/p2p/peer-manager.ts";
 import {
@@ -35,6 +36,7 @@ import {
   validatorName,
 } from "../execution/test-chain.ts";
 import { Driver, temporaryDirectory } from "../execution/threads.ts";
+import { testFileSettings } from "../files/settings.ts";
 import { lazyIndex } from "../indexer/lazy-index.ts";
 
 const LOCAL = { host: "127.0.0.1", port: 0 } as const;
@@ -166,6 +168,7 @@ export interface TestNode {
 
 export interface TestNodeOptions extends HttpSettings {
   readonly access?: AccessMode;
+  readonly files?: FileSettings;
   readonly readsPerSecond?: number;
   readonly limits?: Partial<ApiLimits>;
   readonly link?: (loop: TestLoop, limits: ApiLimits) => NodeLink;
@@ -197,6 +200,7 @@ export async function startNode({
     index,
     access: "public",
     ledger: builder.start.chain,
+    files: testFileSettings(),
     listen: LOCAL,
     chain,
     link: nodeLink,

@@ -88,6 +88,7 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
   const ada = idToText("acct", builder.idOf("Ada"));
   const unknownAccount = idToText("acct", toId("acct", new Uint8Array(20)));
   const unknownProposal = idToText("prop", toId("prop", new Uint8Array(20)));
+  const unknownFile = `/v1/files/${idToText("file", toId("file", new Uint8Array(20)))}`;
   const balance = bytesToHex(storeKey(balances, { account: builder.idOf("Ada"), currency: EUR }));
   const get = (route: string, path: string, status = 200): Sample => ({
     route: `GET ${route}`,
@@ -161,6 +162,14 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
       `/v1/designs/${idToText("dsgn", toId("dsgn", new Uint8Array(20)))}/offer`,
       404,
     ),
+    get("/v1/files/{id}/content", `${unknownFile}/content`, 404),
+    get("/v1/files/{id}/copies", `${unknownFile}/copies`, 404),
+    {
+      route: "POST /v1/files/{id}/content",
+      path: `${unknownFile}/content?key=${"01".repeat(32)}&signature=${"01".repeat(64)}`,
+      status: 403,
+      body: Uint8Array.of(1),
+    },
     get("/v1/auth/challenge", "/v1/auth/challenge"),
     { route: "POST /v1/auth/token", path: "/v1/auth/token", status: 400, body: Uint8Array.of(1) },
     get("/v1/status", "/v1/status"),

@@ -40,6 +40,7 @@ import { parseParameters } from "../../src/api/router.ts";
 import { ROUTES } from "../../src/api/routes/table.ts";
 import { parseTracking } from "../../src/clock/clock-monitor.ts";
 import { isCostlyToVerify, isSendersFault } from "../../src/consensus/loop.ts";
+import { fileRequest } from "../../src/files/file-protocol.ts";
 import { addressRecords } from "../../src/membership/address-book.ts";
 import { laneNumber } from "../../src/membership/signing-check.ts";
 import { submitResponse } from "../../src/mempool/forwarder.ts";
@@ -248,6 +249,7 @@ export const TARGETS: readonly Target[] = [
   codec("consensus-chunk", chunk),
   codec("addresses", addressRecords),
   codec("lane-response", laneNumber),
+  codec("file-request", fileRequest),
   codec("submit-response", submitResponse),
   signed,
   packed,

@@ -32,6 +32,7 @@ export const EVENT_ROUTES: readonly Route[] = [
       const isAllowed = () => authenticator.accepts(authorization);
       return {
         kind: "stream",
+        head: { status: 200, headers: { "content-type": "text/event-stream" } },
         start: (response) => feed.open(response, cursor, { address, viewer, isAllowed }),
       };
     },

@@ -7,6 +7,7 @@ import { BLOCK_PROOF_ROUTES } from "./block-proofs.ts";
 import { BLOCK_ROUTES } from "./blocks.ts";
 import { ENTITY_ROUTES } from "./entities.ts";
 import { EVENT_ROUTES } from "./events.ts";
+import { FILE_ROUTES } from "./files.ts";
 import { LEDGER_ROUTES } from "./ledger.ts";
 import { NODE_ROUTES } from "./node.ts";
 import { SEARCH_ROUTES } from "./search.ts";
@@ -22,6 +23,7 @@ export const ROUTES: readonly Route[] = [
   ...BLOCK_ROUTES,
   ...LEDGER_ROUTES,
   ...ENTITY_ROUTES,
+  ...FILE_ROUTES,
   ...TRADE_ROUTES,
   ...SHARE_ROUTES,
   ...SEARCH_ROUTES,

@@ -1,0 +1,48 @@
+/** N-188: the `touchmark admin file` commands. */
+import { bytesToHex, type Digest, digestSchema } from "@touchmark/core";
+import type { FileService } from "./file-service.ts";
+
+/** The admin requests for files, for `adminRequest`. */
+export const FILE_ADMIN_REQUESTS = {
+  fileBlock: [20, { digest: digestSchema }],
+  fileUnblock: [21, { digest: digestSchema }],
+  fileScrub: [22, {}],
+  fileStatus: [23, {}],
+} as const;
+
+export type FileAdminRequest =
+  | { readonly kind: "fileBlock"; readonly digest: Digest }
+  | { readonly kind: "fileUnblock"; readonly digest: Digest }
+  | { readonly kind: "fileScrub" }
+  | { readonly kind: "fileStatus" };
+
+export function isFileAdminRequest(request: { readonly kind: string }): request is FileAdminRequest {
+  return Object.hasOwn(FILE_ADMIN_REQUESTS, request.kind);
+}
+
+export async function executeFileAdmin(service: FileService, request: FileAdminRequest): Promise<object> {
+  const { blocked, maintenance, replicator, telemetry } = service;
+  if (request.kind === "fileStatus") {
+    const error = await maintenance.sweep();
+    if (error !== undefined) return { ok: false, message: `The file store failed: ${error}` };
+    const activity = { fetching: replicator.size, scrubbing: maintenance.isScrubbing };
+    return { ok: true, ...telemetry.totals, ...activity, blocked: blocked.all };
+  }
+  if (request.kind === "fileScrub") {
+    void maintenance.scrub();
+    return {
+      ok: true,
+      message: "Verifying every stored file. The node logs the result and repairs bad copies.",
+    };
+  }
+  const digest = bytesToHex(request.digest);
+  const isBlocked = request.kind === "fileBlock";
+  if (!isBlocked && !blocked.has(request.digest)) return { ok: false, message: `${digest} is not blocked.` };
+  blocked.set(request.digest, isBlocked);
+  telemetry.log("info", isBlocked ? "file blocked" : "file unblocked", { digest });
+  void maintenance.sweep();
+  const message = isBlocked
+    ? `Blocked ${digest}. This node deletes its copy. Other nodes keep theirs.`
+    : `Unblocked ${digest}.`;
+  return { ok: true, message };
+}
