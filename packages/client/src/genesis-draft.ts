@@ -8,12 +8,8 @@
 import {
   binary,
   bytesToKey,
-  closestMatch,
   type Digest,
-  type Duration,
   digestSchema,
-  durationFromText,
-  durationToText,
   encode,
   equalBytes,
   fromJson,
@@ -45,18 +41,14 @@ import {
   genesisSchema,
   genesisValidator,
   initialStateOf,
-  isParameterName,
-  isParameterValue,
   type LedgerSecret,
   ledgerSecretDigest,
-  PARAMETER_NAMES,
-  parameterMin,
   parameterOf,
   parameterValueSchema,
-  type StoredParameter,
 } from "@touchmark/state";
 import { ClientError } from "./errors.ts";
 import { newKey, signerOf } from "./keys.ts";
+import { parseParameter } from "./parameter-text.ts";
 
 /** A loose bound for drafts. The real limits are checked when the genesis is complete. */
 const ENTRIES_MAX = 1_024;
@@ -266,27 +258,13 @@ function upsert<T extends { readonly key: Uint8Array }>(all: readonly T[], entry
   return at < 0 ? [...all, entry] : all.with(at, entry);
 }
 
-/** L-17: parses a parameter value, which is a number or a duration such as `72h`. `isFast` is `fastPeriods` (L-39). */
+/** Parses a parameter override for a genesis. `isFast` is `fastPeriods` (L-39). */
 export function genesisParameter(
   name: string,
   text: string,
   isFast = false,
 ): DraftBody["parameters"][number] {
-  if (!isParameterName(name)) {
-    const suggestion = closestMatch(name, PARAMETER_NAMES);
-    throw invalid(
-      `unknown parameter ${name}${suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`}`,
-    );
-  }
-  const { number, unit, max } = parameterOf(name);
-  const duration = durationFromText(text);
-  const value: StoredParameter =
-    duration === undefined
-      ? { kind: "number", value: /^\d{1,15}$/.test(text) ? Number(text) : -1 }
-      : { kind: "duration", value: duration };
-  if (isParameterValue(name, value, isFast)) return { number, value };
-  const bound = (it: number | Duration) => (typeof it === "number" ? String(it) : durationToText(it));
-  throw invalid(
-    `${name} must be a ${unit} from ${bound(parameterMin(name, isFast))} to ${bound(max)}, got ${text}`,
-  );
+  const parsed = parseParameter(name, text, isFast);
+  if (typeof parsed === "string") throw invalid(parsed);
+  return { number: parameterOf(parsed.name).number, value: parsed.value };
 }

@@ -4,7 +4,7 @@
  * them.
  */
 import { type Digest, type Id, portableHasher, type Signer } from "@touchmark/core";
-import { bidCommitment, claimDigest, firstKeyBinding, possessionDigest } from "@touchmark/state";
+import { type Applicant, recoveryKeyBinding, bidCommitment, claimDigest, firstKeyBinding, possessionDigest } from "@touchmark/state";
 
 type Bid = Parameters<typeof bidCommitment>[1];
 
@@ -16,8 +16,18 @@ export class ProofBuilder {
   }
 
   /** Proof of possession for `participant.register`. Omit the registrar for self-registration. */
-  firstKey(signer: Signer, legalDigest: Digest, registrar?: Id<"acct">): Uint8Array {
-    return this.possession("participant", signer, firstKeyBinding(legalDigest, registrar));
+  firstKey(signer: Signer, applicant: Applicant, registrar?: Id<"acct">): Uint8Array {
+    return this.possession("participant", signer, firstKeyBinding(applicant, registrar));
+  }
+
+  /** Proof of possession for `participant.rotate` and `participant.recover`. */
+  participantKey(signer: Signer, participant: Id<"acct">): Uint8Array {
+    return this.possession("participant", signer, participant);
+  }
+
+  /** Proof of possession for `participant.setRecoveryKey`. */
+  recoveryKey(signer: Signer, participant: Id<"acct">): Uint8Array {
+    return this.possession("participant", signer, recoveryKeyBinding(participant));
   }
 
   /** Proof of possession for `machine.register` and `machine.rotate`. */

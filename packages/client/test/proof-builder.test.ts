@@ -11,16 +11,16 @@ const ada = toId("acct", digestOf("Ada").slice(0, 20));
 const ben = toId("acct", digestOf("Ben").slice(0, 20));
 
 test("N-98 a first-key proof is bound to the chain, the legal entity and the registrar", () => {
-  const legalDigest = digestOf("register entry");
-  const signature = statements.firstKey(signer, legalDigest, ada);
+  const applicant = { legalDigest: digestOf("register entry"), name: "Nova", country: "DE" };
+  const signature = statements.firstKey(signer, applicant, ada);
   const isValid = (chain: typeof CHAIN, binding: Uint8Array) => {
     const message = possessionDigest(chain, "participant", signer.publicKey, binding);
     return portableVerifier.verify({ algorithm: "ed25519", publicKey: signer.publicKey, message, signature });
   };
-  expect(isValid(CHAIN, firstKeyBinding(legalDigest, ada))).toBe(true);
-  expect(isValid(CHAIN, firstKeyBinding(legalDigest, ben))).toBe(false);
-  expect(isValid(CHAIN, firstKeyBinding(digestOf("another"), ada))).toBe(false);
-  expect(isValid({ ...CHAIN, chainId: "mint-other" }, firstKeyBinding(legalDigest, ada))).toBe(false);
+  expect(isValid(CHAIN, firstKeyBinding(applicant, ada))).toBe(true);
+  expect(isValid(CHAIN, firstKeyBinding(applicant, ben))).toBe(false);
+  expect(isValid(CHAIN, firstKeyBinding({ ...applicant, legalDigest: digestOf("another") }, ada))).toBe(false);
+  expect(isValid({ ...CHAIN, chainId: "mint-other" }, firstKeyBinding(applicant, ada))).toBe(false);
 });
 
 test("N-98 claim and bid commitments depend on the account, the salt and the price", () => {

@@ -171,7 +171,7 @@ test("N-168 suspension ends a token, and reinstatement does not revive it", asyn
   const legalDigest = digestOf("Nia");
   const proof = new ProofBuilder(builder.start.chain.chainId).firstKey(
     signerOf("Nia"),
-    legalDigest,
+    { legalDigest, name: "Nia", country: "DE" },
     builder.idOf("Reg"),
   );
   await execute(node, "Reg", {

@@ -6,7 +6,7 @@ parameters: quotaOps 100
 
 when   | who          | action                                                         | result
 @1 h   | Reg          | participant.register key=key(Nova)
-                        ... proof=possession(participant, Nova, digest(Nova GmbH), Reg) legalDigest=digest(Nova GmbH) country=DE
+                        ... proof=possession(participant, Nova, digest(Nova GmbH), profile(none, DE), Reg) legalDigest=digest(Nova GmbH) country=DE
                         ... -> acct Nova | ok
 =      | Mia          | delegation.offer to=Nova ops=[pay.transfer] limits=[{currency=EUR left=500}] until=@9 d -> dlgt paper | ok
 =      | Nova         | delegation.accept from=Mia delegation=paper                    | ok

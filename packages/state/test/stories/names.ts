@@ -17,9 +17,10 @@ import {
   subtractNanos,
   toId,
   utf8ToBytes,
+  encode,
 } from "@touchmark/core";
 import { claimDigest } from "../../src/modules/designs/versions.ts";
-import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
+import { possessionDigest, profileSchema } from "../../src/modules/identity/key-registry.ts";
 import { consentDigest } from "../../src/modules/identity/participants.ts";
 import { bidCommitment } from "../../src/modules/rfqs/module.ts";
 import { isParameterName, parameterOf } from "../../src/records/parameters.ts";
@@ -113,6 +114,8 @@ export class Names {
         return keyOf(first);
       case "digest":
         return digestOf(first);
+      case "profile":
+        return encode(profileSchema, { name: first === "none" ? undefined : first, country: second });
       case "possession":
         return this.possession(first, second, more, fail);
       case "consent": {

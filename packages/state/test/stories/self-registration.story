@@ -4,7 +4,7 @@ participants: Reg registrar, Reg2 registrar, Nova new
 parameters: selfRegistration 1
 
 when | who    | action                                                                      | result
-+1 s | Nova   | participant.register key=key(Nova) proof=possession(participant, Nova, digest(Nova GmbH))
++1 s | Nova   | participant.register key=key(Nova) proof=possession(participant, Nova, digest(Nova GmbH), profile(none, DE))
                 ... legalDigest=digest(Nova GmbH) name=none country=DE -> acct Nova | ok; participant.registered participant=Nova by=none
      | expect | participant Nova status=UNVERIFIED registrar=none                           |
 +1 s | Reg    | participant.grant participant=Nova role=maker                               | NOT_VERIFIED

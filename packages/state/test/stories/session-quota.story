@@ -26,5 +26,5 @@ when   | who                                        | action                    
 # A revoked key does not use the quota that newcomers need to register.
 +1 s   | Mia                                        | session.revoke session=stolen                 | ok
 =      | Mia with session stolen                    | 64 x pay.transfer to=Cy currency=EUR amount=1 | SESSION_OVER
-=      | Nova                                       | participant.register key=key(Nova) proof=possession(participant, Nova, digest(Nova GmbH))
+=      | Nova                                       | participant.register key=key(Nova) proof=possession(participant, Nova, digest(Nova GmbH), profile(none, DE))
                                                       ... legalDigest=digest(Nova GmbH) country=DE | ok

@@ -3,7 +3,7 @@ rules: I-5, G-5
 participants: Reg registrar, Reg2 registrar, Cert certifier, Nova new
 
 when  | who    | action                                                                                   | result
-+1 s  | Reg    | participant.register key=key(Nova) proof=possession(participant, Nova, digest(Nova GmbH), Reg)
++1 s  | Reg    | participant.register key=key(Nova) proof=possession(participant, Nova, digest(Nova GmbH), profile(none, DE), Reg)
                  ... legalDigest=digest(Nova GmbH) country=DE -> acct Nova | ok
 @1 d  | Reg    | participant.suspend participant=Nova                                                     | ok
 +1 s  | Reg    | proposal.open action={participant.suspend participant=Nova} closesAt=+1 d -> prop stay   | ok

@@ -5,7 +5,7 @@ balances: Cy 100
 times: over = @1 d 30 d, free = @1 d 60 d
 
 when  | who                    | action                                                               | result
-+1 s  | Reg                    | participant.register key=key(Nova) proof=possession(participant, Nova, digest(Nova GmbH), Reg)
++1 s  | Reg                    | participant.register key=key(Nova) proof=possession(participant, Nova, digest(Nova GmbH), profile(none, DE), Reg)
                                  ... legalDigest=digest(Nova GmbH) country=DE -> acct Nova | ok
 +1 s  | Cy                     | pay.transfer to=Nova currency=EUR amount=50                          | ok
 +1 s  | Nova                   | session.grant key=key(till) ops=[pay.transfer] limits=[{currency=EUR left=9}] until=+90 d

@@ -4,6 +4,9 @@ import {
   concatBytes,
   encode,
   type Id,
+  optional,
+  text,
+  tuple,
   SIGNATURE_BYTES,
   type SignatureAlgorithm,
   utf8ToBytes,
@@ -60,12 +63,21 @@ export function claimKey(
 
 export const proofSchema = binary(SIGNATURE_BYTES);
 
+export const profileSchema = tuple({ name: optional(text(1, 64)), country: text(2, 2) });
+
+/** What an applicant asks to be registered as. */
+export interface Applicant extends ValueOf<typeof profileSchema> {
+  readonly legalDigest: Uint8Array;
+}
+
 /**
- * I-2: the proof binding for a participant's first key. It includes the registrar, so another registrar
- * cannot copy the proof from the mempool and use it to become the participant's registrar.
+ * I-2: the proof binding for a participant's first key. It covers every registered field, so the registrar cannot
+ * change one. It includes the registrar, so another registrar cannot copy the proof from the mempool and use it
+ * to become the participant's registrar.
  */
-export function firstKeyBinding(legalDigest: Uint8Array, registrar: Id<"acct"> | undefined): Uint8Array {
-  return registrar === undefined ? legalDigest : concatBytes(legalDigest, registrar);
+export function firstKeyBinding({ legalDigest, name, country }: Applicant, registrar: Id<"acct"> | undefined): Uint8Array {
+  const fields = concatBytes(legalDigest, encode(profileSchema, { name, country }));
+  return registrar === undefined ? fields : concatBytes(fields, registrar);
 }
 
 /** Part of the signed bytes: do not change. */

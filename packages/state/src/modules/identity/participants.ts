@@ -94,7 +94,7 @@ export const registerParticipant = operation({
     }
     const by = isSelfRegistration ? undefined : ctx.acting;
     const id = ctx.newId("acct");
-    const binding = firstKeyBinding(legalDigest, by);
+    const binding = firstKeyBinding({ legalDigest, name, country }, by);
     claimKey(ctx, { algorithm: "ed25519", key, record: { kind: "participant", id }, binding, proof });
     const status = isSelfRegistration ? "UNVERIFIED" : "VERIFIED";
     const memberSince = isSelfRegistration ? undefined : ctx.now;
@@ -143,7 +143,7 @@ export const roleWithdrawn = event(
   "public",
 );
 
-const TRADING_ROLES: ReadonlySet<Role> = new Set<Role>([
+export const TRADING_ROLES: ReadonlySet<Role> = new Set<Role>([
   "designer",
   "maker",
   "supplier",

@@ -1,7 +1,7 @@
 import { addNanos, DAY, Duration, HOUR, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { validatorSet } from "../../../src/engine/validators.ts";
-import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
+import { firstKeyBinding, possessionDigest } from "../../../src/modules/identity/key-registry.ts";
 import { type Action, openProposals, proposals } from "../../../src/records/governance.ts";
 import { usageOf } from "../../../src/records/identity.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
@@ -358,7 +358,7 @@ describe("members", () => {
     expect(memberVote(ledger, "Mia", id, false)).toBe("DUPLICATE");
     const legalDigest = digestOf("register entry of Newcomer");
     const proof = signerOf("Newcomer").sign(
-      possessionDigest(ledger.chain, "participant", keyOf("Newcomer"), legalDigest),
+      possessionDigest(ledger.chain, "participant", keyOf("Newcomer"), firstKeyBinding({ legalDigest, name: undefined, country: "DE" }, undefined)),
     );
     const register = {
       kind: "participant.register",

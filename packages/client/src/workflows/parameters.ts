@@ -1,0 +1,39 @@
+/** N-235: the governance parameters (L-17) as text. */
+import { type Action, PARAMETER_NAMES, parameterMin, parameterOf } from "@touchmark/state";
+import { InputError } from "../errors.ts";
+import { formatParameter, parseParameter } from "../parameter-text.ts";
+import type { WorkflowClient } from "./client.ts";
+
+export interface ParameterRow {
+  readonly name: string;
+  readonly value: string;
+  readonly default: string;
+  readonly min: string;
+  readonly max: string;
+}
+
+export async function listParameters(client: WorkflowClient): Promise<readonly ParameterRow[]> {
+  const isFast = (await client.parameter("fastPeriods")) === 1;
+  const rows: ParameterRow[] = [];
+  for (const name of PARAMETER_NAMES) {
+    const { defaultValue, max } = parameterOf(name);
+    rows.push({
+      name,
+      value: formatParameter(await client.parameter(name)),
+      default: formatParameter(defaultValue),
+      min: formatParameter(parameterMin(name, isFast)),
+      max: formatParameter(max),
+    });
+  }
+  return rows;
+}
+
+/** The action that sets a parameter to a value such as `72h` or `150`. */
+export async function parameterAction(client: WorkflowClient, text: { readonly name: string; readonly value: string }): Promise<Action> {
+  const parsed = parseParameter(text.name, text.value, (await client.parameter("fastPeriods")) === 1);
+  const advice = "See `touchmark parameter list`.";
+  if (typeof parsed === "string") throw new InputError(parsed, advice);
+  const { number, by } = parameterOf(parsed.name);
+  if (by === "genesis") throw new InputError(`${parsed.name} is fixed by the genesis`, advice, "PARAMETER_NOT_SETTABLE");
+  return by === "fundBps" ? { kind: "fundBps", bps: Number(parsed.value.value) } : { kind: "params.set", parameter: number, value: parsed.value };
+}

@@ -1,0 +1,70 @@
+/** N-235: describes the action of a governance proposal in words. */
+import { bytesToHex } from "@touchmark/core";
+import { type Action, PARAMETER_NAMES, parameterOf } from "@touchmark/state";
+import type { WorkflowClient } from "./client.ts";
+import { participantName } from "./names.ts";
+import { formatParameter } from "../parameter-text.ts";
+import { operationName } from "./scopes.ts";
+
+/** The name of the participant, parameter, currency, operation or version that the action affects. */
+export async function subjectOf(client: WorkflowClient, action: Action): Promise<string> {
+  if ("participant" in action) return await participantName(client, action.participant);
+  if ("operation" in action) return operationName(action.operation);
+  switch (action.kind) {
+    case "params.set":
+      return PARAMETER_NAMES.find((it) => parameterOf(it).number === action.parameter) ?? `${action.parameter}`;
+    case "fundBps":
+      return "fundBps";
+    case "fund.spend":
+      return await participantName(client, action.to);
+    case "version.activate":
+      return `${action.version}`;
+    default:
+      return action.currency;
+  }
+}
+
+/** Includes every field that changes the effect, because voters decide on this text. */
+export async function describeAction(client: WorkflowClient, action: Action): Promise<string> {
+  const subject = await subjectOf(client, action);
+  switch (action.kind) {
+    case "validator.add":
+      return `Add a validator operated by ${subject}, with the key ${bytesToHex(action.key)}`;
+    case "validator.remove":
+      return `Remove the validator of ${subject}`;
+    case "params.set":
+      return `Set ${subject} to ${formatParameter(action.value.value)}`;
+    case "fundBps":
+      return `Set ${subject} to ${action.bps}`;
+    case "role.grant":
+      return `Grant ${subject} the role ${action.role}${action.until === undefined ? "" : ` until ${timeToText(action.until)}`}`;
+    case "role.withdraw":
+      return `Withdraw the role ${action.role} from ${subject}`;
+    case "currency.license": {
+      const [issuer, attestor] = await Promise.all([action.issuer, action.attestor].map((it) => participantName(client, it)));
+      return `Create the currency ${subject} with ${action.decimals} decimals, issued by ${issuer} and attested by ${attestor}`;
+    }
+    case "currency.pause":
+      return `Pause the currency ${subject}`;
+    case "currency.resume":
+      return `Resume the currency ${subject}`;
+    case "participant.suspend":
+      return `Suspend ${subject} indefinitely`;
+    case "participant.reinstate":
+      return `Reinstate ${subject}`;
+    case "recovery.stop":
+      return `Stop the recovery of ${subject}`;
+    case "version.activate":
+      return `Activate ledger version ${subject} at height ${action.height}`;
+    case "kind.withdraw":
+      return `Disable the operation ${subject}`;
+    case "kind.restore":
+      return `Enable the operation ${subject}`;
+    case "fund.spend":
+      return `Pay ${subject} ${await client.money(action.amount, action.currency)} from the community fund`;
+    case "arbiter.add":
+      return `Add ${subject} to the list of arbiters`;
+    case "arbiter.remove":
+      return `Remove ${subject} from the list of arbiters`;
+  }
+}
