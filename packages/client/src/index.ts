@@ -12,6 +12,7 @@ export {
   durationFromText,
   durationToText,
   encode,
+  fromBech32m,
   Height,
   HOUR,
   hexToBytes,
@@ -74,6 +75,10 @@ export {
   publicMachines,
   publicSeals,
   publicUnits,
+  TRADING_ROLES,
+  type Proposal,
+  proposals,
+  sessions,
   ROLES,
   type Role,
   standards,
@@ -138,7 +143,7 @@ export { describeEntry, type EntryDescription, parseEntryKey, projectionKeyOf } 
 export * from "./submission/failure.ts";
 export * from "./submission/submit.ts";
 export * from "./submission/submit-once.ts";
-export { timeFromText } from "./time-text.ts";
+export { timeFromText, timeToText } from "./time-text.ts";
 export * from "./transaction.ts";
 export * from "./transfer/copies.ts";
 export * from "./transfer/download.ts";
@@ -160,3 +165,12 @@ export * from "./workflows/seal-scans.ts";
 export type { Spool } from "./workflows/spool.ts";
 export { memoryStore, type WorkflowStore } from "./workflows/store.ts";
 export * from "./workflows/store-file.ts";
+export * from "./workflows/delegations.ts";
+export * from "./workflows/key-requests.ts";
+export * from "./workflows/parameters.ts";
+export * from "./workflows/participant-keys.ts";
+export * from "./workflows/participants.ts";
+export * from "./workflows/proposal-text.ts";
+export * from "./workflows/proposals.ts";
+export * from "./workflows/scopes.ts";
+export * from "./workflows/sessions.ts";

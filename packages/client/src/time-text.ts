@@ -76,3 +76,8 @@ function resolveFields(fields: FieldShapes, json: unknown, nowMs: number, path: 
   }
   return resolved;
 }
+
+/** Formats a time to the second, such as `2027-01-31T12:00:00Z`. */
+export function timeToText(time: Nanos): string {
+  return new Date(Number(time / MILLISECOND)).toISOString().replace(/\.\d+Z$/, "Z");
+}

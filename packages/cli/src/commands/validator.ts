@@ -7,7 +7,6 @@ import {
   resolveActor,
   type SubmitFlags,
   signAndSubmit,
-  withSigningFlags,
   withTransactionFlags,
 } from "./operations.ts";
 
@@ -21,17 +20,6 @@ async function proveValidatorKey(session: Session, file: string, options: Submit
 
 export function addValidatorCommands(program: Command, sessionOf: SessionOf): void {
   const validator = subcommand(program, "validator");
-  withExample(
-    withSigningFlags(validator.command("proof <key-file>")),
-    "validator proof node/config/validator_key.json --as operator",
-  )
-    .description("Print the key and proof of possession for a proposal to add your validator")
-    .action(async (file: string, options: SubmitFlags, command: Command) => {
-      const session = sessionOf(command);
-      const { by, key, proof } = await proveValidatorKey(session, file, options);
-      const fields = { participant: idToText("acct", by), key: bytesToHex(key), proof: bytesToHex(proof) };
-      session.out.record(fields);
-    });
   withExample(
     withTransactionFlags(validator.command("replace <key-file>")),
     "validator replace node/config/validator_key.json --as operator",

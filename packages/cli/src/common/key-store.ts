@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { bytesToHex, type EncryptionKeyPair, type SecretKey } from "@touchmark/client";
 import {
@@ -12,6 +12,7 @@ import {
   writeKeyFile,
 } from "@touchmark/client/native";
 import { CliError, EXIT, usageError } from "./errors.ts";
+import { writeDurably } from "./files.ts";
 import { checkName } from "./flags.ts";
 import type { Io } from "./io.ts";
 
@@ -37,6 +38,10 @@ export class KeyStore {
     this.io = io;
     this.directory = join(home, "keys");
     this.passphraseFile = passphraseFile;
+  }
+
+  get isDevnet(): boolean {
+    return existsSync(join(this.directory, "..", DEVNET_FILE));
   }
 
   path(name: string): string {
@@ -87,10 +92,18 @@ export class KeyStore {
     if (this.names().includes(name)) throw new KeyFileError("KEY_FILE_EXISTS", { path });
     // N-230: a devnet's keys protect nothing, so there is no prompt for a passphrase.
     const isTestKey =
-      existsSync(join(this.directory, "..", DEVNET_FILE)) && this.configuredPassphrase() === undefined;
+      this.isDevnet && this.configuredPassphrase() === undefined;
     const passphrase = isPlain || isTestKey ? undefined : await this.newPassphrase(name);
     createDirectory(this.directory);
     await writeKeyFile(path, secret, passphrase);
+    this.unlocked.set(name, Promise.resolve(secret));
+  }
+
+  /** Gives the key `by` the name `name`. After a crash at any point, both keys still exist. */
+  replace(name: string, { by, keepAs }: { readonly by: string; readonly keepAs: string }): void {
+    writeDurably(this.path(keepAs), readFileSync(this.path(name), "utf8"));
+    renameSync(this.path(by), this.path(name));
+    this.unlocked.delete(name);
   }
 
   private async passphrase(question: string): Promise<string> {

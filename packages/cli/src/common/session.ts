@@ -59,6 +59,7 @@ export class Session {
   readonly networks: Networks;
   readonly readAccess: ReadAccess;
   private readonly urls: readonly string[];
+  private keysAtStart: readonly string[] | undefined;
   private cachedApis: readonly Api[] | undefined;
   private readonly trustFile: string | undefined;
   private readonly network: Network | undefined;
@@ -142,7 +143,9 @@ export class Session {
 
   /** The given key name, or the only key if no name is given. */
   keyName(name: string | undefined): string {
-    const names = this.keys.names();
+    // A command that creates a key still signs with the key that was the only one before.
+    this.keysAtStart ??= this.keys.names();
+    const names = this.keysAtStart;
     const [only] = names;
     const chosen = name ?? this.io.env["TOUCHMARK_AS"] ?? (names.length === 1 ? only : undefined);
     if (chosen !== undefined) return chosen;

@@ -1,5 +1,10 @@
 import type { Command } from "commander";
 import type { SessionOf } from "../common/session.ts";
+import { addDelegationTasks } from "./delegation.ts";
+import { addParticipantTasks } from "./participant.ts";
+import { addParticipantKeyTasks } from "./participant-keys.ts";
+import { addProposalTasks } from "./proposal.ts";
+import { addSessionTasks } from "./session.ts";
 import { addFileTasks } from "./file.ts";
 import { addFileAccessTasks } from "./file-access.ts";
 import { addFileShowTasks } from "./file-show.ts";
@@ -13,6 +18,11 @@ const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
   // Trade
   // Production
   // Participants and governance
+  addParticipantTasks,
+  addParticipantKeyTasks,
+  addSessionTasks,
+  addDelegationTasks,
+  addProposalTasks,
   // Search and inbox
 ];
 

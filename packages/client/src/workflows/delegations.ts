@@ -17,7 +17,7 @@ export async function offerDelegation(
     const name = await participantName(client, to);
     if ((await client.get(delegations, { from: await client.me(), to })) !== undefined)
       throw new InputError(`${name} already has a delegation from you`, `End it first: \`touchmark delegation revoke ${shortId("acct", to)}\`.`, "DUPLICATE");
-    const scope = await buildScope(client, input, "delegate");
+    const scope = await buildScope(client, input, "delegation");
     await client.confirm({ title: `Let ${name} act for you`, lines: await describeScope(client, scope) });
     return op("delegation.offer", { to, ...scope });
   });

@@ -1,6 +1,7 @@
 /** N-235: describes the action of a governance proposal in words. */
 import { bytesToHex } from "@touchmark/core";
 import { type Action, PARAMETER_NAMES, parameterOf } from "@touchmark/state";
+import { timeToText } from "../time-text.ts";
 import type { WorkflowClient } from "./client.ts";
 import { participantName } from "./names.ts";
 import { formatParameter } from "../parameter-text.ts";

@@ -28,15 +28,15 @@ export function operationName(number: number): string {
   return registry.operations.find((it) => it.number === number)?.name ?? `operation ${number}`;
 }
 
-function delegableOperations(name: string, via: "session" | "delegate"): readonly number[] {
+function delegableOperations(name: string, via: "session" | "delegation"): readonly number[] {
   const ofNoun = registry.operations.filter((it) => it.name.startsWith(`${name}.`));
   const named = ofNoun.length > 0 ? ofNoun : registry.operations.filter((it) => it.number === operationNamed(name));
   const allowed = named.filter(({ by = DEFAULT_VIA }) => by.includes(via));
   if (allowed.length > 0) return allowed.map((it) => it.number);
-  throw new InputError(`a ${via} cannot send ${name}`, "Leave it out, and send it with your own key.", "NOT_PERMITTED");
+  throw new InputError(`a ${via} cannot cover ${name}`, "Leave it out, and send it with your own key.", "NOT_PERMITTED");
 }
 
-export async function buildScope(client: WorkflowClient, input: ScopeInput, via: "session" | "delegate"): Promise<Scope> {
+export async function buildScope(client: WorkflowClient, input: ScopeInput, via: "session" | "delegation"): Promise<Scope> {
   const { operations, objects, limits, validFor } = input;
   const max = await client.parameter("sessionMax");
   if (validFor > max)

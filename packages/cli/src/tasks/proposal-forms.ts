@@ -1,0 +1,129 @@
+/** N-235: the subcommands of `proposal open`, one for each kind of action (G-5). */
+import { Height, operationNamed, type ProposalInput, parameterAction, parseKeyRequest, verifyKeyRequest } from "@touchmark/client";
+import { Option } from "commander";
+import { readJson } from "../common/files.ts";
+import { parseInteger, requiredOption } from "../common/flags.ts";
+import { parsePeriod, type Task } from "../common/task.ts";
+import { parseRole } from "./roles.ts";
+
+const DECIMALS_MAX = 9;
+const VERSION_MAX = 65_535;
+
+type PlannedAction = ProposalInput["action"];
+
+export interface FormFlags {
+  readonly expires?: string;
+  readonly issuer?: string;
+  readonly attestor?: string;
+  readonly decimals?: string;
+  readonly height?: string;
+}
+
+export interface ProposalForm {
+  readonly usage: string;
+  readonly summary: string;
+  /** The arguments of an example. */
+  readonly example: string;
+  readonly options?: () => readonly Option[];
+  action(task: Task, args: readonly string[], flags: FormFlags): PlannedAction | Promise<PlannedAction>;
+}
+
+type AboutParticipant = "validator.remove" | "participant.suspend" | "participant.reinstate" | "recovery.stop" | "arbiter.add" | "arbiter.remove";
+
+function aboutParticipant(verb: string, kind: AboutParticipant, summary: string, example: string): ProposalForm {
+  return {
+    usage: `${verb} <participant>`,
+    summary,
+    example,
+    action: async (task, [name = ""]) => ({ kind, participant: await task.participant(name) }),
+  };
+}
+
+function aboutCurrency(verb: string, kind: "currency.pause" | "currency.resume", summary: string): ProposalForm {
+  return {
+    usage: `${verb} <currency>`,
+    summary,
+    example: "EUR",
+    action: async ({ client }, [code]) => ({ kind, currency: (await client.currency(code)).code }),
+  };
+}
+
+function aboutOperation(verb: string, kind: "kind.withdraw" | "kind.restore", summary: string): ProposalForm {
+  return { usage: `${verb} <operation>`, summary, example: "lot.merge", action: (_, [name = ""]) => ({ kind, operation: operationNamed(name) }) };
+}
+
+export const PROPOSAL_FORMS: readonly ProposalForm[] = [
+  {
+    usage: "set <parameter> <value>",
+    summary: "Change a parameter. See `touchmark parameter list`",
+    example: "holdMax 365d",
+    action: ({ client }, [name = "", value = ""]) => parameterAction(client, { name, value }),
+  },
+  {
+    usage: "grant-role <participant> <role>",
+    summary: "Grant a role that a registrar cannot grant",
+    example: "ivo certifier",
+    options: () => [new Option("--expires <duration>", "How long the role lasts, from now (default: no expiry)")],
+    action: async (task, [name = "", role = ""], { expires }) => ({
+      kind: "role.grant",
+      participant: await task.participant(name),
+      role: parseRole(role),
+      validFor: expires === undefined ? undefined : parsePeriod("--expires", expires),
+    }),
+  },
+  {
+    usage: "withdraw-role <participant> <role>",
+    summary: "Withdraw any role",
+    example: "moe maker",
+    action: async (task, [name = "", role = ""]) => ({ kind: "role.withdraw", participant: await task.participant(name), role: parseRole(role) }),
+  },
+  aboutParticipant("suspend", "participant.suspend", "Suspend a participant indefinitely", "moe"),
+  aboutParticipant("reinstate", "participant.reinstate", "End any suspension", "moe"),
+  aboutParticipant("stop-recovery", "recovery.stop", "Stop the recovery of an account", "dana"),
+  aboutParticipant("add-arbiter", "arbiter.add", "Let orders name a participant that has the role arbiter", "backup"),
+  aboutParticipant("remove-arbiter", "arbiter.remove", "Stop new orders from naming an arbiter", "backup"),
+  {
+    usage: "add-validator <request-file>",
+    summary: "Add a validator, from the output of `touchmark validator request`",
+    example: "validator.json",
+    async action({ client, session }, [file = ""]) {
+      const request = parseKeyRequest("validator", await readJson(session.io, file));
+      verifyKeyRequest(client, request);
+      const { participant, key, proof } = request;
+      return { kind: "validator.add", participant, key, proof };
+    },
+  },
+  aboutParticipant("remove-validator", "validator.remove", "Remove the validator that a participant operates", "operator-3"),
+  {
+    usage: "add-currency <code>",
+    summary: "Create a currency",
+    example: "USD --issuer bank --attestor attestor",
+    options: () => [
+      requiredOption("--issuer <participant>", "The participant that mints it"),
+      requiredOption("--attestor <participant>", "The independent participant that attests its reserves"),
+      new Option("--decimals <count>", "Number of decimal places").default("2"),
+    ],
+    action: async (task, [code = ""], { issuer = "", attestor = "", decimals = "" }) => ({
+      kind: "currency.license",
+      currency: code.toUpperCase(),
+      issuer: await task.participant(issuer),
+      attestor: await task.participant(attestor),
+      decimals: parseInteger("--decimals", decimals, 0, DECIMALS_MAX),
+    }),
+  },
+  aboutCurrency("pause-currency", "currency.pause", "Pause a currency"),
+  aboutCurrency("resume-currency", "currency.resume", "Resume a paused currency"),
+  aboutOperation("disable", "kind.withdraw", "Disable an operation"),
+  aboutOperation("enable", "kind.restore", "Enable a disabled operation"),
+  {
+    usage: "activate-version <version>",
+    summary: "Activate a ledger version. Nodes that do not support it stop at that height",
+    example: "2 --height 1000000",
+    options: () => [requiredOption("--height <height>", "The first block of the new version")],
+    action: (_, [version = ""], { height = "" }) => ({
+      kind: "version.activate",
+      version: parseInteger("version", version, 2, VERSION_MAX),
+      height: Height.of(parseInteger("--height", height, 1, Height.max)),
+    }),
+  },
+];
