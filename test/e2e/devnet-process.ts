@@ -16,7 +16,7 @@ export function startMembersDevnet(home: string, ...flags: readonly string[]): P
   return startDevnet(home, "--access", "members", ...flags);
 }
 
-/** Starts a devnet of one validator, and waits until it is set up. */
+/** Starts a devnet, and waits until it is set up. It has one validator unless `flags` say otherwise. */
 export async function startDevnet(home: string, ...flags: readonly string[]): Promise<RunningDevnet> {
   const portBase = await claimPorts();
   const fixed = ["--home", home, "--port-base", `${portBase}`, "--validators", "1"];

@@ -17,7 +17,7 @@ const home = join(directory, "net");
 let devnet: RunningDevnet | undefined;
 
 beforeAll(async () => {
-  devnet = await startDevnet(home);
+  devnet = await startDevnet(home, "--validators", "4");
 });
 
 afterAll(async () => {

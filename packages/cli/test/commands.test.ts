@@ -77,18 +77,17 @@ describe("N-93 keys", () => {
   });
 });
 
-test("N-66 validator proof and validator replace use a node's key file", async () => {
+test("N-66 validator replace uses a node's key file", async () => {
   await user.run("key", "new", "operator", PLAIN);
   await user.run("key", "new", "node", PLAIN);
   const [file, actorFlags] = [
     join(user.directory, ".touchmark/keys/node.json"),
     ["--as", "operator", "--for", ACCOUNT],
   ];
-  const proven = JSON.parse((await user.run("validator", "proof", file, ...actorFlags, "--json")).out);
-  expect(proven).toMatchObject({ participant: ACCOUNT, proof: expect.stringMatching(/^[0-9a-f]{128}$/) });
   const signed = await user.run("validator", "replace", file, ...actorFlags, "--dry-run");
   const decoded = await user.runIn({ input: signed.out }, "tx", "decode", "-", "--json");
-  const { key, proof } = proven;
+  const key = (await user.run("key", "show", "node", "--public")).out.trim();
+  const proof = expect.stringMatching(/^[0-9a-f]{128}$/);
   expect(JSON.parse(decoded.out).ops).toEqual([
     { kind: "validator.rotate", key: "00".repeat(32), newKey: key, proof },
   ]);

@@ -79,6 +79,8 @@ export {
   type Proposal,
   proposals,
   sessions,
+  credentials,
+  type Participant,
   ROLES,
   type Role,
   standards,
@@ -174,3 +176,4 @@ export * from "./workflows/proposal-text.ts";
 export * from "./workflows/proposals.ts";
 export * from "./workflows/scopes.ts";
 export * from "./workflows/sessions.ts";
+export * from "./workflows/credentials.ts";

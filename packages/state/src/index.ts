@@ -74,6 +74,7 @@ export { splitAmongAuthors } from "./modules/designs/royalty-split.ts";
 export { claimDigest } from "./modules/designs/versions.ts";
 export * from "./modules/governance/consensus-messages.ts";
 export { majorityOf, quorumOf } from "./modules/governance/proposals.ts";
+export { CREDENTIAL_ISSUER_ROLES } from "./modules/identity/credentials.ts";
 export { isIndependent } from "./modules/identity/guards.ts";
 export { type Applicant, firstKeyBinding, possessionDigest, recoveryKeyBinding } from "./modules/identity/key-registry.ts";
 export { consentDigest, TRADING_ROLES } from "./modules/identity/participants.ts";

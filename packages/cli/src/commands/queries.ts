@@ -29,6 +29,8 @@ import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { parseInteger, subcommand, withExample } from "../common/flags.ts";
 import { formatTime, isObject, objectOf, printable, type Row, rowsOf, textOf } from "../common/output.ts";
 import type { Session, SessionOf } from "../common/session.ts";
+import { participantFields } from "../common/participant-output.ts";
+import { withTask } from "../common/task.ts";
 
 const ACCOUNT_ADVICE = "Pass an account id, a public key in hex, or the name of one of your keys.";
 const KEY_BYTES = 32;
@@ -45,10 +47,12 @@ function asOf(text: string | undefined): { readonly height?: Height } {
   return { height: Height.of(parseInteger("--height", text, 0, Number.MAX_SAFE_INTEGER)) };
 }
 
-/** Resolves an account id, a public key or a local key name. */
+/** Resolves an account id, a public key or a local key name. With a genesis, also a name or an id prefix. */
 async function resolveAccount(session: Session, text: string): Promise<Id<"acct">> {
   const id = idFromText("acct", text);
   if (!isRejection(id)) return id;
+  const isKey = hexToBytes(text)?.length === KEY_BYTES || session.keys.names().includes(text);
+  if (!isKey && (await session.trusted()) !== undefined) return await withTask(session, {}, (task) => task.participant(text));
   const key = hexToBytes(text) ?? hexToBytes(await session.keys.publicKey(text));
   if (key?.length !== KEY_BYTES) throw usageError(`invalid account ${text}`, ACCOUNT_ADVICE);
   return await accountOfKey(session, key);
@@ -181,11 +185,11 @@ export function addAccountCommands(program: Command, sessionOf: SessionOf): void
       session.out.list(["side", ...Object.keys(counts.maker)], rows, "");
       session.out.unproven();
     });
-  withExample(reputation, "participant reputation acct1…");
+  withExample(reputation, "participant reputation mia");
 
   const show = subcommand(program, "participant")
     .command("show <account>")
-    .description("Show a participant by account id, public key or key name")
+    .description("Show a participant by name, id, public key or key name")
     .option(...AS_OF)
     .action(async (text: string, { height }: AsOf, command: Command) => {
       const session = sessionOf(command);
@@ -201,16 +205,13 @@ export function addAccountCommands(program: Command, sessionOf: SessionOf): void
           `${text} not found`,
           "Check the id, and that you are using the right network.",
         );
-      const { name, status, country, key, roles } = record;
-      const identity = { id: idToText("acct", id), name, status, country, key: bytesToHex(key) };
       session.out.record({
-        ...identity,
-        roles: roles.map((it) => it.role).join(", "),
+        ...participantFields(id, record),
         ...(session.isJson ? { isProven: light !== undefined } : {}),
       });
       printVerification(session, light, height);
     });
-  withExample(show, "participant show acct1…");
+  withExample(show, "participant show mia");
 }
 
 interface EventsOptions {

@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import type { SessionOf } from "../common/session.ts";
+import { addCredentialTasks } from "./credential.ts";
 import { addDelegationTasks } from "./delegation.ts";
 import { addParticipantTasks } from "./participant.ts";
 import { addParticipantKeyTasks } from "./participant-keys.ts";
@@ -22,6 +23,7 @@ const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
   addParticipantKeyTasks,
   addSessionTasks,
   addDelegationTasks,
+  addCredentialTasks,
   addProposalTasks,
   // Search and inbox
 ];

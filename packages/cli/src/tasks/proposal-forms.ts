@@ -62,7 +62,7 @@ export const PROPOSAL_FORMS: readonly ProposalForm[] = [
   {
     usage: "grant-role <participant> <role>",
     summary: "Grant a role that a registrar cannot grant",
-    example: "ivo certifier",
+    example: "dave arbiter",
     options: () => [new Option("--expires <duration>", "How long the role lasts, from now (default: no expiry)")],
     action: async (task, [name = "", role = ""], { expires }) => ({
       kind: "role.grant",
@@ -80,7 +80,7 @@ export const PROPOSAL_FORMS: readonly ProposalForm[] = [
   aboutParticipant("suspend", "participant.suspend", "Suspend a participant indefinitely", "moe"),
   aboutParticipant("reinstate", "participant.reinstate", "End any suspension", "moe"),
   aboutParticipant("stop-recovery", "recovery.stop", "Stop the recovery of an account", "dana"),
-  aboutParticipant("add-arbiter", "arbiter.add", "Let orders name a participant that has the role arbiter", "backup"),
+  aboutParticipant("add-arbiter", "arbiter.add", "Let orders name a participant that has the role arbiter", "dave"),
   aboutParticipant("remove-arbiter", "arbiter.remove", "Stop new orders from naming an arbiter", "backup"),
   {
     usage: "add-validator <request-file>",

@@ -1,11 +1,12 @@
 /** N-235: governance commands. */
 import {
-  describeAction, findProposal, type Id, idToText, isPendingProposal, listParameters, listProposals, openProposal, type Proposal, participantName, proposals, requestValidator, shortId, signerOf, tallyProposal, timeToText, voteOnProposal, waitForProposal,
+  bytesToHex, describeAction, findProposal, type Id, idToText, isPendingProposal, listParameters, listProposals, openProposal, type Proposal, participantName, proposals, proposeSpending, requestValidator, shortId, signerOf, tallyProposal, timeToText, voteOnProposal, waitForProposal,
 } from "@touchmark/client";
 import { Argument, type Command } from "commander";
+import { fileInput } from "../common/files.ts";
 import { subcommand } from "../common/flags.ts";
 import type { SessionOf } from "../common/session.ts";
-import { defineTask, onRead, onWrite, parsePeriod, type Task } from "../common/task.ts";
+import { defineTask, onRead, onWrite, parsePeriod, type Task, type TaskResult } from "../common/task.ts";
 import { printKeyRequest } from "./key-request-output.ts";
 import { type FormFlags, PROPOSAL_FORMS } from "./proposal-forms.ts";
 
@@ -33,18 +34,19 @@ async function describeProposal({ client }: Task, id: Id<"prop">, record: Propos
     inFavour: await names(inFavour),
     against: await names(against),
     notVoted: isPendingProposal(record) ? await names(notVoted) : undefined,
+    documentDigest: record.action.kind === "fund.spend" ? bytesToHex(record.action.digest) : undefined,
     members: isVetoable ? `${membersFor} in favour, ${membersAgainst} against` : undefined,
     closes: status === "OPEN" ? timeToText(closesAt) : undefined,
     executes: status === "PASSED" && executesAt !== undefined ? timeToText(executesAt) : undefined,
   };
 }
 
-async function report(task: Task, message: string, id: Id<"prop">, { wait }: WaitFlags): Promise<void> {
+async function report(task: Task, id: Id<"prop">, { wait }: WaitFlags, { message, fields: more }: TaskResult): Promise<void> {
   const { client } = task;
   const record = await (wait === true ? waitForProposal(client, id) : client.require(proposals, id));
   const short = shortId("prop", id);
   const next = record.status === "OPEN" ? `proposal vote ${short} yes` : `proposal show ${short} --wait`;
-  task.done({ message, fields: await describeProposal(task, id, record), next: isPendingProposal(record) ? [next] : [] });
+  task.done({ message, fields: { ...(await describeProposal(task, id, record)), ...more }, next: isPendingProposal(record) ? [next] : [] });
 }
 
 function withOpenFlags(command: Command): Command {
@@ -65,9 +67,19 @@ function addOpen(noun: Command, sessionOf: SessionOf): void {
       const flags = command.opts<OpenFlags>();
       const action = await form.action(task, command.args, flags);
       const { proposal } = await openProposal(task.client, { action, votingPeriod: votingPeriodOf(flags) });
-      await report(task, "Opened the proposal.", proposal, flags);
+      await report(task, proposal, flags, { message: "Opened the proposal." });
     });
   }
+  const spend = defineTask(open, "spend <participant> <amount> <document>", {
+    summary: "Pay from the community fund. The document justifies the payment, and is published",
+    examples: ["proposal open spend ada 1.00EUR grant.pdf --as operator-0"],
+  });
+  onWrite(withOpenFlags(spend), sessionOf, async (task, name: string, text: string, path: string, flags: OpenFlags) => {
+    const { amount, currency } = await task.money(text, undefined);
+    const payment = { to: await task.participant(name), amount, currency: currency.code };
+    const { proposal, file } = await proposeSpending(task.client, { ...payment, document: await fileInput(path), votingPeriod: votingPeriodOf(flags) });
+    await report(task, proposal, flags, { message: "Opened the proposal.", fields: { file: idToText("file", file) } });
+  });
 }
 
 function addVote(noun: Command, sessionOf: SessionOf): void {
@@ -82,7 +94,7 @@ function addVote(noun: Command, sessionOf: SessionOf): void {
   onWrite(vote, sessionOf, async (task, text: string, answer: string, flags: WaitFlags & { readonly member?: boolean }) => {
     const { id } = await findProposal(task.client, text);
     await voteOnProposal(task.client, { proposal: id, approves: answer === "yes", asMember: flags.member });
-    await report(task, `Voted ${answer}.`, id, flags);
+    await report(task, id, flags, { message: `Voted ${answer}.` });
   });
 }
 

@@ -29,7 +29,7 @@ export function addSessionTasks(program: Command, sessionOf: SessionOf): void {
     .option(...PLAIN_KEYS_FLAG);
   onWrite(grant, sessionOf, async (task, key: string, flags: GrantFlags) => {
     const scope = await parseScope(task, flags);
-    // Fixes the signing key first: once the session's key exists, it is no longer the only one in the home.
+    // Checks the signing key before another key is created.
     await task.client.me();
     const signer = await openOrCreateKey(task, key, flags);
     const { session, until } = await grantSession(task.client, { ...scope, signer, mayRead: flags.read === true });

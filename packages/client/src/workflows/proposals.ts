@@ -1,5 +1,5 @@
 /** N-235: opening governance proposals, voting on them and reading their tally (G-1 to G-3). */
-import { Duration, equalBytes, type Id, idToText, type Signer } from "@touchmark/core";
+import { type Amount, Duration, equalBytes, type Id, idToText, type Signer } from "@touchmark/core";
 import {
   ACTION_RULES,
   type Action,
@@ -20,6 +20,8 @@ import { shortId } from "./ids.ts";
 import type { KeyRequestOf } from "./key-requests.ts";
 import { type Found, participantName, resolve } from "./names.ts";
 import { describeAction, subjectOf } from "./proposal-text.ts";
+import { digestOfSource } from "../transfer/file-source.ts";
+import { type FileInput, storeFile } from "./store-file.ts";
 import type { Run } from "./run.ts";
 
 const PAGE_SIZE = 1_000;
@@ -79,7 +81,7 @@ export async function listProposals(client: WorkflowClient): Promise<readonly Fo
   const all: Found<"prop", Proposal>[] = [];
   let after: string | undefined;
   for (let pages = 0; pages < PAGES_MAX; pages++) {
-    const page = await client.api.list(proposals, { limit: PAGE_SIZE, after, signal: client.signal });
+    const page = await client.api.list(proposals, { limit: PAGE_SIZE, ...(after === undefined ? {} : { after }) });
     all.push(...page.items);
     after = page.next;
     if (after === undefined) break;
@@ -119,6 +121,29 @@ export function openProposal(client: WorkflowClient, input: ProposalInput): Prom
   return client.run("proposal.open", input, (run) => submitProposal(client, run, input));
 }
 
+export interface SpendingInput extends Omit<ProposalInput, "action"> {
+  readonly to: Id<"acct">;
+  readonly amount: Amount;
+  readonly currency: string;
+  /** The justification. It is stored unencrypted, because every member can vote on the proposal. */
+  readonly document: FileInput;
+}
+
+/** Proposes a payment from the community fund. */
+export async function proposeSpending(
+  client: WorkflowClient,
+  { document, votingPeriod, ...payment }: SpendingInput,
+): Promise<{ readonly proposal: ProposalId; readonly file: Id<"file"> }> {
+  await requireVoter(client);
+  const digest = await digestOfSource(document.source);
+  const input = { action: { kind: "fund.spend", ...payment, digest }, votingPeriod } as const;
+  return await client.run("proposal.open", input, async (run) => {
+    // The proposal comes first, so that a cancelled or refused one publishes nothing.
+    const opened = await submitProposal(client, run, input);
+    return { ...opened, file: (await storeFile(client, { ...document, digest, isPublic: true }, run)).id };
+  });
+}
+
 async function submitProposal(client: WorkflowClient, run: Run, { action: planned, votingPeriod }: ProposalInput) {
   const receipt = await run.submit("open", async () => {
     await requireVoter(client);
@@ -126,7 +151,7 @@ async function submitProposal(client: WorkflowClient, run: Run, { action: planne
     const pending = await client.get(openProposals, openProposalKey(action));
     if (pending !== undefined)
       throw new InputError("a proposal of this kind is already pending for this subject", `See \`touchmark proposal show ${idToText("prop", pending)}\`.`, "DUPLICATE");
-    // Computed before the question, and short of the limit in case this clock is ahead of the validators' clocks.
+    // Short of the limit, in case this clock is ahead of the validators' clocks.
     const longest = (await client.parameter("proposalTerm")) - (await client.parameter("skew"));
     const closesAt = client.after(votingPeriod ?? Duration.of(longest));
     await client.confirm({ title: `Propose: ${await describeAction(client, action)}`, lines: [] });

@@ -170,6 +170,7 @@ export const WAITING_PERIODS: readonly DurationName[] = [
   "roleDelay",
   "versionDelay",
   "fundDelay",
+  "challengeTerm",
 ];
 
 export const FAST_PERIOD_MIN: Duration = SECOND;

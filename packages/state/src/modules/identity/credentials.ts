@@ -31,11 +31,11 @@ const credentialRevoked = event(
   named("issuer", "subject"),
 );
 
-const ISSUER_ROLES: readonly Role[] = ["registrar", "certifier", "standards", "auditor"];
+export const CREDENTIAL_ISSUER_ROLES: readonly Role[] = ["registrar", "certifier", "standards", "auditor"];
 
 function requireCredentialIssuer(ctx: Context, id: Id<"acct">): void {
   const participant = requireVerified(ctx, id);
-  const mayIssue = ISSUER_ROLES.some((role) => hasRole(participant, role, ctx.now));
+  const mayIssue = CREDENTIAL_ISSUER_ROLES.some((role) => hasRole(participant, role, ctx.now));
   check(mayIssue, "ROLE_MISSING", { reason: "none of your roles may issue credentials" });
 }
 
