@@ -138,7 +138,11 @@ describe("N-92 operations and transactions", () => {
 
   test.each<[string, readonly string[], string]>([
     ["an unknown operation", ["op", "pay", "transfr"], "Did you mean transfer?"],
-    ["an invalid id", ["op", "pay", "transfer", "--to", "bob", "--currency", "EUR", "--amount", "1"], "--trust"],
+    [
+      "an invalid id",
+      ["op", "pay", "transfer", "--to", "bob", "--currency", "EUR", "--amount", "1"],
+      "--trust",
+    ],
     ["an invalid number", [...PAY.slice(0, -1), "1.5"], "number"],
     ["a missing field", ["op", "pay", "transfer"], "--to"],
     ["an invalid --for", [...PAY, "--for", "bob"], "--trust"],

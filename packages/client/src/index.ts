@@ -43,6 +43,7 @@ export {
   attachments,
   balances,
   contentDigestOf,
+  credentials,
   designOffers,
   designVersions,
   ENTITIES,
@@ -69,23 +70,22 @@ export {
   MANIFESTS,
   OPS_MAX,
   type Op,
+  type Participant,
+  type Proposal,
   participants,
+  proposals,
   publicJobs,
   publicLots,
   publicMachines,
   publicSeals,
   publicUnits,
-  TRADING_ROLES,
-  type Proposal,
-  proposals,
-  sessions,
-  credentials,
-  type Participant,
   ROLES,
   type Role,
+  sessions,
   standards,
   storageUsage,
   storeKey,
+  TRADING_ROLES,
   units,
   validators,
 } from "@touchmark/state";
@@ -153,27 +153,27 @@ export * from "./transfer/file-source.ts";
 export type { StoredFile, TransferOptions } from "./transfer/transfer.ts";
 export * from "./transfer/upload.ts";
 export * from "./workflows/client.ts";
+export * from "./workflows/credentials.ts";
+export * from "./workflows/delegations.ts";
+export * from "./workflows/design-metadata.ts";
 export { type FetchFileInput, type FetchFileResult, fetchFile } from "./workflows/fetch-file.ts";
 export { fileOwnerOf } from "./workflows/file-access.ts";
 export * from "./workflows/file-challenges.ts";
 export * from "./workflows/file-names.ts";
-export * from "./workflows/design-metadata.ts";
 export * from "./workflows/ids.ts";
+export * from "./workflows/key-requests.ts";
 export * from "./workflows/manage-file.ts";
 export * from "./workflows/names.ts";
-export * from "./workflows/receipt.ts";
-export type { BuildStep, Run, StepOptions } from "./workflows/run.ts";
-export * from "./workflows/seal-scans.ts";
-export type { Spool } from "./workflows/spool.ts";
-export { memoryStore, type WorkflowStore } from "./workflows/store.ts";
-export * from "./workflows/store-file.ts";
-export * from "./workflows/delegations.ts";
-export * from "./workflows/key-requests.ts";
 export * from "./workflows/parameters.ts";
 export * from "./workflows/participant-keys.ts";
 export * from "./workflows/participants.ts";
 export * from "./workflows/proposal-text.ts";
 export * from "./workflows/proposals.ts";
+export * from "./workflows/receipt.ts";
+export type { BuildStep, Run, StepOptions } from "./workflows/run.ts";
 export * from "./workflows/scopes.ts";
+export * from "./workflows/seal-scans.ts";
 export * from "./workflows/sessions.ts";
-export * from "./workflows/credentials.ts";
+export type { Spool } from "./workflows/spool.ts";
+export { memoryStore, type WorkflowStore } from "./workflows/store.ts";
+export * from "./workflows/store-file.ts";

@@ -1,5 +1,13 @@
 import { closestMatch, type Duration, durationFromText, durationToText } from "@touchmark/core";
-import { isParameterName, isParameterValue, PARAMETER_NAMES, type ParameterName, parameterMin, parameterOf, type StoredParameter } from "@touchmark/state";
+import {
+  isParameterName,
+  isParameterValue,
+  PARAMETER_NAMES,
+  type ParameterName,
+  parameterMin,
+  parameterOf,
+  type StoredParameter,
+} from "@touchmark/state";
 
 export function formatParameter(value: number | Duration): string {
   return typeof value === "number" ? `${value}` : durationToText(value);
@@ -9,7 +17,11 @@ export function formatParameter(value: number | Duration): string {
  * L-17: parses a parameter value, which is a number or a duration such as `72h`. `isFast` is `fastPeriods` (L-39).
  * Returns a message if the name or the value is invalid.
  */
-export function parseParameter(name: string, text: string, isFast: boolean): { readonly name: ParameterName; readonly value: StoredParameter } | string {
+export function parseParameter(
+  name: string,
+  text: string,
+  isFast: boolean,
+): { readonly name: ParameterName; readonly value: StoredParameter } | string {
   if (!isParameterName(name)) {
     const suggestion = closestMatch(name, PARAMETER_NAMES);
     return `unknown parameter ${name}${suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`}`;

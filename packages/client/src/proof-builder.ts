@@ -4,7 +4,14 @@
  * them.
  */
 import { type Digest, type Id, portableHasher, type Signer } from "@touchmark/core";
-import { type Applicant, recoveryKeyBinding, bidCommitment, claimDigest, firstKeyBinding, possessionDigest } from "@touchmark/state";
+import {
+  type Applicant,
+  bidCommitment,
+  claimDigest,
+  firstKeyBinding,
+  possessionDigest,
+  recoveryKeyBinding,
+} from "@touchmark/state";
 
 type Bid = Parameters<typeof bidCommitment>[1];
 

@@ -19,7 +19,9 @@ test("N-98 a first-key proof is bound to the chain, the legal entity and the reg
   };
   expect(isValid(CHAIN, firstKeyBinding(applicant, ada))).toBe(true);
   expect(isValid(CHAIN, firstKeyBinding(applicant, ben))).toBe(false);
-  expect(isValid(CHAIN, firstKeyBinding({ ...applicant, legalDigest: digestOf("another") }, ada))).toBe(false);
+  expect(isValid(CHAIN, firstKeyBinding({ ...applicant, legalDigest: digestOf("another") }, ada))).toBe(
+    false,
+  );
   expect(isValid({ ...CHAIN, chainId: "mint-other" }, firstKeyBinding(applicant, ada))).toBe(false);
 });
 

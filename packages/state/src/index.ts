@@ -76,7 +76,12 @@ export * from "./modules/governance/consensus-messages.ts";
 export { majorityOf, quorumOf } from "./modules/governance/proposals.ts";
 export { CREDENTIAL_ISSUER_ROLES } from "./modules/identity/credentials.ts";
 export { isIndependent } from "./modules/identity/guards.ts";
-export { type Applicant, firstKeyBinding, possessionDigest, recoveryKeyBinding } from "./modules/identity/key-registry.ts";
+export {
+  type Applicant,
+  firstKeyBinding,
+  possessionDigest,
+  recoveryKeyBinding,
+} from "./modules/identity/key-registry.ts";
 export { consentDigest, TRADING_ROLES } from "./modules/identity/participants.ts";
 export { licenceCovers } from "./modules/licences/module.ts";
 export { ORDER_PROPOSAL_STATUSES } from "./modules/orders/proposals.ts";

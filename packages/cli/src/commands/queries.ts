@@ -2,7 +2,6 @@ import {
   balancesResponse,
   blockResponse,
   blocksResponse,
-  bytesToHex,
   clocksResponse,
   type FeedOptions,
   feedEvent,
@@ -28,8 +27,8 @@ import { accountOfKey, listBalances, proveBalances } from "../common/accounts.ts
 import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { parseInteger, subcommand, withExample } from "../common/flags.ts";
 import { formatTime, isObject, objectOf, printable, type Row, rowsOf, textOf } from "../common/output.ts";
-import type { Session, SessionOf } from "../common/session.ts";
 import { participantFields } from "../common/participant-output.ts";
+import type { Session, SessionOf } from "../common/session.ts";
 import { withTask } from "../common/task.ts";
 
 const ACCOUNT_ADVICE = "Pass an account id, a public key in hex, or the name of one of your keys.";
@@ -52,7 +51,8 @@ async function resolveAccount(session: Session, text: string): Promise<Id<"acct"
   const id = idFromText("acct", text);
   if (!isRejection(id)) return id;
   const isKey = hexToBytes(text)?.length === KEY_BYTES || session.keys.names().includes(text);
-  if (!isKey && (await session.trusted()) !== undefined) return await withTask(session, {}, (task) => task.participant(text));
+  if (!isKey && (await session.trusted()) !== undefined)
+    return await withTask(session, {}, (task) => task.participant(text));
   const key = hexToBytes(text) ?? hexToBytes(await session.keys.publicKey(text));
   if (key?.length !== KEY_BYTES) throw usageError(`invalid account ${text}`, ACCOUNT_ADVICE);
   return await accountOfKey(session, key);

@@ -3,12 +3,7 @@ import type { Command } from "commander";
 import { CliError, EXIT } from "../common/errors.ts";
 import { subcommand, withExample } from "../common/flags.ts";
 import type { Session, SessionOf } from "../common/session.ts";
-import {
-  resolveActor,
-  type SubmitFlags,
-  signAndSubmit,
-  withTransactionFlags,
-} from "./operations.ts";
+import { resolveActor, type SubmitFlags, signAndSubmit, withTransactionFlags } from "./operations.ts";
 
 /** N-66: proves possession of the validator key in a node's home directory. */
 

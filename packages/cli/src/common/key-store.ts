@@ -91,8 +91,7 @@ export class KeyStore {
     const path = this.path(name);
     if (this.names().includes(name)) throw new KeyFileError("KEY_FILE_EXISTS", { path });
     // N-230: a devnet's keys protect nothing, so there is no prompt for a passphrase.
-    const isTestKey =
-      this.isDevnet && this.configuredPassphrase() === undefined;
+    const isTestKey = this.isDevnet && this.configuredPassphrase() === undefined;
     const passphrase = isPlain || isTestKey ? undefined : await this.newPassphrase(name);
     createDirectory(this.directory);
     await writeKeyFile(path, secret, passphrase);

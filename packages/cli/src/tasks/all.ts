@@ -2,13 +2,13 @@ import type { Command } from "commander";
 import type { SessionOf } from "../common/session.ts";
 import { addCredentialTasks } from "./credential.ts";
 import { addDelegationTasks } from "./delegation.ts";
+import { addFileTasks } from "./file.ts";
+import { addFileAccessTasks } from "./file-access.ts";
+import { addFileShowTasks } from "./file-show.ts";
 import { addParticipantTasks } from "./participant.ts";
 import { addParticipantKeyTasks } from "./participant-keys.ts";
 import { addProposalTasks } from "./proposal.ts";
 import { addSessionTasks } from "./session.ts";
-import { addFileTasks } from "./file.ts";
-import { addFileAccessTasks } from "./file-access.ts";
-import { addFileShowTasks } from "./file-show.ts";
 
 /** Each function adds task commands to the program, or to one of its nouns. */
 const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [

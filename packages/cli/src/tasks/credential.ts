@@ -25,7 +25,11 @@ export function addCredentialTasks(program: Command, sessionOf: SessionOf): void
     const input = { subject: await task.participant(name), type, document: await fileInput(path), validFor };
     const { credential, file } = await issueCredential(task.client, input);
     const fields = { credential: idToText("cred", credential), file: idToText("file", file) };
-    task.done({ message: `Issued a credential to ${name}.`, fields, next: [`credential show ${fields.credential}`] });
+    task.done({
+      message: `Issued a credential to ${name}.`,
+      fields,
+      next: [`credential show ${fields.credential}`],
+    });
   });
   const revoke = defineTask(noun, "revoke <credential>", {
     summary: "Revoke a credential that you issued",

@@ -1,4 +1,14 @@
-import { acceptDelegation, delegationsWith, describeScope, idToText, offerDelegation, participantName, revokeDelegations, shortId, timeToText } from "@touchmark/client";
+import {
+  acceptDelegation,
+  delegationsWith,
+  describeScope,
+  idToText,
+  offerDelegation,
+  participantName,
+  revokeDelegations,
+  shortId,
+  timeToText,
+} from "@touchmark/client";
 import type { Command } from "commander";
 import { usageError } from "../common/errors.ts";
 import { subcommand } from "../common/flags.ts";
@@ -13,7 +23,8 @@ function addOffer(noun: Command, sessionOf: SessionOf): void {
     examples: ["delegation offer ben --allow pay.transfer --limit 100EUR --expires 30d --as cy"],
   });
   onWrite(withScopeFlags(offer, "30d"), sessionOf, async (task, name: string, flags: ScopeFlags) => {
-    if (flags.allow === undefined) throw usageError("no operation given", "Pass one with --allow, such as --allow pay.transfer.");
+    if (flags.allow === undefined)
+      throw usageError("no operation given", "Pass one with --allow, such as --allow pay.transfer.");
     const to = await task.participant(name);
     const { delegation } = await offerDelegation(task.client, { ...(await parseScope(task, flags)), to });
     task.done({
@@ -66,7 +77,10 @@ export function addDelegationTasks(program: Command, sessionOf: SessionOf): void
   onWrite(revoke, sessionOf, async (task, name: string, _: object) => {
     const other = await task.participant(name);
     await revokeDelegations(task.client, { other });
-    task.done({ message: `Ended the delegation with ${name}.`, fields: { participant: idToText("acct", other) } });
+    task.done({
+      message: `Ended the delegation with ${name}.`,
+      fields: { participant: idToText("acct", other) },
+    });
   });
   addShow(noun, sessionOf);
 }

@@ -11,6 +11,7 @@ export interface NewKeyFlags {
 /** Reuses a key of this name, so that a repeated command continues with it. The workflow rejects a key that is in use. */
 export async function openOrCreateKey(task: Task, name: string, flags: NewKeyFlags): Promise<Signer> {
   const { keys } = task.session;
-  if (!keys.names().includes(name)) await keys.write(name, newKey(), { isPlain: flags.insecurePlainKeys === true });
+  if (!keys.names().includes(name))
+    await keys.write(name, newKey(), { isPlain: flags.insecurePlainKeys === true });
   return await task.signer(name);
 }

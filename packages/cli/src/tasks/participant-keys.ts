@@ -1,6 +1,18 @@
 /** N-234: replacing and recovering a participant's key. */
 import {
-  bytesToHex, idToText, type Nanos, objectToKeyChange, parseKeyRequest, participantName, participants, recoverAccount, requestRecovery, rotateKey, setRecoveryKey, shortId, timeToText,
+  bytesToHex,
+  idToText,
+  type Nanos,
+  objectToKeyChange,
+  parseKeyRequest,
+  participantName,
+  participants,
+  recoverAccount,
+  requestRecovery,
+  rotateKey,
+  setRecoveryKey,
+  shortId,
+  timeToText,
 } from "@touchmark/client";
 import type { Command } from "commander";
 import { usageError } from "../common/errors.ts";
@@ -29,7 +41,10 @@ function addRotate(noun: Command, sessionOf: SessionOf): void {
     details: "The new key takes over the name of the old one, which is kept as NAME.old-….",
     examples: ["participant rotate --as dana", "participant rotate --as dana-recovery --key dana-new"],
   })
-    .option("--key <name>", "Store the new key under this name instead. Required if you sign with your recovery key")
+    .option(
+      "--key <name>",
+      "Store the new key under this name instead. Required if you sign with your recovery key",
+    )
     .option(...PLAIN_KEYS_FLAG);
   onWrite(command, sessionOf, async (task, flags: KeyFlags) => {
     const { client, session } = task;
@@ -37,13 +52,19 @@ function addRotate(noun: Command, sessionOf: SessionOf): void {
     const oldKey = await session.keys.publicKey(name);
     const { recoveryKey } = await client.require(participants, await client.me());
     if (flags.key === undefined && recoveryKey !== undefined && bytesToHex(recoveryKey) === oldKey)
-      throw usageError(`${name} is your recovery key, which is not replaced`, "Name the new key with --key NAME.");
+      throw usageError(
+        `${name} is your recovery key, which is not replaced`,
+        "Name the new key with --key NAME.",
+      );
     const pending = flags.key ?? `${name}.new`;
     const signer = await openOrCreateKey(task, pending, flags);
     await rotateKey(client, { signer });
     const kept = flags.key === undefined ? `${name}.old-${oldKey.slice(0, KEY_SUFFIX_DIGITS)}` : undefined;
     if (kept !== undefined) session.keys.replace(name, { by: pending, keepAs: kept });
-    task.done({ message: "Replaced your key.", fields: { key: flags.key ?? name, publicKey: bytesToHex(signer.publicKey), oldKey: kept } });
+    task.done({
+      message: "Replaced your key.",
+      fields: { key: flags.key ?? name, publicKey: bytesToHex(signer.publicKey), oldKey: kept },
+    });
   });
 }
 
@@ -83,7 +104,8 @@ function addRecovery(noun: Command, sessionOf: SessionOf): void {
   });
   const recover = defineTask(noun, "recover <request-file>", {
     summary: "Give an account a new key, as a registrar",
-    details: "The key takes effect after a delay. If the participant objects, a second registrar must run the same command.",
+    details:
+      "The key takes effect after a delay. If the participant objects, a second registrar must run the same command.",
     examples: ["participant recover recovery.json --as registrar"],
   });
   onWrite(recover, sessionOf, async (task, file: string, _: object) => {
@@ -102,7 +124,11 @@ function addRecovery(noun: Command, sessionOf: SessionOf): void {
   onWrite(object, sessionOf, async (task, _: object) => {
     await objectToKeyChange(task.client);
     const me = await task.client.me();
-    task.done({ message: "Recorded your objection.", fields: { participant: idToText("acct", me) }, next: [`participant show ${shortId("acct", me)}`] });
+    task.done({
+      message: "Recorded your objection.",
+      fields: { participant: idToText("acct", me) },
+      next: [`participant show ${shortId("acct", me)}`],
+    });
   });
 }
 

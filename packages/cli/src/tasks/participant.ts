@@ -1,7 +1,22 @@
 /** N-233: joining a network, and a registrar's commands. */
 import {
-  approveRegistration, closeAccount, type Digest, grantRoles, idToText, parseKeyRequest, participantName, portableHasher, reinstateParticipant,
-  requestRegistration, setAffiliation, shortId, suspendParticipant, timeToText, TRADING_ROLES, verifyParticipant, withdrawRoles,
+  approveRegistration,
+  closeAccount,
+  type Digest,
+  grantRoles,
+  idToText,
+  parseKeyRequest,
+  participantName,
+  portableHasher,
+  reinstateParticipant,
+  requestRegistration,
+  setAffiliation,
+  shortId,
+  suspendParticipant,
+  TRADING_ROLES,
+  timeToText,
+  verifyParticipant,
+  withdrawRoles,
 } from "@touchmark/client";
 import { type Command, Option } from "commander";
 import { readFileOrInput, readJson } from "../common/files.ts";
@@ -17,7 +32,11 @@ const FALLBACK_KEY_NAME = "me";
 
 /** Turns "Dana Müller" into `dana-muller`. */
 function keyNameOf(name: string): string {
-  const words = name.normalize("NFKD").replaceAll(/\p{M}/gu, "").toLowerCase().match(/[a-z0-9]+/g);
+  const words = name
+    .normalize("NFKD")
+    .replaceAll(/\p{M}/gu, "")
+    .toLowerCase()
+    .match(/[a-z0-9]+/g);
   return words?.join("-") ?? FALLBACK_KEY_NAME;
 }
 
@@ -37,15 +56,30 @@ interface RequestFlags extends NewKeyFlags {
 function addRequest(noun: Command, sessionOf: SessionOf): void {
   const command = defineTask(noun, "request", {
     summary: "Create a key and print a request to join the network",
-    details: "Send the output to a registrar. It contains no secret, and cannot be used to register anything else.",
+    details:
+      "Send the output to a registrar. It contains no secret, and cannot be used to register anything else.",
     examples: ['participant request --name "Dana" --country DE > dana.json'],
   })
     .addOption(requiredOption("--name <name>", "Your public name, which stays on the ledger permanently"))
     .addOption(requiredOption("--country <code>", "Your two-letter country code, such as DE"))
-    .option("--legal-id <number>", "Your number in a commercial or tax register. Only its digest goes on the ledger (default: your name)")
-    .addOption(new Option("--legal <file>", "Identify your legal entity by the document that it used in the genesis").conflicts("legalId"))
-    .option("--registrar <participant>", "The registrar that will approve the request (default: the only one)")
-    .option("--key <name>", "Name of the key, which is created if necessary (default: your name in lowercase)")
+    .option(
+      "--legal-id <number>",
+      "Your number in a commercial or tax register. Only its digest goes on the ledger (default: your name)",
+    )
+    .addOption(
+      new Option(
+        "--legal <file>",
+        "Identify your legal entity by the document that it used in the genesis",
+      ).conflicts("legalId"),
+    )
+    .option(
+      "--registrar <participant>",
+      "The registrar that will approve the request (default: the only one)",
+    )
+    .option(
+      "--key <name>",
+      "Name of the key, which is created if necessary (default: your name in lowercase)",
+    )
     .option(...PLAIN_KEYS_FLAG);
   onRead(command, sessionOf, async (task, flags: RequestFlags) => {
     const { name, country, key = keyNameOf(name) } = flags;
@@ -83,7 +117,12 @@ function addApprove(noun: Command, sessionOf: SessionOf): void {
     const request = parseKeyRequest("registration", await readJson(task.session.io, file));
     const roles = (flags.role ?? []).map(parseRole);
     const legalDigest = await documentDigest(task, flags.legal);
-    const { participant } = await approveRegistration(task.client, { request, roles, legalDigest, allowsSameName: flags.allowSameName });
+    const { participant } = await approveRegistration(task.client, {
+      request,
+      roles,
+      legalDigest,
+      allowsSameName: flags.allowSameName,
+    });
     const id = shortId("acct", participant);
     task.done({
       message: `Registered ${request.name}${roles.length === 0 ? "" : ` as ${roles.join(", ")}`}.`,
@@ -99,13 +138,21 @@ function addRoles(noun: Command, sessionOf: SessionOf): void {
     details: `A registrar can grant ${ROLE_CHOICES}. Other roles need a proposal.`,
     examples: ["participant grant cy designer --as registrar"],
   }).option("--expires <duration>", "How long the roles last, such as 365d (default: no expiry)");
-  onWrite(grant, sessionOf, async (task, name: string, roles: readonly string[], { expires }: { readonly expires?: string }) => {
-    const validFor = expires === undefined ? undefined : parsePeriod("--expires", expires);
-    const participant = await task.participant(name);
-    await grantRoles(task.client, { participant, roles: roles.map(parseRole), validFor });
-    const id = idToText("acct", participant);
-    task.done({ message: `Granted ${name}: ${roles.join(", ")}.`, fields: { participant: id }, next: [`participant show ${shortId("acct", participant)}`] });
-  });
+  onWrite(
+    grant,
+    sessionOf,
+    async (task, name: string, roles: readonly string[], { expires }: { readonly expires?: string }) => {
+      const validFor = expires === undefined ? undefined : parsePeriod("--expires", expires);
+      const participant = await task.participant(name);
+      await grantRoles(task.client, { participant, roles: roles.map(parseRole), validFor });
+      const id = idToText("acct", participant);
+      task.done({
+        message: `Granted ${name}: ${roles.join(", ")}.`,
+        fields: { participant: id },
+        next: [`participant show ${shortId("acct", participant)}`],
+      });
+    },
+  );
   const withdraw = defineTask(noun, "withdraw <participant> <role...>", {
     summary: "Withdraw roles, as a registrar",
     examples: ["participant withdraw cy designer --as registrar"],
@@ -113,7 +160,10 @@ function addRoles(noun: Command, sessionOf: SessionOf): void {
   onWrite(withdraw, sessionOf, async (task, name: string, roles: readonly string[], _: object) => {
     const participant = await task.participant(name);
     await withdrawRoles(task.client, { participant, roles: roles.map(parseRole) });
-    task.done({ message: `Withdrew from ${name}: ${roles.join(", ")}.`, fields: { participant: idToText("acct", participant) } });
+    task.done({
+      message: `Withdrew from ${name}: ${roles.join(", ")}.`,
+      fields: { participant: idToText("acct", participant) },
+    });
   });
 }
 
@@ -126,15 +176,25 @@ function addStanding(noun: Command, sessionOf: SessionOf): void {
   onWrite(suspend, sessionOf, async (task, name: string, _: object) => {
     const participant = await task.participant(name);
     const { until } = await suspendParticipant(task.client, { participant });
-    const fields = { participant: idToText("acct", participant), until: until === undefined ? undefined : timeToText(until) };
-    task.done({ message: `Suspended ${name}.`, fields, next: [`participant reinstate ${shortId("acct", participant)}`] });
+    const fields = {
+      participant: idToText("acct", participant),
+      until: until === undefined ? undefined : timeToText(until),
+    };
+    task.done({
+      message: `Suspended ${name}.`,
+      fields,
+      next: [`participant reinstate ${shortId("acct", participant)}`],
+    });
   });
   const simple = [
     ["reinstate", "End a suspension that you imposed", "Reinstated", reinstateParticipant],
     ["verify", "Verify a participant that registered itself, as a registrar", "Verified", verifyParticipant],
   ] as const;
   for (const [verb, summary, done, workflow] of simple) {
-    const command = defineTask(noun, `${verb} <participant>`, { summary, examples: [`participant ${verb} dana --as registrar`] });
+    const command = defineTask(noun, `${verb} <participant>`, {
+      summary,
+      examples: [`participant ${verb} dana --as registrar`],
+    });
     onWrite(command, sessionOf, async (task, name: string, _: object) => {
       const participant = await task.participant(name);
       await workflow(task.client, { participant });
@@ -148,7 +208,10 @@ function addStanding(noun: Command, sessionOf: SessionOf): void {
   });
   onWrite(close, sessionOf, async (task, _: object) => {
     await closeAccount(task.client);
-    task.done({ message: "Closed the account.", fields: { participant: idToText("acct", await task.client.me()) } });
+    task.done({
+      message: "Closed the account.",
+      fields: { participant: idToText("acct", await task.client.me()) },
+    });
   });
 }
 
@@ -158,12 +221,18 @@ function addAffiliation(noun: Command, sessionOf: SessionOf): void {
     ["separate", "End the affiliation of two participants, as a registrar", false],
   ] as const;
   for (const [verb, summary, areAffiliated] of verbs) {
-    const command = defineTask(noun, `${verb} <participant> <other>`, { summary, examples: [`participant ${verb} alice bob --as registrar`] });
+    const command = defineTask(noun, `${verb} <participant> <other>`, {
+      summary,
+      examples: [`participant ${verb} alice bob --as registrar`],
+    });
     onWrite(command, sessionOf, async (task, first: string, second: string, _: object) => {
       const [participant, other] = [await task.participant(first), await task.participant(second)];
       await setAffiliation(task.client, { participant, other, areAffiliated });
       const fields = { participant: idToText("acct", participant), other: idToText("acct", other) };
-      task.done({ message: `${first} and ${second} are ${areAffiliated ? "now" : "no longer"} affiliates.`, fields });
+      task.done({
+        message: `${first} and ${second} are ${areAffiliated ? "now" : "no longer"} affiliates.`,
+        fields,
+      });
     });
   }
 }

@@ -1,5 +1,12 @@
 /** N-235: the subcommands of `proposal open`, one for each kind of action (G-5). */
-import { Height, operationNamed, type ProposalInput, parameterAction, parseKeyRequest, verifyKeyRequest } from "@touchmark/client";
+import {
+  Height,
+  operationNamed,
+  type ProposalInput,
+  parameterAction,
+  parseKeyRequest,
+  verifyKeyRequest,
+} from "@touchmark/client";
 import { Option } from "commander";
 import { readJson } from "../common/files.ts";
 import { parseInteger, requiredOption } from "../common/flags.ts";
@@ -28,9 +35,20 @@ export interface ProposalForm {
   action(task: Task, args: readonly string[], flags: FormFlags): PlannedAction | Promise<PlannedAction>;
 }
 
-type AboutParticipant = "validator.remove" | "participant.suspend" | "participant.reinstate" | "recovery.stop" | "arbiter.add" | "arbiter.remove";
+type AboutParticipant =
+  | "validator.remove"
+  | "participant.suspend"
+  | "participant.reinstate"
+  | "recovery.stop"
+  | "arbiter.add"
+  | "arbiter.remove";
 
-function aboutParticipant(verb: string, kind: AboutParticipant, summary: string, example: string): ProposalForm {
+function aboutParticipant(
+  verb: string,
+  kind: AboutParticipant,
+  summary: string,
+  example: string,
+): ProposalForm {
   return {
     usage: `${verb} <participant>`,
     summary,
@@ -39,7 +57,11 @@ function aboutParticipant(verb: string, kind: AboutParticipant, summary: string,
   };
 }
 
-function aboutCurrency(verb: string, kind: "currency.pause" | "currency.resume", summary: string): ProposalForm {
+function aboutCurrency(
+  verb: string,
+  kind: "currency.pause" | "currency.resume",
+  summary: string,
+): ProposalForm {
   return {
     usage: `${verb} <currency>`,
     summary,
@@ -49,7 +71,12 @@ function aboutCurrency(verb: string, kind: "currency.pause" | "currency.resume",
 }
 
 function aboutOperation(verb: string, kind: "kind.withdraw" | "kind.restore", summary: string): ProposalForm {
-  return { usage: `${verb} <operation>`, summary, example: "lot.merge", action: (_, [name = ""]) => ({ kind, operation: operationNamed(name) }) };
+  return {
+    usage: `${verb} <operation>`,
+    summary,
+    example: "lot.merge",
+    action: (_, [name = ""]) => ({ kind, operation: operationNamed(name) }),
+  };
 }
 
 export const PROPOSAL_FORMS: readonly ProposalForm[] = [
@@ -63,7 +90,9 @@ export const PROPOSAL_FORMS: readonly ProposalForm[] = [
     usage: "grant-role <participant> <role>",
     summary: "Grant a role that a registrar cannot grant",
     example: "dave arbiter",
-    options: () => [new Option("--expires <duration>", "How long the role lasts, from now (default: no expiry)")],
+    options: () => [
+      new Option("--expires <duration>", "How long the role lasts, from now (default: no expiry)"),
+    ],
     action: async (task, [name = "", role = ""], { expires }) => ({
       kind: "role.grant",
       participant: await task.participant(name),
@@ -75,12 +104,21 @@ export const PROPOSAL_FORMS: readonly ProposalForm[] = [
     usage: "withdraw-role <participant> <role>",
     summary: "Withdraw any role",
     example: "moe maker",
-    action: async (task, [name = "", role = ""]) => ({ kind: "role.withdraw", participant: await task.participant(name), role: parseRole(role) }),
+    action: async (task, [name = "", role = ""]) => ({
+      kind: "role.withdraw",
+      participant: await task.participant(name),
+      role: parseRole(role),
+    }),
   },
   aboutParticipant("suspend", "participant.suspend", "Suspend a participant indefinitely", "moe"),
   aboutParticipant("reinstate", "participant.reinstate", "End any suspension", "moe"),
   aboutParticipant("stop-recovery", "recovery.stop", "Stop the recovery of an account", "dana"),
-  aboutParticipant("add-arbiter", "arbiter.add", "Let orders name a participant that has the role arbiter", "dave"),
+  aboutParticipant(
+    "add-arbiter",
+    "arbiter.add",
+    "Let orders name a participant that has the role arbiter",
+    "dave",
+  ),
   aboutParticipant("remove-arbiter", "arbiter.remove", "Stop new orders from naming an arbiter", "backup"),
   {
     usage: "add-validator <request-file>",
@@ -93,7 +131,12 @@ export const PROPOSAL_FORMS: readonly ProposalForm[] = [
       return { kind: "validator.add", participant, key, proof };
     },
   },
-  aboutParticipant("remove-validator", "validator.remove", "Remove the validator that a participant operates", "operator-3"),
+  aboutParticipant(
+    "remove-validator",
+    "validator.remove",
+    "Remove the validator that a participant operates",
+    "operator-3",
+  ),
   {
     usage: "add-currency <code>",
     summary: "Create a currency",

@@ -1,17 +1,38 @@
 /** N-235: governance commands. */
 import {
-  bytesToHex, describeAction, findProposal, type Id, idToText, isPendingProposal, listParameters, listProposals, openProposal, type Proposal, participantName, proposals, proposeSpending, requestValidator, shortId, signerOf, tallyProposal, timeToText, voteOnProposal, waitForProposal,
+  bytesToHex,
+  describeAction,
+  findProposal,
+  type Id,
+  idToText,
+  isPendingProposal,
+  listParameters,
+  listProposals,
+  openProposal,
+  type Proposal,
+  participantName,
+  proposals,
+  proposeSpending,
+  requestValidator,
+  shortId,
+  signerOf,
+  tallyProposal,
+  timeToText,
+  voteOnProposal,
+  waitForProposal,
 } from "@touchmark/client";
 import { Argument, type Command } from "commander";
 import { fileInput } from "../common/files.ts";
 import { subcommand } from "../common/flags.ts";
+import type { Row } from "../common/output.ts";
 import type { SessionOf } from "../common/session.ts";
 import { defineTask, onRead, onWrite, parsePeriod, type Task, type TaskResult } from "../common/task.ts";
 import { printKeyRequest } from "./key-request-output.ts";
 import { type FormFlags, PROPOSAL_FORMS } from "./proposal-forms.ts";
 
 const WAIT_FLAG = ["--wait", "If the proposal has passed, wait until it is executed"] as const;
-const SUBJECT_HELP = "Name the proposal by its id, or by the participant, parameter, currency or operation that it affects.";
+const SUBJECT_HELP =
+  "Name the proposal by its id, or by the participant, parameter, currency or operation that it affects.";
 
 interface WaitFlags {
   readonly wait?: boolean;
@@ -41,16 +62,30 @@ async function describeProposal({ client }: Task, id: Id<"prop">, record: Propos
   };
 }
 
-async function report(task: Task, id: Id<"prop">, { wait }: WaitFlags, { message, fields: more }: TaskResult): Promise<void> {
+async function report(
+  task: Task,
+  id: Id<"prop">,
+  { wait }: WaitFlags,
+  { message, fields: more }: TaskResult,
+): Promise<void> {
   const { client } = task;
   const record = await (wait === true ? waitForProposal(client, id) : client.require(proposals, id));
   const short = shortId("prop", id);
   const next = record.status === "OPEN" ? `proposal vote ${short} yes` : `proposal show ${short} --wait`;
-  task.done({ message, fields: { ...(await describeProposal(task, id, record)), ...more }, next: isPendingProposal(record) ? [next] : [] });
+  task.done({
+    message,
+    fields: { ...(await describeProposal(task, id, record)), ...more },
+    next: isPendingProposal(record) ? [next] : [],
+  });
 }
 
 function withOpenFlags(command: Command): Command {
-  return command.option("--voting-period <duration>", "How long validators can vote (default: the parameter proposalTerm)").option(...WAIT_FLAG);
+  return command
+    .option(
+      "--voting-period <duration>",
+      "How long validators can vote (default: the parameter proposalTerm)",
+    )
+    .option(...WAIT_FLAG);
 }
 
 function votingPeriodOf({ votingPeriod }: OpenFlags) {
@@ -61,7 +96,10 @@ function addOpen(noun: Command, sessionOf: SessionOf): void {
   const open = noun.command("open").description("Open a proposal and vote for it, as a validator's operator");
   for (const form of PROPOSAL_FORMS) {
     const { usage, summary, example, options } = form;
-    const command = defineTask(open, usage, { summary, examples: [`proposal open ${usage.split(" ")[0]} ${example} --as operator-0`] });
+    const command = defineTask(open, usage, {
+      summary,
+      examples: [`proposal open ${usage.split(" ")[0]} ${example} --as operator-0`],
+    });
     for (const option of options?.() ?? []) command.addOption(option);
     onWrite(withOpenFlags(command), sessionOf, async (task) => {
       const flags = command.opts<OpenFlags>();
@@ -74,12 +112,23 @@ function addOpen(noun: Command, sessionOf: SessionOf): void {
     summary: "Pay from the community fund. The document justifies the payment, and is published",
     examples: ["proposal open spend ada 1.00EUR grant.pdf --as operator-0"],
   });
-  onWrite(withOpenFlags(spend), sessionOf, async (task, name: string, text: string, path: string, flags: OpenFlags) => {
-    const { amount, currency } = await task.money(text, undefined);
-    const payment = { to: await task.participant(name), amount, currency: currency.code };
-    const { proposal, file } = await proposeSpending(task.client, { ...payment, document: await fileInput(path), votingPeriod: votingPeriodOf(flags) });
-    await report(task, proposal, flags, { message: "Opened the proposal.", fields: { file: idToText("file", file) } });
-  });
+  onWrite(
+    withOpenFlags(spend),
+    sessionOf,
+    async (task, name: string, text: string, path: string, flags: OpenFlags) => {
+      const { amount, currency } = await task.money(text, undefined);
+      const payment = { to: await task.participant(name), amount, currency: currency.code };
+      const { proposal, file } = await proposeSpending(task.client, {
+        ...payment,
+        document: await fileInput(path),
+        votingPeriod: votingPeriodOf(flags),
+      });
+      await report(task, proposal, flags, {
+        message: "Opened the proposal.",
+        fields: { file: idToText("file", file) },
+      });
+    },
+  );
 }
 
 function addVote(noun: Command, sessionOf: SessionOf): void {
@@ -91,11 +140,15 @@ function addVote(noun: Command, sessionOf: SessionOf): void {
     .addArgument(new Argument("<vote>", "Whether you are in favour").choices(["yes", "no"]))
     .option("--member", "Cast your vote as a member, even though you operate a validator")
     .option(...WAIT_FLAG);
-  onWrite(vote, sessionOf, async (task, text: string, answer: string, flags: WaitFlags & { readonly member?: boolean }) => {
-    const { id } = await findProposal(task.client, text);
-    await voteOnProposal(task.client, { proposal: id, approves: answer === "yes", asMember: flags.member });
-    await report(task, id, flags, { message: `Voted ${answer}.` });
-  });
+  onWrite(
+    vote,
+    sessionOf,
+    async (task, text: string, answer: string, flags: WaitFlags & { readonly member?: boolean }) => {
+      const { id } = await findProposal(task.client, text);
+      await voteOnProposal(task.client, { proposal: id, approves: answer === "yes", asMember: flags.member });
+      await report(task, id, flags, { message: `Voted ${answer}.` });
+    },
+  );
 }
 
 function addReading(noun: Command, sessionOf: SessionOf): void {
@@ -106,16 +159,28 @@ function addReading(noun: Command, sessionOf: SessionOf): void {
   }).option(...WAIT_FLAG);
   onRead(show, sessionOf, async (task, text: string, { wait }: WaitFlags) => {
     const { id, record } = await findProposal(task.client, text);
-    const fields = await describeProposal(task, id, wait === true ? await waitForProposal(task.client, id) : record);
+    const fields = await describeProposal(
+      task,
+      id,
+      wait === true ? await waitForProposal(task.client, id) : record,
+    );
     task.out.record({ ...fields, isProven: task.session.isJson || undefined });
     task.out.verification(true);
   });
-  const list = defineTask(noun, "list", { summary: "List proposals, newest first", examples: ["proposal list"] });
+  const list = defineTask(noun, "list", {
+    summary: "List proposals, newest first",
+    examples: ["proposal list"],
+  });
   onRead(list, sessionOf, async (task, _: object) => {
-    const rows = [];
+    const rows: Row[] = [];
     for (const { id, record } of await listProposals(task.client)) {
       const action = await describeAction(task.client, record.action);
-      rows.push({ id: idToText("prop", id), status: record.status, opened: timeToText(record.openedAt), action });
+      rows.push({
+        id: idToText("prop", id),
+        status: record.status,
+        opened: timeToText(record.openedAt),
+        action,
+      });
     }
     task.out.list(["id", "status", "opened", "action"], rows, "No proposals found.");
     task.out.unproven("`touchmark proposal show ID` verifies a proposal.");
@@ -126,7 +191,10 @@ export function addProposalTasks(program: Command, sessionOf: SessionOf): void {
   const noun = subcommand(program, "proposal");
   for (const add of [addOpen, addVote, addReading]) add(noun, sessionOf);
   const parameter = program.command("parameter").description("Show the network's governance parameters");
-  const list = defineTask(parameter, "list", { summary: "List the parameters with their values and bounds", examples: ["parameter list"] });
+  const list = defineTask(parameter, "list", {
+    summary: "List the parameters with their values and bounds",
+    examples: ["parameter list"],
+  });
   onRead(list, sessionOf, async (task, _: object) => {
     const rows = (await listParameters(task.client)).map((it) => ({ ...it }));
     task.out.list(["name", "value", "default", "min", "max"], rows, "");
@@ -138,7 +206,8 @@ export function addProposalTasks(program: Command, sessionOf: SessionOf): void {
   }).option("--as <key>", "The key of the participant that will operate the validator");
   onRead(request, sessionOf, async (task, file: string, _: object) => {
     const signer = signerOf(await task.session.keys.readFile(file));
-    const note = "Send the request to a validator's operator, who runs: touchmark proposal open add-validator FILE";
+    const note =
+      "Send the request to a validator's operator, who runs: touchmark proposal open add-validator FILE";
     printKeyRequest(task, await requestValidator(task.client, { signer }), note);
   });
 }

@@ -1,4 +1,14 @@
-import { grantSession, hexToBytes, type Id, idToText, keys, resolve, revokeSession, sessions, timeToText } from "@touchmark/client";
+import {
+  grantSession,
+  hexToBytes,
+  type Id,
+  idToText,
+  keys,
+  resolve,
+  revokeSession,
+  sessions,
+  timeToText,
+} from "@touchmark/client";
 import type { Command } from "commander";
 import { subcommand } from "../common/flags.ts";
 import type { SessionOf } from "../common/session.ts";
@@ -12,7 +22,9 @@ interface GrantFlags extends ScopeFlags, NewKeyFlags {
 
 /** Finds a session by the name of its local key, or by its id. */
 async function findSession({ client, session }: Task, text: string): Promise<Id<"sess">> {
-  const key = session.keys.names().includes(text) ? hexToBytes(await session.keys.publicKey(text)) : undefined;
+  const key = session.keys.names().includes(text)
+    ? hexToBytes(await session.keys.publicKey(text))
+    : undefined;
   const holder = key && (await client.get(keys, key));
   return holder?.kind === "session" ? holder.id : (await resolve(client, sessions, text)).id;
 }
@@ -32,10 +44,18 @@ export function addSessionTasks(program: Command, sessionOf: SessionOf): void {
     // Checks the signing key before another key is created.
     await task.client.me();
     const signer = await openOrCreateKey(task, key, flags);
-    const { session, until } = await grantSession(task.client, { ...scope, signer, mayRead: flags.read === true });
+    const { session, until } = await grantSession(task.client, {
+      ...scope,
+      signer,
+      mayRead: flags.read === true,
+    });
     task.done({
       message: `Granted a session. Use it with --as ${key}.`,
-      fields: { session: idToText("sess", session), file: task.session.keys.path(key), expires: timeToText(until) },
+      fields: {
+        session: idToText("sess", session),
+        file: task.session.keys.path(key),
+        expires: timeToText(until),
+      },
       next: [`session revoke ${key}`],
     });
   });

@@ -22,17 +22,29 @@ export async function issueCredential(
   const { subject, type, validFor } = input;
   const issuer = await client.require(participants, await client.me());
   if (!CREDENTIAL_ISSUER_ROLES.some((role) => hasRole(issuer, role, client.now())))
-    throw new InputError("you may not issue credentials", `Act as a participant with one of these roles: ${CREDENTIAL_ISSUER_ROLES.join(", ")}.`, "ROLE_MISSING");
+    throw new InputError(
+      "you may not issue credentials",
+      `Act as a participant with one of these roles: ${CREDENTIAL_ISSUER_ROLES.join(", ")}.`,
+      "ROLE_MISSING",
+    );
   const digest = await digestOfSource(document.source);
   return await client.run("credential.issue", { ...input, digest }, async (run) => {
     const { id: file } = await storeFile(client, { ...document, digest, readers: [subject] }, run);
     const receipt = await run.submit("issue", () =>
-      op("credential.issue", { subject, type, digest, until: validFor === undefined ? undefined : client.after(validFor) }),
+      op("credential.issue", {
+        subject,
+        type,
+        digest,
+        until: validFor === undefined ? undefined : client.after(validFor),
+      }),
     );
     return { credential: receipt.id("cred", "credential.issued", "credential"), file };
   });
 }
 
-export async function revokeCredential(client: WorkflowClient, input: { readonly credential: Id<"cred"> }): Promise<void> {
+export async function revokeCredential(
+  client: WorkflowClient,
+  input: { readonly credential: Id<"cred"> },
+): Promise<void> {
   await client.submit("credential.revoke", input, () => op("credential.revoke", input));
 }

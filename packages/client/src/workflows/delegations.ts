@@ -16,7 +16,11 @@ export async function offerDelegation(
   const receipt = await client.submit("delegation.offer", input, async () => {
     const name = await participantName(client, to);
     if ((await client.get(delegations, { from: await client.me(), to })) !== undefined)
-      throw new InputError(`${name} already has a delegation from you`, `End it first: \`touchmark delegation revoke ${shortId("acct", to)}\`.`, "DUPLICATE");
+      throw new InputError(
+        `${name} already has a delegation from you`,
+        `End it first: \`touchmark delegation revoke ${shortId("acct", to)}\`.`,
+        "DUPLICATE",
+      );
     const scope = await buildScope(client, input, "delegation");
     await client.confirm({ title: `Let ${name} act for you`, lines: await describeScope(client, scope) });
     return op("delegation.offer", { to, ...scope });
@@ -24,12 +28,19 @@ export async function offerDelegation(
   return { delegation: receipt.id("dlgt", "delegation.offered", "delegation") };
 }
 
-export async function acceptDelegation(client: WorkflowClient, { from }: { readonly from: Id<"acct"> }): Promise<void> {
+export async function acceptDelegation(
+  client: WorkflowClient,
+  { from }: { readonly from: Id<"acct"> },
+): Promise<void> {
   await client.submit("delegation.accept", { from }, async () => {
     const offered = await client.get(delegations, { from, to: await client.me() });
     const name = await participantName(client, from);
     if (offered === undefined)
-      throw new InputError(`${name} has offered you no delegation`, `Ask ${name} to run \`touchmark delegation offer\`.`, "NOT_FOUND");
+      throw new InputError(
+        `${name} has offered you no delegation`,
+        `Ask ${name} to run \`touchmark delegation offer\`.`,
+        "NOT_FOUND",
+      );
     const notes = [`While it lasts, you are not independent of ${name}.`];
     await client.confirm({ title: `Act for ${name}`, lines: await describeScope(client, offered), notes });
     return op("delegation.accept", { from, delegation: offered.id });
@@ -39,7 +50,10 @@ export async function acceptDelegation(client: WorkflowClient, { from }: { reado
 /** The delegations between the caller and another participant, in both directions. */
 export async function delegationsWith(client: WorkflowClient, other: Id<"acct">) {
   const me = await client.me();
-  const pairs = [{ from: me, to: other }, { from: other, to: me }];
+  const pairs = [
+    { from: me, to: other },
+    { from: other, to: me },
+  ];
   const records = await Promise.all(pairs.map((it) => client.get(delegations, it)));
   const found = pairs.flatMap((pair, at) => {
     const record = records[at];
@@ -51,7 +65,10 @@ export async function delegationsWith(client: WorkflowClient, other: Id<"acct">)
 }
 
 /** Ends the delegations between the caller and another participant. */
-export async function revokeDelegations(client: WorkflowClient, { other }: { readonly other: Id<"acct"> }): Promise<void> {
+export async function revokeDelegations(
+  client: WorkflowClient,
+  { other }: { readonly other: Id<"acct"> },
+): Promise<void> {
   await client.submit("delegation.revoke", { other }, async () =>
     (await delegationsWith(client, other)).map(({ from, to }) => op("delegation.revoke", { from, to })),
   );

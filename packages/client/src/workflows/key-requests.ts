@@ -25,7 +25,12 @@ const KEY_BYTES = 32;
 
 function keyRequestSchema() {
   const common = { chainId: text(1, 64), key: binary(KEY_BYTES), proof: binary(SIGNATURE_BYTES) };
-  const applicant = { name: text(1, 64), country: text(2, 2), legalId: optional(text(1, 128)), legalDigest: digestSchema };
+  const applicant = {
+    name: text(1, 64),
+    country: text(2, 2),
+    legalId: optional(text(1, 128)),
+    legalDigest: digestSchema,
+  };
   return variant({
     registration: [1, { ...applicant, registrar: idSchema("acct"), ...common }],
     recovery: [2, { participant: idSchema("acct"), ...common }],
@@ -46,7 +51,10 @@ export function keyRequestToJson(request: KeyRequest): Json {
   return toJson(keyRequestSchema(), request);
 }
 
-export function parseKeyRequest<Kind extends KeyRequest["kind"]>(kind: Kind, json: unknown): KeyRequestOf<Kind> {
+export function parseKeyRequest<Kind extends KeyRequest["kind"]>(
+  kind: Kind,
+  json: unknown,
+): KeyRequestOf<Kind> {
   const request = fromJson(keyRequestSchema(), json);
   const isExpected = (it: KeyRequest): it is KeyRequestOf<Kind> => it.kind === kind;
   if (!isRejection(request) && isExpected(request)) return request;
@@ -62,8 +70,14 @@ export function verifyKeyRequest(client: WorkflowClient, request: KeyRequest): v
   const advice = `Ask for a new request from \`touchmark ${CREATED_BY[kind]}\`.`;
   if (chainId !== client.chainId)
     throw new InputError(`the request is for chain ${chainId}, not ${client.chainId}`, advice, "WRONG_CHAIN");
-  const binding = request.kind === "registration" ? firstKeyBinding(request, request.registrar) : request.participant;
-  const message = possessionDigest(client.light.chain, kind === "validator" ? kind : "participant", key, binding);
+  const binding =
+    request.kind === "registration" ? firstKeyBinding(request, request.registrar) : request.participant;
+  const message = possessionDigest(
+    client.light.chain,
+    kind === "validator" ? kind : "participant",
+    key,
+    binding,
+  );
   if (!portableVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature: proof }))
     throw new InputError("the request was changed after it was signed", advice, "POSSESSION_UNPROVEN");
 }

@@ -29,11 +29,17 @@ export async function listParameters(client: WorkflowClient): Promise<readonly P
 }
 
 /** The action that sets a parameter to a value such as `72h` or `150`. */
-export async function parameterAction(client: WorkflowClient, text: { readonly name: string; readonly value: string }): Promise<Action> {
+export async function parameterAction(
+  client: WorkflowClient,
+  text: { readonly name: string; readonly value: string },
+): Promise<Action> {
   const parsed = parseParameter(text.name, text.value, (await client.parameter("fastPeriods")) === 1);
   const advice = "See `touchmark parameter list`.";
   if (typeof parsed === "string") throw new InputError(parsed, advice);
   const { number, by } = parameterOf(parsed.name);
-  if (by === "genesis") throw new InputError(`${parsed.name} is fixed by the genesis`, advice, "PARAMETER_NOT_SETTABLE");
-  return by === "fundBps" ? { kind: "fundBps", bps: Number(parsed.value.value) } : { kind: "params.set", parameter: number, value: parsed.value };
+  if (by === "genesis")
+    throw new InputError(`${parsed.name} is fixed by the genesis`, advice, "PARAMETER_NOT_SETTABLE");
+  return by === "fundBps"
+    ? { kind: "fundBps", bps: Number(parsed.value.value) }
+    : { kind: "params.set", parameter: number, value: parsed.value };
 }

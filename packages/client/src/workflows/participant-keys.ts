@@ -51,7 +51,10 @@ export async function requestRecovery(
 }
 
 /** Starts a recovery or, after an objection, confirms it as the second registrar. */
-export async function recoverAccount(client: WorkflowClient, { request }: { readonly request: KeyRequestOf<"recovery"> }): Promise<Pending> {
+export async function recoverAccount(
+  client: WorkflowClient,
+  { request }: { readonly request: KeyRequestOf<"recovery"> },
+): Promise<Pending> {
   const { participant, key, proof } = request;
   await client.submit("participant.recover", { participant, key }, async () => {
     verifyKeyRequest(client, request);
@@ -59,13 +62,19 @@ export async function recoverAccount(client: WorkflowClient, { request }: { read
     const { recovery } = await client.require(participants, participant);
     const name = await participantName(client, participant);
     if (recovery !== undefined && (!recovery.objected || recovery.second !== undefined))
-      throw new InputError(`a recovery of ${name} is already in progress`, "It completes by itself unless the participant objects.", "WRONG_STATUS");
+      throw new InputError(
+        `a recovery of ${name} is already in progress`,
+        "It completes by itself unless the participant objects.",
+        "WRONG_STATUS",
+      );
     await client.confirm({
       title: `Give the account of ${name} to a new key${recovery === undefined ? "" : ", despite an objection"}`,
       lines: [{ label: "New key", value: bytesToHex(key) }],
       notes: [`Anyone can create such a request. Check with ${name} that this key is theirs.`],
     });
-    return recovery === undefined ? op("participant.recover", { participant, key, proof }) : op("participant.recoverSecond", { participant, key });
+    return recovery === undefined
+      ? op("participant.recover", { participant, key, proof })
+      : op("participant.recoverSecond", { participant, key });
   });
   return { due: (await client.require(participants, participant)).recovery?.due };
 }
@@ -75,7 +84,11 @@ export async function objectToKeyChange(client: WorkflowClient): Promise<void> {
   await client.submit("participant.object", {}, async () => {
     const { recovery, pendingRecoveryKey } = await client.require(participants, await client.me());
     if (recovery === undefined && pendingRecoveryKey === undefined)
-      throw new InputError("no recovery or new recovery key is pending", "If your key was stolen, run `touchmark participant rotate`.", "WRONG_STATUS");
+      throw new InputError(
+        "no recovery or new recovery key is pending",
+        "If your key was stolen, run `touchmark participant rotate`.",
+        "WRONG_STATUS",
+      );
     return op("participant.object", { to: recovery === undefined ? "recoveryKey" : "recovery" });
   });
 }

@@ -1,6 +1,23 @@
 /** N-233: admitting participants, and managing their roles and standing. */
-import { type Digest, type Duration, equalBytes, type Id, type Nanos, portableHasher, type Signer, utf8ToBytes } from "@touchmark/core";
-import { hasRole, keys, nameKey, participantNames, participants, type Role, TRADING_ROLES } from "@touchmark/state";
+import {
+  type Digest,
+  type Duration,
+  equalBytes,
+  type Id,
+  type Nanos,
+  portableHasher,
+  type Signer,
+  utf8ToBytes,
+} from "@touchmark/core";
+import {
+  hasRole,
+  keys,
+  nameKey,
+  participantNames,
+  participants,
+  type Role,
+  TRADING_ROLES,
+} from "@touchmark/state";
 import { InputError } from "../errors.ts";
 import { op } from "../transaction.ts";
 import type { WorkflowClient } from "./client.ts";
@@ -14,7 +31,10 @@ const REGISTRAR_SEARCH_MAX = 1_000;
 
 /** I-4: spelling variants of one register number must give one digest, or they would count as independent. */
 export function legalDigestOf(country: string, legalId: string): Digest {
-  const normalised = legalId.normalize("NFKC").toUpperCase().replaceAll(/[\s\p{P}]/gu, "");
+  const normalised = legalId
+    .normalize("NFKC")
+    .toUpperCase()
+    .replaceAll(/[\s\p{P}]/gu, "");
   return portableHasher.sha256(utf8ToBytes(`legal entity ${country} ${normalised}`));
 }
 
@@ -31,12 +51,18 @@ export interface RegistrationInput {
 }
 
 /** Signs a request for a registrar. Nothing is sent. */
-export async function requestRegistration(client: WorkflowClient, input: RegistrationInput): Promise<KeyRequestOf<"registration">> {
+export async function requestRegistration(
+  client: WorkflowClient,
+  input: RegistrationInput,
+): Promise<KeyRequestOf<"registration">> {
   const [name, country] = [input.name.trim(), input.country.toUpperCase()];
   const { legal = name } = input;
   requireLength("name", name, NAME_BYTES_MAX);
   if (!/^[A-Z]{2}$/.test(country))
-    throw new InputError(`invalid country ${JSON.stringify(input.country)}`, "Use a two-letter code, such as DE.");
+    throw new InputError(
+      `invalid country ${JSON.stringify(input.country)}`,
+      "Use a two-letter code, such as DE.",
+    );
   const legalId = typeof legal === "string" ? legal : undefined;
   if (legalId !== undefined) requireLength("register number", legalId, LEGAL_ID_BYTES_MAX);
   const legalDigest = typeof legal === "string" ? legalDigestOf(country, legal) : legal;
@@ -46,17 +72,28 @@ export async function requestRegistration(client: WorkflowClient, input: Registr
   await requireUnusedKey(client, signer.publicKey);
   const applicant = { name, country, legalDigest };
   const proof = client.proofs.firstKey(signer, applicant, registrar);
-  return { kind: "registration", ...applicant, legalId, registrar, chainId: client.chainId, key: signer.publicKey, proof };
+  return {
+    kind: "registration",
+    ...applicant,
+    legalId,
+    registrar,
+    chainId: client.chainId,
+    key: signer.publicKey,
+    proof,
+  };
 }
 
 function requireLength(label: string, value: string, max: number): void {
   const { length } = utf8ToBytes(value);
-  if (length === 0 || length > max) throw new InputError(`the ${label} has ${length} bytes`, `Use 1 to ${max} bytes.`);
+  if (length === 0 || length > max)
+    throw new InputError(`the ${label} has ${length} bytes`, `Use 1 to ${max} bytes.`);
 }
 
 async function onlyRegistrar(client: WorkflowClient): Promise<Id<"acct">> {
   const { items, next } = await client.api.list(participants, { limit: REGISTRAR_SEARCH_MAX });
-  const registrars = items.filter(({ record }) => record.status === "VERIFIED" && hasRole(record, "registrar", client.now()));
+  const registrars = items.filter(
+    ({ record }) => record.status === "VERIFIED" && hasRole(record, "registrar", client.now()),
+  );
   const [only] = registrars;
   if (only !== undefined && registrars.length === 1 && next === undefined) return only.id;
   const names = await Promise.all(registrars.map((it) => participantName(client, it.id)));
@@ -66,14 +103,22 @@ async function onlyRegistrar(client: WorkflowClient): Promise<Id<"acct">> {
 export async function requireRegistrar(client: WorkflowClient, id: Id<"acct">): Promise<void> {
   if (hasRole(await client.require(participants, id), "registrar", client.now())) return;
   const message = `${await participantName(client, id)} is not a registrar`;
-  throw new InputError(message, "`touchmark participant show NAME` lists a participant's roles.", "ROLE_MISSING");
+  throw new InputError(
+    message,
+    "`touchmark participant show NAME` lists a participant's roles.",
+    "ROLE_MISSING",
+  );
 }
 
 export async function requireUnusedKey(client: WorkflowClient, key: Uint8Array): Promise<void> {
   if ((await client.get(keys, key)) === undefined) return;
   const holder = await client.holderOf(key);
   const owner = holder === undefined ? "" : ` to ${await participantName(client, holder)}`;
-  throw new InputError(`this key is already registered${owner}`, "A key can be registered only once. Use a new key with another name.", "KEY_USED");
+  throw new InputError(
+    `this key is already registered${owner}`,
+    "A key can be registered only once. Use a new key with another name.",
+    "KEY_USED",
+  );
 }
 
 function requireTradingRoles(roles: readonly Role[], verb: "grant" | "withdraw"): void {
@@ -96,7 +141,10 @@ export interface ApprovalInput {
 }
 
 /** Registers the applicant as a verified participant, and grants the roles. */
-export async function approveRegistration(client: WorkflowClient, input: ApprovalInput): Promise<{ readonly participant: Id<"acct"> }> {
+export async function approveRegistration(
+  client: WorkflowClient,
+  input: ApprovalInput,
+): Promise<{ readonly participant: Id<"acct"> }> {
   const { request } = input;
   const { key, proof, legalDigest, name, country, legalId = "see the document" } = request;
   const roles = [...new Set(input.roles)];
@@ -117,7 +165,9 @@ export async function approveRegistration(client: WorkflowClient, input: Approva
     });
     const participant = registered.id("acct", "participant.registered", "participant");
     if (roles.length > 0)
-      await run.submit("grant", () => roles.map((role) => op("participant.grant", { participant, role, until: undefined })));
+      await run.submit("grant", () =>
+        roles.map((role) => op("participant.grant", { participant, role, until: undefined })),
+      );
     return { participant };
   });
 }
@@ -157,7 +207,11 @@ export interface RolesInput {
   readonly roles: readonly Role[];
 }
 
-async function checkRoles(client: WorkflowClient, { participant, roles }: RolesInput, verb: "grant" | "withdraw") {
+async function checkRoles(
+  client: WorkflowClient,
+  { participant, roles }: RolesInput,
+  verb: "grant" | "withdraw",
+) {
   requireTradingRoles(roles, verb);
   await requireRegistrar(client, await client.me());
   const record = await client.require(participants, participant);
@@ -172,7 +226,10 @@ async function checkRoles(client: WorkflowClient, { participant, roles }: RolesI
   );
 }
 
-export async function grantRoles(client: WorkflowClient, input: RolesInput & { readonly validFor?: Duration | undefined }): Promise<void> {
+export async function grantRoles(
+  client: WorkflowClient,
+  input: RolesInput & { readonly validFor?: Duration | undefined },
+): Promise<void> {
   const { participant, roles, validFor } = input;
   await client.submit("participant.grant", input, async () => {
     await checkRoles(client, input, "grant");
@@ -203,7 +260,10 @@ async function requireOwnRegistrar(client: WorkflowClient, id: Id<"acct">, verb:
   );
 }
 
-export async function suspendParticipant(client: WorkflowClient, input: ParticipantInput): Promise<{ readonly until: Nanos | undefined }> {
+export async function suspendParticipant(
+  client: WorkflowClient,
+  input: ParticipantInput,
+): Promise<{ readonly until: Nanos | undefined }> {
   const { participant } = input;
   await client.submit("participant.suspend", input, async () => {
     await requireOwnRegistrar(client, participant, "suspend");
@@ -236,7 +296,9 @@ export async function setAffiliation(client: WorkflowClient, input: AffiliationI
   const { areAffiliated, ...pair } = input;
   await client.submit("participant.affiliate", input, async () => {
     await requireRegistrar(client, await client.me());
-    return areAffiliated ? op("participant.affiliate", { ...pair, consent: undefined }) : op("participant.separate", pair);
+    return areAffiliated
+      ? op("participant.affiliate", { ...pair, consent: undefined })
+      : op("participant.separate", pair);
   });
 }
 

@@ -1,10 +1,10 @@
 /** N-235: describes the action of a governance proposal in words. */
 import { bytesToHex } from "@touchmark/core";
 import { type Action, PARAMETER_NAMES, parameterOf } from "@touchmark/state";
+import { formatParameter } from "../parameter-text.ts";
 import { timeToText } from "../time-text.ts";
 import type { WorkflowClient } from "./client.ts";
 import { participantName } from "./names.ts";
-import { formatParameter } from "../parameter-text.ts";
 import { operationName } from "./scopes.ts";
 
 /** The name of the participant, parameter, currency, operation or version that the action affects. */
@@ -13,7 +13,9 @@ export async function subjectOf(client: WorkflowClient, action: Action): Promise
   if ("operation" in action) return operationName(action.operation);
   switch (action.kind) {
     case "params.set":
-      return PARAMETER_NAMES.find((it) => parameterOf(it).number === action.parameter) ?? `${action.parameter}`;
+      return (
+        PARAMETER_NAMES.find((it) => parameterOf(it).number === action.parameter) ?? `${action.parameter}`
+      );
     case "fundBps":
       return "fundBps";
     case "fund.spend":
@@ -42,7 +44,9 @@ export async function describeAction(client: WorkflowClient, action: Action): Pr
     case "role.withdraw":
       return `Withdraw the role ${action.role} from ${subject}`;
     case "currency.license": {
-      const [issuer, attestor] = await Promise.all([action.issuer, action.attestor].map((it) => participantName(client, it)));
+      const [issuer, attestor] = await Promise.all(
+        [action.issuer, action.attestor].map((it) => participantName(client, it)),
+      );
       return `Create the currency ${subject} with ${action.decimals} decimals, issued by ${issuer} and attested by ${attestor}`;
     }
     case "currency.pause":

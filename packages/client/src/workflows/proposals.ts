@@ -15,14 +15,14 @@ import {
 } from "@touchmark/state";
 import { InputError } from "../errors.ts";
 import { op } from "../transaction.ts";
+import { digestOfSource } from "../transfer/file-source.ts";
 import type { WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
 import type { KeyRequestOf } from "./key-requests.ts";
 import { type Found, participantName, resolve } from "./names.ts";
 import { describeAction, subjectOf } from "./proposal-text.ts";
-import { digestOfSource } from "../transfer/file-source.ts";
-import { type FileInput, storeFile } from "./store-file.ts";
 import type { Run } from "./run.ts";
+import { type FileInput, storeFile } from "./store-file.ts";
 
 const PAGE_SIZE = 1_000;
 /** Stops a malicious node from serving pages forever. */
@@ -50,7 +50,11 @@ async function isVoter(client: WorkflowClient): Promise<boolean> {
 async function requireVoter(client: WorkflowClient): Promise<void> {
   if (await isVoter(client)) return;
   const names = await Promise.all((await electorate(client)).voters.map((it) => participantName(client, it)));
-  throw new InputError("you do not operate a validator", `These participants do: ${names.join(", ")}.`, "NOT_A_VALIDATOR");
+  throw new InputError(
+    "you do not operate a validator",
+    `These participants do: ${names.join(", ")}.`,
+    "NOT_A_VALIDATOR",
+  );
 }
 
 export interface Tally {
@@ -69,7 +73,13 @@ export async function tallyProposal(client: WorkflowClient, { action, votes }: P
   const withVote = (approves: boolean | undefined) =>
     voters.filter((voter) => votes.find((it) => equalBytes(it.participant, voter))?.approves === approves);
   const needed = threshold === "quorum" ? quorumOf(size) : majorityOf(size);
-  return { needed, inFavour: withVote(true), against: withVote(false), notVoted: withVote(undefined), isVetoable: veto };
+  return {
+    needed,
+    inFavour: withVote(true),
+    against: withVote(false),
+    notVoted: withVote(undefined),
+    isVetoable: veto,
+  };
 }
 
 export function isPendingProposal({ status }: Proposal): boolean {
@@ -81,7 +91,10 @@ export async function listProposals(client: WorkflowClient): Promise<readonly Fo
   const all: Found<"prop", Proposal>[] = [];
   let after: string | undefined;
   for (let pages = 0; pages < PAGES_MAX; pages++) {
-    const page = await client.api.list(proposals, { limit: PAGE_SIZE, ...(after === undefined ? {} : { after }) });
+    const page = await client.api.list(proposals, {
+      limit: PAGE_SIZE,
+      ...(after === undefined ? {} : { after }),
+    });
     all.push(...page.items);
     after = page.next;
     if (after === undefined) break;
@@ -92,7 +105,8 @@ export async function listProposals(client: WorkflowClient): Promise<readonly Fo
 /** Finds a proposal by id, id prefix or subject. A subject means its pending proposal, or else its newest. */
 export async function findProposal(client: WorkflowClient, text: string): Promise<Found<"prop", Proposal>> {
   if (text.startsWith("prop1")) return await resolve(client, proposals, text);
-  const isAbout = async ({ action }: Proposal) => (await subjectOf(client, action)).toLowerCase() === text.toLowerCase();
+  const isAbout = async ({ action }: Proposal) =>
+    (await subjectOf(client, action)).toLowerCase() === text.toLowerCase();
   const matches: Found<"prop", Proposal>[] = [];
   for (const { id, record: claimed } of await listProposals(client)) {
     const record = (await isAbout(claimed)) ? await client.require(proposals, id) : undefined;
@@ -101,23 +115,40 @@ export async function findProposal(client: WorkflowClient, text: string): Promis
   const pending = matches.filter((it) => isPendingProposal(it.record));
   const [found] = [...pending, ...matches];
   if (found === undefined)
-    throw new InputError(`no proposal is about ${JSON.stringify(text)}`, "See `touchmark proposal list`.", "NOT_FOUND");
+    throw new InputError(
+      `no proposal is about ${JSON.stringify(text)}`,
+      "See `touchmark proposal list`.",
+      "NOT_FOUND",
+    );
   if (pending.length <= 1) return found;
-  const choices = await Promise.all(pending.map(async (it) => `  ${shortId("prop", it.id)}  ${await describeAction(client, it.record.action)}`));
-  throw new InputError(`${pending.length} pending proposals are about ${JSON.stringify(text)}`, `Use one of these ids instead:\n${choices.join("\n")}`, "AMBIGUOUS");
+  const choices = await Promise.all(
+    pending.map(
+      async (it) => `  ${shortId("prop", it.id)}  ${await describeAction(client, it.record.action)}`,
+    ),
+  );
+  throw new InputError(
+    `${pending.length} pending proposals are about ${JSON.stringify(text)}`,
+    `Use one of these ids instead:\n${choices.join("\n")}`,
+    "AMBIGUOUS",
+  );
 }
 
 type RoleGrant = Extract<Action, { kind: "role.grant" }>;
 
 export interface ProposalInput {
   /** A role's expiry is given as a duration from now. */
-  readonly action: Exclude<Action, RoleGrant> | (Omit<RoleGrant, "until"> & { readonly validFor?: Duration | undefined });
+  readonly action:
+    | Exclude<Action, RoleGrant>
+    | (Omit<RoleGrant, "until"> & { readonly validFor?: Duration | undefined });
   /** The default is the longest period that the network allows. */
   readonly votingPeriod?: Duration | undefined;
 }
 
 /** Opens a proposal, which counts as the proposer's vote in favour. */
-export function openProposal(client: WorkflowClient, input: ProposalInput): Promise<{ readonly proposal: ProposalId }> {
+export function openProposal(
+  client: WorkflowClient,
+  input: ProposalInput,
+): Promise<{ readonly proposal: ProposalId }> {
   return client.run("proposal.open", input, (run) => submitProposal(client, run, input));
 }
 
@@ -144,13 +175,21 @@ export async function proposeSpending(
   });
 }
 
-async function submitProposal(client: WorkflowClient, run: Run, { action: planned, votingPeriod }: ProposalInput) {
+async function submitProposal(
+  client: WorkflowClient,
+  run: Run,
+  { action: planned, votingPeriod }: ProposalInput,
+) {
   const receipt = await run.submit("open", async () => {
     await requireVoter(client);
     const action = withExpiry(client, planned);
     const pending = await client.get(openProposals, openProposalKey(action));
     if (pending !== undefined)
-      throw new InputError("a proposal of this kind is already pending for this subject", `See \`touchmark proposal show ${idToText("prop", pending)}\`.`, "DUPLICATE");
+      throw new InputError(
+        "a proposal of this kind is already pending for this subject",
+        `See \`touchmark proposal show ${idToText("prop", pending)}\`.`,
+        "DUPLICATE",
+      );
     // Short of the limit, in case this clock is ahead of the validators' clocks.
     const longest = (await client.parameter("proposalTerm")) - (await client.parameter("skew"));
     const closesAt = client.after(votingPeriod ?? Duration.of(longest));
@@ -178,11 +217,19 @@ export async function voteOnProposal(client: WorkflowClient, input: VoteInput): 
   await client.submit("proposal.vote", input, async () => {
     const record = await client.require(proposals, proposal);
     if (!isPendingProposal(record))
-      throw new InputError(`the proposal is ${record.status}, so voting has ended`, "See `touchmark proposal list`.", "WRONG_STATUS");
+      throw new InputError(
+        `the proposal is ${record.status}, so voting has ended`,
+        "See `touchmark proposal list`.",
+        "WRONG_STATUS",
+      );
     if (!ACTION_RULES[record.action.kind].veto) await requireVoter(client);
     const isMemberVote = input.asMember === true || !(await isVoter(client));
     const title = `Vote ${approves ? "for" : "against"}: ${await describeAction(client, record.action)}`;
-    await client.confirm({ title, lines: [], notes: isMemberVote ? ["You vote as a member. This vote cannot be changed."] : [] });
+    await client.confirm({
+      title,
+      lines: [],
+      notes: isMemberVote ? ["You vote as a member. This vote cannot be changed."] : [],
+    });
     return op(isMemberVote ? "proposal.memberVote" : "proposal.vote", { proposal, approves });
   });
 }
@@ -198,7 +245,10 @@ export async function waitForProposal(client: WorkflowClient, id: ProposalId): P
 }
 
 /** N-66: signs a request with a node's key, for an operator to propose. Nothing is sent. */
-export async function requestValidator(client: WorkflowClient, { signer }: { readonly signer: Signer }): Promise<KeyRequestOf<"validator">> {
+export async function requestValidator(
+  client: WorkflowClient,
+  { signer }: { readonly signer: Signer },
+): Promise<KeyRequestOf<"validator">> {
   const participant = await client.me();
   const proof = client.proofs.validatorKey(signer, participant);
   return { kind: "validator", participant, chainId: client.chainId, key: signer.publicKey, proof };

@@ -17,7 +17,10 @@ export interface ScopeInput {
 export function operationNamed(name: string): number {
   const found = registry.operations.find((it) => it.name === name);
   if (found !== undefined) return found.number;
-  const suggestion = closestMatch(name, registry.operations.map((it) => it.name));
+  const suggestion = closestMatch(
+    name,
+    registry.operations.map((it) => it.name),
+  );
   throw new InputError(
     `unknown operation ${JSON.stringify(name)}${suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`}`,
     "Write NOUN.VERB, such as pay.transfer. See `touchmark op --help`.",
@@ -30,17 +33,29 @@ export function operationName(number: number): string {
 
 function delegableOperations(name: string, via: "session" | "delegation"): readonly number[] {
   const ofNoun = registry.operations.filter((it) => it.name.startsWith(`${name}.`));
-  const named = ofNoun.length > 0 ? ofNoun : registry.operations.filter((it) => it.number === operationNamed(name));
+  const named =
+    ofNoun.length > 0 ? ofNoun : registry.operations.filter((it) => it.number === operationNamed(name));
   const allowed = named.filter(({ by = DEFAULT_VIA }) => by.includes(via));
   if (allowed.length > 0) return allowed.map((it) => it.number);
-  throw new InputError(`a ${via} cannot cover ${name}`, "Leave it out, and send it with your own key.", "NOT_PERMITTED");
+  throw new InputError(
+    `a ${via} cannot cover ${name}`,
+    "Leave it out, and send it with your own key.",
+    "NOT_PERMITTED",
+  );
 }
 
-export async function buildScope(client: WorkflowClient, input: ScopeInput, via: "session" | "delegation"): Promise<Scope> {
+export async function buildScope(
+  client: WorkflowClient,
+  input: ScopeInput,
+  via: "session" | "delegation",
+): Promise<Scope> {
   const { operations, objects, limits, validFor } = input;
   const max = await client.parameter("sessionMax");
   if (validFor > max)
-    throw new InputError(`${durationToText(validFor)} is too long`, `This network allows at most ${durationToText(max)}.`);
+    throw new InputError(
+      `${durationToText(validFor)} is too long`,
+      `This network allows at most ${durationToText(max)}.`,
+    );
   return {
     ops: [...new Set(operations.flatMap((it) => delegableOperations(it, via)))],
     objects,
@@ -49,7 +64,10 @@ export async function buildScope(client: WorkflowClient, input: ScopeInput, via:
   };
 }
 
-export async function describeScope(client: WorkflowClient, { ops, objects, limits }: Scope): Promise<readonly SummaryLine[]> {
+export async function describeScope(
+  client: WorkflowClient,
+  { ops, objects, limits }: Scope,
+): Promise<readonly SummaryLine[]> {
   const amounts = await Promise.all(limits.map((it) => client.money(it.left, it.currency)));
   return [
     { label: "May send", value: ops.map(operationName).join(", ") || "nothing" },

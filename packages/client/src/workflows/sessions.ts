@@ -20,7 +20,10 @@ export async function grantSession(
   const { publicKey: key } = signer;
   const { mayRead } = input;
   if (input.operations.length === 0 && !mayRead)
-    throw new InputError("the session would not be allowed to do anything", "Pass --allow OPERATION, --read, or both.");
+    throw new InputError(
+      "the session would not be allowed to do anything",
+      "Pass --allow OPERATION, --read, or both.",
+    );
   const receipt = await client.submit("session.grant", { key, ...input }, async () => {
     await requireUnusedKey(client, key);
     const scope = await buildScope(client, input, "session");
@@ -33,6 +36,9 @@ export async function grantSession(
   return { session, until: (await client.require(sessions, session)).until };
 }
 
-export async function revokeSession(client: WorkflowClient, input: { readonly session: Id<"sess"> }): Promise<void> {
+export async function revokeSession(
+  client: WorkflowClient,
+  input: { readonly session: Id<"sess"> },
+): Promise<void> {
   await client.submit("session.revoke", input, () => op("session.revoke", input));
 }

@@ -14,7 +14,20 @@ import { codeOf, Ledger } from "../support/ledger.ts";
 
 /** Durations that only cap how long something may last. */
 const UPPER_LIMITS: readonly DurationName[] = [
-  "window", "skew", "sessionMax", "calibrationMax", "programmeMax", "accreditationMax", "lotWithdrawal", "holdMax", "attestationMax", "claimTerm", "deadlineMax", "windowMax", "proofAge", "proposalTerm",
+  "window",
+  "skew",
+  "sessionMax",
+  "calibrationMax",
+  "programmeMax",
+  "accreditationMax",
+  "lotWithdrawal",
+  "holdMax",
+  "attestationMax",
+  "claimTerm",
+  "deadlineMax",
+  "windowMax",
+  "proofAge",
+  "proposalTerm",
 ];
 
 const ONE_SECOND: StoredParameter = { kind: "duration", value: SECOND };

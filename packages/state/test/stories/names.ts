@@ -7,6 +7,7 @@ import {
   DAY,
   type Digest,
   Duration,
+  encode,
   HOUR,
   ID_BYTES,
   type Id,
@@ -17,7 +18,6 @@ import {
   subtractNanos,
   toId,
   utf8ToBytes,
-  encode,
 } from "@touchmark/core";
 import { claimDigest } from "../../src/modules/designs/versions.ts";
 import { possessionDigest, profileSchema } from "../../src/modules/identity/key-registry.ts";

@@ -5,10 +5,10 @@ import {
   encode,
   type Id,
   optional,
-  text,
-  tuple,
   SIGNATURE_BYTES,
   type SignatureAlgorithm,
+  text,
+  tuple,
   utf8ToBytes,
   type ValueOf,
 } from "@touchmark/core";
@@ -75,7 +75,10 @@ export interface Applicant extends ValueOf<typeof profileSchema> {
  * change one. It includes the registrar, so another registrar cannot copy the proof from the mempool and use it
  * to become the participant's registrar.
  */
-export function firstKeyBinding({ legalDigest, name, country }: Applicant, registrar: Id<"acct"> | undefined): Uint8Array {
+export function firstKeyBinding(
+  { legalDigest, name, country }: Applicant,
+  registrar: Id<"acct"> | undefined,
+): Uint8Array {
   const fields = concatBytes(legalDigest, encode(profileSchema, { name, country }));
   return registrar === undefined ? fields : concatBytes(fields, registrar);
 }

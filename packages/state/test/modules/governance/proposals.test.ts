@@ -358,7 +358,12 @@ describe("members", () => {
     expect(memberVote(ledger, "Mia", id, false)).toBe("DUPLICATE");
     const legalDigest = digestOf("register entry of Newcomer");
     const proof = signerOf("Newcomer").sign(
-      possessionDigest(ledger.chain, "participant", keyOf("Newcomer"), firstKeyBinding({ legalDigest, name: undefined, country: "DE" }, undefined)),
+      possessionDigest(
+        ledger.chain,
+        "participant",
+        keyOf("Newcomer"),
+        firstKeyBinding({ legalDigest, name: undefined, country: "DE" }, undefined),
+      ),
     );
     const register = {
       kind: "participant.register",

@@ -26,7 +26,12 @@ export function proofOf(
 export function registration(ledger: Ledger, name: string, registrar: string | undefined) {
   const legalDigest = digestOf(`register entry of ${name}`);
   const by = registrar === undefined ? undefined : ledger.id(registrar);
-  const proof = proofOf(ledger, "participant", name, firstKeyBinding({ legalDigest, name, country: "DE" }, by));
+  const proof = proofOf(
+    ledger,
+    "participant",
+    name,
+    firstKeyBinding({ legalDigest, name, country: "DE" }, by),
+  );
   const key = keyOf(name);
   return { kind: "participant.register", key, proof, legalDigest, name, country: "DE" } as const;
 }

@@ -39,7 +39,10 @@ function registration(world: World): WalkAction {
   const legalDigest = world.chance(0.1) ? existingDigest : world.digest();
   const registrar = world.withRole("registrar");
   const signer = world.newKey();
-  const binding = firstKeyBinding({ legalDigest, name: undefined, country: "DE" }, isSelfRegistration ? undefined : registrar);
+  const binding = firstKeyBinding(
+    { legalDigest, name: undefined, country: "DE" },
+    isSelfRegistration ? undefined : registrar,
+  );
   const { key, proof } = world.provePossession(signer, "participant", binding);
   const op = {
     kind: "participant.register",
