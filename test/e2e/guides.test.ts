@@ -10,7 +10,7 @@ const GUIDES = join(import.meta.dirname, "../../docs/guide");
 const RUNNER = join(import.meta.dirname, "guides/run-page.ts");
 const PAGE_TIMEOUT_MS = 600_000;
 /** The tutorial runs last, so it also shows that no other page makes its names ambiguous. */
-const PAGES = globSync(["how-to/*.md", "tutorial.md"], { cwd: GUIDES }).sort();
+const PAGES = globSync(["files.md", "how-to/*.md", "tutorial.md"], { cwd: GUIDES }).sort();
 
 const directory = mkdtempSync(join(tmpdir(), "touchmark-guides-"));
 const home = join(directory, "net");

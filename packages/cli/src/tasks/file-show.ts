@@ -1,6 +1,9 @@
 /** Commands that show a file and its access log. */
 import {
+  ApiError,
   bytesToHex,
+  type Digest,
+  fileDigests,
   contentDigestOf,
   type FileRecord,
   fileAccessLog,
@@ -77,6 +80,15 @@ function addShow(parent: Command, sessionOf: SessionOf): void {
   });
 }
 
+/** The file in which a challenger states what is wrong. Only its readers can look it up. */
+async function statementOf(client: WorkflowClient, registrant: Id<"acct">, digest: Digest) {
+  const id = await client.get(fileDigests, { registrant, digest }).catch((error: unknown) => {
+    if (error instanceof ApiError && error.status === 403) return undefined;
+    throw error;
+  });
+  return id && shortId("file", id);
+}
+
 function addLog(parent: Command, sessionOf: SessionOf): void {
   const command = defineFileTask(parent, "log <file>", {
     summary: "List who has requested a file's key",
@@ -86,18 +98,19 @@ function addLog(parent: Command, sessionOf: SessionOf): void {
     const { client } = task;
     const log = await fileAccessLog(client, { file: await findFile(task, text, flags) });
     const rows = await Promise.all(
-      log.map(async ({ id, record: { at, requester, machine, reason, fee, status } }) => ({
+      log.map(async ({ id, record: { at, requester, machine, reason, fee, status, challenge } }) => ({
         time: `${at}`,
         requester: await participantName(client, requester),
         account: idToText("acct", requester),
         machine: machine && idToText("mach", machine),
         reason: reason.kind,
+        statement: challenge && (await statementOf(client, requester, challenge.digest)),
         fee: fee && (await client.money(fee.amount, fee.currency)),
         status,
         request: task.session.isJson ? idToText("freq", id) : shortId("freq", id),
       })),
     );
-    task.out.list(["time", "requester", "reason", "fee", "status", "request"], rows, "No requests.");
+    task.out.list(["time", "requester", "reason", "fee", "status", "request", "statement"], rows, "No requests.");
     if (rows.length > 0)
       task.out.note("Each entry is verified. That the list is complete is the node's own report.");
   });

@@ -16,6 +16,7 @@ import {
 import { nativeHasher } from "@touchmark/core/native";
 import {
   decodeTransaction,
+  encryptionKeys,
   envelopeSchema,
   registry,
   SINGLETON_KEY,
@@ -55,7 +56,12 @@ beforeEach(() => {
   const current = [1, 2].map(keyOf).sort(compareBytes);
   const set = encode(validatorSet.value, { epoch: Epoch.of(0), current, members: current });
   entries.set(bytesToKey(storeKey(validatorSet, SINGLETON_KEY)), set);
-  duties = new ValidatorDuties({
+  duties = createDuties();
+});
+
+function createDuties(encryptionKey?: Uint8Array): ValidatorDuties {
+  return new ValidatorDuties({
+    encryptionKey,
     chainId: "chain",
     hasher: nativeHasher,
     signer: signerOf(1),
@@ -69,7 +75,7 @@ beforeEach(() => {
     },
     log: () => undefined,
   });
-});
+}
 
 afterEach(() => {
   duties.close();
@@ -121,4 +127,22 @@ test("S-5, G-6 evidence is submitted in the validator's turn, in two transaction
   setValidator(2, "ACTIVE");
   duties.reportEvidence(keyOf(2), evidence(1_000));
   expect(after(10).slice(1)).toEqual(["evidence.deposit", "evidence.submit"]);
+});
+
+test("N-191 a validator submits its encryption key once it is active, until the ledger has that key", () => {
+  const [old, newest] = [new Uint8Array(32).fill(1), new Uint8Array(32).fill(2)];
+  const register = (key: Uint8Array) =>
+    entries.set(
+      bytesToKey(storeKey(encryptionKeys, toId("acct", new Uint8Array(20)))),
+      encode(encryptionKeys.value, key),
+    );
+  duties.close();
+  duties = createDuties(newest);
+  register(old);
+  setValidator(1, "READY");
+  expect(after(5)).toEqual([]);
+  setValidator(1, "ACTIVE");
+  expect(after(5)).toEqual(["custodian.setKey"]);
+  register(newest);
+  expect(after(100)).toEqual(["custodian.setKey"]);
 });
