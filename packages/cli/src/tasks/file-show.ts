@@ -2,12 +2,12 @@
 import {
   ApiError,
   bytesToHex,
-  type Digest,
-  fileDigests,
   contentDigestOf,
+  type Digest,
   type FileRecord,
   fileAccessLog,
   fileCustody,
+  fileDigests,
   fileGrantsOf,
   fileOwnerOf,
   files,
@@ -110,7 +110,11 @@ function addLog(parent: Command, sessionOf: SessionOf): void {
         request: task.session.isJson ? idToText("freq", id) : shortId("freq", id),
       })),
     );
-    task.out.list(["time", "requester", "reason", "fee", "status", "request", "statement"], rows, "No requests.");
+    task.out.list(
+      ["time", "requester", "reason", "fee", "status", "request", "statement"],
+      rows,
+      "No requests.",
+    );
     if (rows.length > 0)
       task.out.note("Each entry is verified. That the list is complete is the node's own report.");
   });

@@ -1,5 +1,11 @@
 import { expect, test } from "vitest";
-import { bytesSource, decryptStream, encryptStream, newEncryptionKeyPair, readAllBytes } from "../../src/index.ts";
+import {
+  bytesSource,
+  decryptStream,
+  encryptStream,
+  newEncryptionKeyPair,
+  readAllBytes,
+} from "../../src/index.ts";
 
 const key = newEncryptionKeyPair();
 const streamOf = (bytes: Uint8Array) => bytesSource(bytes).stream(0);

@@ -17,7 +17,10 @@ type Behaviour = "honest" | "wrong" | "offline" | "silent" | "behind";
 const binding = { chainId: "chain", registrant: toId("acct", new Uint8Array(20)), digest: ZERO_DIGEST };
 
 /** Collects 2 of the shares of custodians that behave as given, through nodes that work or fail with an error. */
-async function collect(behaviours: readonly Behaviour[], nodes: readonly (Error | undefined)[] = [undefined]) {
+async function collect(
+  behaviours: readonly Behaviour[],
+  nodes: readonly (Error | undefined)[] = [undefined],
+) {
   const custodians = behaviours.map(newEncryptionKeyPair);
   const keys = custodians.map((it) => it.publicKey);
   const split = await splitKey(newEncryptionKeyPair(), binding, { keys, threshold: 2 });
@@ -49,7 +52,12 @@ async function collect(behaviours: readonly Behaviour[], nodes: readonly (Error 
 }
 
 test("N-196 a wrong share is attributed to its custodian, and a silent custodian is not awaited", async () => {
-  expect(await collect(["wrong", "honest", "silent", "honest"])).toEqual(["wrong", "valid", "missing", "valid"]);
+  expect(await collect(["wrong", "honest", "silent", "honest"])).toEqual([
+    "wrong",
+    "valid",
+    "missing",
+    "valid",
+  ]);
 });
 
 test("N-196 a custodian that is behind is asked again", async () => {

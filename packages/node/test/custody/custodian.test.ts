@@ -1,4 +1,10 @@
-import { newEncryptionKeyPair, receiveShare, type ShareResponse, shareResponse, splitKey } from "@touchmark/client";
+import {
+  newEncryptionKeyPair,
+  receiveShare,
+  type ShareResponse,
+  shareResponse,
+  splitKey,
+} from "@touchmark/client";
 import {
   addNanos,
   bytesToKey,
@@ -36,25 +42,39 @@ import { keyOf } from "../p2p/nodes.ts";
 const idOf = <Kind extends IdKind>(kind: Kind, fill: number) => toId(kind, new Uint8Array(20).fill(fill));
 const [OWN, OTHER, REGISTRANT] = [idOf("acct", 1), idOf("acct", 2), idOf("acct", 3)];
 const [FILE, REQUEST] = [idOf("file", 1), idOf("freq", 1)];
-const minutesFromNow = (minutes: number) => Nanos.of(BigInt(Date.now()) * MILLISECOND + BigInt(minutes) * MINUTE);
+const minutesFromNow = (minutes: number) =>
+  Nanos.of(BigInt(Date.now()) * MILLISECOND + BigInt(minutes) * MINUTE);
 
 /** A node of OWN, with a file whose other custodian runs validator 2. The node has rotated its key since. */
 async function custodianNode() {
   const entries = new Map<string, Uint8Array>();
-  const put = <K, V>(space: Keyspace<K, V>, key: K, value: V) =>
-    entries.set(bytesToKey(storeKey(space, key)), encode(space.value, value));
+  const put = <K, V>(space: Keyspace<K, V>, id: K, value: V) =>
+    entries.set(bytesToKey(storeKey(space, id)), encode(space.value, value));
   const [key, recipient] = [newEncryptionKeyPair(), newEncryptionKeyPair()];
   const binding = { chainId: "chain", registrant: REGISTRANT, digest: ZERO_DIGEST };
   const keys = [key.publicKey, newEncryptionKeyPair().publicKey];
   const shares = await splitKey(newEncryptionKeyPair(), binding, { keys, threshold: 2 });
   const at = minutesFromNow(-20);
   const file: FileRecord = {
-    ...{ registrant: REGISTRANT, size: 1, digest: ZERO_DIGEST, mediaType: "model/stl", plainDigest: ZERO_DIGEST },
+    ...{
+      registrant: REGISTRANT,
+      size: 1,
+      digest: ZERO_DIGEST,
+      mediaType: "model/stl",
+      plainDigest: ZERO_DIGEST,
+    },
     ...{ attachedTo: undefined, restriction: undefined, fee: undefined, pending: 0, registeredAt: at },
     status: "LIVE",
   };
   const request: FileRequest = {
-    ...{ file: FILE, requester: REGISTRANT, machine: undefined, recipient: recipient.publicKey, at, statusAt: at },
+    ...{
+      file: FILE,
+      requester: REGISTRANT,
+      machine: undefined,
+      recipient: recipient.publicKey,
+      at,
+      statusAt: at,
+    },
     ...{ until: minutesFromNow(10), fee: undefined, hold: undefined, challenge: undefined },
     reason: { kind: "owner" },
     status: "OPEN",
@@ -85,7 +105,8 @@ async function custodianNode() {
   /** What the recipient gets when a peer relays its request to this node. */
   async function outcome(as = release): Promise<string> {
     const bytes = await relay.serve(encode(shareRequest, { request: REQUEST, custodian: OWN }));
-    return (await receiveShare(recipient, as, bytes ? [decodeStored(shareResponse, bytes, "response")] : [])).kind;
+    return (await receiveShare(recipient, as, bytes ? [decodeStored(shareResponse, bytes, "response")] : []))
+      .kind;
   }
   return { put, file, request, release, finality, calls, relay, outcome };
 }
