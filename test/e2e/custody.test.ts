@@ -1,0 +1,336 @@
+/** Encrypted files on four validators in members mode. The tests share one design, and run in order. */
+import { execFileSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import {
+  Api,
+  bytesSource,
+  combineShares,
+  decryptBytes,
+  decryptShare,
+  type Fetch,
+  fetchFile,
+  memoryStore,
+  newEncryptionKeyPair,
+  type Op,
+  op,
+  readAllBytes,
+  receiveShare,
+  resolveFile,
+  respondWith,
+  sharesResponse,
+  signerOf,
+  splitKey,
+  storeFile,
+  trustGenesis,
+  WorkflowClient,
+  type WorkflowOptions,
+} from "@touchmark/client";
+import { currentEncryptionKey, directorySpool, readEncryptionKeys, readKeyFile } from "@touchmark/client/native";
+import { Duration, equalBytes, type Id, idToText, must, SECOND, toId, toJson } from "@touchmark/core";
+import {
+  balances,
+  designs,
+  designVersions,
+  fileCustody,
+  fileRequests,
+  files,
+  keys,
+  licences,
+  standards,
+} from "@touchmark/state";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { TestUser } from "../../packages/cli/test/support/test-io.ts";
+import { type RunningDevnet, startDevnet } from "./devnet-process.ts";
+
+const VALIDATORS = [0, 1, 2, 3];
+const TITLE = "Impeller";
+const FEE = 500;
+const SECRET_MARK = randomBytes(16).toString("hex");
+const facet = (corners: readonly string[]) =>
+  `facet normal 0 0 0\nouter loop\n${corners.map((it) => `vertex ${it}\n`).join("")}endloop\nendfacet\n`;
+const [O, X, Y, Z] = ["0 0 0", "9 0 0", "0 9 0", "0 0 9"] as const;
+const FACETS = [[O, Y, X], [O, X, Z], [O, Z, Y], [X, Y, Z]].map(facet).join("");
+const DESIGN = `solid ${SECRET_MARK}\n${FACETS}endsolid ${SECRET_MARK}\n`;
+
+const user = new TestUser();
+const home = join(user.directory, "net");
+const pathOf = (name: string) => join(user.directory, name);
+let devnet: RunningDevnet;
+let file: Id<"file">;
+
+function tryCli(name: string, ...words: readonly string[]) {
+  const env = { TOUCHMARK_HOME: home, TOUCHMARK_NODE: devnet.url };
+  return user.runIn({ env, typed: ["y"] }, ...words, "--as", name, "--timeout", "3m");
+}
+
+async function cli(name: string, ...words: readonly string[]) {
+  const result = await tryCli(name, ...words);
+  expect(result.code, result.err).toBe(0);
+  return result;
+}
+
+async function expectToRead(name: string, ...flags: readonly string[]) {
+  const out = pathOf(`${randomBytes(4).toString("hex")}.stl`);
+  const result = await cli(name, "file", "get", TITLE, "--out", out, ...flags);
+  expect(readFileSync(out, "utf8")).toBe(DESIGN);
+  return result;
+}
+
+async function clientOf(name: string, options: Partial<WorkflowOptions> & { readonly fetch?: Fetch } = {}) {
+  const signer = signerOf(await readKeyFile(join(home, "keys", `${name}.json`), async () => ""));
+  const api = new Api({ url: devnet.url, credentials: { signer }, fetch: options.fetch ?? fetch });
+  const trusted = trustGenesis(JSON.parse(readFileSync(join(home, "genesis.json"), "utf8")));
+  return new WorkflowClient({ apis: [api], trusted, key: signer, ...options });
+}
+
+function send(client: WorkflowClient, operation: Op) {
+  return client.submit("test", randomBytes(8), () => operation);
+}
+
+/** The design file's records, and everything that each custodian knows about it. */
+async function custodyOfDesign() {
+  const client = await clientOf("cy");
+  const record = await client.require(files, file);
+  const custody = must(await client.get(fileCustody, file), "custody");
+  const binding = { chainId: client.chainId, registrant: record.registrant, digest: record.digest };
+  const custodians = await Promise.all(
+    VALIDATORS.map(async (at) => {
+      const key = await currentEncryptionKey(join(home, `node-${at}`, "config", "validator_key.encryption.txt"));
+      const share = must(custody.shares.find((it) => equalBytes(it.key, key.publicKey)), "a share per node");
+      return { key, share, plain: must(await decryptShare(key, binding, share), "a valid share") };
+    }),
+  );
+  const version = toId("vers", must(record.attachedTo, "a version").id);
+  return { record, custody, binding, custodians, version };
+}
+
+beforeAll(async () => {
+  devnet = await startDevnet(home, "--access", "members", "--validators", `${VALIDATORS.length}`);
+  writeFileSync(pathOf("impeller.stl"), DESIGN);
+  const terms = ["--title", TITLE, "--price", "2.50", "--policy", "licensed"];
+  await cli("ada", "design", "publish", pathOf("impeller.stl"), ...terms);
+  await cli("ada", "file", "fee", TITLE, "5.00");
+  file = await resolveFile(await clientOf("ada"), { text: TITLE });
+});
+
+afterAll(async () => {
+  await devnet.stop();
+  await user.stop();
+});
+
+test("N-198 F-7 a maker who declines the fee signs nothing and gets no file", async () => {
+  const env = { TOUCHMARK_HOME: home, TOUCHMARK_NODE: devnet.url };
+  const words = ["file", "get", TITLE, "--out", pathOf("declined.stl"), "--as", "mia"];
+  const { code, err } = await user.runIn({ env, typed: ["n"] }, ...words);
+  expect(err).toMatch(/You pay ada \(access fee\) +5\.00 EUR/);
+  expect([code === 0, existsSync(pathOf("declined.stl"))]).toEqual([false, false]);
+  const mia = await clientOf("mia");
+  expect((await mia.api.list(licences, { of: idToText("acct", await mia.me()) })).items).toEqual([]);
+});
+
+test("F-5 N-190 a maker decrypts the licensed file without the designer's key, and so does the age tool", async () => {
+  const designerKey = join(home, "keys", "ada.json");
+  renameSync(designerKey, pathOf("ada.json"));
+  onTestFinished(() => renameSync(pathOf("ada.json"), designerKey));
+  await expectToRead("mia", "--save-ciphertext", pathOf("stored.age"), "--save-key", pathOf("key.txt"));
+  const decrypted = execFileSync("age", ["--decrypt", "--identity", pathOf("key.txt"), pathOf("stored.age")]);
+  expect(decrypted.toString()).toBe(DESIGN);
+});
+
+test("F-6 an unrelated participant can neither request the key nor use another's request", async () => {
+  const refused = await tryCli("cy", "file", "get", TITLE, "--out", pathOf("stolen.stl"));
+  expect(refused.err).toContain("cy may not read");
+  const [cy, ada] = [await clientOf("cy"), await clientOf("ada")];
+  const { id, record } = must((await ada.api.list(fileRequests, { of: idToText("file", file) })).items[0], "request");
+  const recipient = newEncryptionKeyPair().publicKey;
+  for (const reason of [{ kind: "owner" }, { kind: "grant" }, record.reason] as const)
+    await expect(send(cy, op("file.request", { file, reason, recipient, fee: record.fee }))).rejects.toMatchObject({
+      outcome: { code: "NOT_ENTITLED" },
+    });
+  const { custodian } = must((await custodyOfDesign()).custody.shares[0], "a share");
+  await expect(cy.api.shares(id, custodian)).rejects.toMatchObject({ status: 404 });
+});
+
+test("F-6 an expired licence does not open the file", async () => {
+  const [ada, ivo] = [await clientOf("ada"), await clientOf("ivo")];
+  const { version, record } = await custodyOfDesign();
+  const terms = { grantee: await ivo.me(), machine: undefined, order: undefined, quota: 1, scrap: 0, tests: 0 };
+  // The grant is refused if it takes longer than its term to execute, so a slow host gets longer terms.
+  let licence: Id<"licn"> | undefined;
+  for (let seconds = 1n; licence === undefined; seconds *= 2n) {
+    const until = ada.after(Duration.of(seconds * SECOND));
+    const grant = send(ada, op("licence.grant", { ...terms, subject: { kind: "version", id: version }, until }));
+    const receipt = await (seconds < 60n ? grant.catch(() => undefined) : grant);
+    licence = receipt?.id("licn", "licence.granted", "licence");
+  }
+  const { until } = await ada.require(licences, licence);
+  await ada.sleep(Number((until - ada.now()) / 1_000_000n) + 100);
+  const request = { file, recipient: newEncryptionKeyPair().publicKey, fee: record.fee };
+  const reason = { kind: "licence", licence, certificate: undefined } as const;
+  await expect(send(ivo, op("file.request", { ...request, reason }))).rejects.toMatchObject({
+    outcome: { code: "NOT_ENTITLED" },
+  });
+});
+
+test("F-4 N-192 k - 1 custodians cannot decrypt the stored file, and k can", async () => {
+  const { custody, custodians } = await custodyOfDesign();
+  const ciphertext = readFileSync(pathOf("stored.age"));
+  expect(custody.threshold).toBe(2);
+  for (const { key, plain } of custodians) {
+    const guess = { ...key, secret: plain.subarray(0, 32) };
+    expect([await decryptBytes(ciphertext, key), await decryptBytes(ciphertext, guess)]).toEqual([undefined, undefined]);
+  }
+  const key = must(await combineShares(custodians.slice(2).map((it) => it.plain)), "the file key");
+  expect(new TextDecoder().decode(await decryptBytes(ciphertext, key))).toBe(DESIGN);
+});
+
+test("F-4 N-196 a maker decrypts although one custodian returns a wrong share, and is told which", async () => {
+  const { binding, custodians } = await custodyOfDesign();
+  const { key, share } = must(custodians[2], "custodian");
+  const lied = Promise.withResolvers<void>();
+  const warnings: string[] = [];
+  // Responds with that custodian's real key, before the honest ones.
+  const lyingFetch: Fetch = async (url, init) => {
+    if (!url.includes("/shares/")) return await fetch(url, init);
+    if (!url.endsWith(idToText("acct", share.custodian))) return await lied.promise.then(() => fetch(url, init));
+    const request = await (await fetch(url.replace(/\/shares\/.*/, ""), init)).json();
+    const recipient = Buffer.from((request as { record: { recipient: string } }).record.recipient, "hex");
+    const wrong = must(await respondWith(key, { binding, share, recipient }, randomBytes(33)), "response");
+    lied.resolve();
+    return Response.json(toJson(sharesResponse, { items: [wrong] }));
+  };
+  const mia = await clientOf("mia", { fetch: lyingFetch, onWarning: (it) => warnings.push(it) });
+  const save = async (bytes: AsyncIterable<Uint8Array>) => writeFileSync(pathOf("lie.stl"), await readAllBytes(bytes));
+  await fetchFile(mia, { file, save });
+  expect(readFileSync(pathOf("lie.stl"), "utf8")).toBe(DESIGN);
+  expect(warnings).toEqual(["custodian operator-2 sent a wrong share"]);
+});
+
+test("F-4 N-193 a record that copies another file's encrypted shares gets none of them released", async () => {
+  const { record, custody, binding } = await custodyOfDesign();
+  const { size, mediaType, digest } = record;
+  const thief = await clientOf("cy");
+  const encryption = { plainDigest: must(record.plainDigest, "digest"), threshold: 2, shares: custody.shares };
+  const registered = await send(thief, op("file.register", { size, mediaType, digest, encryption }));
+  const copy = registered.id("file", "file.registered", "file");
+  const recipient = newEncryptionKeyPair();
+  const fields = { file: copy, reason: { kind: "owner" }, recipient: recipient.publicKey, fee: undefined } as const;
+  const request = (await send(thief, op("file.request", fields))).id("freq", "file.requested", "request");
+  for (const share of custody.shares) {
+    const release = { binding: { ...binding, registrant: await thief.me() }, share, recipient: recipient.publicKey };
+    const outcome = async () => receiveShare(recipient, release, (await thief.api.shares(request, share.custodian)).items);
+    await expect.poll(outcome, { timeout: 60_000 }).toEqual({ kind: "declined" });
+  }
+});
+
+test("F-6 a file that is restricted to machines opens only with the key in the machine's certificate", async () => {
+  await cli("ada", "file", "restrict", TITLE, "--machines", "DEV-1");
+  const get = () => tryCli("mia", "file", "get", TITLE, "--out", pathOf("restricted.stl"));
+  expect((await get()).err).toContain("restricted to machines that are certified to DEV-1");
+  const certifier = await clientOf("certifier");
+  const printer = await certifier.get(keys, await (await clientOf("mia-printer")).publicKey());
+  const machineKey = await currentEncryptionKey(pathOf("printer.txt"));
+  await send(
+    certifier,
+    op("certificate.issue", {
+      subject: { kind: "machine", id: toId("mach", must(printer, "the printer").id) },
+      standard: must((await certifier.api.list(standards)).items[0], "DEV-1").id,
+      verdict: "PASS",
+      values: [],
+      digest: (await custodyOfDesign()).record.digest,
+      until: undefined,
+      encryptionKey: machineKey.publicKey,
+    }),
+  );
+  expect((await get()).err).toContain("Run this on the certified machine");
+  renameSync(pathOf("printer.txt"), join(home, "keys", "mia-printer.encryption.txt"));
+  await expectToRead("mia", "--machine", "mia-printer");
+  await cli("ada", "file", "restrict", TITLE, "--none");
+});
+
+test("N-199 F-8 the buyer of a design rekeys its file, and a licence holder still reads it", async () => {
+  const [ada, ben] = [await clientOf("ada"), await clientOf("ben")];
+  const before = await custodyOfDesign();
+  const { design } = await ada.require(designVersions, before.version);
+  const until = ada.after(Duration.of(600n * SECOND));
+  await send(ada, op("design.offer", { design, to: await ben.me(), price: undefined, until }));
+  const { current } = await ben.require(designs, design);
+  await send(ben, op("design.accept", { design, head: before.version, current, price: undefined }));
+  expect((await tryCli("ada", "file", "rekey", TITLE)).err).toContain("belongs to ben");
+  await cli("ben", "file", "rekey", TITLE);
+  expect((await custodyOfDesign()).custody.shares).not.toEqual(before.custody.shares);
+  expect((await expectToRead("mia")).err).toBe("");
+});
+
+test("N-197 an interrupted upload resumes with the same record, and a grantee reads it until it is revoked", async () => {
+  const source = bytesSource(Buffer.concat([randomBytes(1_200_000), Buffer.from(SECRET_MARK)]));
+  const durable = { store: memoryStore(), spool: directorySpool(pathOf("spool")) };
+  const stop = new AbortController();
+  const interruptingFetch: Fetch = (url, init) => {
+    if (/offset=[1-9]/.test(url)) stop.abort();
+    return fetch(url, init);
+  };
+  const interrupted = await clientOf("sue", { ...durable, fetch: interruptingFetch, signal: stop.signal });
+  const input = { source, name: "report.pdf", readers: [await (await clientOf("ivo")).me()] };
+  await expect(storeFile(interrupted, input)).rejects.toMatchObject({ code: "ABORTED" });
+  const sue = await clientOf("sue", durable);
+  const id = idToText("file", (await storeFile(sue, input)).id);
+  const own = await sue.api.list(files, { of: idToText("acct", await sue.me()) });
+  expect(own.items.filter((it) => it.record.size > source.size).map((it) => idToText("file", it.id))).toEqual([id]);
+  expect(readdirSync(pathOf("spool"))).toEqual([]);
+  await cli("ivo", "file", "get", id, "--out", pathOf("report.pdf"));
+  expect(readFileSync(pathOf("report.pdf")).equals(await readAllBytes(source.stream(0)))).toBe(true);
+  await cli("sue", "file", "revoke", id, "ivo");
+  expect((await tryCli("ivo", "file", "get", id, "--out", pathOf("report.pdf"))).code).not.toBe(0);
+  await cli("sue", "file", "remove", id);
+});
+
+test("F-4 no node's disk holds the plaintext or the file key, but each holds the ciphertext", async () => {
+  const [key] = await readEncryptionKeys(pathOf("key.txt"));
+  const secret = Buffer.from(must(key, "the file key").secret);
+  const ciphertext = readFileSync(pathOf("stored.age"));
+  const contentsOf = (directory: string) =>
+    readdirSync(directory, { recursive: true, withFileTypes: true })
+      .filter((it) => it.isFile())
+      .map((it) => join(it.parentPath, it.name))
+      .flatMap((it) => (existsSync(it) ? [readFileSync(it)] : []));
+  for (const at of VALIDATORS) {
+    const holds = (needle: Buffer | string) => contentsOf(join(home, `node-${at}`)).some((it) => it.includes(needle));
+    await expect.poll(() => holds(ciphertext), { timeout: 60_000 }).toBe(true);
+    expect([SECRET_MARK, secret, secret.toString("hex")].map(holds)).toEqual([false, false, false]);
+  }
+});
+
+test("F-5 N-195 a maker decrypts while one validator is down", async () => {
+  const pid = devnet.pidOf(3);
+  // The devnet stops if a node exits. A frozen node is also the harder case, because its connections stay open.
+  process.kill(pid, "SIGSTOP");
+  onTestFinished(() => void process.kill(pid, "SIGCONT"));
+  await expectToRead("mia");
+});
+
+test("F-7 N-198 a file with a wrong key leaves no output, and the arbiter's ruling refunds the fee", async () => {
+  const { binding, custody } = await custodyOfDesign();
+  const split = await splitKey(newEncryptionKeyPair(), binding, { keys: custody.shares.map((it) => it.key), threshold: 2 });
+  const shares = custody.shares.map((it, at) => ({ ...it, ...split[at] }));
+  await send(await clientOf("ben"), op("file.rekey", { file, threshold: 2, shares }));
+  const free = async () => {
+    const max = await clientOf("max");
+    return must(await max.get(balances, { account: await max.me(), currency: "EUR" }), "balance").free;
+  };
+  const before = await free();
+  const failed = await tryCli("max", "file", "get", TITLE, "--out", pathOf("broken.stl"));
+  expect(failed.err).toMatch(/does not decrypt[\s\S]*touchmark file challenge/);
+  expect(readdirSync(user.directory).filter((it) => it.startsWith("broken"))).toEqual([]);
+  expect(await free()).toBe(before - FEE);
+  const challenged = await cli("max", "file", "challenge", TITLE, "--reason", "It does not decrypt", "--json");
+  const { request, arbiter, statement } = JSON.parse(challenged.out) as Record<string, string>;
+  const isFirst = idToText("acct", await (await clientOf("arbiter")).me()) === arbiter;
+  const name = isFirst ? "arbiter" : "backup";
+  expect((await cli(name, "file", "log", TITLE)).out).toContain(statement?.slice(0, 13));
+  const ruled = await cli(name, "file", "rule", `${request}`, "--uphold", "--reason", "Confirmed");
+  expect(ruled.err).toContain("Fetching the file failed");
+  expect(await free()).toBe(before);
+});
