@@ -1,5 +1,5 @@
 /** Encrypted files on four validators in members mode. The tests share one design, and run in order. */
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -27,7 +27,12 @@ import {
   WorkflowClient,
   type WorkflowOptions,
 } from "@touchmark/client";
-import { currentEncryptionKey, directorySpool, readEncryptionKeys, readKeyFile } from "@touchmark/client/native";
+import {
+  currentEncryptionKey,
+  directorySpool,
+  readEncryptionKeys,
+  readKeyFile,
+} from "@touchmark/client/native";
 import { Duration, equalBytes, type Id, idToText, must, SECOND, toId, toJson } from "@touchmark/core";
 import {
   balances,
@@ -51,7 +56,14 @@ const SECRET_MARK = randomBytes(16).toString("hex");
 const facet = (corners: readonly string[]) =>
   `facet normal 0 0 0\nouter loop\n${corners.map((it) => `vertex ${it}\n`).join("")}endloop\nendfacet\n`;
 const [O, X, Y, Z] = ["0 0 0", "9 0 0", "0 9 0", "0 0 9"] as const;
-const FACETS = [[O, Y, X], [O, X, Z], [O, Z, Y], [X, Y, Z]].map(facet).join("");
+const FACETS = [
+  [O, Y, X],
+  [O, X, Z],
+  [O, Z, Y],
+  [X, Y, Z],
+]
+  .map(facet)
+  .join("");
 const DESIGN = `solid ${SECRET_MARK}\n${FACETS}endsolid ${SECRET_MARK}\n`;
 
 const user = new TestUser();
@@ -89,6 +101,13 @@ function send(client: WorkflowClient, operation: Op) {
   return client.submit("test", randomBytes(8), () => operation);
 }
 
+function pidOfNode(at: number): number {
+  const { stdout } = spawnSync("pgrep", ["-f", `start --home ${join(home, `node-${at}`)}$`], {
+    encoding: "utf8",
+  });
+  return Number(must(/^\d+$/.exec(stdout.trim())?.[0], "one process"));
+}
+
 /** The design file's records, and everything that each custodian knows about it. */
 async function custodyOfDesign() {
   const client = await clientOf("cy");
@@ -97,8 +116,13 @@ async function custodyOfDesign() {
   const binding = { chainId: client.chainId, registrant: record.registrant, digest: record.digest };
   const custodians = await Promise.all(
     VALIDATORS.map(async (at) => {
-      const key = await currentEncryptionKey(join(home, `node-${at}`, "config", "validator_key.encryption.txt"));
-      const share = must(custody.shares.find((it) => equalBytes(it.key, key.publicKey)), "a share per node");
+      const key = await currentEncryptionKey(
+        join(home, `node-${at}`, "config", "validator_key.encryption.txt"),
+      );
+      const share = must(
+        custody.shares.find((it) => equalBytes(it.key, key.publicKey)),
+        "a share per node",
+      );
       return { key, share, plain: must(await decryptShare(key, binding, share), "a valid share") };
     }),
   );
@@ -143,10 +167,15 @@ test("F-6 an unrelated participant can neither request the key nor use another's
   const refused = await tryCli("cy", "file", "get", TITLE, "--out", pathOf("stolen.stl"));
   expect(refused.err).toContain("cy may not read");
   const [cy, ada] = [await clientOf("cy"), await clientOf("ada")];
-  const { id, record } = must((await ada.api.list(fileRequests, { of: idToText("file", file) })).items[0], "request");
+  const { id, record } = must(
+    (await ada.api.list(fileRequests, { of: idToText("file", file) })).items[0],
+    "request",
+  );
   const recipient = newEncryptionKeyPair().publicKey;
   for (const reason of [{ kind: "owner" }, { kind: "grant" }, record.reason] as const)
-    await expect(send(cy, op("file.request", { file, reason, recipient, fee: record.fee }))).rejects.toMatchObject({
+    await expect(
+      send(cy, op("file.request", { file, reason, recipient, fee: record.fee })),
+    ).rejects.toMatchObject({
       outcome: { code: "NOT_ENTITLED" },
     });
   const { custodian } = must((await custodyOfDesign()).custody.shares[0], "a share");
@@ -156,12 +185,22 @@ test("F-6 an unrelated participant can neither request the key nor use another's
 test("F-6 an expired licence does not open the file", async () => {
   const [ada, ivo] = [await clientOf("ada"), await clientOf("ivo")];
   const { version, record } = await custodyOfDesign();
-  const terms = { grantee: await ivo.me(), machine: undefined, order: undefined, quota: 1, scrap: 0, tests: 0 };
+  const terms = {
+    grantee: await ivo.me(),
+    machine: undefined,
+    order: undefined,
+    quota: 1,
+    scrap: 0,
+    tests: 0,
+  };
   // The grant is refused if it takes longer than its term to execute, so a slow host gets longer terms.
   let licence: Id<"licn"> | undefined;
   for (let seconds = 1n; licence === undefined; seconds *= 2n) {
     const until = ada.after(Duration.of(seconds * SECOND));
-    const grant = send(ada, op("licence.grant", { ...terms, subject: { kind: "version", id: version }, until }));
+    const grant = send(
+      ada,
+      op("licence.grant", { ...terms, subject: { kind: "version", id: version }, until }),
+    );
     const receipt = await (seconds < 60n ? grant.catch(() => undefined) : grant);
     licence = receipt?.id("licn", "licence.granted", "licence");
   }
@@ -180,7 +219,10 @@ test("F-4 N-192 k - 1 custodians cannot decrypt the stored file, and k can", asy
   expect(custody.threshold).toBe(2);
   for (const { key, plain } of custodians) {
     const guess = { ...key, secret: plain.subarray(0, 32) };
-    expect([await decryptBytes(ciphertext, key), await decryptBytes(ciphertext, guess)]).toEqual([undefined, undefined]);
+    expect([await decryptBytes(ciphertext, key), await decryptBytes(ciphertext, guess)]).toEqual([
+      undefined,
+      undefined,
+    ]);
   }
   const key = must(await combineShares(custodians.slice(2).map((it) => it.plain)), "the file key");
   expect(new TextDecoder().decode(await decryptBytes(ciphertext, key))).toBe(DESIGN);
@@ -194,7 +236,8 @@ test("F-4 N-196 a maker decrypts although one custodian returns a wrong share, a
   // Responds with that custodian's real key, before the honest ones.
   const lyingFetch: Fetch = async (url, init) => {
     if (!url.includes("/shares/")) return await fetch(url, init);
-    if (!url.endsWith(idToText("acct", share.custodian))) return await lied.promise.then(() => fetch(url, init));
+    if (!url.endsWith(idToText("acct", share.custodian)))
+      return await lied.promise.then(() => fetch(url, init));
     const request = await (await fetch(url.replace(/\/shares\/.*/, ""), init)).json();
     const recipient = Buffer.from((request as { record: { recipient: string } }).record.recipient, "hex");
     const wrong = must(await respondWith(key, { binding, share, recipient }, randomBytes(33)), "response");
@@ -202,7 +245,8 @@ test("F-4 N-196 a maker decrypts although one custodian returns a wrong share, a
     return Response.json(toJson(sharesResponse, { items: [wrong] }));
   };
   const mia = await clientOf("mia", { fetch: lyingFetch, onWarning: (it) => warnings.push(it) });
-  const save = async (bytes: AsyncIterable<Uint8Array>) => writeFileSync(pathOf("lie.stl"), await readAllBytes(bytes));
+  const save = async (bytes: AsyncIterable<Uint8Array>) =>
+    writeFileSync(pathOf("lie.stl"), await readAllBytes(bytes));
   await fetchFile(mia, { file, save });
   expect(readFileSync(pathOf("lie.stl"), "utf8")).toBe(DESIGN);
   expect(warnings).toEqual(["custodian operator-2 sent a wrong share"]);
@@ -212,15 +256,29 @@ test("F-4 N-193 a record that copies another file's encrypted shares gets none o
   const { record, custody, binding } = await custodyOfDesign();
   const { size, mediaType, digest } = record;
   const thief = await clientOf("cy");
-  const encryption = { plainDigest: must(record.plainDigest, "digest"), threshold: 2, shares: custody.shares };
+  const encryption = {
+    plainDigest: must(record.plainDigest, "digest"),
+    threshold: 2,
+    shares: custody.shares,
+  };
   const registered = await send(thief, op("file.register", { size, mediaType, digest, encryption }));
   const copy = registered.id("file", "file.registered", "file");
   const recipient = newEncryptionKeyPair();
-  const fields = { file: copy, reason: { kind: "owner" }, recipient: recipient.publicKey, fee: undefined } as const;
+  const fields = {
+    file: copy,
+    reason: { kind: "owner" },
+    recipient: recipient.publicKey,
+    fee: undefined,
+  } as const;
   const request = (await send(thief, op("file.request", fields))).id("freq", "file.requested", "request");
   for (const share of custody.shares) {
-    const release = { binding: { ...binding, registrant: await thief.me() }, share, recipient: recipient.publicKey };
-    const outcome = async () => receiveShare(recipient, release, (await thief.api.shares(request, share.custodian)).items);
+    const release = {
+      binding: { ...binding, registrant: await thief.me() },
+      share,
+      recipient: recipient.publicKey,
+    };
+    const outcome = async () =>
+      receiveShare(recipient, release, (await thief.api.shares(request, share.custodian)).items);
     await expect.poll(outcome, { timeout: 60_000 }).toEqual({ kind: "declined" });
   }
 });
@@ -278,7 +336,9 @@ test("N-197 an interrupted upload resumes with the same record, and a grantee re
   const sue = await clientOf("sue", durable);
   const id = idToText("file", (await storeFile(sue, input)).id);
   const own = await sue.api.list(files, { of: idToText("acct", await sue.me()) });
-  expect(own.items.filter((it) => it.record.size > source.size).map((it) => idToText("file", it.id))).toEqual([id]);
+  expect(own.items.filter((it) => it.record.size > source.size).map((it) => idToText("file", it.id))).toEqual(
+    [id],
+  );
   expect(readdirSync(pathOf("spool"))).toEqual([]);
   await cli("ivo", "file", "get", id, "--out", pathOf("report.pdf"));
   expect(readFileSync(pathOf("report.pdf")).equals(await readAllBytes(source.stream(0)))).toBe(true);
@@ -297,14 +357,15 @@ test("F-4 no node's disk holds the plaintext or the file key, but each holds the
       .map((it) => join(it.parentPath, it.name))
       .flatMap((it) => (existsSync(it) ? [readFileSync(it)] : []));
   for (const at of VALIDATORS) {
-    const holds = (needle: Buffer | string) => contentsOf(join(home, `node-${at}`)).some((it) => it.includes(needle));
+    const holds = (needle: Buffer | string) =>
+      contentsOf(join(home, `node-${at}`)).some((it) => it.includes(needle));
     await expect.poll(() => holds(ciphertext), { timeout: 60_000 }).toBe(true);
     expect([SECRET_MARK, secret, secret.toString("hex")].map(holds)).toEqual([false, false, false]);
   }
 });
 
 test("F-5 N-195 a maker decrypts while one validator is down", async () => {
-  const pid = devnet.pidOf(3);
+  const pid = pidOfNode(3);
   // The devnet stops if a node exits. A frozen node is also the harder case, because its connections stay open.
   process.kill(pid, "SIGSTOP");
   onTestFinished(() => void process.kill(pid, "SIGCONT"));
@@ -313,7 +374,10 @@ test("F-5 N-195 a maker decrypts while one validator is down", async () => {
 
 test("F-7 N-198 a file with a wrong key leaves no output, and the arbiter's ruling refunds the fee", async () => {
   const { binding, custody } = await custodyOfDesign();
-  const split = await splitKey(newEncryptionKeyPair(), binding, { keys: custody.shares.map((it) => it.key), threshold: 2 });
+  const split = await splitKey(newEncryptionKeyPair(), binding, {
+    keys: custody.shares.map((it) => it.key),
+    threshold: 2,
+  });
   const shares = custody.shares.map((it, at) => ({ ...it, ...split[at] }));
   await send(await clientOf("ben"), op("file.rekey", { file, threshold: 2, shares }));
   const free = async () => {
@@ -325,7 +389,15 @@ test("F-7 N-198 a file with a wrong key leaves no output, and the arbiter's ruli
   expect(failed.err).toMatch(/does not decrypt[\s\S]*touchmark file challenge/);
   expect(readdirSync(user.directory).filter((it) => it.startsWith("broken"))).toEqual([]);
   expect(await free()).toBe(before - FEE);
-  const challenged = await cli("max", "file", "challenge", TITLE, "--reason", "It does not decrypt", "--json");
+  const challenged = await cli(
+    "max",
+    "file",
+    "challenge",
+    TITLE,
+    "--reason",
+    "It does not decrypt",
+    "--json",
+  );
   const { request, arbiter, statement } = JSON.parse(challenged.out) as Record<string, string>;
   const isFirst = idToText("acct", await (await clientOf("arbiter")).me()) === arbiter;
   const name = isFirst ? "arbiter" : "backup";

@@ -1,5 +1,5 @@
 /** Finds the file that a person means by an id, a design's title, a kit or an order. */
-import type { Id, IdKind } from "@touchmark/core";
+import { equalBytes, type Id, type IdKind } from "@touchmark/core";
 import {
   attachments,
   designVersions,
@@ -12,6 +12,7 @@ import {
 import { InputError } from "../errors.ts";
 import { extensionOf } from "../file-text.ts";
 import type { WorkflowClient } from "./client.ts";
+import { readMetadata } from "./design-metadata.ts";
 import { isUsableLicence } from "./file-access.ts";
 import { shortId } from "./ids.ts";
 import { candidates, resolve } from "./names.ts";
@@ -73,5 +74,12 @@ async function licensedVersion(client: WorkflowClient, title: string, licensee: 
 /** A name under which to save a file in the current directory. */
 export async function defaultFileName(client: WorkflowClient, id: Id<"file">): Promise<string> {
   const record = await client.require(files, id);
+  const { attachedTo } = record;
+  const attached = attachedTo && (await client.get(attachments, attachedTo));
+  const isDesignFile = attached?.some((it) => it.role === "content" && equalBytes(it.file, id)) === true;
+  const metadata =
+    isDesignFile && attachedTo?.kind === "version" ? await readMetadata(client, attachedTo.id) : undefined;
+  // A designer must not be able to plant a hidden file such as `.npmrc`.
+  if (metadata !== undefined && !/^[.-]/.test(metadata.file.name)) return metadata.file.name;
   return `${shortId("file", id)}.${extensionOf(record.mediaType)}`;
 }

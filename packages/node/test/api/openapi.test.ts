@@ -170,6 +170,11 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
       status: 403,
       body: Uint8Array.of(1),
     },
+    get(
+      "/v1/requests/{id}/shares/{custodian}",
+      `/v1/requests/${idToText("freq", toId("freq", new Uint8Array(20)))}/shares/${ada}`,
+      404,
+    ),
     get("/v1/auth/challenge", "/v1/auth/challenge"),
     { route: "POST /v1/auth/token", path: "/v1/auth/token", status: 400, body: Uint8Array.of(1) },
     get("/v1/status", "/v1/status"),

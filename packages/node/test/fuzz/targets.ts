@@ -1,3 +1,4 @@
+import { shareResponse } from "@touchmark/client";
 import {
   Committee,
   chunk,
@@ -41,6 +42,7 @@ import { ROUTES } from "../../src/api/routes/table.ts";
 import { parseTracking } from "../../src/clock/clock-monitor.ts";
 import { isCostlyToVerify, isSendersFault } from "../../src/consensus/loop.ts";
 import { fileRequest } from "../../src/files/file-protocol.ts";
+import { shareRequest } from "../../src/custody/share-relay.ts";
 import { addressRecords } from "../../src/membership/address-book.ts";
 import { laneNumber } from "../../src/membership/signing-check.ts";
 import { submitResponse } from "../../src/mempool/forwarder.ts";
@@ -251,6 +253,8 @@ export const TARGETS: readonly Target[] = [
   codec("lane-response", laneNumber),
   codec("file-request", fileRequest),
   codec("submit-response", submitResponse),
+  codec("share-request", shareRequest),
+  codec("share-response", shareResponse),
   signed,
   packed,
   targets,
