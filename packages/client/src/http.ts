@@ -411,7 +411,8 @@ export class Api {
     return this.json(sharesResponse, { path, signal });
   }
 
-  private async json<T>(schema: Schema<T>, request: Request): Promise<T> {
+  /** Sends a request and validates the JSON response. Routes that few pages need are functions built on this. */
+  async json<T>(schema: Schema<T>, request: Request): Promise<T> {
     const parsed = await this.readJson(await this.send(request, JSON_TYPE), RESPONSE_BYTES_MAX);
     const result = fromJson(schema, parsed);
     if (isRejection(result)) throw this.malformed(`${request.path}: ${result}`);

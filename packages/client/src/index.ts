@@ -67,6 +67,7 @@ export {
   type LedgerSecret,
   type ListedEntity,
   ledgerSecretToText,
+  lots,
   MANIFESTS,
   OPS_MAX,
   type Op,
@@ -81,6 +82,7 @@ export {
   publicUnits,
   ROLES,
   type Role,
+  rfqs,
   sessions,
   standards,
   storageUsage,
@@ -138,6 +140,7 @@ export * from "./money.ts";
 export * from "./operation-text.ts";
 export { ProofBuilder } from "./proof-builder.ts";
 export * from "./seals.ts";
+export * from "./search.ts";
 export * from "./search-schemas.ts";
 export * from "./sign-in.ts";
 export { SseError, SseParser } from "./sse.ts";

@@ -94,7 +94,8 @@ export {
   finalDeadline,
   priceCoversDues,
 } from "./modules/orders/terms.ts";
-export { NO_REPUTATION } from "./modules/reputation/counters.ts";
+export { NO_REPUTATION, reputationOf } from "./modules/reputation/counters.ts";
+export * from "./modules/rfqs/eligibility.ts";
 export { bidCommitment } from "./modules/rfqs/module.ts";
 export {
   type ChipReading,

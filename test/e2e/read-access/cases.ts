@@ -11,7 +11,7 @@ import {
   publicUnits,
   storeKey,
 } from "@touchmark/state";
-import { DESIGN_PRICE, idOf, PAYMENT, type World } from "./world.ts";
+import { DESIGN_PRICE, idOf, OPERATOR, PAYMENT, type World } from "./world.ts";
 
 /** The HTTP status, or `without` for a 200 whose body lacks the case's `evidence`. */
 type Cell = number | "without";
@@ -124,6 +124,14 @@ async function entityCases(world: World): Promise<readonly (readonly [string, Ca
   ];
 }
 
+/** A lot that the unit was made from. */
+async function lotOf(world: World, unit: string): Promise<string> {
+  const read = async <T>(path: string) => ((await world.get(OPERATOR, path)).json as { record: T }).record;
+  const { job } = await read<{ job: string }>(`/v1/units/${unit}`);
+  const { lots } = await read<{ lots: readonly { lot: string }[] }>(`/v1/jobs/${job}`);
+  return must(lots[0], "a lot").lot;
+}
+
 export function balanceKeyOf(account: string): Uint8Array {
   return storeKey(balances, { account: idOf("acct", account), currency: "EUR" });
 }
@@ -194,6 +202,21 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
           const kind = /^([a-z]+)1/.exec(it)?.[1];
           return kind === undefined ? [] : [`/v1/names?kind=${kind}&q=${it.slice(0, kind.length + 2)}`];
         }),
+      }),
+    ],
+    ["GET /v1/search/designs", caseOf(ANYONE, "/v1/search/designs", { evidence: must(design, "a design") })],
+    ["GET /v1/search/makers", caseOf(MEMBERS, "/v1/search/makers", { evidence: world.account("mia") })],
+    [
+      "GET /v1/rfqs/{id}/makers",
+      caseOf(PARTY_RECORD, `/v1/rfqs/${firstOf(world, "rfqs")}/makers?include=all`, {
+        evidence: world.account("mia"),
+      }),
+    ],
+    [
+      "GET /v1/lots/{id}/trace",
+      caseOf(PARTY_LIST, `/v1/lots/${await lotOf(world, must(unit, "a unit"))}/trace`, {
+        evidence: must(unit, "a unit"),
+        more: idsOf(world, "lots").flatMap((it) => [`/v1/lots/${it}/trace`, `/v1/units?of=${it}`]),
       }),
     ],
     ["GET /v1/events", caseOf(FILTERED, "/v1/events?from=0.0", payment)],

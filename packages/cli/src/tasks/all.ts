@@ -8,6 +8,7 @@ import { addFileShowTasks } from "./file-show.ts";
 import { addParticipantTasks } from "./participant.ts";
 import { addParticipantKeyTasks } from "./participant-keys.ts";
 import { addProposalTasks } from "./proposal.ts";
+import { addSearchTasks } from "./search.ts";
 import { addSessionTasks } from "./session.ts";
 
 /** Each function adds task commands to the program, or to one of its nouns. */
@@ -26,6 +27,7 @@ const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
   addCredentialTasks,
   addProposalTasks,
   // Search and inbox
+  addSearchTasks,
 ];
 
 export function addTaskCommands(program: Command, sessionOf: SessionOf): void {

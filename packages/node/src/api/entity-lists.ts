@@ -11,14 +11,17 @@ import {
   ID_BYTES,
   type Id,
   type IdKind,
+  idFromText,
   isRejection,
   toId,
 } from "@touchmark/core";
-import { ENTITIES, isLinked, type LinkedEntity } from "@touchmark/state";
+import { ENTITIES, isLinked, type Keyspace, type LinkedEntity, units } from "@touchmark/state";
 import { idsIn } from "../execution/block-records.ts";
 import type { ChainReader } from "../execution/chain-reader.ts";
 import { LINK_AUDIENCES, type LinkAudience } from "../execution/tables.ts";
+import type { Sql } from "../indexer/database.ts";
 import { Problem } from "./problems.ts";
+import { unitsOfLot } from "./search/lot-trace.ts";
 import { type EntryPage, entryPage, type PageQuery } from "./state-queries.ts";
 import type { Viewer } from "./viewer.ts";
 
@@ -108,6 +111,24 @@ export async function entityPage(
   return { items, next: found.length > limit && last ? cursorOf(entity, last.id) : page.next };
 }
 
+/** N-209: no event names both a lot and a unit, so the index provides these units. */
+export async function lotUnitsPage(
+  sql: Sql,
+  { view }: ChainReader,
+  viewer: Viewer,
+  { of = "", status, after, limit }: EntityQuery,
+): Promise<EntityPage> {
+  const lot = idFromText("lot", of);
+  if (isRejection(lot)) throw new Problem("PARAMETER_INVALID", "`of` must be a valid id.");
+  const range = { after: after === undefined ? undefined : idFromCursor(units, after), limit };
+  const { items, last } = await unitsOfLot(sql, lot, range, (id) => {
+    const record = view.get(units, id);
+    const isListed = record !== undefined && (status ?? record.status) === record.status;
+    return isListed && viewer.canSeeEntry(units, id, record) ? { id, record } : undefined;
+  });
+  return { items, next: last && bytesToHex(encode(units.key, last)) };
+}
+
 /**
  * The usual cursor is the last id examined, which may belong to a hidden record. This ends the page earlier,
  * at the shortest prefix that lies between its first and last ids, padded with zeros.
@@ -144,7 +165,7 @@ async function linkedPage(
   return { items, next: found.length > limit && last ? cursorOf(entity, last.id) : undefined };
 }
 
-function idFromCursor(entity: LinkedEntity, after: string): EntityId {
+function idFromCursor<K extends EntityId>(entity: Pick<Keyspace<K, unknown>, "key">, after: string): K {
   const bytes = hexToBytes(after);
   const id = bytes && decode(entity.key, bytes);
   if (id === undefined || isRejection(id))

@@ -1,9 +1,10 @@
 /** The SQL database behind the index. Statements use `?` for parameters and run on SQLite and PostgreSQL. */
 
 export type Dialect = "sqlite" | "postgres";
-/** Undefined stands for NULL. */
+/** Numbers must be integers. Undefined stands for NULL. */
 export type SqlValue = string | number | undefined;
 export type Row = Readonly<Record<string, unknown>>;
+export type Condition = readonly [sql: string, ...parameters: SqlValue[]];
 
 export interface Sql {
   readonly dialect: Dialect;
@@ -22,13 +23,19 @@ export interface Database {
 const ROWS_PER_STATEMENT = 500;
 
 /** Ledger strings may contain U+0000, which PostgreSQL cannot store. One such name would stop the index. */
-export function toParameter(value: SqlValue): string | number | null {
-  return typeof value === "string" ? value.replaceAll("\0", "\ufffd") : (value ?? null);
+export function toParameter(value: SqlValue): string | bigint | null {
+  if (typeof value === "string") return value.replaceAll("\0", "\ufffd");
+  // SQLite would receive a number as a floating-point value.
+  return value === undefined ? null : BigInt(value);
 }
 
 /** The parameter list for `IN (...)` or `VALUES (...)`. The list must not be empty. */
 export function marks(values: readonly unknown[]): string {
   return values.map(() => "?").join(", ");
+}
+
+export function allOf(conditions: readonly Condition[]): Condition {
+  return [["1 = 1", ...conditions.map(([it]) => it)].join(" AND "), ...conditions.flatMap(([, ...it]) => it)];
 }
 
 function* chunksOf<T>(items: readonly T[]): Iterable<readonly T[]> {

@@ -26,12 +26,11 @@ import {
   licences,
   lots,
   machines,
-  NO_REPUTATION,
   offers,
   orders,
   participants,
   programmes,
-  reputations,
+  reputationOf,
   rfqs,
   type StateView,
   seals,
@@ -114,8 +113,7 @@ function orderParties(state: StateView, id: Id<"ordr"> | undefined) {
 
 const SPECIFICS = new Map([
   specificsOf("acct", participants, ({ name, roles, country }, { state, id, text }) => {
-    const { completed, late, disputed, ruledAgainst } =
-      state.get(reputations, { who: id, side: "maker" }) ?? NO_REPUTATION;
+    const { completed, late, disputed, ruledAgainst } = reputationOf(state, id, "maker");
     const maker = { id: text, country, completed, late, disputed, ruled_against: ruledAgainst };
     return { name, details: { makers: roles.some((it) => it.role === "maker") ? [maker] : [] } };
   }),

@@ -3,7 +3,7 @@
  * some terms. Both databases therefore return the same results.
  */
 import { createHash } from "node:crypto";
-import { type Dialect, insert, queryEach, type Sql, type SqlValue } from "./database.ts";
+import { type Condition, type Dialect, insert, queryEach, type Sql } from "./database.ts";
 
 const WORD_CHARACTERS_MAX = 40;
 /** Scripts that do not separate words with spaces have one term per character. */
@@ -53,7 +53,7 @@ export function hasTerms(
   dialect: Dialect,
   terms: readonly string[],
   unless: readonly string[] = [],
-): readonly [condition: string, ...parameters: SqlValue[]] {
+): Condition {
   if (dialect === "sqlite")
     return [
       "design_terms MATCH ?",

@@ -1,14 +1,15 @@
 import { pageOf, recordOf } from "@touchmark/client";
 import { ENTITIES, isLinked, type LinkedEntity } from "@touchmark/state";
-import { entityPage } from "../entity-lists.ts";
+import { entityPage, lotUnitsPage } from "../entity-lists.ts";
 import { idParameter, textParameter } from "../parameters.ts";
 import { Problem } from "../problems.ts";
 import { json, type Route, reply, route, visibilityOf } from "../router.ts";
+import { currentIndex, INDEX_PROBLEMS } from "../search/index-access.ts";
 import { AS_OF_PROBLEMS, asOf, pageQuery, recordAt } from "../state-queries.ts";
 
 const query = {
   of: textParameter(
-    "Only return entities that appear in an event together with this id, which can be of any kind. In members mode, pass your own id to list your records quickly.",
+    "Only return entities that appear in an event together with this id, which can be of any kind. For units, a lot gives the units made from it. In members mode, pass your own id to list your records quickly.",
     /^[a-z]{3,5}1[02-9ac-hj-np-z]{6,80}$/,
   ),
   status: textParameter("Only return entities with this status, in upper case.", /^[A-Z]{1,16}$/),
@@ -28,8 +29,11 @@ function routesOf(entity: LinkedEntity): readonly Route[] {
       description: `List ${path}, ordered by id, optionally filtered by a linked id or a status.`,
       query,
       responses: { 200: json("A page of results.", page) },
-      async handle({ chain }, { query: filter, viewer }) {
-        return reply(page, await entityPage(chain, viewer, entity, filter));
+      problems: idKind === "unit" ? INDEX_PROBLEMS : [],
+      async handle(service, { query: filter, viewer }) {
+        if (idKind === "unit" && filter.of?.startsWith("lot1") === true)
+          return reply(page, await lotUnitsPage(await currentIndex(service), service.chain, viewer, filter));
+        return reply(page, await entityPage(service.chain, viewer, entity, filter));
       },
     }),
     route({

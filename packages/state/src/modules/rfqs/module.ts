@@ -19,9 +19,7 @@ import { includesId, isSameId, requireActing } from "../../engine/checks.ts";
 import { type ChainHasher, type Context, chainDigest, type Module, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
-import { certificates, programmes } from "../../records/certification.ts";
-import { BPS } from "../../records/designs.ts";
-import { acct, hasRole, machines, participants, type Role } from "../../records/identity.ts";
+import { acct, hasRole, participants, type Role } from "../../records/identity.ts";
 import { licences } from "../../records/licences.ts";
 import { agreementSchema } from "../../records/orders.ts";
 import {
@@ -40,7 +38,6 @@ import {
   rfqId,
   rfqs,
 } from "../../records/rfqs.ts";
-import { certificateStatus, programmeStatus } from "../certification/standing.ts";
 import { isIndependent, openObject, requireRole } from "../identity/guards.ts";
 import { RESERVE_QUOTA_CODES } from "../licences/module.ts";
 import { retainParties } from "../orders/lifecycle.ts";
@@ -56,7 +53,7 @@ import {
 } from "../orders/placement.ts";
 import { escrowTotal, priceCoversDues } from "../orders/terms.ts";
 import { addAmounts, DEBIT_CODES, HOLDING_CODES, takeHold } from "../payments/money.ts";
-import { reputationOf } from "../reputation/counters.ts";
+import { hasMatchingMachine, hasReputation, meetsStandard } from "./eligibility.ts";
 import {
   addRfq,
   biddingEnds,
@@ -400,48 +397,6 @@ function checkEligible(ctx: Context, criteria: Eligibility, resources: BidResour
   check(hasMatchingMachine(ctx, criteria, resources), "NOT_ELIGIBLE", { criterion: "machine" });
   const isCertified = standards.every((standard) => meetsStandard(ctx, standard, resources));
   check(isCertified, "NOT_ELIGIBLE", { criterion: "standards" });
-}
-
-function hasReputation(ctx: Context, { minCompleted, maxDisputedBps }: Eligibility): boolean {
-  const { completed, disputed, ruledAgainst } = reputationOf(ctx, ctx.acting, "maker");
-  const limit = BigInt(completed + ruledAgainst) * BigInt(maxDisputedBps);
-  return completed >= minCompleted && BigInt(disputed) * BigInt(BPS) <= limit;
-}
-
-function hasMatchingMachine(ctx: Context, criteria: Eligibility, { machine: id }: BidResources): boolean {
-  const { tags, model, regions } = criteria;
-  const isRequired = tags.length > 0 || model !== undefined || regions.length > 0;
-  if (id === undefined) return !isRequired;
-  const machine = ctx.require(machines, id);
-  return (
-    equalBytes(machine.owner, ctx.acting) &&
-    machine.status === "ACTIVE" &&
-    tags.every((tag) => machine.tags.includes(tag)) &&
-    (model === undefined || machine.model === model) &&
-    (regions.length === 0 || regions.includes(machine.region))
-  );
-}
-
-/** Whether the bidder has an active programme, or its machine a valid PASS certificate, for the standard. */
-function meetsStandard(
-  ctx: Context,
-  standard: Id<"stnd">,
-  { qualifications, machine }: BidResources,
-): boolean {
-  return qualifications.some((qualification) => {
-    if (qualification.kind === "programme") {
-      const programme = ctx.require(programmes, qualification.id);
-      const isOwn = equalBytes(programme.producer, ctx.acting);
-      return (
-        isOwn && equalBytes(programme.standard, standard) && programmeStatus(programme, ctx.now) === "ACTIVE"
-      );
-    }
-    const { subject, standard: certifiedStandard, verdict } = ctx.require(certificates, qualification.id);
-    const coversMachine =
-      subject.kind === "machine" && machine !== undefined && equalBytes(subject.id, machine);
-    const isValid = verdict === "PASS" && certificateStatus(ctx, qualification.id, ctx.now) === "VALID";
-    return coversMachine && isValid && equalBytes(certifiedStandard, standard);
-  });
 }
 
 export const rfqsModule = {
