@@ -121,6 +121,8 @@ async function entityCases(world: World): Promise<readonly (readonly [string, Ca
     ...PUBLIC_LISTS.flatMap((name) => bothRoutes(name, firstOf(world, name), "cy", [ANYONE, ANYONE])),
     ...MEMBER_LISTS.flatMap((name) => bothRoutes(name, firstOf(world, name), "cy", [MEMBERS, MEMBERS])),
     ...(await Promise.all(restricted)).flat(),
+    ...bothRoutes("files", world.encrypted.file, "cy", [PARTY_LIST, PARTY_RECORD]),
+    ...bothRoutes("requests", world.encrypted.request, "cy", [PARTY_LIST, PARTY_RECORD]),
   ];
 }
 
@@ -242,6 +244,12 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
     [
       "GET /v1/designs/{id}/offer",
       caseOf(PARTY_RECORD, `/v1/designs/${design}/offer`, { evidence: `${DESIGN_PRICE}` }),
+    ],
+    [
+      "GET /v1/requests/{id}/shares/{custodian}",
+      caseOf(PARTY_RECORD, `/v1/requests/${world.encrypted.request}/shares/${world.account("operator-0")}`, {
+        evidence: "tag",
+      }),
     ],
     [
       "GET /v1/proofs/{key}",

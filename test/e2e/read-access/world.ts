@@ -55,6 +55,8 @@ export class World {
   readonly txids: string[] = [];
   /** Alice's payment of PAYMENT to Bob, which is the last transaction. */
   payment: SignedTransaction | undefined;
+  /** An encrypted file that only Cy may read, and Cy's request for its key. */
+  encrypted = { file: "", request: "" };
   chainId = "";
   height = 0;
   private devnet: RunningDevnet | undefined;
@@ -90,6 +92,7 @@ export class World {
       const { json } = await this.get(ANONYMOUS, `/v1/participants/${bytesToHex(signer.publicKey)}`);
       this.accounts.set(name, (json as { id: string }).id);
     }
+    await this.addEncryptedFile();
     await this.addMissingRecords(api);
     for (const { path } of ENTITIES.filter(isListed)) this.ids.set(path, await this.list(path));
     this.height = (await api.status()).finalHeight;
@@ -149,6 +152,17 @@ export class World {
 
   async signerOf(name: string) {
     return signerOf(await readKeyFile(join(this.home, "keys", `${name}.json`), async () => ""));
+  }
+
+  private async addEncryptedFile(): Promise<void> {
+    const env = { TOUCHMARK_NODE: this.url, TOUCHMARK_HOME: this.home };
+    const run = async (...argv: readonly string[]) => {
+      const { code, out, err } = await this.user.runIn({ env }, "file", ...argv, "--as", "cy", "--json");
+      if (code !== 0) throw new Error(err);
+      return JSON.parse(out) as World["encrypted"];
+    };
+    const { file } = await run("put", join(this.home, "genesis.json"));
+    this.encrypted = await run("get", file, "--out", join(this.user.directory, "copy"));
   }
 
   /** The demos leave no offer, design offer, proposal or refused transaction. */
