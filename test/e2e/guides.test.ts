@@ -51,3 +51,24 @@ test.each([
   writeFileSync(path, markdown);
   expect(runPage(path)).toEqual({ status: 1, transcript: expect.stringContaining(message) });
 });
+
+test("the Python program in other-languages.md makes a payment", () => {
+  const page = readFileSync(join(GUIDES, "other-languages.md"), "utf8");
+  const block = (language: string) =>
+    new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, "ms").exec(page)?.[1] ?? "";
+  const cwd = mkdtempSync(join(directory, "python-"));
+  writeFileSync(join(cwd, "pay.py"), block("python"));
+  const functions = 'touchmark() { "$NODE_BINARY" "$CLI" "$@"; }; python3() { "$PYTHON" "$@"; }';
+  const env = {
+    ...process.env,
+    TOUCHMARK_HOME: home,
+    TOUCHMARK_NODE: devnet?.url,
+    NODE_BINARY: process.execPath,
+    CLI: join(import.meta.dirname, "../../packages/cli/src/main.ts"),
+    // Debian installs the two packages for this interpreter.
+    PYTHON: process.env["PYTHON"] ?? "/usr/bin/python3",
+  };
+  const script = `set -euo pipefail; ${functions}\n${block("bash")}`;
+  const { stdout, stderr } = spawnSync("bash", ["-c", script], { cwd, env, encoding: "utf8" });
+  expect(stdout, stderr).toMatch(/^status +ok$.*^Verified/ms);
+});

@@ -1,6 +1,8 @@
-import { toDigest, toId } from "@touchmark/core";
+import { portableHasher, toDigest, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { nameKey } from "../../../src/engine/participant-names.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
+import { participantNames } from "../../../src/records/identity.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import {
@@ -123,4 +125,14 @@ test("I-2 proofs for recovery keys and signing keys are not interchangeable", ()
   );
   // A proof for one participant is not valid for another.
   expect(code(ledger, "Max", { kind: "participant.rotate", ...signingKey })).toBe("POSSESSION_UNPROVEN");
+});
+
+test("I-14 a name is indexed once its participant is verified, and a namesake makes it ambiguous", () => {
+  const ledger = openLedger();
+  const holders = () => ledger.view.get(participantNames, nameKey({ hasher: portableHasher }, "mia"));
+  sendOk(ledger, "Sham", { ...registration(ledger, "Sham", undefined), name: "MIA" });
+  expect(holders()).toEqual({ first: ledger.id("Mia"), count: 1 });
+  sendOk(ledger, "Reg", { kind: "participant.verify", participant: ledger.id("Sham") });
+  sendOk(ledger, "Reg", { ...registration(ledger, "Nia", "Reg"), name: "Mia" });
+  expect(holders()).toEqual({ first: ledger.id("Mia"), count: 3 });
 });

@@ -1,0 +1,135 @@
+import {
+  Api,
+  ApiError,
+  ClientError,
+  type Id,
+  InputError,
+  memoryStore,
+  op,
+  resolveParticipant,
+  TransactionError,
+  WorkflowClient,
+  type WorkflowOptions,
+} from "@touchmark/client";
+import { Amount, idToText } from "@touchmark/core";
+import { holds } from "@touchmark/state";
+import { expect, onTestFinished, test } from "vitest";
+import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
+import { ByzantineProxy } from "../support/byzantine-proxy.ts";
+import { ProvableNode, TRUSTED } from "../support/provable-node.ts";
+
+const CRASH = new Error("the process was killed");
+
+async function start() {
+  const node = await ProvableNode.start();
+  const store = memoryStore();
+  /** Each client stands for a new process of the same user. */
+  const connect = (options: Partial<WorkflowOptions> = {}) =>
+    new WorkflowClient({ apis: [node.api], trusted: TRUSTED, key: signerOf("Ada"), store, ...options });
+  return { node, connect };
+}
+
+function payTwice(client: WorkflowClient, node: ProvableNode, second: () => number) {
+  return client.run("pay twice", {}, async (run) => {
+    const salt = await run.remember("salt", () => crypto.getRandomValues(new Uint8Array(8)));
+    await run.submit("first", () => node.transfer(1));
+    await run.submit("second", async () => {
+      await client.confirm({ title: `salt ${salt}`, lines: [] });
+      return node.transfer(second());
+    });
+  });
+}
+
+function crash(): never {
+  throw CRASH;
+}
+
+test("N-240 a resumed run keeps its secrets and repeats no step, and a finished one starts again", async () => {
+  const { node, connect } = await start();
+  const before = node.balance;
+  const titles: string[] = [];
+  const confirm: WorkflowOptions["confirm"] = ({ title }) => Promise.resolve(titles.push(title) > 0);
+  await expect(payTwice(connect({ confirm }), node, crash)).rejects.toBe(CRASH);
+  await payTwice(connect({ confirm }), node, () => 10);
+  expect(node.balance).toBe(before + 11);
+  await payTwice(connect({ confirm }), node, () => 10);
+  expect(node.balance).toBe(before + 22);
+  expect([titles[1] === titles[0], titles[2] === titles[0]]).toEqual([true, false]);
+});
+
+test("N-240 an attempt that fails before its first step does not forget the steps of an earlier one", async () => {
+  const { node, connect } = await start();
+  const before = node.balance;
+  await expect(payTwice(connect(), node, crash)).rejects.toBe(CRASH);
+  await expect(connect().run("pay twice", {}, crash)).rejects.toBe(CRASH);
+  await payTwice(connect(), node, () => 10);
+  expect(node.balance).toBe(before + 11);
+});
+
+test("N-240 an idempotency key executes once, fits no other request and adopts no unfinished run", async () => {
+  const { node, connect } = await start();
+  const before = node.balance;
+  const pay = (amount: number) =>
+    connect({ idempotencyKey: "invoice" }).submit("pay", { amount }, () => node.transfer(amount));
+  await Promise.all([pay(5), pay(5)]);
+  await pay(5);
+  await expect(pay(6)).rejects.toMatchObject({ code: "IDEMPOTENCY_KEY_REUSED" });
+  await expect(payTwice(connect(), node, crash)).rejects.toBe(CRASH);
+  await expect(payTwice(connect({ idempotencyKey: "other" }), node, () => 10)).rejects.toMatchObject({
+    code: "OUTCOME_PENDING",
+  });
+  expect(node.balance).toBe(before + 6);
+});
+
+test("N-242 N-244 a refusal has its details, and the next signature needs a new confirmation", async () => {
+  const { node, connect } = await start();
+  const before = node.balance;
+  const refusal = await payTwice(connect(), node, () => Amount.max).catch((error: unknown) => error);
+  expect(refusal).toBeInstanceOf(TransactionError);
+  expect(refusal).toMatchObject({
+    code: "INSUFFICIENT_FUNDS",
+    operation: "pay.transfer",
+    details: { amount: `${Amount.max}`, currency: "EUR" },
+  });
+  const declined = payTwice(connect({ confirm: () => Promise.resolve(false) }), node, () => 10);
+  await expect(declined).rejects.toMatchObject({ code: "CANCELLED" });
+  expect(node.balance).toBe(before + 1);
+});
+
+test("N-241 N-243 under every attack, a workflow pays the named participant once and returns the true id", async () => {
+  const { node, connect } = await start();
+  const proxy = await ByzantineProxy.start(node.api.url);
+  onTestFinished(() => proxy.stop());
+  const apis = [new Api({ url: proxy.url })];
+  const ben = node.node.loop.builder.idOf("Ben");
+  const payAndHold = async (amount: number, signal?: AbortSignal): Promise<Id<"hold">> => {
+    const client = connect({ apis, signal, idempotencyKey: `${amount}` });
+    const to = await resolveParticipant(client, "BEN");
+    expect(idToText("acct", to)).toBe(idToText("acct", ben));
+    const terms = { currency: "EUR", amount: Amount.of(amount), releaser: to, payee: to };
+    const receipt = await client.submit("hold", {}, async () => [
+      node.transfer(1),
+      op("pay.hold", { ...terms, until: client.after(await client.parameter("sessionMax")) }),
+    ]);
+    return receipt.id("hold", "pay.held", "hold");
+  };
+  await payAndHold(1);
+  // Other tests attack every field of the state proofs, the receipts and the submission.
+  const attacks = proxy
+    .attacks()
+    .filter(({ name }) => / events\b.*(event|salt)|events$|(replay|response|alter value)$/.test(name));
+  expect(attacks.length).toBeGreaterThan(10);
+  for (const [at, attack] of attacks.entries()) {
+    const [amount, before] = [at + 2, node.balance];
+    const attacked = await proxy.under(attack, (signal) => payAndHold(amount, signal).catch(expectedError));
+    const hold = attacked ?? (await payAndHold(amount));
+    expect(node.node.chain.view.get(holds, hold)?.left, attack.name).toBe(amount);
+    expect(node.balance, attack.name).toBe(before + 1);
+  }
+});
+
+function expectedError(error: unknown): undefined {
+  if (error instanceof ClientError || error instanceof ApiError || error instanceof InputError)
+    return undefined;
+  throw error;
+}
