@@ -16,7 +16,6 @@ import { addOperationCommands } from "./commands/operations.ts";
 import { addProofCommands } from "./commands/proof.ts";
 import { addAccountCommands, addEventsCommand, addQueryCommands } from "./commands/queries.ts";
 import { addTransactionCommands } from "./commands/tx.ts";
-import { addUnitCommands } from "./commands/unit.ts";
 import { addValidatorCommands } from "./commands/validator.ts";
 import { CliError, EXIT, toCliError, usageError } from "./common/errors.ts";
 import { checkRequiredOptions, collect, commandPath } from "./common/flags.ts";
@@ -83,7 +82,6 @@ export function createProgram(argv: readonly string[], io: Io, { err, setExit }:
   addValidatorCommands(program, sessionOf);
   addCustodianCommands(program, sessionOf);
   addAccountCommands(program, sessionOf);
-  addUnitCommands(program, sessionOf);
   program.commandsGroup("Additional commands:");
   addCompletionCommand(program, sessionOf);
   program

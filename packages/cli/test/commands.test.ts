@@ -223,9 +223,6 @@ describe("N-90 queries", () => {
 });
 
 describe("N-97 chips", () => {
-  const seal = "seal1qyqszqgpqyqszqgpqyqszqgpqyqszqgp2c3hy3";
-  const unit = "unit1qgpqyqszqgpqyqszqgpqyqszqgpqyqsz7nf64r";
-
   test("N-97 a chip can be created, shown and tampered with, but not overwritten", async () => {
     const file = join(user.directory, "chip.json");
     const created = JSON.parse((await user.run("chip", "new", file, "--json")).out);
@@ -237,42 +234,9 @@ describe("N-97 chips", () => {
     expect((await user.run("chip", "show", file)).out).toContain("true");
     expect(await user.run("chip", "new", file)).toMatchObject({ code: EXIT.key });
   });
-
-  test("N-97 chip provision, bind and prove submit the chip's responses", async () => {
-    const file = join(user.directory, "chip.json");
-    await user.run("chip", "new", file);
-    await user.run("key", "new", "mine", PLAIN);
-    const as = ["--for", ACCOUNT] as const;
-    expect((await user.run(...PAY)).code).toBe(EXIT.ok);
-    expect(await user.run("chip", "provision", file, ...as)).toMatchObject({ code: EXIT.ok, err: "" });
-    const bind = ["chip", "bind", file, "--seal", seal, "--unit", unit, "--slot", "lid", "--dry-run", ...as];
-    const bound = await user.runIn({ input: (await user.run(...bind)).out }, "tx", "decode", "-");
-    expect(bound.out).toContain("seal.bind");
-    const prove = ["chip", "prove", file, "--seal", seal, ...as];
-    const unverified = {
-      code: EXIT.notGenuine,
-      out: expect.stringMatching(/^UNVERIFIED.*recorded \(not verified\)/s),
-    };
-    expect(await user.run(...prove)).toMatchObject(unverified);
-    expect(JSON.parse((await user.run("chip", "show", file, "--json")).out).counter).toBe(3);
-    expect(await user.run(...prove, "--purpose", "receive")).toMatchObject({ code: EXIT.usage });
-    expect(await user.run("chip", "prove", file, "--seal", unit, ...as)).toMatchObject({ code: EXIT.usage });
-  });
 });
 
 describe("N-156 the journal", () => {
-  test("N-156 an idempotency key fits one chip, although each run gets a new response from it", async () => {
-    await user.run("key", "new", "mine", PLAIN);
-    const provision = async (name: string) => {
-      const file = join(user.directory, name);
-      await user.run("chip", "new", file);
-      return await user.run("chip", "provision", file, "--for", ACCOUNT, "--once", "first-chip");
-    };
-    expect((await provision("a.json")).code).toBe(EXIT.ok);
-    expect((await provision("a.json")).out).toContain("An earlier run");
-    expect((await provision("b.json")).err).toContain("IDEMPOTENCY_KEY_REUSED");
-  });
-
   test("N-156 a payment is not signed again after its output was lost, with or without a new idempotency key", async () => {
     await user.run("key", "new", "mine", PLAIN);
     const pay = ["op", "pay", "transfer", "--currency", "EUR", "--amount", "5", "--to", ACCOUNT];

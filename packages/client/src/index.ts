@@ -12,6 +12,7 @@ export {
   durationFromText,
   durationToText,
   encode,
+  equalBytes,
   fromBech32m,
   Height,
   HOUR,
@@ -40,8 +41,12 @@ export {
   type AccessReason,
   type Attachment,
   accountUsage,
+  accreditations,
   attachments,
+  audits,
   balances,
+  type CertificateSubject,
+  certificates,
   contentDigestOf,
   credentials,
   designOffers,
@@ -62,18 +67,32 @@ export {
   files,
   firstRequests,
   isListed,
+  JOB_UNITS_MAX,
+  type Job,
+  jobs,
   type KeyShare,
   keys,
+  kits,
   type LedgerSecret,
   type ListedEntity,
+  type Lot,
   ledgerSecretToText,
+  licences,
   lots,
   MANIFESTS,
+  type Machine,
+  machines,
+  OFFICES,
   OPS_MAX,
   type Op,
+  type Order,
+  orders,
   type Participant,
+  type Programme,
   type Proposal,
+  type PublicUnit,
   participants,
+  programmes,
   proposals,
   publicJobs,
   publicLots,
@@ -83,11 +102,13 @@ export {
   ROLES,
   type Role,
   rfqs,
+  sealUids,
   sessions,
   standards,
   storageUsage,
   storeKey,
   TRADING_ROLES,
+  type Unit,
   units,
   validators,
 } from "@touchmark/state";
@@ -155,28 +176,42 @@ export * from "./transfer/download.ts";
 export * from "./transfer/file-source.ts";
 export type { StoredFile, TransferOptions } from "./transfer/transfer.ts";
 export * from "./transfer/upload.ts";
+export * from "./workflows/certificates.ts";
 export * from "./workflows/client.ts";
 export * from "./workflows/credentials.ts";
 export * from "./workflows/delegations.ts";
 export * from "./workflows/design-metadata.ts";
+export * from "./workflows/documents.ts";
 export { type FetchFileInput, type FetchFileResult, fetchFile } from "./workflows/fetch-file.ts";
 export { fileOwnerOf } from "./workflows/file-access.ts";
 export * from "./workflows/file-challenges.ts";
 export * from "./workflows/file-names.ts";
 export * from "./workflows/ids.ts";
+export * from "./workflows/inspections.ts";
+export * from "./workflows/job-plans.ts";
+export * from "./workflows/jobs.ts";
 export * from "./workflows/key-requests.ts";
+export * from "./workflows/lots.ts";
+export * from "./workflows/machines.ts";
 export * from "./workflows/manage-file.ts";
 export * from "./workflows/names.ts";
 export * from "./workflows/parameters.ts";
 export * from "./workflows/participant-keys.ts";
 export * from "./workflows/participants.ts";
+export * from "./workflows/production-names.ts";
+export * from "./workflows/programmes.ts";
 export * from "./workflows/proposal-text.ts";
 export * from "./workflows/proposals.ts";
 export * from "./workflows/receipt.ts";
+export * from "./workflows/related.ts";
 export type { BuildStep, Run, StepOptions } from "./workflows/run.ts";
+export * from "./workflows/sales.ts";
 export * from "./workflows/scopes.ts";
 export * from "./workflows/seal-scans.ts";
+export * from "./workflows/seals.ts";
 export * from "./workflows/sessions.ts";
 export type { Spool } from "./workflows/spool.ts";
+export * from "./workflows/standards.ts";
 export { memoryStore, type WorkflowStore } from "./workflows/store.ts";
 export * from "./workflows/store-file.ts";
+export * from "./workflows/units.ts";

@@ -2,6 +2,7 @@
  * N-225: quantities and measurements as people write them, such as `1.5kg` and `40.02mm`. The ledger stores
  * a whole number and a unit name. Conversion is exact: a value is never rounded.
  */
+import { Quantity } from "@touchmark/core";
 import { ClientError } from "./errors.ts";
 
 /** The value is `digits` × 10^-`decimals` of `unit`. The unit is empty if the text had none. */
@@ -9,6 +10,12 @@ export interface Measurement {
   readonly digits: bigint;
   readonly decimals: number;
   readonly unit: string;
+}
+
+/** For example `width=40.02mm`. */
+export interface NamedMeasurement {
+  readonly name: string;
+  readonly measurement: Measurement;
 }
 
 /** Units that convert to each other, as powers of ten of the first. New records use the first. */
@@ -63,6 +70,13 @@ export function parseMeasurement(text: string): Measurement {
   return { digits: BigInt(whole + fraction), decimals: fraction.length, unit: canonicalUnit(unit) };
 }
 
+/** Parses `NAME=VALUE`. Throws MEASUREMENT_INVALID. */
+export function parseNamedMeasurement(text: string): NamedMeasurement {
+  const at = text.lastIndexOf("=");
+  if (at < 1) throw new ClientError("MEASUREMENT_INVALID", `"${text}"`, "expected NAME=VALUE");
+  return { name: text.slice(0, at), measurement: parseMeasurement(text.slice(at + 1)) };
+}
+
 /** The unit in which a new record stores values written in `unit`: `um` for `mm`, and `mg` for `kg`. */
 export function storageUnitOf(unit: string): string {
   return Object.keys(familyOf(unit) ?? {})[0] ?? unit;
@@ -87,6 +101,12 @@ export function measurementIn(measurement: Measurement, unit: string): number {
   const value = Number(shift < 0 ? measurement.digits / factor : measurement.digits * factor);
   if (!Number.isSafeInteger(value)) throw invalid(measurement, "the value is too large");
   return value;
+}
+
+/** Like `measurementIn`, for a quantity of material, which must be positive. */
+export function quantityIn(measurement: Measurement, unit: string): Quantity {
+  if (measurement.digits <= 0n) throw invalid(measurement, "expected more than zero");
+  return Quantity.of(measurementIn(measurement, unit));
 }
 
 /** Formats a record's value in a familiar unit, so that `parseMeasurement` reads it back exactly. */

@@ -59,7 +59,7 @@ const PUBLIC_LISTS = [
   "versions",
   "kits",
 ];
-const MEMBER_LISTS = ["proposals", "machines", "programmes", "offers"];
+const MEMBER_LISTS = ["proposals", "machines", "programmes", "audits", "offers"];
 const WITHOUT_FILTERS = ["participants", "currencies", "proposals"];
 
 function caseOf(expected: Row, path: string, rest: Partial<Case> = {}): Case {

@@ -5,7 +5,6 @@ import {
   HOUR,
   hexToBytes,
   isRejection,
-  type OnceOutcome,
   OPERATIONS,
   type Op,
   type OperationText,
@@ -100,31 +99,18 @@ function parseSubmitFlags({ timeoutMs, io }: Session, { wait = "final", spread =
   return { wait, spread: parseInteger("--spread", spread, 1, 32), timeoutMs, signal: io.interrupted };
 }
 
-/** A submitted operation whose outcome has not been printed yet. */
-interface Submitted {
-  readonly outcome: OnceOutcome;
-  /** Prints the outcome and settles the journal entry. Throws unless the operation succeeded. */
-  report(): Promise<void>;
-  /** Settles the journal entry without printing. */
-  discard(): Promise<void>;
-}
-
-export async function signAndSubmit(...args: Parameters<typeof submitOperation>): Promise<void> {
-  await (await submitOperation(...args))?.report();
-}
-
 /**
  * N-156: signs and submits an operation, or prints it. `request` is the same whenever the same command is
- * repeated. It is needed if the operation is not, for example because it contains a chip's response.
+ * repeated. It is needed if the operation is not, for example because it contains a relative time.
  *
  * Without --once, the request itself is the idempotency key, and only until its outcome is known.
  */
-export async function submitOperation(
+export async function signAndSubmit(
   session: Session,
   op: Op,
   options: SubmitFlags,
   request: string = fingerprintOf([op]),
-): Promise<Submitted | undefined> {
+): Promise<void> {
   const { once, dryRun } = options;
   const [signing, submitOptions] = [parseSigningFlags(options), parseSubmitFlags(session, options)];
   if (once !== undefined) checkName("--once key", once, ONCE_KEY_MAX);
@@ -133,7 +119,7 @@ export async function submitOperation(
   const sign = (ops: readonly Op[]) => session.sign(ops, { ...signing, chain });
   if (dryRun === true) {
     session.out.value("transaction", bytesToHex((await sign([op])).bytes));
-    return undefined;
+    return;
   }
   const actor = signing.for && bytesToHex(signing.for);
   const fingerprint = createHash("sha256")
@@ -158,18 +144,12 @@ export async function submitOperation(
     { key: once ?? fingerprint, ops: [op], sign, fingerprint },
     submitOptions,
   );
-  const discard = async () => {
+  try {
+    if (op.kind === "seal.prove") await printProofOutcome(session, op.seal, outcome);
+    else printOutcome(session, outcome);
+  } finally {
     if (once === undefined) await settle(session, fingerprint, outcome);
-  };
-  const report = async () => {
-    try {
-      if (op.kind === "seal.prove") await printProofOutcome(session, op.seal, outcome);
-      else printOutcome(session, outcome);
-    } finally {
-      await discard();
-    }
-  };
-  return { outcome, report, discard };
+  }
 }
 
 /** Relative times such as +30d resolve differently on each run, so the request counts them from 1970. */

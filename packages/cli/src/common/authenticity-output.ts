@@ -1,13 +1,20 @@
 /** N-163: prints the authenticity result, which comes first wherever a unit or seal is shown. */
 import {
+  ApiError,
   type Authenticity,
   type AuthenticitySubject,
+  ClientError,
   idFromText,
   idToText,
   isRejection,
+  participantName,
+  shortId,
+  versionTitle,
+  type WorkflowClient,
 } from "@touchmark/client";
 import { CliError, EXIT } from "./errors.ts";
 import { formatTime, type Row } from "./output.ts";
+import type { Session } from "./session.ts";
 
 /** Undefined unless the text is the id of a unit or a seal. */
 export function parseSubject(text: string): AuthenticitySubject | undefined {
@@ -43,28 +50,54 @@ export function authenticityLines(authenticity: Authenticity): readonly string[]
   return [headline(authenticity), ...reasons, ""];
 }
 
-/** The unit, the age of the evidence, and what the result does and does not cover. */
-export function scopeLines({
-  unit,
-  unitRecord,
-  checked,
-  notChecked,
-  height,
-  time,
-}: Authenticity): readonly string[] {
+/** The age of the evidence, and what the result does and does not cover. */
+export function scopeLines({ checked, notChecked, height, time }: Authenticity): readonly string[] {
   const section = (title: string, items: readonly string[]) =>
     items.length === 0 ? [] : [title, ...items.map((it) => `  ${it}`)];
-  const description =
-    unitRecord && `serial ${unitRecord.serial}, ${unitRecord.status}, quality ${unitRecord.quality}`;
   return [
-    ...(unit === undefined || description === undefined ? [] : [`${idToText("unit", unit)}: ${description}`]),
     ...section(`Checked at height ${height} (${formatTime(`${time}`)}):`, checked),
     ...section("Not checked:", notChecked),
   ];
 }
 
+/** N-229: names the maker, because a serial number is unique only per maker. */
+async function unitFields(client: WorkflowClient, { unit, unitRecord }: Authenticity): Promise<Row> {
+  if (unit === undefined || unitRecord === undefined) return {};
+  const { serial, version, maker, status, quality } = unitRecord;
+  // A node that fails now must not hide the result.
+  const orId = (name: Promise<string>, id: string) =>
+    name.catch((error: unknown) => {
+      if (error instanceof ApiError || error instanceof ClientError) return id;
+      throw error;
+    });
+  return {
+    serial,
+    design: await orId(versionTitle(client, version), shortId("vers", version)),
+    maker: await orId(participantName(client, maker), idToText("acct", maker)),
+    status,
+    inspection: quality === "NONE" ? "none" : quality,
+    id: idToText("unit", unit),
+  };
+}
+
+/** Prints the result with its unit. Throws unless it is genuine. `client` is undefined without a genesis. */
+export async function printAuthenticity(
+  { out, isJson }: Pick<Session, "out" | "isJson">,
+  client: WorkflowClient | undefined,
+  authenticity: Authenticity,
+): Promise<void> {
+  const fields = client === undefined ? {} : await unitFields(client, authenticity);
+  out.note(...authenticityLines(authenticity));
+  out.record(isJson ? { authenticity: authenticityJson(authenticity), ...fields } : fields);
+  out.note(...(Object.keys(fields).length > 0 ? [""] : []), ...scopeLines(authenticity));
+  requireGenuine(authenticity);
+}
+
 const ADVICE: Readonly<Partial<Record<Authenticity["reasons"][number]["code"], string>>> = {
   CHALLENGE_FAILED: "Scan the chip again. If the ledger refuses the proof again, do not accept the item.",
+  NO_SEAL: "Its owner can attach one with `touchmark seal attach`. Until then, do not rely on this record.",
+  SEAL_NOT_ACTIVATED:
+    "The order's inspector or buyer, or an independent participant, must run `touchmark seal activate`.",
   NO_GENESIS: "Pass the network's genesis file with --trust GENESIS.",
   NOT_PROVEN: "Check the genesis file, or choose another node with --node URL.",
   NOT_FOUND: "Check the id, and that you are using the right network.",

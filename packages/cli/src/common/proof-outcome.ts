@@ -2,9 +2,15 @@
  * N-162, N-163: reports the outcome of `seal.prove`. The transaction also succeeds if the response reveals a
  * clone or tampering, so the authenticity result decides the exit code.
  */
-import { type ChipChallenge, type Id, type OnceOutcome, verifyAuthenticity } from "@touchmark/client";
+import {
+  type ChipChallenge,
+  type Id,
+  isChipRefusal,
+  type OnceOutcome,
+  verifyAuthenticity,
+} from "@touchmark/client";
 import { authenticityJson, authenticityLines, requireGenuine, scopeLines } from "./authenticity-output.ts";
-import { outcomeRow } from "./outcomes.ts";
+import { outcomeRow, printOutcome } from "./outcomes.ts";
 import type { Session } from "./session.ts";
 
 function challengeOf({ kind, code, height, isVerified, isResent }: OnceOutcome): ChipChallenge {
@@ -27,6 +33,10 @@ export async function printProofOutcome(
     seal,
     challenge: challengeOf(outcome),
   });
+  // A refusal for another reason, such as the sender's quota, says nothing about the item. It has its own advice.
+  const isUnrelated =
+    outcome.kind !== "ok" && outcome.kind !== "received" && !isChipRefusal(outcome.code ?? "");
+  if (isUnrelated && authenticity.result === "unverified") return printOutcome(session, outcome);
   const { isVerified: isProven, isResent } = outcome;
   if (isJson)
     out.record({ authenticity: authenticityJson(authenticity), ...outcomeRow(outcome), isProven, isResent });

@@ -129,8 +129,13 @@ export class Task {
 
   /** Unlocks the local key that has this public key, such as a machine's. Undefined if there is none. */
   async signerFor(publicKey: Uint8Array): Promise<Signer | undefined> {
+    const name = await this.keyNameOf(publicKey);
+    return name === undefined ? undefined : await this.signer(name);
+  }
+
+  async keyNameOf(publicKey: Uint8Array): Promise<string | undefined> {
     for (const name of this.session.keys.names())
-      if (Buffer.compare(await this.publicKey(name), publicKey) === 0) return await this.signer(name);
+      if (Buffer.compare(await this.publicKey(name), publicKey) === 0) return name;
     return undefined;
   }
 
@@ -165,7 +170,7 @@ export class Task {
     for (const name of this.finished) Journal.workflow(home, name).remove();
   }
 
-  private async publicKey(name: string): Promise<Uint8Array> {
+  async publicKey(name: string): Promise<Uint8Array> {
     return hexToBytes(await this.session.keys.publicKey(name)) ?? new Uint8Array();
   }
 

@@ -1,25 +1,30 @@
 import {
   type Api,
   designVersions,
+  formatMeasurement,
   type Id,
   idFromText,
   idToText,
   isRejection,
   type Json,
-  LightClient,
+  type LightClient,
   type ProvenThread,
-  participants,
+  participantName,
   publicJobs,
   publicLots,
   publicMachines,
+  publicUnits,
   readThread,
+  shortId,
   type TrustPoint,
   threadEntry,
   toJson,
   verifyAuthenticity,
+  versionTitle,
+  WorkflowClient,
 } from "@touchmark/client";
 import { authenticityJson, authenticityLines } from "./authenticity-output.ts";
-import { formatTime, isObject, objectOf, textOf } from "./output.ts";
+import { formatTime, isObject, type JsonObject, objectOf, textOf } from "./output.ts";
 
 interface Branch {
   readonly text: string;
@@ -39,9 +44,16 @@ function treeLines({ text, branches = [] }: Branch): readonly string[] {
 }
 
 /** Matches an id, to abbreviate it. JSON output has the full ids. */
-const LONG_ID = /^([a-z]{3,4}1[a-z0-9]{4})[a-z0-9]{24,}([a-z0-9]{4})$/;
+const LONG_ID = /^([a-z]{3,4}1[a-z0-9]{8})[a-z0-9]{24,}$/;
 /** Limits recursion into a unit's parts. The ledger never allows parts to be nested this deeply. */
 const DEPTH_MAX = 16;
+
+/** Combines the numbers of a condition report with their unit. */
+function withUnits(fields: JsonObject): JsonObject {
+  const { min, max, in: unit, ...rest } = fields;
+  if (typeof min !== "number" || typeof max !== "number" || typeof unit !== "string") return fields;
+  return { ...rest, min: formatMeasurement(min, unit), max: formatMeasurement(max, unit) };
+}
 
 interface ThreadTree extends Branch {
   readonly height: number;
@@ -52,12 +64,14 @@ interface ThreadTree extends Branch {
 /** Formats a digital thread. Everything in it, including names, is verified by the light client. */
 export class ThreadFormatter {
   private readonly api: Api;
+  private readonly client: WorkflowClient;
   private readonly light: LightClient;
   private readonly names = new Map<string, string>();
 
   constructor(api: Api, trusted: TrustPoint) {
     this.api = api;
-    this.light = new LightClient(api, trusted);
+    this.client = new WorkflowClient({ apis: [api], trusted });
+    this.light = this.client.light;
   }
 
   async json(unit: Id<"unit">): Promise<Readonly<Record<string, unknown>>> {
@@ -114,15 +128,15 @@ export class ThreadFormatter {
     const machine = jobRecord && (await this.light.read(publicMachines, jobRecord.machine)).value;
     const authors: string[] = [];
     for (const { payee } of design?.authors ?? []) authors.push(await this.nameOf(payee));
-    const parents = (design?.parents ?? []).map((it) => ({
-      text: `remix of ${idToText("vers", it.version)}`,
-    }));
+    const parents: Branch[] = [];
+    for (const it of design?.parents ?? [])
+      parents.push({ text: `remix of ${await this.designOf(it.version)}` });
     const materials: Branch[] = [];
     for (const lot of jobRecord?.lots ?? []) materials.push(await this.material(lot));
     const equipment = machine === undefined ? "" : ` on ${machine.model} (${machine.serial})`;
     return [
       { text: `made by ${await this.nameOf(maker)}${equipment}` },
-      { text: `design ${idToText("vers", version)} by ${authors.join(", ")}`, branches: parents },
+      { text: `design ${await this.designOf(version)} by ${authors.join(", ")}`, branches: parents },
       ...materials,
     ];
   }
@@ -130,8 +144,8 @@ export class ThreadFormatter {
   private async material(id: Id<"lot">): Promise<Branch> {
     const { value: lot } = await this.light.read(publicLots, id);
     const supplier = lot?.supplier === undefined ? "" : ` from ${await this.nameOf(lot.supplier)}`;
-    const branches = (lot?.parents ?? []).map((it) => ({ text: `from ${idToText("lot", it)}` }));
-    return { text: `material ${lot?.class ?? ""} ${idToText("lot", id)}${supplier}`, branches };
+    const branches = (lot?.parents ?? []).map((it) => ({ text: `from ${shortId("lot", it)}` }));
+    return { text: `material ${lot?.class ?? ""} ${shortId("lot", id)}${supplier}`, branches };
   }
 
   private async eventLines({ items }: ProvenThread): Promise<readonly Branch[]> {
@@ -140,7 +154,8 @@ export class ThreadFormatter {
       const { time, disclosed } = objectOf(toJson(threadEntry, item));
       const { kind: _, unit: __, ...fields } = objectOf(objectOf(disclosed)["event"]);
       const values = item.disclosed === undefined ? ["(private)"] : [];
-      for (const [name, value] of Object.entries(fields)) values.push(await this.field(name, value));
+      for (const [name, value] of Object.entries(withUnits(fields)))
+        values.push(await this.field(name, value));
       const text = `${formatTime(textOf(time))}  ${item.kind}  ${values.filter(Boolean).join(", ")}`;
       lines.push({ text });
     }
@@ -154,14 +169,32 @@ export class ThreadFormatter {
     if (/^[0-9a-f]{32,}$/.test(text)) return "";
     const account = idFromText("acct", text);
     if (!isRejection(account)) return `${name} ${await this.nameOf(account)}`;
-    return `${name} ${formatTime(text).replace(LONG_ID, "$1…$2")}`;
+    return `${name} ${(await this.labelOf(text)) ?? formatTime(text).replace(LONG_ID, "$1")}`;
+  }
+
+  /** The title of a version, or the serial number of a machine or unit. */
+  private async labelOf(text: string): Promise<string | undefined> {
+    const [version, machine, unit] = [
+      idFromText("vers", text),
+      idFromText("mach", text),
+      idFromText("unit", text),
+    ];
+    if (!isRejection(version)) return await versionTitle(this.client, version);
+    if (!isRejection(machine)) return (await this.client.get(publicMachines, machine))?.serial;
+    return isRejection(unit) ? undefined : (await this.client.get(publicUnits, unit))?.serial;
+  }
+
+  /** Anyone can choose any title, so the id follows it. */
+  private async designOf(version: Id<"vers">): Promise<string> {
+    const [title, id] = [await versionTitle(this.client, version), shortId("vers", version)];
+    return title === id ? id : `${title} (${id})`;
   }
 
   private async nameOf(account: Id<"acct">): Promise<string> {
     const id = idToText("acct", account);
     const cached = this.names.get(id);
     if (cached !== undefined) return cached;
-    const name = (await this.light.read(participants, account)).value?.name ?? id;
+    const name = await participantName(this.client, account);
     this.names.set(id, name);
     return name;
   }

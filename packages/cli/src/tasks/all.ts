@@ -1,15 +1,25 @@
 import type { Command } from "commander";
 import type { SessionOf } from "../common/session.ts";
+import { addAccreditationTasks } from "./accreditation.ts";
+import { addCertificateTasks } from "./certificate.ts";
 import { addCredentialTasks } from "./credential.ts";
 import { addDelegationTasks } from "./delegation.ts";
 import { addFileTasks } from "./file.ts";
 import { addFileAccessTasks } from "./file-access.ts";
 import { addFileShowTasks } from "./file-show.ts";
+import { addJobTasks } from "./job.ts";
+import { addLotTasks } from "./lot.ts";
+import { addMachineTasks } from "./machine.ts";
 import { addParticipantTasks } from "./participant.ts";
 import { addParticipantKeyTasks } from "./participant-keys.ts";
+import { addProgrammeTasks } from "./programme.ts";
 import { addProposalTasks } from "./proposal.ts";
+import { addSealTasks } from "./seal.ts";
 import { addSearchTasks } from "./search.ts";
 import { addSessionTasks } from "./session.ts";
+import { addStandardTasks } from "./standard.ts";
+import { addUnitTasks } from "./unit.ts";
+import { addUnitPassportTasks } from "./unit-passport.ts";
 
 /** Each function adds task commands to the program, or to one of its nouns. */
 const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
@@ -19,6 +29,16 @@ const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
   addFileAccessTasks,
   // Trade
   // Production
+  addMachineTasks,
+  addStandardTasks,
+  addAccreditationTasks,
+  addProgrammeTasks,
+  addCertificateTasks,
+  addLotTasks,
+  addJobTasks,
+  addUnitPassportTasks,
+  addUnitTasks,
+  addSealTasks,
   // Participants and governance
   addParticipantTasks,
   addParticipantKeyTasks,

@@ -14,7 +14,7 @@ import {
   sessions,
 } from "@touchmark/state";
 import { systemTimer } from "../backoff.ts";
-import { ClientError, InputError } from "../errors.ts";
+import { ApiError, ClientError, InputError } from "../errors.ts";
 import type { Api } from "../http.ts";
 import { LightClient, type Proven, type ReadOptions } from "../light/light-client.ts";
 import type { TrustPoint } from "../light/trusted-set.ts";
@@ -90,6 +90,7 @@ const RESUMED = "This request was started earlier. The steps that were signed th
 /** The node that serves reads can be a moment behind the node that executed the last step. */
 const STALE_RETRIES_MAX = 20;
 const STALE_RETRY_MS = 100;
+const BUSY_WAIT_MS_MAX = 2_000;
 
 export class WorkflowClient {
   readonly options: WorkflowOptions;
@@ -167,8 +168,10 @@ export class WorkflowClient {
         return (await read({ minHeight: this.minHeight })).value;
       } catch (error) {
         const isLagging = error instanceof ClientError && error.code === "STALE" && this.minHeight > 0;
-        if (!isLagging || retries === STALE_RETRIES_MAX) throw error;
-        await this.sleep(STALE_RETRY_MS);
+        // A workflow for many units needs more proofs than a node's rate limit allows at once.
+        const busyMs = error instanceof ApiError && error.status === 429 ? error.retryAfterMs : undefined;
+        if ((!isLagging && busyMs === undefined) || retries === STALE_RETRIES_MAX) throw error;
+        await this.sleep(Math.min(Math.max(busyMs ?? 0, STALE_RETRY_MS), BUSY_WAIT_MS_MAX));
       }
     }
   }

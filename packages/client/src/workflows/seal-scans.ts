@@ -151,8 +151,6 @@ export async function scanSeals(
 }
 
 async function challengeSeal(client: WorkflowClient, scan: Scan): Promise<ChipChallenge> {
-  const status = (await client.get(publicSeals, scan.seal))?.status;
-  if (status !== "ACTIVE") return { kind: "failed", detail: "Only an active seal can be challenged" };
   // N-162: a scan is never resumed, because the earlier attempt may have scanned another item.
   const nonce = crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
   try {
@@ -168,6 +166,11 @@ async function challengeSeal(client: WorkflowClient, scan: Scan): Promise<ChipCh
 
 /** N-162: challenges one chip and checks its unit. Accept the item only if the result has `isPresent`. */
 export async function checkSeal(client: WorkflowClient, scan: Scan): Promise<Authenticity> {
+  // Only an active seal can be challenged. The result then gives the seal's status as its reason.
+  if ((await client.get(publicSeals, scan.seal))?.status !== "ACTIVE") {
+    const authenticity = await verifyAuthenticity(client.light, { seal: scan.seal });
+    if (authenticity.result !== "genuine") return authenticity;
+  }
   const challenge = await challengeSeal(client, scan);
   return await verifyAuthenticity(client.light, { seal: scan.seal, challenge });
 }

@@ -52,6 +52,7 @@ const ENTITIES = {
   standards: "stnd",
   accreditations: "accr",
   programmes: "prog",
+  audits: "audt",
   certificates: "cert",
 } as const satisfies Readonly<Record<string, IdKind>>;
 

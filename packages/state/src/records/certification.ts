@@ -125,7 +125,11 @@ const audit = tuple({
   digest: digestSchema,
   at: Nanos.schema,
 });
-export const audits = entity(keyspace("audits", 33, auditId, audit, "members"), { noun: "audit" });
+export const audits = entity(keyspace("audits", 33, auditId, audit, "members"), {
+  noun: "audit",
+  columns: ["verdict", "auditor", "programme"],
+  linkIndex: 20,
+});
 
 export const certificateSubject = variant({
   version: [1, { id: idSchema("vers") }],

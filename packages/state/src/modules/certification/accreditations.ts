@@ -52,6 +52,8 @@ const standardSuperseded = event(
 const standardWithdrawn = event("standard.withdrawn", 202, { standard: standardId }, "public");
 
 function addStandard(ctx: Context, fields: Omit<Standard, "body" | "status">): Id<"stnd"> {
+  // No audit could ever support a certification.
+  check(fields.auditMaxAge > 0n, "DEADLINE_OUT_OF_BOUNDS", { field: "auditMaxAge" });
   const standard = ctx.newId("stnd");
   const body = ctx.acting;
   ctx.put(standards, standard, { ...fields, body, status: "CURRENT" });

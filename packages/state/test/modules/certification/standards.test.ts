@@ -1,4 +1,4 @@
-import { DAY, HOUR, must } from "@touchmark/core";
+import { DAY, Duration, HOUR, must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { certificateStatus } from "../../../src/modules/certification/standing.ts";
 import { accreditationOf } from "../../../src/modules/identity/guards.ts";
@@ -26,6 +26,18 @@ test("Q-1 only a standards body can publish, and a code belongs to its first pub
   expect(world.code("Arb", publish)).toBe("DUPLICATE");
   expect(world.code("Arb", { ...publish, code: "ISO 9002" })).toBe("ok");
   world.expectInvariants();
+});
+
+test("Q-1 a standard whose audits expire at once is refused", () => {
+  const world = new CertificationWorld();
+  const fields = { ...content, version: 3_000, auditMaxAge: Duration.of(0n) };
+  const { standard } = world;
+  expect(world.code("Std", { kind: "standard.publish", code: "X", ...fields })).toBe(
+    "DEADLINE_OUT_OF_BOUNDS",
+  );
+  expect(world.code("Std", { kind: "standard.supersede", standard, ...fields })).toBe(
+    "DEADLINE_OUT_OF_BOUNDS",
+  );
 });
 
 test("Q-1 superseding needs a higher version, which becomes the code's only current one", () => {

@@ -214,7 +214,7 @@ export const certificationActions: ActionTable<keyof (typeof certificationModule
       const found = standardWith(world, "CURRENT");
       if (found === undefined) return undefined;
       const [standard, { body, version }] = found;
-      const auditMaxAge = Duration.of(BigInt(world.prng.between(0, 300)) * DAY);
+      const auditMaxAge = Duration.of(BigInt(world.prng.between(1, 300)) * DAY);
       const next = Math.min(version + world.pick([1, 1, 5, 0]), Number.MAX_SAFE_INTEGER);
       return world.by(body, {
         kind: "standard.supersede",

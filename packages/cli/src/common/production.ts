@@ -1,0 +1,162 @@
+/** Flags and lookups that the commands for machines, material, jobs, units and seals share. */
+import {
+  type DocumentResult,
+  equalBytes,
+  type FileInput,
+  type Found,
+  type Id,
+  InputError,
+  idToText,
+  type Machine,
+  machines,
+  type Order,
+  orders,
+  type PublicUnit,
+  resolve,
+  resolveStandard,
+  resolveUnit,
+  type TransferOffer,
+} from "@touchmark/client";
+import { type Command, Option } from "commander";
+import { usageError } from "./errors.ts";
+import { fileInput } from "./files.ts";
+import { requiredOption } from "./flags.ts";
+import { parsePeriod, type Task } from "./task.ts";
+
+export function optionalFile(path: string | undefined): Promise<FileInput | undefined> {
+  return path === undefined ? Promise.resolve(undefined) : fileInput(path);
+}
+
+export function optionalPeriod(flag: string, text: string | undefined) {
+  return text === undefined ? undefined : parsePeriod(flag, text);
+}
+
+/** The output field for a stored document. */
+export function fileField({ file }: DocumentResult): { readonly file: string | undefined } {
+  return { file: file && idToText("file", file) };
+}
+
+export function verdictOption(): Option {
+  return new Option("--verdict <verdict>", "The result").choices(["pass", "fail"]).default("pass");
+}
+
+export function parseVerdict(text: string): "PASS" | "FAIL" {
+  return text === "pass" ? "PASS" : "FAIL";
+}
+
+export interface OfferFlags {
+  readonly to: string;
+  readonly price?: string;
+  readonly currency?: string;
+  readonly expires: string;
+}
+
+export function withOfferFlags(command: Command): Command {
+  return command
+    .addOption(requiredOption("--to <participant>", "The recipient"))
+    .option("--price <amount>", "What the recipient pays on accepting, such as 12.50 (default: nothing)")
+    .option("--currency <code>", "Currency of the price (default: the network's only one)")
+    .option("--expires <duration>", "How long the recipient has to accept", "7d");
+}
+
+export async function parseOffer(task: Task, flags: OfferFlags): Promise<TransferOffer> {
+  const money = flags.price === undefined ? undefined : await task.money(flags.price, flags.currency);
+  return {
+    to: await task.participant(flags.to),
+    price: money && money.amount > 0 ? { amount: money.amount, currency: money.currency.code } : undefined,
+    expiresIn: parsePeriod("--expires", flags.expires),
+  };
+}
+
+/** Uses the fallback if the first lookup finds nothing, so that the workflow can say why that record does not fit. */
+export async function orElse<T>(first: Promise<T>, fallback: () => Promise<T>): Promise<T> {
+  try {
+    return await first;
+  } catch (error) {
+    if (error instanceof InputError && error.code === "NOT_FOUND") return await fallback();
+    throw error;
+  }
+}
+
+export async function optionalStandard(
+  task: Task,
+  text: string | undefined,
+): Promise<Id<"stnd"> | undefined> {
+  return text === undefined ? undefined : (await resolveStandard(task.client, text)).id;
+}
+
+/** Among machines with one serial number, prefers those that the caller owns or is offered. */
+export async function findMachine({ client }: Task, text: string): Promise<Found<"mach", Machine>> {
+  const me = await client.me();
+  const where = (it: Machine) =>
+    it.status !== "RETIRED" && (equalBytes(it.owner, me) || equalBytes(it.offer ?? it.owner, me));
+  return await orElse(resolve(client, machines, text, { where }), () => resolve(client, machines, text));
+}
+
+export interface UnitFlags {
+  readonly maker?: string;
+}
+
+export function makerOption(): Option {
+  return new Option(
+    "--maker <participant>",
+    "The unit's maker. Different makers can use the same serial number",
+  );
+}
+
+export async function findUnit(
+  task: Task,
+  text: string,
+  flags: UnitFlags = {},
+): Promise<Found<"unit", PublicUnit>> {
+  const maker = flags.maker === undefined ? undefined : await task.participant(flags.maker);
+  return await resolveUnit(task.client, text, { maker });
+}
+
+export interface UnitsFlags extends UnitFlags {
+  readonly order?: string;
+}
+
+export function withUnitsFlags(command: Command): Command {
+  return command
+    .option("--order <order>", "Use all units of this order, by its design's title or id")
+    .addOption(makerOption());
+}
+
+/** The units that are named one by one, or those of an order that has not ended. */
+export async function findUnits(
+  task: Task,
+  texts: readonly string[],
+  flags: UnitsFlags,
+): Promise<readonly Id<"unit">[]> {
+  if ((flags.order === undefined) === (texts.length === 0))
+    throw usageError("name the units or their order", "Give serial numbers, or --order, but not both.");
+  if (flags.order === undefined) {
+    const found = new Map<string, Id<"unit">>();
+    for (const text of texts) {
+      const { id } = await findUnit(task, text, flags);
+      found.set(idToText("unit", id), id);
+    }
+    return [...found.values()];
+  }
+  const me = await task.client.me();
+  const isParty = ({ terms }: Order) =>
+    [terms.maker, terms.inspector, terms.buyer].some((it) => it && equalBytes(it, me));
+  const isWithMaker = (it: Order) => it.status === "MAKING" || it.status === "READY";
+  const isShipped = (it: Order) => it.status === "SHIPPED" || it.status === "DELIVERED";
+  const text = flags.order;
+  const { record } = await orElse(
+    resolve(task.client, orders, text, { where: (it) => isWithMaker(it) && isParty(it) }),
+    () =>
+      resolve(task.client, orders, text, {
+        where: (it) => isWithMaker(it) || isShipped(it),
+        that: "in production or delivery",
+      }),
+  );
+  if (record.units.length > 0) return record.units;
+  throw new InputError(
+    "the order has no units yet",
+    "Its maker records them with `touchmark job finish`.",
+    "WRONG_STATUS",
+  );
+}

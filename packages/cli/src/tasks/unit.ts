@@ -1,0 +1,377 @@
+import {
+  acceptUnit,
+  addUnitNote,
+  changeUnit,
+  concedeUnit,
+  disposeOfUnit,
+  type FieldsOf,
+  fingerprintUnit,
+  flagUnit,
+  formatMeasurement,
+  formatTolerance,
+  type Id,
+  idToText,
+  inspectUnits,
+  installUnit,
+  offerUnit,
+  parseNamedMeasurement,
+  pledgeUnit,
+  publicUnits,
+  regulariseUnit,
+  reworkUnit,
+  shortId,
+  textDocument,
+} from "@touchmark/client";
+import { Argument, type Command, Option } from "commander";
+import { usageError } from "../common/errors.ts";
+import { fileInput } from "../common/files.ts";
+import { collect, parseInteger, requiredOption, subcommand } from "../common/flags.ts";
+import {
+  fileField,
+  findMachine,
+  findUnit,
+  findUnits,
+  makerOption,
+  type OfferFlags,
+  optionalFile,
+  optionalStandard,
+  parseOffer,
+  type UnitFlags,
+  type UnitsFlags,
+  withOfferFlags,
+  withUnitsFlags,
+} from "../common/production.ts";
+import type { SessionOf } from "../common/session.ts";
+import { defineTask, onWrite, type Task, type TaskHelp, type TaskResult } from "../common/task.ts";
+
+interface InspectFlags extends UnitsFlags {
+  readonly measure?: readonly string[];
+  readonly instrument?: string;
+  readonly standard?: string;
+  readonly report?: string;
+}
+
+function addInspectTask(noun: Command, sessionOf: SessionOf): void {
+  const inspect = defineTask(noun, "inspect [units...]", {
+    summary: "Record measurements, and compare them with the design's tolerances",
+    details:
+      "With several units, the same measurements are recorded for each. A FAIL is recorded only after confirmation.",
+    examples: [
+      "unit inspect WHEEL-HUB-1 --measure width=40.02mm --as ivo",
+      'unit inspect --order "Wheel hub" --measure width=40.02mm --as ivo',
+    ],
+  })
+    .option("--measure <name=value>", "A measured value with its unit, once for each characteristic", collect)
+    .option("--instrument <serial>", "The instrument (default: your only calibrated one)")
+    .option(
+      "--standard <code>",
+      "For a laboratory, its standard (default: the only one that you are accredited for)",
+    )
+    .option(
+      "--report <file>",
+      "The inspection report. It is stored encrypted, for the maker, buyer and arbiters",
+    );
+  onWrite(withUnitsFlags(inspect), sessionOf, async (task, names: readonly string[], flags: InspectFlags) => {
+    const measurements = (flags.measure ?? []).map(parseNamedMeasurement);
+    const units = await findUnits(task, names, flags);
+    const { verdict, results, ...stored } = await inspectUnits(task.client, {
+      units,
+      measurements,
+      instrument: flags.instrument === undefined ? undefined : (await findMachine(task, flags.instrument)).id,
+      standard: await optionalStandard(task, flags.standard),
+      document: await optionalFile(flags.report),
+    });
+    const rows = results.map((it) => ({
+      characteristic: it.code,
+      measured: formatMeasurement(it.value, it.unit),
+      tolerance: formatTolerance(it),
+      result: it.isWithin ? "PASS" : "FAIL",
+    }));
+    const serials: string[] = [];
+    for (const id of units) serials.push((await task.client.get(publicUnits, id))?.serial ?? "");
+    const { isJson } = task.session;
+    const details = { verdict, units: units.map((it) => idToText("unit", it)), results: rows };
+    task.done({
+      message: `${verdict}: ${serials.join(", ")}`,
+      fields: { ...(isJson && details), ...fileField(stored) },
+    });
+    if (!isJson)
+      task.out.list(
+        ["characteristic", "measured", "tolerance", "result"],
+        rows,
+        "The design has no tolerances.",
+      );
+    const [first] = units;
+    const rework = first && `unit rework ${shortId("unit", first)} --note TEXT --as MAKER`;
+    task.hint(verdict === "FAIL" && rework !== undefined ? rework : "inbox");
+  });
+}
+
+interface Subject {
+  readonly unit: Id<"unit">;
+  readonly serial: string;
+}
+
+/** Adds a command whose first argument is one unit. The unit's id is added to its output. */
+function unitTask<Flags>(
+  command: Command,
+  sessionOf: SessionOf,
+  handler: (task: Task, subject: Subject, flags: Flags) => Promise<TaskResult>,
+): void {
+  onWrite(command.addOption(makerOption()), sessionOf, async (task, name: string) => {
+    const flags = command.opts<Flags & UnitFlags>();
+    const { id, record } = await findUnit(task, name, flags);
+    const result = await handler(task, { unit: id, serial: record.serial }, flags);
+    task.done({ ...result, fields: { unit: idToText("unit", id), ...result.fields } });
+  });
+}
+
+function defineUnitTask(
+  noun: Command,
+  verb: string,
+  summary: string,
+  flags: string,
+  details?: string,
+): Command {
+  const help: TaskHelp = {
+    summary,
+    ...(details && { details }),
+    examples: [`unit ${verb} WHEEL-HUB-1 ${flags}`],
+  };
+  return defineTask(noun, `${verb} <unit>`, help);
+}
+
+function addTransferTasks(noun: Command, sessionOf: SessionOf): void {
+  const transfer = defineUnitTask(
+    noun,
+    "transfer",
+    "Offer a unit to another participant",
+    "--to ben --price 12.50 --as cy",
+  );
+  withOfferFlags(transfer).addOption(
+    new Option("--only <right>", "Transfer only one of the two rights (default: both)").choices([
+      "ownership",
+      "custody",
+    ]),
+  );
+  unitTask(
+    transfer,
+    sessionOf,
+    async (task, { unit, serial }, flags: OfferFlags & { readonly only?: "ownership" | "custody" }) => {
+      await offerUnit(task.client, { unit, what: flags.only ?? "both", ...(await parseOffer(task, flags)) });
+      return {
+        message: `Offered ${serial} to ${flags.to}.`,
+        next: [`unit accept ${shortId("unit", unit)} --as RECIPIENT`],
+      };
+    },
+  );
+
+  const accept = defineUnitTask(
+    noun,
+    "accept",
+    "Accept a unit that is offered to you, and pay its price",
+    "--as ben",
+  );
+  unitTask(accept, sessionOf, async (task, { unit, serial }) => {
+    await acceptUnit(task.client, { unit });
+    return { message: `Accepted ${serial}.`, next: [`seal scan ${shortId("unit", unit)}`] };
+  });
+
+  const install = defineUnitTask(
+    noun,
+    "install",
+    "Install a unit as a part of another",
+    "--into WHEEL-HUB-2 --slot front --as cy",
+  )
+    .addOption(requiredOption("--into <unit>", "The assembly"))
+    .addOption(requiredOption("--slot <name>", "The position in the assembly"));
+  unitTask(
+    install,
+    sessionOf,
+    async (task, { unit, serial }, flags: { readonly into: string; readonly slot: string }) => {
+      const { id: into, record } = await findUnit(task, flags.into);
+      await installUnit(task.client, { unit, into, slot: flags.slot });
+      return {
+        message: `Installed ${serial} in ${record.serial}.`,
+        next: [`unit thread ${shortId("unit", into)}`],
+      };
+    },
+  );
+
+  const pledge = defineUnitTask(
+    noun,
+    "pledge",
+    "Pledge a unit to a financier as collateral",
+    "--to FINANCIER --as cy",
+  );
+  pledge.addOption(requiredOption("--to <participant>", "The financier. Only it can release the unit"));
+  unitTask(pledge, sessionOf, async (task, { unit, serial }, flags: { readonly to: string }) => {
+    await pledgeUnit(task.client, { unit, to: await task.participant(flags.to) });
+    return { message: `Pledged ${serial} to ${flags.to}.` };
+  });
+
+  const summary = "Pay the royalties of a unit whose order failed, so that you can sell it";
+  unitTask(
+    defineUnitTask(noun, "regularise", summary, "--as mia"),
+    sessionOf,
+    async (task, { unit, serial }) => {
+      await regulariseUnit(task.client, { unit });
+      return {
+        message: `${serial} can now be sold.`,
+        next: [`unit transfer ${shortId("unit", unit)} --to BUYER`],
+      };
+    },
+  );
+}
+
+interface NoteFlags {
+  readonly note?: string;
+  readonly report?: string;
+}
+
+function withNoteFlags(command: Command, subject: string): Command {
+  return command
+    .addOption(new Option("--note <text>", `${subject}, in a sentence`).conflicts("report"))
+    .option("--report <file>", `${subject}, as a file`);
+}
+
+async function noteOf({ note, report }: NoteFlags) {
+  if (note !== undefined) return textDocument(note);
+  if (report !== undefined) return await fileInput(report);
+  throw usageError(
+    "missing --note or --report",
+    "Describe it in a sentence with --note, or give a file with --report.",
+  );
+}
+
+function addFailureTasks(noun: Command, sessionOf: SessionOf): void {
+  const rework = defineUnitTask(
+    noun,
+    "rework",
+    "Record the rework of a unit that failed inspection",
+    '--note "Reamed the bore" --as mia',
+  );
+  unitTask(
+    withNoteFlags(rework, "What was done"),
+    sessionOf,
+    async (task, { unit, serial }, flags: NoteFlags) => {
+      const fields = fileField(await reworkUnit(task.client, { unit, document: await noteOf(flags) }));
+      const next = [`unit inspect ${shortId("unit", unit)} --measure NAME=VALUE`];
+      return { message: `Recorded the rework. ${serial} must be inspected again.`, fields, next };
+    },
+  );
+
+  const details = "The design's owner and the buyer must both run this, with the same note or file.";
+  const concede = defineUnitTask(
+    noun,
+    "concede",
+    "Accept a unit although it failed inspection",
+    '--note "0.1mm too wide" --as ada',
+    details,
+  );
+  unitTask(
+    withNoteFlags(concede, "The deviation"),
+    sessionOf,
+    async (task, { unit, serial }, flags: NoteFlags) => {
+      const fields = fileField(await concedeUnit(task.client, { unit, document: await noteOf(flags) }));
+      const isAgreed = (await task.client.get(publicUnits, unit))?.quality === "CONCESSION";
+      return {
+        message: isAgreed ? `${serial} is accepted with its deviation.` : `Recorded your consent. ${details}`,
+        fields,
+      };
+    },
+  );
+}
+
+function addNoteTasks(noun: Command, sessionOf: SessionOf): void {
+  const note = defineUnitTask(
+    noun,
+    "note",
+    "Add a note to a unit's digital thread",
+    '--note "Serviced" --public --as cy',
+  );
+  withNoteFlags(note, "The note")
+    .option("--public", "Let anyone read it. By default it is stored encrypted: share it with `file grant`")
+    .option("--corrects <index>", "The earlier event that it corrects, counting from 0");
+  unitTask(
+    note,
+    sessionOf,
+    async (
+      task,
+      { unit, serial },
+      flags: NoteFlags & { readonly public?: boolean; readonly corrects?: string },
+    ) => {
+      const corrects =
+        flags.corrects === undefined
+          ? undefined
+          : parseInteger("--corrects", flags.corrects, 0, Number.MAX_SAFE_INTEGER);
+      const result = await addUnitNote(task.client, {
+        unit,
+        corrects,
+        isPublic: flags.public,
+        document: await noteOf(flags),
+      });
+      return { message: `Added a note to ${serial}.`, fields: fileField(result) };
+    },
+  );
+
+  const fingerprint = defineUnitTask(
+    noun,
+    "fingerprint",
+    "Record a scan that identifies the physical unit",
+    "--scan surface.png --as mia",
+  );
+  fingerprint.addOption(
+    requiredOption("--scan <file>", "For example an image of its surface. It is stored encrypted"),
+  );
+  unitTask(fingerprint, sessionOf, async (task, { unit, serial }, flags: { readonly scan: string }) => {
+    const result = await fingerprintUnit(task.client, { unit, document: await fileInput(flags.scan) });
+    return { message: `Added a fingerprint to ${serial}.`, fields: fileField(result) };
+  });
+}
+
+const CHANGES = [
+  ["unflag", "Clear a unit's stolen or lost flag", "Cleared the flag of"],
+  ["rescind", "Cancel or decline the offer of a unit", "Cancelled the offer of"],
+  ["remove", "Take a part out of its assembly", "Removed"],
+  ["release", "Release a unit that is pledged to you", "Released"],
+] as const;
+
+const DISPOSALS = [
+  ["scrap", "Scrap a defective unit. An open order then needs a replacement", "Scrapped"],
+  ["retire", "Retire a unit at the end of its life", "Retired"],
+] as const;
+
+export function addUnitTasks(program: Command, sessionOf: SessionOf): void {
+  const noun = subcommand(program, "unit");
+  addInspectTask(noun, sessionOf);
+  addTransferTasks(noun, sessionOf);
+  addFailureTasks(noun, sessionOf);
+  addNoteTasks(noun, sessionOf);
+  const flag = defineUnitTask(noun, "flag", "Flag your unit as stolen or lost", "stolen --as cy")
+    .addArgument(new Argument("<flag>", "What happened").choices(["stolen", "lost"]))
+    .addOption(makerOption());
+  onWrite(flag, sessionOf, async (task, name: string, value: "stolen" | "lost", flags: UnitFlags) => {
+    const { id, record } = await findUnit(task, name, flags);
+    await flagUnit(task.client, { unit: id, flag: value });
+    task.done({ message: `Flagged ${record.serial} as ${value}.`, fields: { unit: idToText("unit", id) } });
+  });
+  for (const [action, summary, past] of CHANGES)
+    unitTask(defineUnitTask(noun, action, summary, "--as cy"), sessionOf, async (task, { unit, serial }) => {
+      await changeUnit(task.client, { unit, action });
+      return { message: `${past} ${serial}.` };
+    });
+  for (const [action, summary, past] of DISPOSALS) {
+    const how = new Option("--how <method>", "How it is disposed of. A core is returned for remanufacturing");
+    const command = defineUnitTask(noun, action, summary, "--how recycled --as cy");
+    command.addOption(how.choices(["destroyed", "recycled", "core"]).default("destroyed"));
+    unitTask(
+      command,
+      sessionOf,
+      async (task, { unit, serial }, flags: Pick<FieldsOf<"unit.scrap">, "how">) => {
+        await disposeOfUnit(task.client, { unit, action, how: flags.how });
+        return { message: `${past} ${serial}.` };
+      },
+    );
+  }
+}

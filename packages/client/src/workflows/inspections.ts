@@ -1,0 +1,186 @@
+/** N-229: inspects units against the tolerances of their design. */
+import { equalBytes, type Id } from "@touchmark/core";
+import {
+  type Characteristic,
+  designVersions,
+  machines,
+  orders,
+  type PublicUnit,
+  publicUnits,
+  units,
+} from "@touchmark/state";
+import { ApiError, InputError } from "../errors.ts";
+import { formatMeasurement, measurementIn, type NamedMeasurement } from "../measurements.ts";
+import { op } from "../transaction.ts";
+import { batchesOf } from "./batches.ts";
+import { requireActingAs } from "./checks.ts";
+import type { WorkflowClient } from "./client.ts";
+import { type DocumentResult, documentDigest, storeDocument } from "./documents.ts";
+import { shortId } from "./ids.ts";
+import { findMine, onlyChoice } from "./related.ts";
+import { accreditedStandard } from "./standards.ts";
+import type { FileInput } from "./store-file.ts";
+
+export interface InspectionInput {
+  /** Units of one design version. The same measurements are recorded for each. */
+  readonly units: readonly Id<"unit">[];
+  /** One for each characteristic of the design. */
+  readonly measurements: readonly NamedMeasurement[];
+  /** The default is the caller's only calibrated instrument. */
+  readonly instrument?: Id<"mach"> | undefined;
+  /** For a laboratory that the order does not name. The default is the only one that it is accredited for. */
+  readonly standard?: Id<"stnd"> | undefined;
+  /** The inspection report. The maker, the buyer and the arbiters can read it. */
+  readonly document?: FileInput | undefined;
+}
+
+export interface MeasuredCharacteristic extends Characteristic {
+  readonly value: number;
+  readonly isWithin: boolean;
+}
+
+export interface InspectionResult extends DocumentResult {
+  readonly verdict: "PASS" | "FAIL";
+  readonly results: readonly MeasuredCharacteristic[];
+}
+
+export function formatTolerance({ lower, upper, unit }: Characteristic): string {
+  return `${formatMeasurement(lower, unit)} to ${formatMeasurement(upper, unit)}`;
+}
+
+/** Compares measurements with tolerances as the ledger does (J-5). Each characteristic needs exactly one. */
+export function compareWithTolerances(
+  characteristics: readonly Characteristic[],
+  measurements: readonly NamedMeasurement[],
+): readonly MeasuredCharacteristic[] {
+  const flags = characteristics.map((it) => `--measure ${it.code}=${formatMeasurement(it.nominal, it.unit)}`);
+  const advice =
+    flags.length === 0
+      ? "The design has no tolerances, so leave out --measure."
+      : `Give your measured value for each characteristic, as in ${flags.join(" ")}`;
+  const mismatch = (message: string) => new InputError(message, advice, "MEASUREMENTS_MISMATCH");
+  for (const { name } of measurements)
+    if (!characteristics.some((it) => it.code === name))
+      throw mismatch(`the design has no characteristic ${JSON.stringify(name)}`);
+  return characteristics.map((characteristic) => {
+    const { code, unit, lower, upper } = characteristic;
+    const [given, repeated] = measurements.filter((it) => it.name === code);
+    if (given === undefined) throw mismatch(`${code} was not measured`);
+    if (repeated !== undefined) throw mismatch(`${code} was measured twice`);
+    const value = measurementIn(given.measurement, unit);
+    return { ...characteristic, value, isWithin: lower <= value && value <= upper };
+  });
+}
+
+async function chooseInstrument(client: WorkflowClient, id: Id<"mach"> | undefined): Promise<Id<"mach">> {
+  const owned =
+    id === undefined
+      ? await findMine(client, machines, (it, me) => equalBytes(it.owner, me) && it.kind === "instrument")
+      : [{ id, record: await client.require(machines, id) }];
+  const usable = owned.filter(
+    ({ record }) => record.status === "ACTIVE" && (record.calibratedUntil ?? 0n) > client.now(),
+  );
+  const chosen = onlyChoice(
+    usable,
+    { plural: "instruments", flag: "--instrument" },
+    (it) => it.record.serial,
+  );
+  if (chosen !== undefined) return chosen.id;
+  const [first] = owned;
+  throw new InputError(
+    id === undefined
+      ? "you have no active, calibrated instrument"
+      : "the instrument is not active and calibrated",
+    first === undefined
+      ? "Register one with `touchmark machine register SERIAL --type instrument`, and have an auditor calibrate it."
+      : `An accredited auditor can run \`touchmark machine calibrate ${shortId("mach", first.id)}\`.`,
+    "NOT_CALIBRATED",
+  );
+}
+
+/** The terms of the unit's order. Undefined also for a laboratory that may not read the unit's record. */
+async function termsOf(client: WorkflowClient, unit: Id<"unit">) {
+  try {
+    const { order } = await client.require(units, unit);
+    return order && (await client.require(orders, order)).terms;
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 403) return undefined;
+    throw error;
+  }
+}
+
+type InspectedUnit = PublicUnit & { readonly id: Id<"unit"> };
+
+async function readUnits(client: WorkflowClient, ids: readonly Id<"unit">[]) {
+  const found: InspectedUnit[] = [];
+  for (const id of ids)
+    found.push({ id, ...((await client.get(publicUnits, id)) ?? (await client.require(units, id))) });
+  const [first] = found;
+  if (first === undefined)
+    throw new InputError("there are no units to inspect", "Give a serial number, or --order.");
+  if (found.some((it) => !equalBytes(it.version, first.version)))
+    throw new InputError("the units have different designs", "Inspect the units of each design separately.");
+  return { found, version: first.version };
+}
+
+/** Checks that the caller may inspect the units. Returns the report's readers, and the standard for a laboratory. */
+async function checkInspector(
+  client: WorkflowClient,
+  found: readonly InspectedUnit[],
+  input: InspectionInput,
+) {
+  const me = await client.me();
+  const readers: (Id<"acct"> | undefined)[] = [];
+  let standard: Id<"stnd"> | undefined;
+  for (const { id, serial, maker, quality } of found) {
+    if (quality === "FAIL" || quality === "CONCESSION")
+      throw new InputError(
+        `${serial} has already failed an inspection`,
+        `Its maker can run \`touchmark unit rework ${shortId("unit", id)}\` first, or scrap it.`,
+        "WRONG_STATUS",
+      );
+    const terms = await termsOf(client, id);
+    if (terms?.inspector !== undefined) await requireActingAs(client, [terms.inspector], `inspect ${serial}`);
+    else if (!equalBytes(maker, me)) standard ??= await accreditedStandard(client, ["lab"], input.standard);
+    readers.push(maker, terms?.buyer, terms?.arbiter, terms?.backupArbiter);
+  }
+  return { readers, standard };
+}
+
+/** Asks for confirmation before it records a FAIL, which a typing mistake could cause. */
+export async function inspectUnits(
+  client: WorkflowClient,
+  input: InspectionInput,
+): Promise<InspectionResult> {
+  const { found, version } = await readUnits(client, input.units);
+  const { characteristics } = await client.require(designVersions, version);
+  const results = compareWithTolerances(characteristics, input.measurements);
+  const failed = results.filter((it) => !it.isWithin);
+  const values = results.map(({ code, value }) => ({ code, value }));
+  const digest = await documentDigest(input.document);
+  return await client.run("unit.inspect", { ...input, document: digest }, async (run) => {
+    const prepare = async (remaining: readonly InspectedUnit[]) => {
+      const { readers, standard } = await checkInspector(client, remaining, input);
+      const instrument = await chooseInstrument(client, input.instrument);
+      const lines = failed.map((it) => ({
+        label: `${it.code} (${formatTolerance(it)})`,
+        value: formatMeasurement(it.value, it.unit),
+      }));
+      const title = `Record a FAIL for ${remaining.map((it) => it.serial).join(", ")}`;
+      const notes = ["A failed unit cannot be inspected again until it is reworked."];
+      if (lines.length > 0) await client.confirm({ title, lines, notes });
+      await storeDocument(client, run, input.document, readers);
+      return { instrument, values, digest, standard };
+    };
+    const batches = batchesOf(found);
+    let prepared: ReturnType<typeof prepare> | undefined;
+    for (const [at, batch] of batches.entries())
+      await run.submit(`inspect ${at}`, async () => {
+        prepared ??= prepare(batches.slice(at).flat());
+        const fields = await prepared;
+        return batch.map(({ id }) => op("job.inspect", { unit: id, ...fields }));
+      });
+    const file = await storeDocument(client, run, input.document, []);
+    return { verdict: failed.length === 0 ? "PASS" : "FAIL", results, file };
+  });
+}

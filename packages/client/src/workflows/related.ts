@@ -1,0 +1,55 @@
+/** Infers what a request leaves out, such as the machine for a job, from the caller's own records. */
+import { type Id, type IdKind, idToText } from "@touchmark/core";
+import type { ListedEntity } from "@touchmark/state";
+import { InputError } from "../errors.ts";
+import type { WorkflowClient } from "./client.ts";
+import type { Found } from "./names.ts";
+
+/** Stops a malicious node from serving pages forever. */
+const PAGES_MAX = 100;
+const CHOICES_SHOWN_MAX = 10;
+
+/** The proven records that are related to an id and satisfy `where`. The node could omit some. */
+export async function findRelated<Kind extends IdKind, V>(
+  client: WorkflowClient,
+  entity: ListedEntity<Id<Kind>, V>,
+  of: string,
+  where: (record: V) => boolean,
+): Promise<readonly Found<Kind, V>[]> {
+  const found: Found<Kind, V>[] = [];
+  let after: string | undefined;
+  for (let pages = 0; pages < PAGES_MAX && (pages === 0 || after !== undefined); pages++) {
+    const page = await client.api.list(entity, { of, signal: client.signal, ...(after && { after }) });
+    for (const { id } of page.items.filter((it) => where(it.record))) {
+      const record = await client.get(entity, id);
+      if (record !== undefined && where(record)) found.push({ id, record });
+    }
+    after = page.next;
+  }
+  return found;
+}
+
+/** Like `findRelated`, for the records that mention the caller. */
+export async function findMine<Kind extends IdKind, V>(
+  client: WorkflowClient,
+  entity: ListedEntity<Id<Kind>, V>,
+  where: (record: V, me: Id<"acct">) => boolean,
+): Promise<readonly Found<Kind, V>[]> {
+  const me = await client.me();
+  return await findRelated(client, entity, idToText("acct", me), (it) => where(it, me));
+}
+
+/** The only choice, or undefined if there is none. Several are an error that lists them for `flag`. */
+export function onlyChoice<T>(
+  choices: readonly T[],
+  { plural, flag }: { readonly plural: string; readonly flag: string },
+  describe: (choice: T) => string,
+): T | undefined {
+  if (choices.length <= 1) return choices[0];
+  const lines = choices.slice(0, CHOICES_SHOWN_MAX).map((it) => `\n  ${describe(it)}`);
+  throw new InputError(
+    `${choices.length} ${plural} fit`,
+    `Choose one with ${flag}:${lines.join("")}`,
+    "AMBIGUOUS",
+  );
+}

@@ -1,0 +1,43 @@
+/** Summaries of the payments for lots and units outside an order. */
+import type { Duration, Id } from "@touchmark/core";
+import type { Job, Price } from "@touchmark/state";
+import type { SummaryLine, WorkflowClient } from "./client.ts";
+import { versionTitle } from "./design-metadata.ts";
+import { participantName } from "./names.ts";
+
+export interface TransferOffer {
+  readonly to: Id<"acct">;
+  /** Without a price, the transfer is free. */
+  readonly price?: Price;
+  /** How long the recipient has to accept. */
+  readonly expiresIn: Duration;
+}
+
+/** Asks the recipient of an offer to agree to its price, if it has one. */
+export async function confirmPurchase(
+  client: WorkflowClient,
+  goods: string,
+  seller: Id<"acct">,
+  price: Price,
+): Promise<void> {
+  if (price === undefined) return;
+  const name = await participantName(client, seller);
+  const lines = [{ label: `You pay ${name}`, value: await client.money(price.amount, price.currency) }];
+  await client.confirm({ title: `Buy ${goods} from ${name}`, lines });
+}
+
+/** What a maker owes for units that no order pays for. Empty if that is nothing. */
+export async function dueLines(
+  client: WorkflowClient,
+  { table, fee, currency }: Pick<Job, "table" | "fee" | "currency">,
+  qty: number,
+): Promise<readonly SummaryLine[]> {
+  const dues: (readonly [label: string, perUnit: number])[] = [];
+  for (const { version, amount } of table)
+    dues.push([`Royalty for ${await versionTitle(client, version)}`, amount]);
+  dues.push(["Kit fee", fee], ["You pay", dues.reduce((sum: number, [, amount]) => sum + amount, fee)]);
+  const lines: SummaryLine[] = [];
+  for (const [label, amount] of dues)
+    if (amount > 0) lines.push({ label, value: await client.money(amount * qty, currency) });
+  return lines;
+}
