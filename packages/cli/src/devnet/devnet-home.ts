@@ -87,6 +87,7 @@ const PARAMETERS = {
   rulingTerm: "1h",
   contestTerm: "1h",
   caseTerm: "1h",
+  challengeTerm: "10m",
   redemptionTerm: "1h",
 } as const;
 

@@ -166,6 +166,7 @@ export const WAITING_PERIODS: readonly DurationName[] = [
   "settlementDelay",
   "revealMin",
   "caseTerm",
+  "challengeTerm",
   "parametersDelay",
   "roleDelay",
   "versionDelay",

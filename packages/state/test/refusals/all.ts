@@ -4,6 +4,7 @@ import { DESIGNS } from "./designs.ts";
 import { ENGINE } from "./engine.ts";
 import { EQUIPMENT_AND_RIGHTS } from "./equipment.ts";
 import { FABRICATION } from "./fabrication.ts";
+import { FILES } from "./files.ts";
 import { GOVERNANCE } from "./governance.ts";
 import { LICENCES } from "./licences.ts";
 import { MATERIALS } from "./materials.ts";
@@ -23,6 +24,7 @@ export const CASES: readonly Case[] = [
   ...MATERIALS,
   ...DESIGNS,
   ...LICENCES,
+  ...FILES,
   ...PAYMENTS,
   ...ORDERS,
   ...RFQS,

@@ -6,6 +6,7 @@ import { balanceOf } from "../../src/modules/payments/money.ts";
 import * as certification from "../../src/records/certification.ts";
 import * as designs from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
+import { fileDigests, fileRequests, storedFiles } from "../../src/records/files.ts";
 import * as governance from "../../src/records/governance.ts";
 import * as identity from "../../src/records/identity.ts";
 import { licences } from "../../src/records/licences.ts";
@@ -36,6 +37,13 @@ function lookupsOf(ledger: Ledger, names: Names): Readonly<Record<string, Lookup
   function byKey<K>(space: Keyspace<K, StateRecord>): Lookup {
     return (key, fail) => view.get(space, readAs(space.key, parseLiteral(key, fail), names.readings, fail));
   }
+  /** For a keyspace whose values are not records. */
+  function valueByKey<K>(space: Keyspace<K, unknown>): Lookup {
+    return (key, fail) => {
+      const value = view.get(space, readAs(space.key, parseLiteral(key, fail), names.readings, fail));
+      return value === undefined ? undefined : { value };
+    };
+  }
   return {
     participant: byKey(identity.participants),
     usage: byKey(identity.accountUsage),
@@ -59,6 +67,9 @@ function lookupsOf(ledger: Ledger, names: Names): Readonly<Record<string, Lookup
     version: byKey(designs.designVersions),
     contest: byKey(designs.contests),
     licence: byKey(licences),
+    request: byKey(fileRequests),
+    fileDigest: valueByKey(fileDigests),
+    storedFile: valueByKey(storedFiles),
     job: byKey(jobs),
     order: byKey(orders),
     rfq: byKey(rfqs.rfqs),

@@ -1,4 +1,4 @@
-An owner that takes a firm offer and sends its key only then gets no bond, even if both arbiters are idle
+An owner that takes a firm offer and never provides the file gets no bond, even if both arbiters are idle
 rules: A-11, A-1, A-7
 after: bracket-designed.story
 
@@ -10,7 +10,6 @@ when  | who    | action                                                         
                  ... releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
                  ... bond=1000 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
                  ... -> offr firm | ok
-@1 h  | Ben    | licence.deliver licence=bare wrappedKey=key(useless)                     | ok
 @1 d  | Ben    | offer.take offer=firm qty=1 -> ordr one                                  | ok
 @40 d | clock  | waits                                                                    | runs order.productionEnds order=one; order.disputed
 @54 d | clock  | waits                                                                    | runs order.rulingTermEnds order=one

@@ -8,8 +8,6 @@ when | who    | action                                                      | re
 +1 s | Ben    | licence.grant subject={version id=d2} grantee=Mia quota=10 scrap=1 tests=0 until=due -> licn ten
                 ... | ok; licence.granted grantor=Ben grantee=Mia taken=no quota=10
 +1 s | Mia    | licence.take version=d1 quota=5 until=due -> licn five      | ok; licence.granted grantor=Ada taken=yes
-+1 s | Ben    | licence.deliver licence=five wrappedKey=key(wrapped to Mia) | NOT_YOURS
-+1 s | Ada    | licence.deliver licence=five wrappedKey=key(wrapped to Mia) | ok; licence.keyDelivered grantee=Mia
 +1 s | Ben    | licence.revoke licence=ten                                  | ok; licence.ended by=Ben
      | expect | licence ten status=REVOKED quota=10 used=0                  |
 due  | clock  | waits                                                       | runs licence.expires licence=five; licence.ended by=none

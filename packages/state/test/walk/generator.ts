@@ -76,6 +76,7 @@ const THEMES: readonly ActionPicker[] = [
   new ActionPicker(materialActions, paymentActions, designActions, licenceActions),
   new ActionPicker(designActions, rfqActions, rfqActions, paymentActions),
   new ActionPicker(orderActions, kitActions, fabricationActions, unitActions, sealActions, sealActions),
+  new ActionPicker(designActions, licenceActions, fileActions, fileActions),
 ];
 const THEME_CHANCE = 0.7;
 

@@ -5,6 +5,7 @@ import { validators } from "../../src/engine/validators.ts";
 import { accreditations, programmes, standards } from "../../src/records/certification.ts";
 import { claims, contests, designOffers, designs, designVersions } from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
+import { fileRequests } from "../../src/records/files.ts";
 import { arbiterRoster, deposits, proposals } from "../../src/records/governance.ts";
 import {
   accountUsage,
@@ -26,6 +27,7 @@ import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { certificationViolations } from "../invariants/certification.ts";
 import { designViolations } from "../invariants/designs.ts";
 import { fabricationViolations } from "../invariants/fabrication.ts";
+import { fileViolations } from "../invariants/files.ts";
 import { governanceViolations } from "../invariants/governance.ts";
 import { identityViolations } from "../invariants/identity.ts";
 import { materialViolations } from "../invariants/materials.ts";
@@ -54,6 +56,7 @@ export function violationsOf(store: WalkStore, registry: Registry): readonly Vio
     ...violationsNamed("materials", materialViolations(store)),
     ...violationsNamed("designs", designViolations(store)),
     ...violationsNamed("certification", certificationViolations(store)),
+    ...violationsNamed("files", fileViolations(store)),
     ...violationsNamed("orders", orderViolations(store)),
     ...violationsNamed("rfqs", rfqViolations(store)),
     ...violationsNamed("seals", sealViolations(store)),
@@ -82,6 +85,10 @@ class Tally {
 
 function isOpen({ status }: Order): boolean {
   return status !== "SETTLED" && status !== "CANCELLED";
+}
+
+function openFileRequests(store: WalkStore) {
+  return store.all(fileRequests).filter(([, it]) => ["OPEN", "PENDING", "CHALLENGED"].includes(it.status));
 }
 
 /** Counts each participant's open entities by scanning the state. */
@@ -116,6 +123,7 @@ function countOpenEntities(store: WalkStore): Tally {
   for (const [, { proposer, status }] of store.all(proposals))
     if (status === "OPEN" || status === "PASSED") open.add(proposer);
   for (const [{ by }] of store.all(deposits)) open.add(by);
+  for (const [, { requester }] of openFileRequests(store)) open.add(requester);
   return open;
 }
 
@@ -233,6 +241,7 @@ function* expectedTimers(store: WalkStore): Iterable<string> {
     if (until !== undefined) yield timerName(RFQ_TIMERS[status] ?? status, until, id);
   for (const [{ seal, statement }, { until }] of store.all(attestations))
     yield timerName("seal.attestationEnds", until, seal, statement);
+  for (const [id, { statusAt }] of openFileRequests(store)) yield timerName("file.requestEnds", statusAt, id);
   for (const [id, { until }] of store.all(sealCases)) yield timerName("seal.caseEnds", until, id);
   for (const [id, { status, dueBy }] of store.all(jobs))
     if (status === "OPEN" || status === "RUNNING") yield timerName("job.overdue", dueBy, id);

@@ -7,6 +7,7 @@ import { validators } from "../../src/engine/validators.ts";
 import { accreditations, certificates, programmes, standards } from "../../src/records/certification.ts";
 import { designs, designVersions } from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
+import { fileRequests, files } from "../../src/records/files.ts";
 import { proposals } from "../../src/records/governance.ts";
 import { credentials, keys, machines, participants, sessions } from "../../src/records/identity.ts";
 import { kits } from "../../src/records/kits.ts";
@@ -307,6 +308,33 @@ const LIFECYCLES: readonly Lifecycle[] = [
         previous.quota === current.quota;
       return isUnchanged && previous.used <= current.used ? undefined : "terms changed or used decreased";
     },
+  }),
+  lifecycle(files, {
+    statusOf: (it) => it.status,
+    transitions: { LIVE: ["REMOVED"], REMOVED: [] },
+    fieldViolation: (previous, current) => {
+      const isUnchanged =
+        isSame(previous.registrant, current.registrant) &&
+        isSame(previous.digest, current.digest) &&
+        isSame(previous.plainDigest, current.plainDigest) &&
+        (previous.attachedTo === undefined || isSame(previous.attachedTo.id, current.attachedTo?.id));
+      return isUnchanged ? undefined : "registrant, digests or subject changed";
+    },
+  }),
+  lifecycle(fileRequests, {
+    statusOf: (it) => it.status,
+    transitions: {
+      OPEN: ["EXPIRED"],
+      PENDING: ["CHALLENGED", "CONFIRMED"],
+      CHALLENGED: ["CONFIRMED", "REFUNDED"],
+      EXPIRED: [],
+      CONFIRMED: [],
+      REFUNDED: [],
+    },
+    fieldViolation: (previous, current) =>
+      isSame(previous.recipient, current.recipient) && previous.until === current.until
+        ? undefined
+        : "recipient or expiry changed",
   }),
   lifecycle(jobs, {
     statusOf: (it) => it.status,

@@ -11,6 +11,7 @@ import { AdmissionModel, costOfEvents, minCostOf } from "./admission.ts";
 import { differences } from "./compare.ts";
 import { designEffect, expireDesignOffer, lapseContest } from "./designs.ts";
 import { show } from "./encoding.ts";
+import { followFile } from "./files.ts";
 import { IdentityModel } from "./identity.ts";
 import { endJob, jobEffect } from "./jobs.ts";
 import { followLicence } from "./licences.ts";
@@ -66,6 +67,8 @@ const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
   "order.dispute",
   "order.rule",
   "order.approve",
+  "order.leave",
+  "file.challenge",
   "job.abort",
   "unit.accept",
   "unit.rescind",
@@ -430,13 +433,14 @@ export class Oracle {
 
 /** Operations whose effect on money is derived from their events, after the whole transaction has run. */
 const EVENT_DRIVEN_OPS =
-  /^(?:order|offer|rfq|seal)\.|^(?:job\.inspect|job\.produce|unit\.accept|unit\.scrap)$/;
+  /^(?:order|offer|rfq|seal|file)\.|^(?:job\.inspect|job\.produce|unit\.accept|unit\.scrap)$/;
 
 function followEvents(execution: Execution): void {
   for (const event of execution.events) {
     const [prefix] = event.kind.split(".");
     if (prefix === "order") followOrder(execution, event);
     if (prefix === "rfq") followRfq(execution, event);
+    if (prefix === "file") followFile(execution, event);
     if (prefix === "seal") followSeal(execution, event);
     if (prefix === "licence" || prefix === "job") followLicence(execution, event);
     if (prefix === "job") followJobAbort(execution, event);

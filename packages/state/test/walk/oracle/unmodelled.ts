@@ -73,7 +73,7 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
     "UNIT_PLEDGED",
     "CLOSED",
   ],
-  "certificate.issue": ["NOT_FOUND", "NOT_ACCREDITED", "STANDARD_NOT_CURRENT", "DUPLICATE"],
+  "certificate.issue": ["NOT_FOUND", "NOT_ACCREDITED", "STANDARD_NOT_CURRENT", "DUPLICATE", "KEY_INVALID"],
   "certificate.revoke": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS"],
 };
 

@@ -1,6 +1,7 @@
 import { certificationSamples } from "./certification.ts";
 import { designSamples } from "./designs.ts";
 import { fabricationSamples } from "./fabrication.ts";
+import { fileSamples } from "./files.ts";
 import { governanceSamples } from "./governance.ts";
 import { identitySamples } from "./identity.ts";
 import { materialsSamples } from "./materials.ts";
@@ -17,6 +18,7 @@ export const SAMPLES: readonly Samples[] = [
   certificationSamples,
   materialsSamples,
   designSamples,
+  fileSamples,
   paymentsSamples,
   orderSamples,
   rfqSamples,

@@ -39,7 +39,7 @@ export const certificationSamples: Samples = {
     { kind: "programme.suspend", programme, reason },
     { kind: "programme.reinstate", programme },
     { kind: "programme.revoke", programme, reason },
-    { kind: "certificate.issue", ...certificateFields, values },
+    { kind: "certificate.issue", ...certificateFields, values, encryptionKey: new Uint8Array(32).fill(7) },
     { kind: "certificate.revoke", certificate, reason },
   ],
   timers: [

@@ -1,0 +1,173 @@
+import { DAY, type Id, must, toId } from "@touchmark/core";
+import { jobs } from "../../src/records/fabrication.ts";
+import {
+  FILE_BYTES_MAX,
+  FILE_GRANTS_MAX,
+  fileGrantees,
+  fileGrants,
+  VERSION_IMAGES_MAX,
+} from "../../src/records/files.ts";
+import { balances, currencies } from "../../src/records/payments.ts";
+import { idIn } from "../modules/certification/world.ts";
+import { FEE, FileFixture } from "../modules/files/file-fixture.ts";
+import { amount } from "../support/money.ts";
+import { digestOf, keyOf } from "../support/parties.ts";
+import { type Case, casesOf, exhaustOpenObjects, mergeLegalEntities, unverify } from "./cases.ts";
+
+const digest = digestOf("document");
+const SMALL_ORDER_KEY = new Uint8Array(32);
+
+function publicFile(it: FileFixture): Id<"file"> {
+  return it.store("Ada", digest, false);
+}
+
+/** Restricts the file to machines, and returns Mia's request with a certificate that names another key. */
+function restrictedRequest(it: FileFixture) {
+  const { ledger, file, licence } = it;
+  const published = ledger.send("Std", {
+    kind: "standard.publish",
+    code: "S",
+    version: 1,
+    digest,
+    auditMaxAge: DAY,
+  });
+  const standard = idIn(published, "standard.published", "stnd", "standard");
+  ledger.send("Std", {
+    kind: "accreditation.grant",
+    standard,
+    holder: ledger.id("Cy"),
+    office: "lab",
+    until: it.after(DAY),
+  });
+  const { machine } = must(ledger.view.get(jobs, it.testJob("Mia", it.subject.id, digest)), "a job");
+  const statement = { standard, verdict: "PASS", values: [], digest, until: undefined } as const;
+  const issued = ledger.send("Cy", {
+    kind: "certificate.issue",
+    subject: { kind: "machine", id: machine },
+    ...statement,
+    encryptionKey: keyOf("machine"),
+  });
+  it.code("Ada", { kind: "file.restrict", file, restriction: { kind: "machine", standard } });
+  const certificate = idIn(issued, "certificate.issued", "cert", "certificate");
+  return it.requestOp({ kind: "licence", licence, certificate });
+}
+
+function setBalance(it: FileFixture, free: number, frozen?: typeof digest): void {
+  const key = { account: it.ledger.id("Mia"), currency: "EUR" };
+  it.ledger.plant(balances, key, { free: amount(free), held: amount(0), frozen });
+}
+
+function rule(it: FileFixture, upheld: boolean, by?: string): string {
+  const { request, arbiter } = it.challenge();
+  return it.code(by ?? arbiter, { kind: "file.rule", request, upheld, digest });
+}
+
+function grant(it: FileFixture, file = it.file): string {
+  return it.code("Ada", { kind: "file.grant", file, grantee: it.ledger.id("Cy") });
+}
+
+function revoke(it: FileFixture): string {
+  return it.code("Ada", { kind: "file.revoke", file: it.file, grantee: it.ledger.id("Cy") });
+}
+
+export const FILES: readonly Case[] = casesOf((options) => new FileFixture(options), {
+  "custodian.setKey": {
+    ok: () => undefined,
+    KEY_INVALID: (it) => it.code("Cy", { kind: "custodian.setKey", key: SMALL_ORDER_KEY.with(31, 0x80) }),
+  },
+  "file.register": {
+    ok: publicFile,
+    NOT_VERIFIED: (it) => [unverify(it.ledger, "Cy"), it.code("Cy", it.storeOp(digest))],
+    STORAGE_QUOTA: (it) =>
+      it.ledger.send(
+        "Cy",
+        ...Array.from({ length: 11 }, () => ({ ...it.storeOp(digest), size: FILE_BYTES_MAX })),
+      ),
+    THRESHOLD_INVALID: (it) => it.code("Cy", it.storeOp(digest, it.custody(1))),
+    NOT_A_CUSTODIAN: (it) => it.code("Cy", it.storeOp(digest, it.custody(2, ["Sue", "Cy"]))),
+    DUPLICATE: (it) => it.code("Cy", it.storeOp(digest, it.custody(2, ["Sue", "Sue"]))),
+  },
+  "file.remove": {
+    ok: (it) => it.code("Ada", { kind: "file.remove", file: publicFile(it) }),
+    FILE_IN_USE: (it) => it.code("Ada", { kind: "file.remove", file: it.file }),
+  },
+  "file.attach": {
+    ok: (it) => it.code("Ada", it.attachOp(publicFile(it), "image")),
+    ATTACHMENT_MISMATCH: (it) => it.code("Ada", it.attachOp(publicFile(it), "content")),
+    WRONG_STATUS: (it) => it.code("Ada", it.attachOp(it.file, "content")),
+    LIST_FULL: (it) => {
+      for (let i = 0; i <= VERSION_IMAGES_MAX; i++)
+        it.code("Ada", it.attachOp(it.store("Ada", digestOf(`image ${i}`), false), "image"));
+    },
+  },
+  "file.rekey": {
+    ok: (it) => it.code("Ada", { kind: "file.rekey", file: it.file, ...it.custody() }),
+    NOT_ENCRYPTED: (it) => it.code("Ada", { kind: "file.rekey", file: publicFile(it), ...it.custody() }),
+    THRESHOLD_INVALID: (it) => it.code("Ada", { kind: "file.rekey", file: it.file, ...it.custody(3) }),
+    NOT_A_CUSTODIAN: (it) => it.code("Ada", { kind: "file.rekey", file: it.file, ...it.custody(1, ["Cy"]) }),
+  },
+  "file.grant": {
+    ok: (it) => grant(it),
+    NOT_ENCRYPTED: (it) => grant(it, publicFile(it)),
+    LIST_FULL: (it) => {
+      const { ledger, file } = it;
+      const grantees = Array.from({ length: FILE_GRANTS_MAX }, (_, i) =>
+        toId("acct", new Uint8Array(20).fill(i)),
+      );
+      for (const grantee of grantees) ledger.plant(fileGrants, { file, grantee }, { by: ledger.id("Ada") });
+      ledger.plant(fileGrantees, file, grantees);
+      grant(it);
+    },
+  },
+  "file.revoke": { ok: (it) => [grant(it), revoke(it)], NOT_FOUND: revoke },
+  "file.restrict": {
+    ok: restrictedRequest,
+    NOT_ENCRYPTED: (it) =>
+      it.code("Ada", { kind: "file.restrict", file: publicFile(it), restriction: undefined }),
+  },
+  "file.setFee": {
+    ok: (it) => it.code("Ada", { kind: "file.setFee", file: it.file, fee: undefined }),
+    NOT_ENCRYPTED: (it) => it.code("Ada", { kind: "file.setFee", file: publicFile(it), fee: FEE }),
+    AMOUNT_ZERO: (it) =>
+      it.code("Ada", { kind: "file.setFee", file: it.file, fee: { ...FEE, amount: amount(0) } }),
+  },
+  "file.request": {
+    ok: (it) => it.request(),
+    NOT_ENCRYPTED: (it) => it.code("Ada", { ...it.requestOp({ kind: "owner" }), file: publicFile(it) }),
+    NOT_ENTITLED: (it) => it.code("Max", it.requestOp()),
+    KEY_INVALID: (it) => it.code("Mia", { ...it.requestOp(), recipient: SMALL_ORDER_KEY }),
+    RESTRICTION_UNMET: (it) => [restrictedRequest(it), it.code("Mia", it.requestOp())],
+    RECIPIENT_MISMATCH: (it) => it.code("Mia", restrictedRequest(it)),
+    FEE_NOT_AGREED: (it) => it.code("Mia", { ...it.requestOp(), fee: { ...FEE, amount: amount(29) } }),
+    TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it.ledger, "Mia"), it.code("Mia", it.requestOp())],
+    INSUFFICIENT_FUNDS: (it) => [setBalance(it, 29), it.code("Mia", it.requestOp())],
+    FROZEN: (it) => [setBalance(it, 30, digest), it.code("Mia", it.requestOp())],
+    CURRENCY_PAUSED: (it) => {
+      it.ledger.plant(currencies, "EUR", {
+        ...must(it.ledger.view.get(currencies, "EUR"), "EUR"),
+        paused: true,
+      });
+      it.code("Mia", it.requestOp());
+    },
+  },
+  "file.challenge": {
+    ok: (it) => it.challenge(),
+    NOT_YOURS: (it) => it.code("Max", { kind: "file.challenge", request: it.request(), digest }),
+    NOT_INDEPENDENT: (it) => {
+      for (const name of ["Arb", "Backup"]) mergeLegalEntities(it.ledger, name, "Ada");
+      it.code("Mia", { kind: "file.challenge", request: it.request(), digest });
+    },
+  },
+  "file.rule": {
+    ok: (it) => rule(it, false),
+    NOT_YOURS: (it) => rule(it, false, "Ada"),
+    NOT_EXAMINED: (it) => rule(it, true),
+  },
+  "file.requestEnds": { ok: (it) => [it.request(), it.ledger.wait(4n * DAY)] },
+  "order.leave": {
+    NO_RULING: (it) =>
+      it.code("Mia", { kind: "order.leave", order: it.order("Mia", it.subject.id), request: it.request() }),
+    ok: (it) =>
+      it.code("Mia", { kind: "order.leave", order: it.order("Mia", it.subject.id), request: it.refund() }),
+  },
+});

@@ -1,0 +1,51 @@
+import { SAMPLE_AMOUNT, SAMPLE_TIME, type Samples, sampleDigest, sampleId } from "./sample.ts";
+
+const [ada, mia] = [sampleId("acct", 1), sampleId("acct", 2)];
+const [file, request] = [sampleId("file", 3), sampleId("freq", 4)];
+const [digest, plainDigest] = [sampleDigest(5), sampleDigest(6)];
+const key = new Uint8Array(32).fill(7);
+const custody = {
+  threshold: 1,
+  shares: [{ custodian: ada, key, encrypted: Uint8Array.of(1, 2, 3), digest }],
+};
+const attachment = { file, subject: { kind: "version", id: sampleId("vers", 8) }, role: "content" };
+const restriction = { kind: "machine", standard: sampleId("stnd", 9) };
+const reason = { kind: "licence", licence: sampleId("licn", 10), certificate: sampleId("cert", 11) };
+const fee = { currency: "EUR", amount: SAMPLE_AMOUNT };
+const about = { request, file, requester: mia };
+const [size, until] = [70_000, SAMPLE_TIME];
+
+export const fileSamples: Samples = {
+  operations: [
+    { kind: "file.register", size, mediaType: "model/stl", digest, encryption: { plainDigest, ...custody } },
+    { kind: "file.remove", file },
+    { kind: "file.attach", ...attachment },
+    { kind: "file.rekey", file, ...custody },
+    { kind: "file.grant", file, grantee: mia },
+    { kind: "file.revoke", file, grantee: mia },
+    { kind: "file.restrict", file, restriction },
+    { kind: "file.setFee", file, fee },
+    { kind: "file.request", file, reason, recipient: key, fee },
+    { kind: "file.challenge", request, digest },
+    { kind: "file.rule", request, upheld: true, digest },
+    { kind: "custodian.setKey", key },
+    { kind: "order.leave", order: sampleId("ordr", 12), request },
+  ],
+  timers: [{ kind: "file.requestEnds", request }],
+  events: [
+    { kind: "file.registered", file, size, digest, registrant: ada, plainDigest },
+    { kind: "file.removed", file, size, digest },
+    { kind: "file.attached", ...attachment, digest },
+    { kind: "file.rekeyed", file, by: ada },
+    { kind: "file.granted", file, grantee: mia },
+    { kind: "file.revoked", file, grantee: mia },
+    { kind: "file.restricted", file, restriction },
+    { kind: "file.feeSet", file, fee },
+    { kind: "file.requested", ...about, owner: ada, reason, fee, until },
+    { kind: "file.challenged", ...about, arbiter: ada, digest, until },
+    { kind: "file.accessConfirmed", ...about, fee, digest, payee: ada },
+    { kind: "file.accessRefunded", ...about, fee, digest },
+    { kind: "file.requestExpired", ...about },
+    { kind: "custodian.keySet", custodian: ada, key },
+  ],
+};
