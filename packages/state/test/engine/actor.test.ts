@@ -85,7 +85,7 @@ test("L-7 a closed participant cannot act, and a suspended one can only run alwa
   expect(codeOf(ledger.sendAny({ by: "Mia", ops: [{ kind: "toy.exit" }] }))).toBe("ok");
 });
 
-test("L-7 an active machine's key can sign only the five machine operations", () => {
+test("L-7 an active machine's key can sign only the machine operations", () => {
   const ledger = fundedLedger({ Mia: 10 });
   const id = toId("mach", new Uint8Array(20).fill(4));
   const machine = {
@@ -116,6 +116,7 @@ test("L-7 an active machine's key can sign only the five machine operations", ()
     "job.produce",
     "unit.condition",
     "seal.prove",
+    "file.request",
   ]);
 });
 

@@ -12,7 +12,7 @@ import { idIn } from "../modules/certification/world.ts";
 import { FEE, FileFixture } from "../modules/files/file-fixture.ts";
 import { amount } from "../support/money.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
-import { type Case, casesOf, exhaustOpenObjects, mergeLegalEntities, unverify } from "./cases.ts";
+import { type Case, casesOf, change, exhaustOpenObjects, mergeLegalEntities, unverify } from "./cases.ts";
 
 const digest = digestOf("document");
 const SMALL_ORDER_KEY = new Uint8Array(32);
@@ -167,7 +167,12 @@ export const FILES: readonly Case[] = casesOf((options) => new FileFixture(optio
   "order.leave": {
     NO_RULING: (it) =>
       it.code("Mia", { kind: "order.leave", order: it.order("Mia", it.subject.id), request: it.request() }),
-    ok: (it) =>
-      it.code("Mia", { kind: "order.leave", order: it.order("Mia", it.subject.id), request: it.refund() }),
+    ok: (it) => {
+      const order = it.order("Mia", it.subject.id);
+      // A planted order is not yet counted for its parties.
+      change(it.ledger, "Cy", { openObjects: 1 });
+      for (const name of ["Mia", "Arb"]) change(it.ledger, name, { dependents: 3 });
+      it.code("Mia", { kind: "order.leave", order, request: it.refund() });
+    },
   },
 });

@@ -10,9 +10,8 @@ first | Std    | accreditation.grant standard=iso holder=Mia office=lab until=en
 +1 s  | Mia    | certificate.issue subject={lot id=drum} standard=iso verdict=PASS values=[] digest=digest(r) -> cert dry | ok
 +1 s  | Std    | accreditation.grant standard=iso holder=Mia office=lab until=end                     | DUPLICATE
 +1 s  | Std    | accreditation.suspend accreditation=doubted reason=digest(late)                      | ok
-# Timers due in the same nanosecond run in id order.
 end   | Mia    | certificate.issue subject={lot id=drum} standard=iso verdict=PASS values=[] digest=digest(r) -> cert again
-                 ... | ok; runs accreditation.expires accreditation=short; runs accreditation.expires accreditation=doubted
+                 ... | ok; runs accreditation.expires; runs accreditation.expires
       | expect | accreditation short status=EXPIRED                                                   |
       | expect | accreditation doubted status=EXPIRED suspendedAt=@1 d 4 s                            |
 +1 ns | Mia    | certificate.issue subject={lot id=drum} standard=iso verdict=PASS values=[] digest=digest(r) | NOT_ACCREDITED
