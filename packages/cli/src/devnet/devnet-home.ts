@@ -83,7 +83,6 @@ const PARAMETERS = {
   recoverySecondDelay: "2m",
   recoveryCooldown: "2m",
   suspensionTerm: "10m",
-  challengeTerm: "10m",
   rulingTerm: "1h",
   contestTerm: "1h",
   caseTerm: "1h",

@@ -166,7 +166,6 @@ export const WAITING_PERIODS: readonly DurationName[] = [
   "settlementDelay",
   "revealMin",
   "caseTerm",
-  "challengeTerm",
   "parametersDelay",
   "roleDelay",
   "versionDelay",
