@@ -38,26 +38,25 @@ export {
   toTxid,
 } from "@touchmark/core";
 export {
-  type AccessReason,
-  type Attachment,
+  ENTITIES,
+  FILE_BYTES_MAX,
+  JOB_UNITS_MAX,
+  MANIFESTS,
+  OFFICES,
+  OPS_MAX,
+  ROLES,
+  TRADING_ROLES,
   accountUsage,
   accreditations,
   attachments,
   audits,
   balances,
-  type CertificateSubject,
   certificates,
   contentDigestOf,
   credentials,
   designOffers,
   designVersions,
-  ENTITIES,
   encryptionKeys,
-  FILE_BYTES_MAX,
-  type FileCustody,
-  type FileRecord,
-  type FileRequest,
-  type FileSubject,
   fileCustody,
   fileDigests,
   fileGrantees,
@@ -67,30 +66,14 @@ export {
   files,
   firstRequests,
   isListed,
-  JOB_UNITS_MAX,
-  type Job,
   jobs,
-  type KeyShare,
   keys,
   kits,
-  type LedgerSecret,
-  type ListedEntity,
-  type Lot,
   ledgerSecretToText,
   licences,
   lots,
-  MANIFESTS,
-  type Machine,
   machines,
-  OFFICES,
-  OPS_MAX,
-  type Op,
-  type Order,
   orders,
-  type Participant,
-  type Programme,
-  type Proposal,
-  type PublicUnit,
   participants,
   programmes,
   proposals,
@@ -99,16 +82,36 @@ export {
   publicMachines,
   publicSeals,
   publicUnits,
-  ROLES,
-  type Role,
   rfqs,
   sealUids,
   sessions,
   standards,
   storageUsage,
   storeKey,
-  TRADING_ROLES,
+  type AccessReason,
+  type Attachment,
+  type CertificateSubject,
+  type FileCustody,
+  type FileRecord,
+  type FileRequest,
+  type FileSubject,
+  type Job,
+  type KeyShare,
+  type Kit,
+  type LedgerSecret,
+  type Licence,
+  type ListedEntity,
+  type Lot,
+  type Machine,
+  type Op,
+  type Order,
+  type Participant,
+  type Programme,
+  type Proposal,
+  type PublicUnit,
+  type Role,
   type Unit,
+  type Version,
   units,
   validators,
 } from "@touchmark/state";
@@ -118,6 +121,7 @@ export { type RetryTimer, systemTimer } from "./backoff.ts";
 export * from "./block-proof-schemas.ts";
 export * from "./catalogue/metadata.ts";
 export * from "./catalogue/read-model.ts";
+export * from "./catalogue/specification.ts";
 export * from "./custody/age.ts";
 export * from "./custody/encryption-keys.ts";
 export * from "./custody/share-schemas.ts";
@@ -180,8 +184,15 @@ export * from "./workflows/certificates.ts";
 export * from "./workflows/client.ts";
 export * from "./workflows/credentials.ts";
 export * from "./workflows/delegations.ts";
+export * from "./workflows/design-contests.ts";
+export { type DesignOptions, REMIX_BPS_DEFAULT } from "./workflows/design-draft.ts";
+export * from "./workflows/design-lookup.ts";
 export * from "./workflows/design-metadata.ts";
 export * from "./workflows/documents.ts";
+export * from "./workflows/design-page.ts";
+export * from "./workflows/design-publish.ts";
+export type { RemixParent, Royalty } from "./workflows/design-royalties.ts";
+export * from "./workflows/designs.ts";
 export { type FetchFileInput, type FetchFileResult, fetchFile } from "./workflows/fetch-file.ts";
 export { fileOwnerOf } from "./workflows/file-access.ts";
 export * from "./workflows/file-challenges.ts";
@@ -193,6 +204,8 @@ export * from "./workflows/jobs.ts";
 export * from "./workflows/key-requests.ts";
 export * from "./workflows/lots.ts";
 export * from "./workflows/machines.ts";
+export * from "./workflows/kits.ts";
+export * from "./workflows/licences.ts";
 export * from "./workflows/manage-file.ts";
 export * from "./workflows/names.ts";
 export * from "./workflows/parameters.ts";

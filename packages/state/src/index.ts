@@ -23,6 +23,7 @@ export {
 } from "./engine/receipt.ts";
 export * from "./engine/receipt-digest.ts";
 export { recent } from "./engine/recent-transactions.ts";
+export { catchRefusal } from "./engine/refusal.ts";
 export { createRegistry, type Named, type Registry } from "./engine/registry.ts";
 export * from "./engine/salt.ts";
 export { type Share, split } from "./engine/split.ts";
@@ -70,7 +71,8 @@ export {
 export { StateTree } from "./merkle/tree.ts";
 export { KEYSPACE_DEFINITIONS, MODULES, type Op, registry } from "./modules/all.ts";
 export { type CertificateStatus, certificateStatus } from "./modules/certification/standing.ts";
-export { splitAmongAuthors } from "./modules/designs/royalty-split.ts";
+export { minContestBond } from "./modules/designs/contests.ts";
+export { computePayoutTable, splitAmongAuthors } from "./modules/designs/royalty-split.ts";
 export { claimDigest } from "./modules/designs/versions.ts";
 export * from "./modules/governance/consensus-messages.ts";
 export { majorityOf, quorumOf } from "./modules/governance/proposals.ts";

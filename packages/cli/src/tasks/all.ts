@@ -4,12 +4,15 @@ import { addAccreditationTasks } from "./accreditation.ts";
 import { addCertificateTasks } from "./certificate.ts";
 import { addCredentialTasks } from "./credential.ts";
 import { addDelegationTasks } from "./delegation.ts";
+import { addDesignTasks } from "./design.ts";
 import { addFileTasks } from "./file.ts";
 import { addFileAccessTasks } from "./file-access.ts";
 import { addFileShowTasks } from "./file-show.ts";
 import { addJobTasks } from "./job.ts";
 import { addLotTasks } from "./lot.ts";
 import { addMachineTasks } from "./machine.ts";
+import { addKitTasks } from "./kit.ts";
+import { addLicenceTasks } from "./licence.ts";
 import { addParticipantTasks } from "./participant.ts";
 import { addParticipantKeyTasks } from "./participant-keys.ts";
 import { addProgrammeTasks } from "./programme.ts";
@@ -24,6 +27,9 @@ import { addUnitPassportTasks } from "./unit-passport.ts";
 /** Each function adds task commands to the program, or to one of its nouns. */
 const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
   // Designs and files
+  addDesignTasks,
+  addLicenceTasks,
+  addKitTasks,
   addFileTasks,
   addFileShowTasks,
   addFileAccessTasks,

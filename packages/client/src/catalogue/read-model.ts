@@ -5,23 +5,9 @@ import type { Geometry } from "./metadata.ts";
 import { ModelDefect } from "./model-defect.ts";
 import { readStl } from "./stl.ts";
 
-const MEDIA_TYPES: ReadonlyMap<string, string> = new Map([
-  ["stl", "model/stl"],
-  ["3mf", "model/3mf"],
-  ["step", "model/step"],
-  ["stp", "model/step"],
-  ["iges", "model/iges"],
-  ["igs", "model/iges"],
-  ["obj", "model/obj"],
-  ["dxf", "image/vnd.dxf"],
-  ["pdf", "application/pdf"],
-  ["zip", "application/zip"],
-]);
-
 export interface Model {
   /** The lowercase extension, or `bin` if the name has none. */
   readonly format: string;
-  readonly mediaType: string;
   /** Undefined for a file that the SDK cannot measure. */
   readonly geometry: Geometry | undefined;
 }
@@ -29,9 +15,8 @@ export interface Model {
 /** Throws `MODEL_INVALID` for an empty file, and for an STL or 3MF file that is corrupt or exceeds a limit. */
 export async function readModel(name: string, source: FileSource): Promise<Model> {
   const format = /\.([a-z0-9][a-z0-9_]{0,15})$/.exec(name.toLowerCase())?.[1] ?? "bin";
-  const mediaType = MEDIA_TYPES.get(format) ?? "application/octet-stream";
   try {
-    return { format, mediaType, geometry: await measure(format, source) };
+    return { format, geometry: await measure(format, source) };
   } catch (cause) {
     throw cause instanceof ModelDefect ? new ClientError("MODEL_INVALID", name, cause.message) : cause;
   }

@@ -51,6 +51,8 @@ interface Upload extends StoreFileInput {
 }
 
 const MIB = 1024 * 1024;
+/** `age` adds 16 bytes to every 64 KiB, and a short header. */
+const ENCRYPTED_SIZE_RATIO = 1.000_25;
 
 /** Resolves once f + 1 validators hold the file. With `run`, the steps become part of that workflow. */
 export async function storeFile(
@@ -71,6 +73,14 @@ export async function storeFile(
     return { id, digest, size: source.size };
   };
   return await (run === undefined ? client.run("file.store", { step, readers }, store) : store(run));
+}
+
+/** Lets a workflow find out before its first step whether `storeFile` would reject the file. */
+export async function checkStorable(client: WorkflowClient, file: StoreFileInput): Promise<void> {
+  const size = file.isPublic === true ? file.source.size : Math.ceil(file.source.size * ENCRYPTED_SIZE_RATIO);
+  checkSize(file.name, size);
+  await checkQuota(client, file.name, size);
+  if (file.isPublic !== true) await currentCustodians(client);
 }
 
 function checkSize(name: string, size: number): void {

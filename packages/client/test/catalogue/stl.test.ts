@@ -23,7 +23,6 @@ test.each([
   for (const chunkBytes of [7, 65_536])
     expect(await read("Box.STL", content, chunkBytes)).toEqual({
       format: "stl",
-      mediaType: "model/stl",
       geometry: BOX,
     });
 });
@@ -81,7 +80,7 @@ test.each([
 });
 
 test("N-216 a file in another format is accepted without geometry, unless it is empty", async () => {
-  expect(await read("hub.step", "ISO-10303-21;")).toEqual({ format: "step", mediaType: "model/step" });
-  expect(await read("README", "text")).toEqual({ format: "bin", mediaType: "application/octet-stream" });
+  expect(await read("hub.step", "ISO-10303-21;")).toEqual({ format: "step" });
+  expect(await read("README", "text")).toEqual({ format: "bin" });
   await expect(read("hub.step", "")).rejects.toThrow("hub.step: the file is empty");
 });

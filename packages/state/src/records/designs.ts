@@ -35,7 +35,7 @@ export const AUTHORS_MAX = 8;
 export const VERSION_PARENTS_MAX = 8;
 export const REPRESENTATIONS_MAX = 8;
 export const REQUIRED_STEPS_MAX = 16;
-const VERSION_MATERIALS_MAX = 8;
+export const VERSION_MATERIALS_MAX = 8;
 export const CHARACTERISTICS_MAX = 32;
 /** Limits on a version's lineage: ancestors in total, and generations. */
 export const ANCESTORS_MAX = 32;
@@ -179,6 +179,8 @@ export const contentDigests = keyspace("contentDigests", 83, digestSchema, versi
 /** An undecided contest. The version's royalties go into the `royalties` hold until it is decided. */
 const contest = tuple({
   contester: acct,
+  /** The digest of the contester's evidence. */
+  reason: digestSchema,
   arbiter: acct,
   /** Whether `arbiter` replaced a first arbiter that did not decide in time. */
   isReassigned: boolean,

@@ -172,6 +172,7 @@ export const contest = operation({
     const wasLive = version.status === "LIVE";
     ctx.put(contests, id, {
       contester,
+      reason,
       arbiter,
       isReassigned: false,
       bond,

@@ -1,0 +1,165 @@
+/** Changes to a published design: its price and status, remix approvals, authors' shares and its sale. */
+import { type Amount, type Duration, equalBytes, type Id } from "@touchmark/core";
+import { designOffers, designs, designVersions, type Price, remixApprovals } from "@touchmark/state";
+import { formatShare } from "../catalogue/specification.ts";
+import { InputError, ignoreDenial } from "../errors.ts";
+import { op } from "../transaction.ts";
+import type { WorkflowClient } from "./client.ts";
+import { quotedTitle, requireOwnDesign, requireOwnVersion } from "./design-lookup.ts";
+import { requirePriceCovers } from "./design-royalties.ts";
+import { shortId } from "./ids.ts";
+import { participantName } from "./names.ts";
+
+interface VersionInput {
+  readonly version: Id<"vers">;
+}
+
+interface DesignInput {
+  readonly design: Id<"dsgn">;
+}
+
+export async function repriceDesign(
+  client: WorkflowClient,
+  input: VersionInput & { readonly price: Amount },
+) {
+  await client.submit("design.reprice", input, async () => {
+    await requirePriceCovers(client, await requireOwnVersion(client, input.version), input.price);
+    return op("design.reprice", input);
+  });
+}
+
+export async function retireDesign(client: WorkflowClient, input: VersionInput): Promise<void> {
+  await client.submit("design.retire", input, async () => {
+    const { seq } = await requireOwnVersion(client, input.version);
+    await client.confirm({
+      title: `Retire version ${seq} of ${await quotedTitle(client, input.version)}`,
+      lines: [],
+      notes: ["This cannot be undone, and its file can never be published again. Existing orders continue."],
+    });
+    return op("design.retire", input);
+  });
+}
+
+export async function approveRemix(
+  client: WorkflowClient,
+  input: VersionInput & { readonly designer: Id<"acct"> },
+) {
+  await client.submit("design.approveRemix", input, async () => {
+    const { remix } = await requireOwnVersion(client, input.version);
+    const title = await quotedTitle(client, input.version);
+    if (remix === "open")
+      throw new InputError(`anyone may already remix ${title}`, "No approval is needed.", "WRONG_STATUS");
+    if (remix === "none")
+      throw new InputError(
+        `${title} does not allow remixes`,
+        "Publish a revision with `--remix approval`.",
+        "WRONG_STATUS",
+      );
+    if ((await client.get(remixApprovals, input)) !== undefined)
+      throw new InputError(
+        `${await participantName(client, input.designer)} may already remix ${title}`,
+        "No further approval is needed.",
+        "DUPLICATE",
+      );
+    return op("design.approveRemix", input);
+  });
+}
+
+/** Gives the caller's whole share of a version's royalties to another participant. */
+export async function assignShare(client: WorkflowClient, input: VersionInput & { readonly to: Id<"acct"> }) {
+  await client.submit("design.assign", input, async () => {
+    const me = await client.me();
+    const { authors, seq } = await client.require(designVersions, input.version);
+    const title = `version ${seq} of ${await quotedTitle(client, input.version)}`;
+    const share = authors.find((it) => equalBytes(it.payee, me));
+    if (share === undefined)
+      throw new InputError(
+        `you have no share of ${title}`,
+        `See its authors with \`touchmark design show ${shortId("vers", input.version)}\`.`,
+        "NOT_YOURS",
+      );
+    await client.confirm({
+      title: `Assign your share of ${title}`,
+      lines: [
+        { label: `${await participantName(client, input.to)} receives`, value: formatShare(share.bps) },
+      ],
+      notes: ["All future royalties of this share go to the receiver. Only the receiver can assign it back."],
+    });
+    return op("design.assign", input);
+  });
+}
+
+const SHARES_STAY =
+  "The new owner controls prices, licences and files. The authors keep their royalty shares.";
+
+function formatPrice(client: WorkflowClient, price: Price): Promise<string> {
+  return price === undefined ? Promise.resolve("nothing") : client.money(price.amount, price.currency);
+}
+
+export interface OfferDesignInput extends DesignInput {
+  readonly to: Id<"acct">;
+  /** Undefined for a gift. */
+  readonly price: Price;
+  readonly validFor: Duration;
+}
+
+export async function offerDesign(client: WorkflowClient, input: OfferDesignInput): Promise<void> {
+  const { design, to, price, validFor } = input;
+  await client.submit("design.offer", input, async () => {
+    const { head } = await requireOwnDesign(client, design);
+    const buyer = await participantName(client, to);
+    await client.confirm({
+      title: `Offer ${await quotedTitle(client, head)} with all its versions to ${buyer}`,
+      lines: [{ label: `${buyer} pays you`, value: await formatPrice(client, price) }],
+      notes: [SHARES_STAY],
+    });
+    return op("design.offer", { design, to, price, until: client.after(validFor) });
+  });
+}
+
+/** The offer of a design that the caller made or received, unless it has expired. */
+export async function pendingDesignOffer(client: WorkflowClient, design: Id<"dsgn">) {
+  const offer = await client.get(designOffers, design).catch(ignoreDenial);
+  return offer !== undefined && client.now() <= offer.until ? offer : undefined;
+}
+
+async function requireOffer(client: WorkflowClient, id: Id<"dsgn">) {
+  const design = await client.require(designs, id);
+  const title = await quotedTitle(client, design.head);
+  const offer = await pendingDesignOffer(client, id);
+  if (offer !== undefined) return { ...design, ...offer, title };
+  throw new InputError(
+    `${title} is not on offer`,
+    `Its owner can offer it with \`touchmark design offer ${shortId("dsgn", id)} --to PARTICIPANT\`.`,
+    "WRONG_STATUS",
+  );
+}
+
+export async function acceptDesign(client: WorkflowClient, input: DesignInput): Promise<void> {
+  await client.submit("design.accept", input, async () => {
+    const { title, owner, head, current, to, price } = await requireOffer(client, input.design);
+    if (!equalBytes(to, await client.me()))
+      throw new InputError(
+        `${title} is offered to ${await participantName(client, to)}`,
+        "Only the receiver can accept.",
+        "NOT_YOURS",
+      );
+    await client.confirm({
+      title: `Become the owner of ${title}`,
+      lines: [
+        { label: `You pay ${await participantName(client, owner)}`, value: await formatPrice(client, price) },
+        { label: "Available versions", value: `${current}` },
+      ],
+      notes: [SHARES_STAY],
+    });
+    return op("design.accept", { ...input, head, current, price });
+  });
+}
+
+/** Ends an offer, as its owner or its receiver. */
+export async function rescindDesignOffer(client: WorkflowClient, input: DesignInput): Promise<void> {
+  await client.submit("design.rescind", input, async () => {
+    await requireOffer(client, input.design);
+    return op("design.rescind", input);
+  });
+}
