@@ -62,6 +62,8 @@ async function termsSections(client: WorkflowClient, page: DesignPage): Promise<
     return `${JSON.stringify(it.title)} by ${await name(it.owner)} (${shortId("vers", it.version)}${relation})`;
   });
   const floor = minIn === 0 ? "" : ` and at least ${await client.money(minIn, currency)} per unit`;
+  const fee = content?.fee && (await client.money(content.fee.amount, content.fee.currency));
+  const isHidden = content === undefined && version.policy !== "open" && page.files.some((it) => it.role === "content");
   const restriction = content?.restriction;
   const standard = restriction && (await client.require(standards, restriction.standard)).code;
   const certified = restriction?.kind === "machine" ? "machines" : "makers with a machine";
@@ -74,7 +76,7 @@ async function termsSections(client: WorkflowClient, page: DesignPage): Promise<
       "Policy",
       [POLICIES[version.policy], standard && `only ${certified} certified to ${standard} get the file`],
     ],
-    ["Access fee", [content?.fee && (await client.money(content.fee.amount, content.fee.currency))]],
+    ["Access fee", [isHidden ? "sign in with --as to see any fee or restriction" : fee]],
     ["Remixes", [`by ${REMIX_RULES[version.remix]}, for ${formatShare(remixBps)} of the price${floor}`]],
     ["Licence", [version.termsCode]],
   ];

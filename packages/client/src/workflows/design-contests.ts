@@ -1,5 +1,5 @@
 /** D-8: contesting a version's authorship, and deciding the contest. */
-import { Amount, equalBytes, type Id, toId } from "@touchmark/core";
+import { Amount, equalBytes, type Id, must } from "@touchmark/core";
 import {
   contests,
   designs,
@@ -13,10 +13,11 @@ import { op } from "../transaction.ts";
 import { digestOfSource } from "../transfer/file-source.ts";
 import type { WorkflowClient } from "./client.ts";
 import { quotedTitle } from "./design-lookup.ts";
+import { storeDocument, submitWithDocument } from "./documents.ts";
 import { shortId } from "./ids.ts";
 import { participantName } from "./names.ts";
 import { withProvenState } from "./proven-state.ts";
-import { checkStorable, type FileInput, storeFile } from "./store-file.ts";
+import { type FileInput, grantAccess } from "./store-file.ts";
 
 export interface ContestDesignInput {
   readonly version: Id<"vers">;
@@ -34,27 +35,31 @@ export async function contestDesign(
   client: WorkflowClient,
   input: ContestDesignInput,
 ): Promise<OpenedContest> {
-  const { version: id } = input;
-  const evidence = { ...input.evidence, digest: await digestOfSource(input.evidence.source) };
-  return await client.run("design.contest", [id, evidence.digest], async (run) => {
-    const { design } = await client.require(designVersions, id);
-    const { owner } = await client.require(designs, design);
+  const { version: id, evidence } = input;
+  const reason = await digestOfSource(evidence.source);
+  return await client.run("design.contest", [id, reason], async (run) => {
     const receipt = await run.submit("contest", async () => {
-      const bond = await confirmContest(client, id, owner, evidence);
-      return op("design.contest", { version: id, bond, reason: evidence.digest });
+      const owner = await ownerOf(client, id);
+      const bond = await confirmContest(client, id, owner);
+      await storeDocument(client, run, evidence, [owner]);
+      return op("design.contest", { version: id, bond, reason });
     });
-    // The ledger draws the arbiter, so the evidence can be shared only afterwards.
+    const file = must(await storeDocument(client, run, evidence, []), "the stored evidence");
+    // The ledger draws the arbiter, so it can be granted access only now.
     const arbiter = receipt.id("acct", "design.contested", "arbiter");
-    const stored = await storeFile(client, { ...evidence, readers: [arbiter, owner] }, run);
-    return { arbiter, evidence: stored.id };
+    await grantAccess(client, run, file, [arbiter]);
+    return { arbiter, evidence: file };
   });
+}
+
+async function ownerOf(client: WorkflowClient, id: Id<"vers">): Promise<Id<"acct">> {
+  return (await client.require(designs, (await client.require(designVersions, id)).design)).owner;
 }
 
 async function confirmContest(
   client: WorkflowClient,
   id: Id<"vers">,
-  owner: Id<"acct">,
-  evidence: FileInput,
+  owner: Id<"acct">
 ) {
   const contester = await client.me();
   const { status, dismissals, currency } = await client.require(designVersions, id);
@@ -71,7 +76,6 @@ async function confirmContest(
       "Only a participant that is unrelated to the owner can contest a design.",
       "NOT_INDEPENDENT",
     );
-  await checkStorable(client, evidence);
   const lapses = (await client.get(lapsedContests, { version: id, contester })) ?? 0;
   const bond = Amount.of(minContestBond(await client.parameter("contestBond"), dismissals + lapses));
   await client.confirm({
@@ -95,23 +99,14 @@ export async function resolveContest(
   client: WorkflowClient,
   input: ResolveContestInput,
 ): Promise<{ readonly reasons: Id<"file"> }> {
-  const { version: id, upheld } = input;
-  const reasons = { ...input.reasons, digest: await digestOfSource(input.reasons.source) };
-  return await client.run("design.resolve", [id, upheld, reasons.digest], async (run) => {
-    // The contest's record is deleted by the decision.
-    const contester = await run.remember(
-      "contester",
-      async () => (await requireOwnContest(client, id)).contester,
-    );
-    await run.submit("resolve", async () => {
-      await checkStorable(client, reasons);
-      await confirmDecision(client, id, upheld);
-      return op("design.resolve", { version: id, upheld, reason: reasons.digest });
-    });
-    const { owner } = await client.require(designs, (await client.require(designVersions, id)).design);
-    const readers = [toId("acct", contester), owner];
-    return { reasons: (await storeFile(client, { ...reasons, readers }, run)).id };
+  const { version, upheld, reasons: document } = input;
+  const request = { version, upheld, document };
+  const { file } = await submitWithDocument(client, "design.resolve", request, async (reason) => {
+    const { contester } = await requireOwnContest(client, version);
+    await confirmDecision(client, version, contester, upheld);
+    return { readers: [contester, await ownerOf(client, version)], ops: op("design.resolve", { version, upheld, reason }) };
   });
+  return { reasons: must(file, "the stored reasons") };
 }
 
 async function requireOwnContest(client: WorkflowClient, id: Id<"vers">) {
@@ -131,8 +126,8 @@ async function requireOwnContest(client: WorkflowClient, id: Id<"vers">) {
   );
 }
 
-async function confirmDecision(client: WorkflowClient, id: Id<"vers">, upheld: boolean): Promise<void> {
-  const contester = await participantName(client, (await requireOwnContest(client, id)).contester);
+async function confirmDecision(client: WorkflowClient, id: Id<"vers">, by: Id<"acct">, upheld: boolean) {
+  const contester = await participantName(client, by);
   await client.confirm({
     title: `${upheld ? "Uphold" : "Dismiss"} ${contester}'s contest of ${await quotedTitle(client, id)}`,
     lines: [

@@ -71,10 +71,10 @@ async function requirePublishable(
     new InputError(`${job} ${problem}`, advice, "TEST_NOT_PASSED");
   if (type !== "test") throw notPassed("is not a test job", startAgain);
   if (failed > 0) throw notPassed("has units that failed inspection", startAgain);
-  if (status !== "COMPLETED")
-    throw notPassed(`is ${status}, not COMPLETED`, `Run \`touchmark job finish ${job}\`.`);
+  if (status === "ABORTED") throw notPassed("was aborted", startAgain);
   if (passed === 0)
-    throw notPassed("has no inspected unit", "Ask an inspector to run `touchmark unit inspect`.");
+    throw notPassed("has no inspected unit", "Finish the job, and ask an inspector to run `touchmark unit inspect`.");
+  if (status !== "COMPLETED") throw notPassed("is still open", `Run \`touchmark job close ${job}\`.`);
   if (!equalBytes(settings.digest, settingsDigest))
     throw new InputError(
       `${settings.name} differs from the settings that ${job} was started with`,

@@ -1,0 +1,226 @@
+/** Publishing and maintaining designs on a real node in members mode. */
+import { randomBytes } from "node:crypto";
+import { readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import {
+  Api,
+  bytesSource,
+  type Fetch,
+  memoryStore,
+  type PublishDesignInput,
+  publishDesign,
+  readMetadata,
+  signerOf,
+  trustGenesis,
+  WorkflowClient,
+  type WorkflowOptions,
+} from "@touchmark/client";
+import { directorySpool, readKeyFile } from "@touchmark/client/native";
+import { Amount, portableHasher } from "@touchmark/core";
+import { accountUsage, contentDigests, designs, fileDigests, storageUsage } from "@touchmark/state";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { TestUser } from "../../packages/cli/test/support/test-io.ts";
+import {
+  BOX_TRIANGLES,
+  binaryStl,
+  modelXml,
+  thirdPartyModels,
+  threeMf,
+} from "../../packages/client/test/catalogue/models.ts";
+import { type RunningDevnet, startMembersDevnet } from "./devnet-process.ts";
+
+const user = new TestUser();
+const home = join(user.directory, "net");
+let devnet: RunningDevnet;
+
+beforeAll(async () => {
+  devnet = await startMembersDevnet(home);
+});
+
+afterAll(async () => {
+  await devnet.stop();
+  await user.stop();
+});
+
+/** A model with contents that no other test uses. */
+function newStl(): Buffer {
+  return binaryStl(BOX_TRIANGLES, randomBytes(16).toString("hex"));
+}
+
+function save(name: string, content: Uint8Array | string = newStl()): string {
+  const path = join(user.directory, name);
+  writeFileSync(path, content);
+  return path;
+}
+
+function tryAs(name: string, ...words: readonly string[]) {
+  const env = { TOUCHMARK_HOME: home, TOUCHMARK_NODE: devnet.url };
+  return user.runIn({ env, typed: ["y"] }, ...words, "--as", name, "--timeout", "3m");
+}
+
+/** Runs a command that must succeed, and returns its JSON output. */
+async function as(name: string, ...words: readonly string[]) {
+  const { code, out, err } = await tryAs(name, ...words, "--json");
+  expect(code, err).toBe(0);
+  return JSON.parse(out);
+}
+
+async function errorAs(name: string, ...words: readonly string[]): Promise<string> {
+  const { code, err } = await tryAs(name, ...words);
+  expect(code).not.toBe(0);
+  return err;
+}
+
+async function clientOf(name: string, options: Partial<WorkflowOptions> & { readonly fetch?: Fetch } = {}) {
+  const signer = signerOf(await readKeyFile(join(home, "keys", `${name}.json`), async () => ""));
+  const api = new Api({ url: devnet.url, credentials: { signer }, fetch: options.fetch ?? fetch });
+  const trusted = trustGenesis(JSON.parse(readFileSync(join(home, "genesis.json"), "utf8")));
+  return new WorkflowClient({ apis: [api], trusted, key: signer, ...options });
+}
+
+async function usageOf(name: string) {
+  const client = await clientOf(name);
+  const me = await client.me();
+  return { open: (await client.get(accountUsage, me))?.open ?? 0, bytes: (await client.get(storageUsage, me)) ?? 0 };
+}
+
+test("N-218 a corrupt file or invalid terms are rejected before anything is signed", async () => {
+  const before = await usageOf("ada");
+  const good = save("good.stl");
+  const cases: readonly (readonly [error: string, ...words: string[]])[] = [
+    ["cut.stl: the file is truncated", save("cut.stl", newStl().subarray(0, 500)), "--price", "1"],
+    ["3MF forbids <!DOCTYPE>", save("xxe.3mf", threeMf(`<!DOCTYPE a>${modelXml()}`)), "--price", "1"],
+    ["the design has no price", good],
+    ["is not a PNG, JPEG, WebP or GIF image", good, "--price", "1", "--image", good],
+    ["is the design file itself", good, "--price", "1", "--licence-file", good],
+    ["cannot have an access fee", good, "--policy", "open", "--access-fee", "1"],
+    ["shares are 60%, 50%", good, "--price", "1", "--co-author", "ben=60%", "--co-author", "mia=50%"],
+    ['"width" is given twice', good, "--price", "1", "--tolerance", "+-1mm", "--tolerance", "width=+-2mm"],
+    ["the title contains a control character", good, "--price", "1", "--title", "a\u001b[2J"],
+  ];
+  for (const [error, ...words] of cases) expect(await errorAs("ada", "design", "publish", ...words)).toContain(error);
+  expect(await errorAs("cy", "design", "publish", good, "--price", "1")).toContain("the role designer");
+  expect(await usageOf("ada")).toEqual(before);
+});
+
+test("N-218 an interrupted publication resumes, and reveals the file's digest only after it is registered", async () => {
+  const content = newStl();
+  const digest = portableHasher.sha256(content);
+  const file = { source: bytesSource(content), name: "hinge.stl" };
+  const input: PublishDesignInput = { file, currency: "EUR", price: Amount.of(100) };
+  const durable = { store: memoryStore(), spool: directorySpool(join(user.directory, "spool")) };
+  const observer = await clientOf("ada");
+  const before = await usageOf("ada");
+  const stages = ["Uploading the catalogue entry", "Registering", "Encrypting hinge.stl", "Uploading hinge.stl"];
+  for (const stage of stages) {
+    const interruption = new AbortController();
+    const client = await clientOf("ada", {
+      ...durable,
+      signal: interruption.signal,
+      onProgress: ({ message }) => void (message.startsWith(stage) && interruption.abort()),
+    });
+    await expect(publishDesign(client, input), stage).rejects.toMatchObject({ code: "ABORTED" });
+    // An observer who saw the digest in a file record could claim it and register it first.
+    const isRevealed = (await observer.get(fileDigests, { registrant: await observer.me(), digest })) !== undefined;
+    const isRegistered = (await observer.get(contentDigests, digest)) !== undefined;
+    expect({ stage, isRevealed, isRegistered }).toEqual({
+      stage,
+      isRevealed: stage === "Uploading hinge.stl",
+      isRegistered: stage.endsWith("hinge.stl"),
+    });
+  }
+  const { design, version } = await publishDesign(await clientOf("ada", durable), input);
+  expect(await observer.require(designs, design)).toMatchObject({ seq: 1 });
+  expect(await usageOf("ada")).toEqual({ open: before.open + 1, bytes: before.bytes + 2 * 65_536 });
+  const copy = join(user.directory, "hinge-copy.stl");
+  await as("mia", "file", "get", "hinge", "--out", copy);
+  expect(readFileSync(copy)).toEqual(content);
+  expect(await errorAs("ben", "design", "publish", copy, "--price", "1")).toContain('published as "hinge" by ada');
+
+  const forging: Fetch = async (url, init) => {
+    const response = await fetch(url, init);
+    if (!`${url}`.endsWith("/content")) return response;
+    return new Response((await response.text()).replace("hinge", "forge"), response);
+  };
+  const deceived = await clientOf("cy", { fetch: forging });
+  await expect(readMetadata(deceived, version)).rejects.toMatchObject({ code: "FILE_CORRUPT" });
+});
+
+test("N-219 a remix pays every ancestor, and the lowest price in the error is the ledger's", async () => {
+  const terms = ["--remix", "approval", "--remix-share", "25%", "--remix-minimum", "0.90", "--co-author", "mia=20%"];
+  await as("ada", "design", "publish", save("Gear.stl"), "--price", "2", ...terms);
+  const fine = ["design", "publish", save("Fine gear.stl"), "--price", "4", "--remix-minimum", "1.50"];
+  expect(await errorAs("ben", ...fine, "--remix-of", "Gear")).toContain("design approve-remix");
+  await as("ada", "design", "approve-remix", "Gear", "--designer", "ben");
+  expect(await errorAs("ben", ...fine, "--remix-of", "Gear=20%")).toContain("requires at least 25%");
+  await as("ben", ...fine, "--remix-of", "Gear");
+  const pair = ["design", "publish", save("Gear pair.stl"), "--remix-of", "Gear", "--remix-of", "Fine gear"];
+  expect(await errorAs("ada", ...pair, "--price", "1")).toContain("at least 2.40 EUR");
+  const { version } = await as("ada", ...pair, "--price", "2.40");
+  const reprice = ["op", "design", "reprice", "--version", version, "--price", "239"];
+  expect(await errorAs("ada", ...reprice)).toContain("PARENT_TERMS_UNMET");
+  const { out } = await tryAs("cy", "design", "show", "gear pair");
+  expect(out).toMatch(/0\.60 EUR to ben for "Fine gear"/);
+  expect(out).toMatch(/1\.44 EUR to ada for "Gear"/);
+  expect(out).toMatch(/0\.36 EUR to mia for "Gear"/);
+});
+
+test("N-218 a revision and another format keep the fee and the restriction, and a revision keeps the terms", async () => {
+  const image = save("a.png", Buffer.from("\x89PNG\r\n\x1a\n", "latin1"));
+  const catalogue = ["--title", "Lever", "--tag", "Door, handle", "--image", image, "--licence-file", save("l.txt", "Terms")];
+  const terms = ["--price", "5", "--access-fee", "7", "--co-author", "ben=30%", "--material", "PLA=1g..2g"];
+  const first = await as("ada", "design", "publish", save("lever.stl"), ...catalogue, ...terms);
+  await as("ada", "file", "restrict", first.file, "--makers", "DEV-1");
+  const second = await as("ada", "design", "revise", "Lever", save("lever-2.3mf", threeMf(modelXml())), "--price", "6");
+  const other = await as("ada", "design", "add-file", "Lever", save("lever.step", "ISO-10303-21;"));
+  const before = await as("cy", "design", "show", first.version);
+  const after = await as("cy", "design", "show", "Lever");
+  const { authors, materials, termsDigest } = before.record;
+  expect(after).toMatchObject({
+    id: second.version,
+    record: { seq: 2, price: 600, authors, materials, termsDigest },
+    metadata: { tags: ["door", "handle"], images: before.metadata.images, file: { format: "3mf" } },
+    accessFee: { currency: "EUR", amount: 700 },
+  });
+  const roles = after.files.map((it: { readonly role: string }) => it.role);
+  expect(roles.sort()).toEqual(["content", "image", "metadata", "representation", "terms"]);
+  for (const file of [second.file, other.file]) {
+    const { out } = await tryAs("ada", "file", "show", file);
+    expect(out).toContain("7.00 EUR");
+    expect(out).toContain("DEV-1");
+  }
+  await as("ada", "design", "retire", "Lever");
+  expect(await as("cy", "design", "show", "Lever")).toMatchObject({ id: first.version });
+});
+
+test("the arbiter of a contest can read the evidence, and the winner can publish the file", async () => {
+  const model = save("Pulley.stl");
+  await as("ben", "design", "publish", model, "--price", "1");
+  await as("ben", "design", "offer", "Pulley", "--to", "ada", "--price", "0");
+  expect(await errorAs("ben", "design", "reprice", "Pulley", "--price", "2")).toContain("while it is offered to ada");
+  await as("ada", "design", "rescind", "Pulley");
+  await as("ada", "design", "contest", "Pulley", "--evidence", save("sketch.txt", "My sketch"));
+  const arbiter = /and (\w+) decides/.exec((await tryAs("ada", "design", "show", "Pulley")).out)?.[1] as string;
+  const { contest } = await as(arbiter, "design", "show", "Pulley");
+  const copy = join(user.directory, "evidence.txt");
+  expect(await errorAs("cy", "file", "get", contest.evidence, "--out", copy)).toMatch(/may not|not allowed|FORBIDDEN/i);
+  await as(arbiter, "file", "get", contest.evidence, "--out", copy);
+  expect(readFileSync(copy, "utf8")).toBe("My sketch");
+  const decision = ["design", "resolve", "Pulley", "--uphold", "--reasons", save("decision.txt", "Copied")];
+  expect(await errorAs("ben", ...decision)).toContain(`is assigned to ${arbiter}`);
+  await as(arbiter, ...decision);
+  expect(await as("cy", "design", "show", "Pulley")).toMatchObject({ record: { status: "RETIRED", wrongful: true } });
+  await as("ada", "design", "publish", model, "--price", "1");
+});
+
+const samples = thirdPartyModels().filter((it) => !it.includes("must-fail"));
+
+// tidy-allow(focus): the samples are not part of the repository, and their absence is printed
+test.skipIf(samples.length === 0)("N-218 every valid third-party sample is published with its geometry", async () => {
+  const publish = async (path: string, at: number) => {
+    const flags = ["--title", `Sample ${at}`, "--price", "1"];
+    const { geometry } = await as(at % 2 === 0 ? "ada" : "ben", "design", "publish", path, ...flags);
+    expect(geometry.dimensions.width, basename(path)).toBeGreaterThan(0);
+  };
+  await Promise.all(samples.map(publish));
+});
