@@ -301,6 +301,9 @@ importers:
       '@noble/curves':
         specifier: 2.4.0
         version: 2.4.0
+      aws4fetch:
+        specifier: 1.0.20
+        version: 1.0.20
 
 packages:
 

@@ -30,3 +30,7 @@ groups:
         for: 10m
         annotations:
           summary: "The clocks of {{ $labels.instance }} and validator {{ $labels.validator }} are {{ $value }} s apart"
+      - alert: TouchmarkFileStoreFailing
+        expr: increase(touchmark_file_store_errors_total[10m]) > 0
+        annotations:
+          summary: "{{ $labels.instance }} cannot read or write files. See its log for the reason."

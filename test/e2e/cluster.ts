@@ -33,12 +33,19 @@ export class Cluster {
     this.apis = Array.from({ length: NODES }, (_, i) => new Api({ url: network.urlOf(i) }));
   }
 
-  /** The flags are passed to the `start` command of every node. */
-  static async start(...flags: readonly string[]): Promise<Cluster> {
+  /** Initialises the nodes' homes without starting them. */
+  static async create(): Promise<Cluster> {
     const network = new TestNetwork(NODES, PARTIES, await claimPorts());
     const cluster = new Cluster(network);
     Cluster.running.push(cluster);
     await network.init();
+    return cluster;
+  }
+
+  /** The flags are passed to the `start` command of every node. */
+  static async start(...flags: readonly string[]): Promise<Cluster> {
+    const cluster = await Cluster.create();
+    const { network } = cluster;
     for (let i = 0; i < NODES; i++) network.start(i, ...flags);
     for (let i = 0; i < NODES; i++) await network.healthy(i);
     return cluster;

@@ -1,8 +1,8 @@
 import { open, readdir, rename, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { Spool } from "@touchmark/client";
-import { pathSource } from "./file-transfer.ts";
 import { createDirectory, errnoOf, syncParentDirectory } from "./files.ts";
+import { pathSource } from "./path-source.ts";
 
 /** A transfer that has not been resumed for a week is assumed to be abandoned. */
 const ABANDONED_AFTER_MS = 7 * 24 * 3_600_000;

@@ -6,7 +6,7 @@ export { openChips } from "./chip-directory.ts";
 export { ChipFile } from "./chip-file.ts";
 export { directorySpool } from "./directory-spool.ts";
 export * from "./encryption-key-file.ts";
-export { downloadToPath, pathSource } from "./file-transfer.ts";
 export { createDirectory, type KeyFileCode, KeyFileError } from "./files.ts";
 export { readKeyFile, readPublicKey, writeKeyFile } from "./key-file.ts";
+export { pathSource } from "./path-source.ts";
 export { saveStream } from "./save-stream.ts";

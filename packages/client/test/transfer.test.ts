@@ -1,9 +1,5 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { portableHasher, toId } from "@touchmark/core";
-import { expect, onTestFinished, test } from "vitest";
-import { downloadToPath } from "../native/index.ts";
+import { expect, test } from "vitest";
 import {
   type Api,
   ApiError,
@@ -60,21 +56,13 @@ test("N-183 a download gives up on a node that makes no progress", async () => {
   await expect(readAllBytes(stream)).rejects.toMatchObject({ code: "NODE_UNREACHABLE" });
 });
 
-test("N-183 a saved download resumes, restarts if it is damaged, and appears only once verified", async () => {
-  const directory = mkdtempSync(join(tmpdir(), "touchmark-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  const path = join(directory, "file");
-  await expect(downloadToPath(flakyNode(BYTES.toReversed()), FILE, path, { timer })).rejects.toThrow("differ");
-  expect([existsSync(path), existsSync(`${path}.part`)]).toEqual([false, false]);
-  for (const [saved, offsets] of [
-    [BYTES.slice(0, 7), [7]],
-    [new Uint8Array(7), [7, 0, 4, 8]],
-  ] as const) {
-    const node = flakyNode(BYTES);
-    writeFileSync(`${path}.part`, saved);
-    await downloadToPath(node, FILE, path, { timer });
-    expect([[...readFileSync(path)], node.offsets]).toEqual([[...BYTES], offsets]);
-  }
+test("N-183 a download continues after saved bytes, and verifies them too", async () => {
+  const node = flakyNode(BYTES);
+  const resume = (saved: Uint8Array) => readAllBytes(downloadFile(node, FILE, { saved: bytesSource(saved) }));
+  expect([await resume(BYTES.slice(0, 7)), node.offsets]).toEqual([BYTES.slice(7), [7]]);
+  expect(await resume(BYTES)).toHaveLength(0);
+  for (const saved of [new Uint8Array(7), new Uint8Array(10), Uint8Array.of(...BYTES, 0)])
+    await expect(resume(saved)).rejects.toMatchObject({ code: "FILE_CORRUPT" });
 });
 
 test("N-181 an upload survives a restart of the node, and starts again once if its earlier bytes were damaged", async () => {
@@ -102,5 +90,7 @@ test("F-3 waiting for copies ends at f + 1, or fails after the timeout", async (
   const growing = { fileCopies: async () => ({ copies: ++copies, required: 3 }) };
   expect(await waitForCopies(growing, FILE, { timer })).toEqual({ copies: 3, required: 3 });
   const stuck = { fileCopies: async () => ({ copies: 1, required: 2 }) };
-  await expect(waitForCopies(stuck, FILE, { timer })).rejects.toMatchObject({ code: "FILE_UNDER_REPLICATED" });
+  await expect(waitForCopies(stuck, FILE, { timer })).rejects.toMatchObject({
+    code: "FILE_UNDER_REPLICATED",
+  });
 });

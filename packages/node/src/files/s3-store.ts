@@ -1,4 +1,4 @@
-import { open, rm } from "node:fs/promises";
+import { open, rm, stat } from "node:fs/promises";
 import { AwsV4Signer } from "aws4fetch";
 import { parser as createParser } from "sax";
 import { type ByteRange, type Chunks, type Content, nameOf, parseName } from "./content.ts";
@@ -77,8 +77,9 @@ export class S3Store implements FileStore {
   }
 
   async add(content: Content, path: string): Promise<void> {
-    const parts = partsOf(path, content.size);
-    if (content.size > PART_BYTES) await this.addInParts(content, parts);
+    const { size } = await stat(path);
+    const parts = partsOf(path, size);
+    if (size > PART_BYTES) await this.addInParts(content, parts);
     else for await (const body of parts) await this.call({ method: "PUT", content, body });
     await rm(path);
   }
@@ -135,13 +136,15 @@ export class S3Store implements FileStore {
     const { url, headers } = await new AwsV4Signer({
       url: `${this.bucketUrl}${key}?${new URLSearchParams(query)}`,
       method,
-      headers: { "accept-encoding": "identity", ...request.headers },
+      headers: { ...request.headers },
       service: "s3",
       region,
       accessKeyId,
       secretAccessKey,
       cache: this.signingKeys,
     }).sign();
+    // Unsigned, because `fetch` extends this header in a range request.
+    headers.set("accept-encoding", "identity");
     const timeout = new AbortController();
     const timer = setTimeout(() => timeout.abort(), TIMEOUT_MS);
     const response = await fetch(url, { method, headers, body, redirect: "error", signal: timeout.signal })

@@ -1,5 +1,5 @@
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { writeKeyFile } from "@touchmark/client/native";
 import type { Checkpoint } from "@touchmark/consensus";
 import { decode, Height, isRejection, must, Prng, secretKeyFromSeed } from "@touchmark/core";
@@ -18,6 +18,7 @@ import { run } from "../config/run.ts";
 import { genesisOf, history } from "../execution/test-chain.ts";
 import { Driver, temporaryDirectory } from "../execution/threads.ts";
 import { pay } from "../execution/validators.ts";
+import { contentOf, randomFile, storedPath } from "../files/fixtures.ts";
 import {
   alter,
   emptyHome,
@@ -72,6 +73,24 @@ test("N-112 a backup or export to a directory that cannot be created fails inste
     const exported = exportSnapshot(home, to, () => Promise.resolve({ kind: "unknown" }));
     await expect(exported).rejects.toMatchObject({ code: "DESTINATION_UNWRITABLE" });
   }
+});
+
+test("N-189 a backup restores the stored files and the block list, but no partial files", async () => {
+  const { home } = await signedHome({ snapshotEvery: SNAPSHOT_EVERY });
+  const { files, blockedFiles } = homePaths(home);
+  const bytes = randomFile(10);
+  const pathIn = (it: string) => storedPath({ directory: homePaths(it).files }, contentOf(bytes));
+  for (const path of [pathIn(home), join(files, "partial", "upload")]) {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, bytes);
+  }
+  writeFileSync(blockedFiles, "ab".repeat(32));
+  const [backup, restored] = [join(temporaryDirectory(), "backup"), join(temporaryDirectory(), "restored")];
+  await createBackup(home, backup);
+  expect(await run("restore", "--home", restored, "--backup", backup, PLAIN)).toMatchObject({ code: 0 });
+  expect(readdirSync(homePaths(restored).files)).toEqual(["store"]);
+  expect([...readFileSync(pathIn(restored))]).toEqual([...bytes]);
+  expect(readFileSync(homePaths(restored).blockedFiles, "utf8")).toBe("ab".repeat(32));
 });
 
 test("N-112 a restored home has a new key and a WAL without signed messages", {

@@ -4,4 +4,8 @@ import { DirectoryStore } from "../../src/files/directory-store.ts";
 import { temporaryDirectory } from "../execution/threads.ts";
 import { testFileStore } from "./store-suite.ts";
 
-testFileStore("directory", () => new DirectoryStore(join(temporaryDirectory(), "store")), 2 * CHUNK_BYTES + 1);
+testFileStore(
+  "directory",
+  () => new DirectoryStore(join(temporaryDirectory(), "store")),
+  2 * CHUNK_BYTES + 1,
+);

@@ -134,7 +134,10 @@ export class FileNetworkFake {
   }
 
   async deliver(to: PeerKey, body: Uint8Array): Promise<Uint8Array | undefined> {
-    const node = must(this.nodes.find((it) => equalBytes(it.key, to)), "a node");
+    const node = must(
+      this.nodes.find((it) => equalBytes(it.key, to)),
+      "a node",
+    );
     if (node.respond !== undefined) return node.respond(decodeTrusted(fileRequest, body));
     const response = node.service.servePeer(body);
     this.requests.add(response);

@@ -122,12 +122,16 @@ test("N-184 a peer cannot make a node store an unregistered file, or read beyond
   const bytes = randomFile(10);
   const file = contentOf(bytes);
   liar.respond = (it) => (it.kind === "has" ? Uint8Array.of(1) : bytes);
-  await a.service.servePeer(encode(fileRequest, { kind: "has", files: [file], isOffer: true, height: Height.min }));
+  await a.service.servePeer(
+    encode(fileRequest, { kind: "has", files: [file], isOffer: true, height: Height.min }),
+  );
   await network.settle();
   expect(a.holds(file)).toBe(false);
   const read = (size: number, length: number) =>
     a.service.servePeer(encode(fileRequest, { kind: "read", file: { ...stored, size }, offset: 0, length }));
-  expect([await read(10, 11), await read(5, 5), await a.service.servePeer(bytes)]).toEqual(Array(3).fill(undefined));
+  expect([await read(10, 11), await read(5, 5), await a.service.servePeer(bytes)]).toEqual(
+    Array(3).fill(undefined),
+  );
   expect(a.holds(stored)).toBe(true);
 });
 
@@ -179,7 +183,9 @@ test("N-188 a blocked file is deleted and neither fetched nor served, until it i
   const file = await network.publish(a, randomFile(10));
   const { digest } = file;
   await executeFileAdmin(b.service, { kind: "fileBlock", digest });
-  expect(await b.service.servePeer(encode(fileRequest, { kind: "read", file, offset: 0, length: 10 }))).toBeUndefined();
+  expect(
+    await b.service.servePeer(encode(fileRequest, { kind: "read", file, offset: 0, length: 10 })),
+  ).toBeUndefined();
   expect(await a.service.copies(file)).toMatchObject({ copies: 3 });
   await b.sweep();
   expect([b.holds(file), await b.service.readByDigest(digest, 10)]).toEqual([false, undefined]);

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { AwsClient } from "aws4fetch";
-import type { S3Settings } from "../../src/files/s3-store.ts";
+import type { S3Settings } from "../../packages/node/src/files/s3-store.ts";
 
 const CREDENTIALS = { accessKeyId: "test", secretAccessKey: "test-secret", region: "us-east-1" } as const;
 const SERVICES = ["master", "volume", "filer", "s3"];
@@ -30,6 +30,7 @@ export async function startSeaweed(portBase: number): Promise<S3Server> {
     ...["-ip=127.0.0.1", "-ip.bind=127.0.0.1", `-dir=${directory}`, "-s3", `-s3.config=${config}`],
     ...["-s3.port.iceberg=0", "-master.volumeSizeLimitMB=64", "-volume.max=32", "-volume.minFreeSpace=0"],
     "-master.raftHashicorp",
+    "-master.telemetry=false",
   ];
   const child = spawn(process.env["WEED"] ?? "weed", ["server", ...flags, ...ports], { cwd: directory });
   let output = "";
@@ -43,8 +44,13 @@ export async function startSeaweed(portBase: number): Promise<S3Server> {
   const exited = once(child, "close");
   const url = `http://127.0.0.1:${portBase + SERVICES.indexOf("s3")}/files`;
   const client = new AwsClient({ ...CREDENTIALS, service: "s3", retries: 0 });
-  for (const [path, body] of [["", null], ["/ready", "1"]] as const) {
-    while ((await client.fetch(`${url}${path}`, { method: "PUT", body }).catch(() => undefined))?.ok !== true) {
+  for (const [path, body] of [
+    ["", null],
+    ["/ready", "1"],
+  ] as const) {
+    while (
+      (await client.fetch(`${url}${path}`, { method: "PUT", body }).catch(() => undefined))?.ok !== true
+    ) {
       if (child.exitCode !== null) throw new Error(`SeaweedFS exited:\n${output}`);
       await setTimeout(100);
     }

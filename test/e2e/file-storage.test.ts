@@ -1,0 +1,148 @@
+/** File storage on four validators and a follower. Validator 3 keeps its files in SeaweedFS. */
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import {
+  Api,
+  bytesSource,
+  downloadFile,
+  op,
+  readAllBytes,
+  type StoredFile,
+  UPLOAD_CHUNK_BYTES,
+  uploadFile,
+  waitForCopies,
+} from "@touchmark/client";
+import { bytesToHex, equalBytes, must } from "@touchmark/core";
+import { files } from "@touchmark/state";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { TestUser } from "../../packages/cli/test/support/test-io.ts";
+import { contentOf, randomFile, storedPath } from "../../packages/node/test/files/fixtures.ts";
+import { testS3Store } from "../../packages/node/test/files/s3-suite.ts";
+import { claimPorts } from "../support/ports.ts";
+import { type S3Server, startSeaweed } from "../support/seaweed.ts";
+import { Cluster, NODES } from "./cluster.ts";
+
+/** Two parts of a multipart upload to S3. */
+const BYTES = randomFile(5 * UPLOAD_CHUNK_BYTES + 77);
+const S3_NODE = 3;
+const WITH_FOLLOWER = ["--p2p-max-followers", "1"];
+
+const user = new TestUser();
+let s3: S3Server;
+let cluster: Cluster;
+let follower: Api;
+
+beforeAll(async () => {
+  const s3Ports = await claimPorts();
+  [s3, cluster] = await Promise.all([startSeaweed(s3Ports + 1), Cluster.create()]);
+  const { network } = cluster;
+  const index = network.add([0, 1, 2, 3]);
+  for (const node of [0, 1, 2]) network.start(node, ...WITH_FOLLOWER);
+  network.start(index);
+  const { url, accessKeyId, secretAccessKey } = s3.settings;
+  const env = { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey };
+  network.startWith(S3_NODE, { env }, ...WITH_FOLLOWER, "--files-s3-url", `${url}/node`);
+  for (let node = 0; node <= index; node++) await network.healthy(node);
+  follower = new Api({ url: network.urlOf(index) });
+});
+
+afterAll(async () => {
+  await Promise.all([Cluster.stopAll(), s3?.stop(), user.stop()]);
+});
+
+testS3Store(() => s3.settings);
+
+function apiOf(node: number): Api {
+  return must(cluster.apis[node], "an API");
+}
+
+async function register(bytes: Uint8Array): Promise<StoredFile> {
+  const content = contentOf(bytes);
+  const registration = op("file.register", { ...content, mediaType: "model/stl", encryption: undefined });
+  expect(await cluster.send(cluster.party(0), registration, 0)).toBe("ok");
+  const { items } = await apiOf(0).list(files);
+  return {
+    id: must(
+      items.find((it) => equalBytes(it.record.digest, content.digest)),
+      "a record",
+    ).id,
+    ...content,
+  };
+}
+
+function uploadOptions() {
+  return { chainId: cluster.network.genesis.chainId, signer: cluster.party(0) };
+}
+
+function untilCopies(file: StoredFile, count: number): Promise<void> {
+  return cluster.until(`${count} copies`, async () => (await apiOf(0).fileCopies(file.id)).copies === count);
+}
+
+function pathOn(node: number, file: StoredFile): string {
+  return storedPath({ directory: join(cluster.network.homeOf(node), "data", "files") }, file);
+}
+
+async function admin(node: number, ...words: readonly string[]): Promise<string> {
+  const result = await user.runIn({}, "admin", "file", ...words, "--home", cluster.network.homeOf(node));
+  expect(result.code, result.err).toBe(0);
+  return result.out;
+}
+
+test("F-2 F-3 N-181 N-186 an upload resumes after kill -9, is replicated, and damaged copies are repaired", async () => {
+  const { network } = cluster;
+  const file = await register(BYTES);
+  const interruption = new AbortController();
+  const interrupted = uploadFile(apiOf(0), file, bytesSource(BYTES), {
+    ...uploadOptions(),
+    signal: interruption.signal,
+    onProgress: (bytes) => bytes === 2 * UPLOAD_CHUNK_BYTES && interruption.abort(),
+  });
+  await expect(interrupted).rejects.toMatchObject({ code: "ABORTED" });
+  await network.kill(0);
+  network.start(0, ...WITH_FOLLOWER);
+  await network.healthy(0);
+  const progress: number[] = [];
+  await uploadFile(apiOf(0), file, bytesSource(BYTES), {
+    ...uploadOptions(),
+    onProgress: (it) => progress.push(it),
+  });
+  expect(progress[0]).toBe(2 * UPLOAD_CHUNK_BYTES);
+  expect(await waitForCopies(apiOf(0), file)).toMatchObject({ required: 2 });
+  await untilCopies(file, NODES);
+  for (const api of [apiOf(S3_NODE), follower])
+    expect(contentOf(await readAllBytes(downloadFile(api, file)))).toEqual(contentOf(BYTES));
+  expect(await network.metricsOf(S3_NODE)).toContain(
+    `file_transferred_bytes_total{kind="fetch"} ${file.size}`,
+  );
+
+  rmSync(pathOn(1, file));
+  writeFileSync(pathOn(2, file), BYTES.toReversed());
+  for (const node of [1, 2]) await admin(node, "scrub");
+  await cluster.until("the repair", async () =>
+    [1, 2].every((node) => readFileSync(pathOn(node, file)).equals(BYTES)),
+  );
+  for (let node = 0; node < NODES; node++) {
+    expect(network.errorsOf(node)).toEqual([]);
+    expect((await apiOf(node).peers()).items.filter((it) => it.score > 0)).toEqual([]);
+  }
+});
+
+test("N-187 N-188 a file uploaded to a follower can be blocked on one node, and is deleted with its record", async () => {
+  const bytes = randomFile(100);
+  const file = await register(bytes);
+  await cluster.until("the follower's record", async () => (await follower.fileCopies(file.id)).copies === 0);
+  await uploadFile(follower, file, bytesSource(bytes), uploadOptions());
+  await untilCopies(file, NODES);
+  const digest = bytesToHex(file.digest);
+  await admin(1, "block", digest);
+  await expect(readAllBytes(downloadFile(apiOf(1), file))).rejects.toMatchObject({ code: "FILE_BLOCKED" });
+  expect(await admin(1, "status")).toContain(digest);
+  expect(() => readFileSync(pathOn(1, file))).toThrow("ENOENT");
+  await admin(1, "unblock", digest);
+  await untilCopies(file, NODES);
+
+  const stored = async () => JSON.parse(await admin(S3_NODE, "status", "--json")).files as number;
+  const before = await stored();
+  expect(await cluster.send(cluster.party(0), op("file.remove", { file: file.id }), 0)).toBe("ok");
+  await cluster.until("the deletion", async () => (await stored()) === before - 1);
+});
