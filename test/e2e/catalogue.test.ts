@@ -81,7 +81,10 @@ async function clientOf(name: string, options: Partial<WorkflowOptions> & { read
 async function usageOf(name: string) {
   const client = await clientOf(name);
   const me = await client.me();
-  return { open: (await client.get(accountUsage, me))?.open ?? 0, bytes: (await client.get(storageUsage, me)) ?? 0 };
+  return {
+    open: (await client.get(accountUsage, me))?.openObjects ?? 0,
+    bytes: (await client.get(storageUsage, me)) ?? 0,
+  };
 }
 
 test("N-218 a corrupt file or invalid terms are rejected before anything is signed", async () => {
@@ -98,7 +101,8 @@ test("N-218 a corrupt file or invalid terms are rejected before anything is sign
     ['"width" is given twice', good, "--price", "1", "--tolerance", "+-1mm", "--tolerance", "width=+-2mm"],
     ["the title contains a control character", good, "--price", "1", "--title", "a\u001b[2J"],
   ];
-  for (const [error, ...words] of cases) expect(await errorAs("ada", "design", "publish", ...words)).toContain(error);
+  for (const [error, ...words] of cases)
+    expect(await errorAs("ada", "design", "publish", ...words)).toContain(error);
   expect(await errorAs("cy", "design", "publish", good, "--price", "1")).toContain("the role designer");
   expect(await usageOf("ada")).toEqual(before);
 });
@@ -111,7 +115,12 @@ test("N-218 an interrupted publication resumes, and reveals the file's digest on
   const durable = { store: memoryStore(), spool: directorySpool(join(user.directory, "spool")) };
   const observer = await clientOf("ada");
   const before = await usageOf("ada");
-  const stages = ["Uploading the catalogue entry", "Registering", "Encrypting hinge.stl", "Uploading hinge.stl"];
+  const stages = [
+    "Uploading the catalogue entry",
+    "Registering",
+    "Encrypting hinge.stl",
+    "Uploading hinge.stl",
+  ];
   for (const stage of stages) {
     const interruption = new AbortController();
     const client = await clientOf("ada", {
@@ -121,7 +130,8 @@ test("N-218 an interrupted publication resumes, and reveals the file's digest on
     });
     await expect(publishDesign(client, input), stage).rejects.toMatchObject({ code: "ABORTED" });
     // An observer who saw the digest in a file record could claim it and register it first.
-    const isRevealed = (await observer.get(fileDigests, { registrant: await observer.me(), digest })) !== undefined;
+    const isRevealed =
+      (await observer.get(fileDigests, { registrant: await observer.me(), digest })) !== undefined;
     const isRegistered = (await observer.get(contentDigests, digest)) !== undefined;
     expect({ stage, isRevealed, isRegistered }).toEqual({
       stage,
@@ -135,7 +145,9 @@ test("N-218 an interrupted publication resumes, and reveals the file's digest on
   const copy = join(user.directory, "hinge-copy.stl");
   await as("mia", "file", "get", "hinge", "--out", copy);
   expect(readFileSync(copy)).toEqual(content);
-  expect(await errorAs("ben", "design", "publish", copy, "--price", "1")).toContain('published as "hinge" by ada');
+  expect(await errorAs("ben", "design", "publish", copy, "--price", "1")).toContain(
+    'published as "hinge" by ada',
+  );
 
   const forging: Fetch = async (url, init) => {
     const response = await fetch(url, init);
@@ -147,7 +159,16 @@ test("N-218 an interrupted publication resumes, and reveals the file's digest on
 });
 
 test("N-219 a remix pays every ancestor, and the lowest price in the error is the ledger's", async () => {
-  const terms = ["--remix", "approval", "--remix-share", "25%", "--remix-minimum", "0.90", "--co-author", "mia=20%"];
+  const terms = [
+    "--remix",
+    "approval",
+    "--remix-share",
+    "25%",
+    "--remix-minimum",
+    "0.90",
+    "--co-author",
+    "mia=20%",
+  ];
   await as("ada", "design", "publish", save("Gear.stl"), "--price", "2", ...terms);
   const fine = ["design", "publish", save("Fine gear.stl"), "--price", "4", "--remix-minimum", "1.50"];
   expect(await errorAs("ben", ...fine, "--remix-of", "Gear")).toContain("design approve-remix");
@@ -167,11 +188,28 @@ test("N-219 a remix pays every ancestor, and the lowest price in the error is th
 
 test("N-218 a revision and another format keep the fee and the restriction, and a revision keeps the terms", async () => {
   const image = save("a.png", Buffer.from("\x89PNG\r\n\x1a\n", "latin1"));
-  const catalogue = ["--title", "Lever", "--tag", "Door, handle", "--image", image, "--licence-file", save("l.txt", "Terms")];
+  const catalogue = [
+    "--title",
+    "Lever",
+    "--tag",
+    "Door, handle",
+    "--image",
+    image,
+    "--licence-file",
+    save("l.txt", "Terms"),
+  ];
   const terms = ["--price", "5", "--access-fee", "7", "--co-author", "ben=30%", "--material", "PLA=1g..2g"];
   const first = await as("ada", "design", "publish", save("lever.stl"), ...catalogue, ...terms);
   await as("ada", "file", "restrict", first.file, "--makers", "DEV-1");
-  const second = await as("ada", "design", "revise", "Lever", save("lever-2.3mf", threeMf(modelXml())), "--price", "6");
+  const second = await as(
+    "ada",
+    "design",
+    "revise",
+    "Lever",
+    save("lever-2.3mf", threeMf(modelXml())),
+    "--price",
+    "6",
+  );
   const other = await as("ada", "design", "add-file", "Lever", save("lever.step", "ISO-10303-21;"));
   const before = await as("cy", "design", "show", first.version);
   const after = await as("cy", "design", "show", "Lever");
@@ -197,30 +235,41 @@ test("the arbiter of a contest can read the evidence, and the winner can publish
   const model = save("Pulley.stl");
   await as("ben", "design", "publish", model, "--price", "1");
   await as("ben", "design", "offer", "Pulley", "--to", "ada", "--price", "0");
-  expect(await errorAs("ben", "design", "reprice", "Pulley", "--price", "2")).toContain("while it is offered to ada");
+  expect(await errorAs("ben", "design", "reprice", "Pulley", "--price", "2")).toContain(
+    "while it is offered to ada",
+  );
   await as("ada", "design", "rescind", "Pulley");
   await as("ada", "design", "contest", "Pulley", "--evidence", save("sketch.txt", "My sketch"));
-  const arbiter = /and (\w+) decides/.exec((await tryAs("ada", "design", "show", "Pulley")).out)?.[1] as string;
+  const arbiter = /and (\w+) decides/.exec(
+    (await tryAs("ada", "design", "show", "Pulley")).out,
+  )?.[1] as string;
   const { contest } = await as(arbiter, "design", "show", "Pulley");
   const copy = join(user.directory, "evidence.txt");
-  expect(await errorAs("cy", "file", "get", contest.evidence, "--out", copy)).toMatch(/may not|not allowed|FORBIDDEN/i);
+  expect(await errorAs("cy", "file", "get", contest.evidence, "--out", copy)).toMatch(
+    /may not|not allowed|FORBIDDEN/i,
+  );
   await as(arbiter, "file", "get", contest.evidence, "--out", copy);
   expect(readFileSync(copy, "utf8")).toBe("My sketch");
   const decision = ["design", "resolve", "Pulley", "--uphold", "--reasons", save("decision.txt", "Copied")];
   expect(await errorAs("ben", ...decision)).toContain(`is assigned to ${arbiter}`);
   await as(arbiter, ...decision);
-  expect(await as("cy", "design", "show", "Pulley")).toMatchObject({ record: { status: "RETIRED", wrongful: true } });
+  expect(await as("cy", "design", "show", "Pulley")).toMatchObject({
+    record: { status: "RETIRED", wrongful: true },
+  });
   await as("ada", "design", "publish", model, "--price", "1");
 });
 
 const samples = thirdPartyModels().filter((it) => !it.includes("must-fail"));
 
 // tidy-allow(focus): the samples are not part of the repository, and their absence is printed
-test.skipIf(samples.length === 0)("N-218 every valid third-party sample is published with its geometry", async () => {
-  const publish = async (path: string, at: number) => {
-    const flags = ["--title", `Sample ${at}`, "--price", "1"];
-    const { geometry } = await as(at % 2 === 0 ? "ada" : "ben", "design", "publish", path, ...flags);
-    expect(geometry.dimensions.width, basename(path)).toBeGreaterThan(0);
-  };
-  await Promise.all(samples.map(publish));
-});
+test.skipIf(samples.length === 0)(
+  "N-218 every valid third-party sample is published with its geometry",
+  async () => {
+    const publish = async (path: string, at: number) => {
+      const flags = ["--title", `Sample ${at}`, "--price", "1"];
+      const { geometry } = await as(at % 2 === 0 ? "ada" : "ben", "design", "publish", path, ...flags);
+      expect(geometry.dimensions.width, basename(path)).toBeGreaterThan(0);
+    };
+    await Promise.all(samples.map(publish));
+  },
+);

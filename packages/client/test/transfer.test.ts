@@ -23,12 +23,13 @@ const upload = { chainId: "test", signer: signerOf(newKey()), timer };
 /** A node whose every response breaks off after four bytes. */
 function flakyNode(bytes: Uint8Array) {
   const offsets: number[] = [];
-  const fileContent: Api["fileContent"] = async (_, offset) => {
+  const fileContent: Api["fileContent"] = (_, offset) => {
     offsets.push(offset);
-    return new ReadableStream({
+    const body = new ReadableStream({
       start: (controller) => controller.enqueue(bytes.slice(offset, offset + 4)),
       pull: (controller) => controller.error(new Error("connection reset")),
     });
+    return Promise.resolve(body);
   };
   return { url, offsets, fileContent };
 }
@@ -70,10 +71,9 @@ test("N-181 an upload survives a restart of the node, and starts again once if i
   const at = (received: number) => ({ received, isStored: received === 10 });
   const script = [new ClientError("NODE_UNREACHABLE", url), at(6), mismatch, at(0), at(10)];
   const sent: string[] = [];
-  const uploadChunk: Api["uploadChunk"] = async ({ offset, bytes }) => {
+  const uploadChunk: Api["uploadChunk"] = ({ offset, bytes }) => {
     const next = script[sent.push(`${offset}+${bytes.length}`) - 1] ?? mismatch;
-    if (next instanceof Error) throw next;
-    return next;
+    return next instanceof Error ? Promise.reject(next) : Promise.resolve(next);
   };
   await uploadFile({ url, uploadChunk }, FILE, bytesSource(BYTES), upload);
   expect(sent).toEqual(["0+0", "0+0", "6+4", "0+0", "0+10"]);

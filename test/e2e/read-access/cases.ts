@@ -165,6 +165,7 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
   const [design] = await world.list("designs", "ben");
   const [unit] = await world.list("units", "cy");
   const order = must((await world.list("orders", "ivo"))[0], "an order");
+  const encrypted = `/v1/files/${world.encrypted.file}`;
   const fixed = (expected: Row, ...paths: readonly string[]) =>
     paths.map((it) => [`GET ${it}`, caseOf(expected, it)] as const);
   return new Map([
@@ -220,6 +221,20 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
         evidence: must(unit, "a unit"),
         more: idsOf(world, "lots").flatMap((it) => [`/v1/lots/${it}/trace`, `/v1/units?of=${it}`]),
       }),
+    ],
+    [
+      "GET /v1/files/{id}/content",
+      caseOf(PARTY_RECORD, `${encrypted}/content`, { evidence: "age-encryption.org" }),
+    ],
+    ["GET /v1/files/{id}/copies", caseOf(PARTY_RECORD, `${encrypted}/copies`, { evidence: "copies" })],
+    // Only the chunk's signature counts, and this one is invalid.
+    [
+      "POST /v1/files/{id}/content",
+      caseOf(
+        [403, 403, 403, 403],
+        `${encrypted}/content?key=${"01".repeat(32)}&signature=${"01".repeat(64)}`,
+        post(Uint8Array.of(1)),
+      ),
     ],
     ["GET /v1/events", caseOf(FILTERED, "/v1/events?from=0.0", payment)],
     [

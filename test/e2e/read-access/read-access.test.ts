@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describeEntry } from "@touchmark/client";
@@ -198,4 +198,22 @@ test("N-178 the CLI shows a design's offer to its parties only, and explains why
     code: 0,
     out: expect.stringContaining("No price"),
   });
+});
+
+test("N-183 without signing in, only the unencrypted files of a published design can be downloaded", async () => {
+  const env = { TOUCHMARK_NODE: world.url, TOUCHMARK_HOME: world.home };
+  const path = join(directory, "flange.step");
+  writeFileSync(path, "ISO-10303-21; a flange");
+  const before = await world.list("files");
+  for (const words of [
+    ["design", "publish", path, "--title", "Flange", "--policy", "licensed", "--price", "1"],
+    ["file", "put", join(world.home, "genesis.json"), "--public"],
+  ]) {
+    const { code, err } = await world.user.runIn({ env }, ...words, "--as", "ben", "--yes");
+    expect(code, err).toBe(0);
+  }
+  const added = (await world.list("files")).filter((it) => !before.includes(it));
+  const answers = await Promise.all(added.map((it) => world.get(ANONYMOUS, `/v1/files/${it}/content`)));
+  expect(answers.map((it) => it.status).sort()).toEqual([200, 401, 401]);
+  expect(answers.find((it) => it.status === 200)?.json).toContain("Flange");
 });

@@ -37,7 +37,7 @@ export const PAYMENT = 4_321;
 
 export interface Answer {
   readonly status: number;
-  /** For the event feed, the list of events. */
+  /** For the event feed, the list of events. For a file, its text. */
   readonly json: unknown;
 }
 
@@ -128,6 +128,8 @@ export class World {
     const token =
       caller === ANONYMOUS ? {} : { authorization: `Bearer ${must(this.tokens.get(caller), caller)}` };
     const response = await fetch(`${this.url}${path}`, { ...init, headers: { ...init.headers, ...token } });
+    if (response.headers.get("content-type") === "application/octet-stream")
+      return { status: response.status, json: await response.text() };
     const isFeed = response.headers.get("content-type") === "text/event-stream";
     return { status: response.status, json: await (isFeed ? this.readFeed(response) : response.json()) };
   }
