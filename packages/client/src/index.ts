@@ -145,6 +145,7 @@ export {
   type ListingOptions,
   type Wait,
 } from "./http.ts";
+export * from "./inbox.ts";
 export { keyFromSeed, newKey, newLedgerSecret, SEED_BYTES, signerOf } from "./keys.ts";
 export * from "./light/authenticity.ts";
 export * from "./light/digital-thread.ts";

@@ -70,14 +70,18 @@ export {
 } from "./merkle/proof.ts";
 export { StateTree } from "./merkle/tree.ts";
 export { KEYSPACE_DEFINITIONS, MODULES, type Op, registry } from "./modules/all.ts";
-export { type CertificateStatus, certificateStatus } from "./modules/certification/standing.ts";
+export {
+  type CertificateStatus,
+  certificateStatus,
+  isInGoodStanding,
+} from "./modules/certification/standing.ts";
 export { minContestBond } from "./modules/designs/contests.ts";
 export { computePayoutTable, splitAmongAuthors } from "./modules/designs/royalty-split.ts";
 export { claimDigest } from "./modules/designs/versions.ts";
 export * from "./modules/governance/consensus-messages.ts";
-export { majorityOf, quorumOf } from "./modules/governance/proposals.ts";
+export { currentValidators, majorityOf, quorumOf, votersOf } from "./modules/governance/proposals.ts";
 export { CREDENTIAL_ISSUER_ROLES } from "./modules/identity/credentials.ts";
-export { isIndependent } from "./modules/identity/guards.ts";
+export { accreditationOf, isIndependent } from "./modules/identity/guards.ts";
 export {
   type Applicant,
   firstKeyBinding,
@@ -87,7 +91,7 @@ export {
 export { consentDigest, TRADING_ROLES } from "./modules/identity/participants.ts";
 export { licenceCovers } from "./modules/licences/module.ts";
 export { ORDER_PROPOSAL_STATUSES } from "./modules/orders/proposals.ts";
-export { PAY_IN_FULL, settlementOf } from "./modules/orders/settlement.ts";
+export { PAY_IN_FULL, releasesMaker, settlementOf, shippingObstacles } from "./modules/orders/settlement.ts";
 export {
   bpsOf,
   type Division,
@@ -108,7 +112,7 @@ export {
 } from "./modules/seals/chip.ts";
 export { bindingDigest, deviceAttestationContext } from "./modules/seals/module.ts";
 export { challengeDigest, type ProofPurpose } from "./modules/seals/proofs.ts";
-export { type Holders, holdersOf } from "./modules/unit-lifecycle/transitions.ts";
+export { type Holders, holdersOf, sealsOf } from "./modules/unit-lifecycle/transitions.ts";
 export * from "./records/all.ts";
 export * from "./records/fields.ts";
 export * from "./records/manifest.ts";

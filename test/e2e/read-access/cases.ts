@@ -208,6 +208,10 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
       }),
     ],
     ["GET /v1/search/designs", caseOf(ANYONE, "/v1/search/designs", { evidence: must(design, "a design") })],
+    [
+      "GET /v1/inbox",
+      caseOf(PARTY_KEY, `/v1/inbox?participant=${world.account("cy")}`, { evidence: "isComplete" }),
+    ],
     ["GET /v1/search/makers", caseOf(MEMBERS, "/v1/search/makers", { evidence: world.account("mia") })],
     [
       "GET /v1/rfqs/{id}/makers",

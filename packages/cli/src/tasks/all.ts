@@ -8,6 +8,7 @@ import { addDesignTasks } from "./design.ts";
 import { addFileTasks } from "./file.ts";
 import { addFileAccessTasks } from "./file-access.ts";
 import { addFileShowTasks } from "./file-show.ts";
+import { addInboxTask } from "./inbox.ts";
 import { addJobTasks } from "./job.ts";
 import { addLotTasks } from "./lot.ts";
 import { addMachineTasks } from "./machine.ts";
@@ -53,6 +54,7 @@ const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
   addCredentialTasks,
   addProposalTasks,
   // Search and inbox
+  addInboxTask,
   addSearchTasks,
 ];
 

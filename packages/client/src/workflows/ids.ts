@@ -6,7 +6,12 @@ const SHORT_ID_CHARACTERS = 8;
 
 /** A prefix of an id, such as `ordr1k3v9x2mq`. Commands accept it wherever they accept the id. */
 export function shortId<Kind extends IdKind>(kind: Kind, id: Id<Kind>): string {
-  return idToText(kind, id).slice(0, kind.length + 1 + SHORT_ID_CHARACTERS);
+  return shortIdText(idToText(kind, id));
+}
+
+/** Like `shortId`, for an id in its text form. */
+export function shortIdText(id: string): string {
+  return id.slice(0, id.lastIndexOf("1") + 1 + SHORT_ID_CHARACTERS);
 }
 
 /** A record's id or code as text. */

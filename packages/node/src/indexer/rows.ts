@@ -12,6 +12,7 @@ import {
 } from "@touchmark/core";
 import {
   attachments,
+  audits,
   bids,
   certificates,
   contests,
@@ -138,6 +139,9 @@ const SPECIFICS = new Map([
     details: {
       qualifications: [{ id: text, holder: accountText(producer), standard: idToText("stnd", standard) }],
     },
+  })),
+  specificsOf("audt", audits, ({ programme }, { state }) => ({
+    parties: { producer: state.get(programmes, programme)?.producer },
   })),
   specificsOf("cert", certificates, ({ subject, standard, verdict }, { text }) => {
     if (subject.kind !== "machine" || verdict !== "PASS") return {};

@@ -125,6 +125,7 @@ const audit = tuple({
   digest: digestSchema,
   at: Nanos.schema,
 });
+export type Audit = ValueOf<typeof audit>;
 export const audits = entity(keyspace("audits", 33, auditId, audit, "members"), {
   noun: "audit",
   columns: ["verdict", "auditor", "programme"],

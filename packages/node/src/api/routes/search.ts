@@ -2,6 +2,7 @@
 import {
   DESIGN_SORTS,
   designsFound,
+  inboxResponse,
   lotTrace,
   makerMatches,
   makersFound,
@@ -10,8 +11,9 @@ import {
   SEARCH_PAGE_MAX,
 } from "@touchmark/client";
 import { Amount, type Id, idToText, must, Nanos } from "@touchmark/core";
-import { BPS, jobs, lots, machines, publicUnits, rfqs, units } from "@touchmark/state";
+import { BPS, jobs, lots, machines, orders, publicUnits, rfqs, units } from "@touchmark/state";
 import { INDEXED_ENTITIES } from "../../indexer/ids.ts";
+import { collectInbox } from "../inbox/collect.ts";
 import {
   choiceParameter,
   idParameter,
@@ -80,6 +82,23 @@ export const SEARCH_ROUTES: readonly Route[] = [
       return reply(
         namesResponse,
         await findNames(await currentIndex(service), service.chain.view, viewer, query),
+      );
+    },
+  }),
+  route({
+    method: "GET",
+    path: "/v1/inbox",
+    visibility: visibilityOf(orders),
+    description:
+      "Lists what waits for a participant, by deadline. In members mode, a participant can read only its own inbox.",
+    query: { participant: idParameter("acct") },
+    responses: { 200: json("The participant's tasks.", inboxResponse) },
+    problems: INDEX_PROBLEMS,
+    async handle(service, { query: { participant }, viewer }) {
+      if (!viewer.seesEverything && !viewer.is(participant)) throw viewer.denial();
+      return reply(
+        inboxResponse,
+        await collectInbox(await currentIndex(service), presentOf(service), participant),
       );
     },
   }),

@@ -96,7 +96,7 @@ function withMachine(
   return { machine, qualifications, reasons, unmet: reasons.filter((it) => !it.isMet).length };
 }
 
-function matchOf(rfq: Rfq, candidate: Candidate): MakerMatch {
+export function matchOf(rfq: Rfq, candidate: Candidate): MakerMatch {
   const best = [...candidate.machines, undefined]
     .map((it) => withMachine(rfq, candidate, it))
     .reduce((a, b) => (b.unmet < a.unmet ? b : a));

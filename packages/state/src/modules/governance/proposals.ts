@@ -508,12 +508,12 @@ export function majorityOf(n: number): number {
 }
 
 /** The current validator set, including suspended validators. */
-function currentValidators(state: StateView): readonly Member[] {
+export function currentValidators(state: StateView): readonly Member[] {
   const current = new Set(readValidatorSet(state).current.map(bytesToKey));
   return readMembers(state).filter((it) => current.has(bytesToKey(it.key)));
 }
 
-function votersOf(state: StateView): readonly Member[] {
+export function votersOf(state: StateView): readonly Member[] {
   return currentValidators(state).filter((it) => it.suspendedAt === undefined);
 }
 

@@ -20,7 +20,14 @@ import { check } from "../../engine/refusal.ts";
 import { certificates, unitCertificates } from "../../records/certification.ts";
 import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
-import { attachments, fileRequestId, fileRequests, files, firstRequests } from "../../records/files.ts";
+import {
+  attachments,
+  type FileRequest,
+  fileRequestId,
+  fileRequests,
+  files,
+  firstRequests,
+} from "../../records/files.ts";
 import { lots } from "../../records/materials.ts";
 import {
   currentArbiter,
@@ -34,6 +41,7 @@ import {
 import type { Side } from "../../records/reputation.ts";
 import type { Seal } from "../../records/seals.ts";
 import { units } from "../../records/units.ts";
+import type { StateView } from "../../store/keyspace.ts";
 import { certificateStatus } from "../certification/standing.ts";
 import { postRoyalties } from "../designs/royalty-split.ts";
 import { isIndependent } from "../identity/guards.ts";
@@ -315,6 +323,15 @@ function commitTime({ committedAt }: Order): Nanos {
   return must(committedAt, "the time at which the maker committed");
 }
 
+/** F-7: the ruling must follow the commitment. Otherwise one ruling would release the maker from every later order. */
+export function releasesMaker(state: StateView, order: Order, request: FileRequest): boolean {
+  const { maker, version, kit } = order.terms;
+  const { file, requester, status, statusAt } = request;
+  const subject = state.get(files, file)?.attachedTo?.id;
+  const isRelevant = equalBytes(requester, maker) && (isSameId(subject, version) || isSameId(subject, kit));
+  return isRelevant && status === "REFUNDED" && statusAt > commitTime(order);
+}
+
 export const leave = operation({
   name: "order.leave",
   number: 623,
@@ -329,13 +346,8 @@ export const leave = operation({
   since: 1,
   run(ctx, { order: id, request }) {
     const order = requireOrder(ctx, id, "ACCEPTED");
-    const { maker, version, kit } = order.terms;
-    requireActing(ctx, maker);
-    const { file, requester, status, statusAt } = ctx.require(fileRequests, request);
-    const subject = ctx.require(files, file).attachedTo?.id;
-    const isRelevant = equalBytes(requester, maker) && (isSameId(subject, version) || isSameId(subject, kit));
-    // F-7: otherwise one ruling would let the maker leave every later order for free.
-    check(isRelevant && status === "REFUNDED" && statusAt > commitTime(order), "NO_RULING");
+    requireActing(ctx, order.terms.maker);
+    check(releasesMaker(ctx, order, ctx.require(fileRequests, request)), "NO_RULING");
     const { escrow, reserve, bond } = endOrder(ctx, id, "CANCELLED");
     for (const hold of [escrow, reserve, bond]) refundHold(ctx, hold);
   },
@@ -356,12 +368,15 @@ function cancelForDefault(ctx: Context, id: Id<"ordr">): void {
 // Inspections, certificates and seals are checked before shipping. The buyer's seal proofs are checked after
 // delivery.
 
+/** The checks before shipping only read, so a node can also apply them outside a block. */
+type Reader = Pick<Context, "get" | "require" | "now">;
+
 /** A reason why units cannot ship. The first three are outside the maker's control. */
 export type Obstacle = "inspection" | "activation" | "suspectSeal" | "quality" | "seal" | "certificates";
 
 const THIRD_PARTY_OBSTACLES: ReadonlySet<Obstacle> = new Set(["inspection", "activation", "suspectSeal"]);
 
-export function shippingObstacles(ctx: Context, { terms, units: ids, status }: Order): ReadonlySet<Obstacle> {
+export function shippingObstacles(ctx: Reader, { terms, units: ids, status }: Order): ReadonlySet<Obstacle> {
   const found = new Set<Obstacle>();
   for (const id of ids) {
     if (status === "READY" && isWithInspector(ctx, id, terms)) found.add("inspection");
@@ -378,13 +393,13 @@ export function shippingObstacles(ctx: Context, { terms, units: ids, status }: O
 }
 
 /** An inspector that keeps a unit blocks shipping, unless it has offered the unit back. */
-function isWithInspector(ctx: Context, unit: Id<"unit">, { inspector, maker }: Terms): boolean {
+function isWithInspector(ctx: Reader, unit: Id<"unit">, { inspector, maker }: Terms): boolean {
   const record = ctx.require(units, unit);
   const isOfferedBack = record.offer !== undefined && equalBytes(record.offer.to, maker);
   return inspector !== undefined && isHeldBy(record, inspector) && !isOfferedBack;
 }
 
-function sealObstacle(ctx: Context, unit: Id<"unit">, terms: Terms): Obstacle | undefined {
+function sealObstacle(ctx: Reader, unit: Id<"unit">, terms: Terms): Obstacle | undefined {
   if (sealsReady(ctx, unit, terms)) return undefined;
   const seals = sealsOf(ctx, unit);
   if (seals.some((seal) => isSuspectOrRecalled(ctx, seal, terms.maker))) return "suspectSeal";
@@ -398,7 +413,7 @@ function sealObstacle(ctx: Context, unit: Id<"unit">, terms: Terms): Obstacle | 
  * suspended it. Neither case is the maker's fault, so missing the deadline opens a dispute instead of costing
  * the maker its bond.
  */
-function isSuspectOrRecalled(ctx: Context, { status, suspendedBy }: Seal, maker: Id<"acct">): boolean {
+function isSuspectOrRecalled(ctx: Reader, { status, suspendedBy }: Seal, maker: Id<"acct">): boolean {
   return (
     status === "SUSPECT" || (suspendedBy !== undefined && isIndependent(ctx, suspendedBy, maker, ctx.now))
   );
@@ -421,7 +436,7 @@ export function isEvidenceComplete(ctx: Context, id: Id<"ordr">, order: Order): 
 }
 
 /** Whether every unit, and every lot that their jobs used, is certified to the required standards. */
-function areCertified(ctx: Context, ids: readonly Id<"unit">[], terms: Terms): boolean {
+function areCertified(ctx: Reader, ids: readonly Id<"unit">[], terms: Terms): boolean {
   const jobIds = distinct(ids.map((id) => ctx.require(units, id).job));
   const lotIds = distinct(jobIds.flatMap((job) => ctx.require(jobs, job).lots.map((it) => it.lot)));
   // Cache the lookups: an order's units can come from thousands of lots that share certificates.
@@ -447,7 +462,7 @@ function distinct<T extends Uint8Array>(ids: readonly T[]): readonly T[] {
 }
 
 /** The certificate's standard, or undefined if the certificate is not valid now. */
-function certifiedStandard(ctx: Context, id: Id<"cert">): string | undefined {
+function certifiedStandard(ctx: Reader, id: Id<"cert">): string | undefined {
   const isValid = certificateStatus(ctx, id, ctx.now) === "VALID";
   return isValid ? bytesToKey(ctx.require(certificates, id).standard) : undefined;
 }

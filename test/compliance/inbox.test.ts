@@ -1,0 +1,238 @@
+/** Plays ledger stories up to a row, indexes their blocks, and reads every participant's inbox. */
+import { INBOX_ITEMS_MAX, type Inbox, inboxResponse } from "@touchmark/client";
+import {
+  Amount,
+  addNanos,
+  DAY,
+  Duration,
+  type IdKind,
+  idToText,
+  isRejection,
+  must,
+  type Nanos,
+  toId,
+  validate,
+} from "@touchmark/core";
+import type { Op } from "@touchmark/state";
+import { expect, test } from "vitest";
+import { collectInbox } from "../../packages/node/src/api/inbox/collect.ts";
+import { Changes } from "../../packages/node/src/indexer/changes.ts";
+import { createTables } from "../../packages/node/src/indexer/schema.ts";
+import { openSqlite } from "../../packages/node/src/indexer/sqlite.ts";
+import { load } from "../../packages/state/test/stories/files.ts";
+import { playStory } from "../../packages/state/test/stories/run.ts";
+import type { Setup } from "../../packages/state/test/stories/setup.ts";
+import { digestOf, keyOf } from "../../packages/state/test/support/parties.ts";
+
+class Scene {
+  readonly setup: Setup;
+
+  /** Plays the story up to the row that contains `stopAt`. */
+  constructor(story: string, stopAt?: string) {
+    this.setup = playStory(load(`${story}.story`, stopAt), load);
+  }
+
+  id<Kind extends IdKind>(kind: Kind, label: string) {
+    return toId(kind, must(this.setup.names.ids.get(label), label));
+  }
+
+  send(by: string, ...ops: readonly Op[]): void {
+    expect(this.setup.ledger.send(by, ...ops).refusal).toBeUndefined();
+  }
+
+  /** The inbox of each of the story's participants. */
+  async inboxes(now = this.setup.ledger.now): Promise<ReadonlyMap<string, Inbox>> {
+    const { ledger, names, declared } = this.setup;
+    const people = [...declared].filter((it) => names.ids.has(it));
+    const database = openSqlite(":memory:");
+    const sql = database.writer;
+    await createTables(sql);
+    const changes = new Changes();
+    for (const name of people) changes.mention({ kind: "acct", id: this.id("acct", name) });
+    for (const { height, receipts } of ledger.blocks) changes.addBlock(height, receipts);
+    await changes.write(sql, ledger.view);
+    const found = new Map<string, Inbox>();
+    for (const name of people)
+      found.set(name, await collectInbox(sql, { state: ledger.view, now }, this.id("acct", name)));
+    await database.close();
+    return found;
+  }
+
+  /** Every item, as "participant action record deadline". */
+  async lines(now?: Nanos): Promise<readonly string[]> {
+    const { names } = this.setup;
+    return [...(await this.inboxes(now))].flatMap(([name, { items }]) =>
+      items.map(({ action, record, deadline }) => {
+        const kind = record.slice(0, record.indexOf("1"));
+        const label = [...names.ids].find(([, it]) => idToText(kind, toId(kind, it)) === record)?.[0];
+        return [name, action, label ?? kind, ...(deadline === undefined ? [] : [names.show(deadline)])].join(
+          " ",
+        );
+      }),
+    );
+  }
+}
+
+/** A story, the text of the row to stop before, and every participant's items as "who action record deadline". */
+type Case = readonly [story: string, stopAt: string | undefined, expected: readonly string[]];
+
+const CASES: readonly Case[] = [
+  ["bracket-ordered", "order.accept", ["Mia order.accept three @9 d"]],
+  ["bracket-ordered", undefined, ["Mia order.make three due"]],
+  ["bracket-made", "job.start", ["Mia job.start run due"]],
+  ["bracket-made", "job.produce", ["Mia job.finish run due"]],
+  ["bracket-made", "RELEASE_UNMET", ["Ivo order.inspect three due"]],
+  ["bracket-made", "status=SHIPPED", ["Mia order.ship three due"]],
+  ["bracket-made", "unit.accept", ["Moe order.deliver three @40 d"]],
+  ["bracket-delivered", "unit.accept", ["Moe order.deliver three @40 d", "Cy order.receive three @40 d"]],
+  ["order-agreed", "order.approve", ["Cy order.approveProposal three", "Cy order.confirm three"]],
+  [
+    "seal",
+    "seal.bind",
+    ["Mia order.attachSeals one due", "Mia job.finish batch @60 d", "Ivo order.inspect one due"],
+  ],
+  [
+    "seal",
+    "seal.prove",
+    ["Mia job.finish batch @60 d", "Ivo order.inspect one due", "Ivo order.activateSeals one due"],
+  ],
+  [
+    "seal-reported",
+    "seal.caseEnds",
+    ["Mia job.finish batch @60 d", "Arb seal.rule s1", "Backup seal.rule s1"],
+  ],
+  [
+    "licence-withheld",
+    "order.rule",
+    ["Ben order.giveEvidence one @54 d", "Max order.giveEvidence one @54 d", "Arb order.rule one @54 d"],
+  ],
+  [
+    "licence-withheld",
+    "rulingTakesEffect",
+    ["Ben order.approveRuling one @44 d", "Max order.approveRuling one @44 d"],
+  ],
+  [
+    "licence-withheld",
+    "biddingEnds",
+    [
+      "Otto rfq.bid bait @10 d",
+      "Mia rfq.bid bait @10 d",
+      "Max rfq.reveal bait @11 d",
+      "Moe rfq.bid bait @10 d",
+    ],
+  ],
+  ["chosen-bid", "bid=maxs2 ", ["Mia order.make ordr due", "Cy rfq.choose one choice"]],
+  ["unit-sold", "amount=200", ["Cy unit.accept b1 last"]],
+  ["lot-offer-deadline", "lot.split", ["Mia lot.accept barrel due"]],
+  ["machine-maintenance", "machine.rescind", ["Otto machine.accept sls"]],
+  ["certified-supplier", "AUDIT_FAILED", ["Aud programme.audit powder"]],
+  ["certified-supplier", "audit=good", ["Cert programme.certify powder", "Cert2 programme.certify powder"]],
+  ["design-sold", "design.reprice", ["Cy design.accept d2 due"]],
+  ["contests", "design.resolve", ["Ben contest.answer d2", "Arb contest.resolve d2"]],
+  [
+    "file-refunded",
+    "file.challenge",
+    ["Mia file.check plan", "Mia order.accept later @9 d", "Mia order.make one due"],
+  ],
+  [
+    "file-refunded",
+    "challenge request=mias}",
+    ["Mia order.accept later @9 d", "Mia order.make one due", "Arb file.rule mias"],
+  ],
+  [
+    "file-refunded",
+    "order.leave",
+    ["Mia order.accept later @9 d", "Mia order.make one due", "Mia order.leave one @40 d"],
+  ],
+  ["delegation", "delegation.accept", ["Cy delegation.accept Mia end"]],
+  ["hold-deadline", "pay.post", ["Cy hold.post deposit due"]],
+  ["redemption", "pay.void", ["Iss hold.honour first @6 d", "Iss hold.honour second"]],
+  ["self-registration", "NOT_VERIFIED", ["Reg participant.verify Nova", "Reg2 participant.verify Nova"]],
+  ["recovery", "key=key(third)", ["Mia participant.object Mia @8 d"]],
+  [
+    "veto",
+    "proposal.passed",
+    [
+      "Cert proposal.vote gift @2 d",
+      ...["Mia", "Otto", "Cy"].map((it) => `${it} proposal.memberVote gift @2 d`),
+    ],
+  ],
+  ["veto", "DUPLICATE", ["Otto proposal.memberVote gift @4 d", "Cy proposal.memberVote gift @4 d"]],
+];
+
+test.each(CASES)(
+  "N-210 N-211 each inbox has exactly its own tasks in %s before %s",
+  async (story, stopAt, expected) => {
+    const lines = (await new Scene(story, stopAt).lines()).filter((it) => !it.includes("file.rekey"));
+    // An expectation may leave out a deadline that is not a round time.
+    expect(lines.map((it, at) => (it.startsWith(`${expected[at]} @`) ? expected[at] : it))).toEqual(expected);
+  },
+);
+
+const digest = digestOf("report");
+
+test("N-211 a maker is asked to replace a failed unit, and is not asked to ship", async () => {
+  const scene = new Scene("bracket-made", "job.inspect unit=b3");
+  const [unit, instrument] = [scene.id("unit", "b3"), scene.id("mach", "cmm")];
+  const values = [{ code: "D1", value: 1 }];
+  scene.send("Ivo", { kind: "job.inspect", unit, instrument, values, digest, standard: undefined });
+  expect(await scene.lines()).toEqual(["Mia unit.replace b3 due"]);
+});
+
+test("N-211 a maker is told that a recalled seal blocks shipping", async () => {
+  const scene = new Scene("seal", "status=SHIPPED");
+  scene.send("SealIss", { kind: "seal.suspend", seal: scene.id("seal", "s1") });
+  expect((await scene.lines()).filter((it) => it.startsWith("Mia order."))).toEqual([
+    "Mia order.unblock one due",
+  ]);
+});
+
+test("N-211 a late order shows its final deadline, and disappears after it even if its timer has not run", async () => {
+  const scene = new Scene("bracket-ordered");
+  const after = (days: bigint) => addNanos(scene.setup.ledger.now, Duration.of(days * DAY));
+  expect(await scene.lines(after(31n))).toEqual(["Mia order.make three @40 d"]);
+  expect(await scene.lines(after(41n))).toEqual([]);
+});
+
+test("N-213 F-8 with four validators, a file with threshold 2 needs three of them as custodians", async () => {
+  const scene = new Scene("file-attached");
+  const { ledger } = scene.setup;
+  const rekey = async (...custodians: readonly string[]) => {
+    for (const name of custodians) scene.send(name, { kind: "custodian.setKey", key: keyOf(name) });
+    const shares = custodians.map((it) => ({
+      custodian: ledger.id(it),
+      key: keyOf(it),
+      encrypted: keyOf(it),
+      digest,
+    }));
+    scene.send("Ada", { kind: "file.rekey", file: scene.id("file", "plan"), threshold: 2, shares });
+    return await scene.lines();
+  };
+  expect(await rekey("Reg", "Reg2", "Cert")).toEqual([]);
+  expect(await rekey("Reg", "Reg2", "Std")).toEqual(["Ada file.rekey plan"]);
+});
+
+test("N-214 an inbox with too many items keeps the earliest deadlines and says that it is incomplete", async () => {
+  const scene = new Scene("licence-withheld", "rfq.publish");
+  const { ledger } = scene.setup;
+  const [releaser, first] = [ledger.id("Mia"), addNanos(ledger.now, DAY)];
+  const hold = {
+    kind: "pay.hold",
+    currency: "EUR",
+    amount: Amount.of(1),
+    releaser,
+    payee: releaser,
+  } as const;
+  scene.send("Cy", { ...hold, until: first });
+  const later = Array.from({ length: 50 }, () => ({ ...hold, until: addNanos(first, DAY) }));
+  for (let sent = 0; sent < INBOX_ITEMS_MAX; sent += later.length) scene.send("Cy", ...later);
+  const { items, isComplete } = must((await scene.inboxes()).get("Mia"), "an inbox");
+  expect([items.length, items[0]?.deadline, isComplete]).toEqual([INBOX_ITEMS_MAX, first, false]);
+});
+
+test("N-212 the client rejects an item whose record is not an id", () => {
+  const item = { action: "order.ship", name: undefined, deadline: undefined, otherwise: "Nothing." };
+  const isRejected = (record: string) =>
+    isRejection(validate(inboxResponse, { items: [{ ...item, record }], isComplete: true }));
+  expect(["ordr1abcd", "ordr1a;reboot"].map(isRejected)).toEqual([false, true]);
+});
