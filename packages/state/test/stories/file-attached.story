@@ -1,8 +1,19 @@
 Ada stores her design encrypted, attaches it to its version and sets an access fee
 rules: F-1, F-4, F-7
-after: bracket-designed.story
+participants: Std standards, Aud auditor, Ivo auditor, Ada designer, Ben designer, Mia maker, Max maker, Arb arbiter,
+              ... Backup arbiter, Cy no role
+balances: Cy 30000, Mia 2000, Max 2000
+times: due = @30 d
 
 when  | who    | action                                                                           | result
++1 s  | Ada    | design.claim claim=claim(Ada, bracket, first)                                    | ok
+=     | Ben    | design.claim claim=claim(Ben, stronger bracket, second)                          | ok
++2 s  | Ada    | design.register contentDigest=digest(bracket) salt=digest(first) mediaType=model/3mf metaDigest=digest(meta)
+                 ... requiredSteps=[] policy=licensed termsCode=TM-1 termsDigest=digest(terms) authors=[{payee=Ada bps=10000}] parents=[]
+                 ... remix=none remixBps=0 remixFloor=0 currency=EUR price=199 materials=[] characteristics=[] -> dsgn brackets, vers d1 | ok
+=     | Ben    | design.register contentDigest=digest(stronger bracket) salt=digest(second) mediaType=model/3mf metaDigest=digest(meta)
+                 ... requiredSteps=[] policy=private termsCode=TM-1 termsDigest=digest(terms) authors=[{payee=Ben bps=10000}] parents=[]
+                 ... remix=none remixBps=0 remixFloor=0 currency=EUR price=199 materials=[] characteristics=[] -> dsgn strong, vers d2 | ok
 +1 s  | Std    | custodian.setKey key=key(Std box)                                                | ok; custodian.keySet custodian=Std
 =     | Aud    | custodian.setKey key=key(Aud box)                                                | ok
 +1 s  | Ada    | file.register size=5000 mediaType=model/3mf digest=digest(ciphertext) encryption={plainDigest=digest(bracket) threshold=2

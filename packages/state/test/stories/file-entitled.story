@@ -3,6 +3,7 @@ rules: F-5, F-6
 after: file-attached.story
 
 when  | who    | action                                                                           | result
++1 s  | Ben    | licence.grant subject={version id=d2} grantee=Mia quota=10 scrap=0 tests=0 until=@300 d -> licn ten | ok
 +1 s  | Max    | file.request file=plan reason={licence licence=five} recipient=key(laptop)       | NOT_ENTITLED
 +1 s  | Mia    | file.request file=plan reason={licence licence=ten} recipient=key(laptop)        | NOT_ENTITLED
 +1 s  | Cy     | file.request file=plan reason={grant} recipient=key(laptop)                      | NOT_ENTITLED

@@ -3,6 +3,9 @@ rules: F-6
 after: file-attached.story
 
 when  | who    | action                                                                           | result
++1 s  | Mia    | machine.register type=fabricator model="Jet 5" serial=M1 site="" region="" tags=[] key=key(press)
+                 ... proof=possession(machine, press, Mia) -> mach press | ok
++1 s  | Std    | standard.publish code="VDI 2617" version=1 digest=digest(the text) auditMaxAge=180 d -> stnd gauging | ok
 +1 s  | Std    | accreditation.grant standard=gauging holder=Ivo office=lab until=@900 d          | ok
 +1 s  | Ivo    | certificate.issue subject={machine id=press} standard=gauging verdict=PASS values=[] digest=digest(audit)
                  ... encryptionKey=key(sealed in the press) -> cert approved | ok

@@ -1,0 +1,140 @@
+/** The stories in `stories/file-*.story` cover the attacks on files. */
+import { DAY, encode, isRejection, must, toId } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { initialStateOf } from "../../../src/engine/genesis.ts";
+import { TRANSACTION_BYTES_MAX } from "../../../src/engine/transaction.ts";
+import { registry } from "../../../src/modules/all.ts";
+import { VALIDATORS_MAX } from "../../../src/records/engine.ts";
+import {
+  ENCRYPTED_SHARE_BYTES_MAX,
+  encryptionKeys,
+  fileCustody,
+  fileDigests,
+  fileGrantees,
+  fileGrants,
+  fileRequests,
+  files,
+  firstRequests,
+} from "../../../src/records/files.ts";
+import { balances } from "../../../src/records/payments.ts";
+import { ENTRY_VALUE_BYTES_MAX } from "../../../src/snapshot/chunker.ts";
+import type { Keyspace } from "../../../src/store/keyspace.ts";
+import { allows } from "../../../src/store/visibility.ts";
+import { fileViolations } from "../../invariants/files.ts";
+import { plantAccount } from "../../support/accounts.ts";
+import { genesisBodyOf, genesisBytesOf } from "../../support/genesis.ts";
+import { Ledger } from "../../support/ledger.ts";
+import { digestOf, keyOf } from "../../support/parties.ts";
+import { idIn } from "../certification/world.ts";
+import { FEE, FileFixture } from "./file-fixture.ts";
+
+const digest = digestOf("document");
+
+test("F-4 the largest shares for the largest validator set fit one transaction and one state entry", () => {
+  const fixture = new FileFixture();
+  const shares = Array.from({ length: VALIDATORS_MAX }, (_, i) => ({
+    custodian: toId("acct", new Uint8Array(20).fill(i)),
+    key: keyOf("custodian"),
+    encrypted: new Uint8Array(ENCRYPTED_SHARE_BYTES_MAX),
+    digest,
+  }));
+  for (const { custodian, key } of shares) fixture.ledger.plant(encryptionKeys, custodian, key);
+  const op = fixture.storeOp(digest, { threshold: 11, shares });
+  expect(fixture.code("Ada", op)).toBe("ok");
+  expect(encode(registry.operationSchema, op).length).toBeLessThan(TRANSACTION_BYTES_MAX / 2);
+  expect(fileCustody.value.maxBytes).toBeLessThanOrEqual(ENTRY_VALUE_BYTES_MAX);
+});
+
+test("F-4 the genesis registers validators' encryption keys, and refuses one of small order", () => {
+  const withKey = (encryptionKey: Uint8Array) => ({
+    validators: genesisBodyOf().validators.map((it) => ({ ...it, encryptionKey })),
+  });
+  const ledger = new Ledger({ genesis: withKey(keyOf("box")) });
+  expect(ledger.view.get(encryptionKeys, ledger.id("Reg"))).toEqual(keyOf("box"));
+  const refused = initialStateOf(ledger.chain, genesisBytesOf(withKey(new Uint8Array(32))));
+  expect(isRejection(refused) && refused.code).toBe("GENESIS_KEY");
+});
+
+test("F-4 a validator's key can replace its operator's encryption key, and existing shares keep the old one", () => {
+  const { ledger, file } = new FileFixture();
+  ledger.send("validator of Reg", { kind: "custodian.setKey", key: keyOf("newer") });
+  expect(ledger.view.get(encryptionKeys, ledger.id("Reg"))).toEqual(keyOf("newer"));
+  ledger.send("Sue", { kind: "custodian.setKey", key: keyOf("rotated") });
+  expect(ledger.view.get(fileCustody, file)?.shares[0]?.key).toEqual(keyOf("Sue"));
+});
+
+test("F-1 F-6 a kit's settings open with a licence for the kit, and not with one for its version", () => {
+  const fixture = new FileFixture();
+  const { ledger } = fixture;
+  const subject = { kind: "kit", id: fixture.kit("Otto", fixture.subject.id, digest) } as const;
+  const file = fixture.store("Otto", digest);
+  expect(fixture.code("Otto", fixture.attachOp(file, "content", subject))).toBe("ATTACHMENT_MISMATCH");
+  expect(fixture.code("Otto", fixture.attachOp(file, "settings", subject))).toBe("ok");
+  expect(fixture.code("Mia", { ...fixture.requestOp(), file })).toBe("NOT_ENTITLED");
+  const terms = {
+    machine: undefined,
+    order: undefined,
+    quota: 0,
+    scrap: 0,
+    tests: 0,
+    until: fixture.after(DAY),
+  };
+  const granted = ledger.send("Otto", {
+    kind: "licence.grant",
+    subject,
+    grantee: ledger.id("Mia"),
+    ...terms,
+  });
+  const licence = idIn(granted, "licence.granted", "licn", "licence");
+  const request = fixture.requestOp({ kind: "licence", licence, certificate: undefined });
+  expect(fixture.code("Mia", request)).toBe("NOT_ENTITLED");
+  expect(fixture.code("Mia", { ...request, file })).toBe("ok");
+});
+
+test("F-1 metadata must be readable by anyone, and removing a file deletes its shares and grants", () => {
+  const fixture = new FileFixture();
+  const { ledger } = fixture;
+  const file = fixture.store("Ada", fixture.version(fixture.subject.id).metaDigest);
+  expect(fixture.code("Ada", fixture.attachOp(file, "metadata"))).toBe("ATTACHMENT_MISMATCH");
+  ledger.send("Ada", { kind: "file.grant", file, grantee: ledger.id("Cy") }, { kind: "file.remove", file });
+  expect([ledger.view.get(fileCustody, file), ledger.view.get(fileGrantees, file)]).toEqual([
+    undefined,
+    undefined,
+  ]);
+  expect(fixture.code("Ada", { ...fixture.requestOp({ kind: "owner" }), file })).toBe("WRONG_STATUS");
+  expect(fileViolations(ledger.store)).toEqual([]);
+});
+
+test("F-7 the fund receives a fee whose payee has closed its account", () => {
+  const fixture = new FileFixture();
+  const { ledger } = fixture;
+  fixture.request();
+  plantAccount(ledger, ledger.id("Ada"), { status: "CLOSED" });
+  ledger.wait(4n * DAY);
+  expect(ledger.view.get(balances, { account: ledger.id("Fund"), currency: "EUR" })?.free).toBe(FEE.amount);
+});
+
+test("F-5 L-37 documents, grants and the access log are visible only to their parties", () => {
+  const fixture = new FileFixture();
+  const { ledger } = fixture;
+  const readers = <K, V>(space: Keyspace<K, V>, key: K) =>
+    ["Ada", "Mia", "Max", "Cy", "Arb", "Backup"].filter((name) => {
+      const entry = { key, value: must(ledger.view.get(space, key), space.name) };
+      return allows(space.visibility, { id: ledger.id(name), state: ledger.view, now: ledger.now }, entry);
+    });
+  const [file, grantee] = [fixture.store("Ada", digest), ledger.id("Cy")];
+  ledger.send("Ada", { kind: "file.grant", file, grantee });
+  const byDigest = readers(fileDigests, { registrant: ledger.id("Ada"), digest });
+  for (const found of [
+    readers(files, file),
+    readers(fileCustody, file),
+    byDigest,
+    readers(fileGrants, { file, grantee }),
+  ])
+    expect(found).toEqual(["Ada", "Cy"]);
+  expect(readers(fileGrantees, file)).toEqual(["Ada"]);
+  expect(readers(files, fixture.file)).toHaveLength(6);
+  const { request, arbiter } = fixture.challenge();
+  expect(readers(fileRequests, request)).toEqual(["Ada", "Mia", arbiter]);
+  expect(readers(firstRequests, { file: fixture.file, requester: ledger.id("Mia") })).toEqual(["Ada", "Mia"]);
+});
