@@ -7,12 +7,18 @@ import {
   Api,
   type Fetch,
   LightClient,
+  proveSeal,
+  resolveParticipant,
+  toJson,
+  WorkflowClient,
   readThread,
   trustGenesis,
   verifyAuthenticity,
 } from "@touchmark/client";
 import { type IdKind, idFromText, isRejection, must } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import { ChipFile } from "@touchmark/client/native";
+import { registry } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestUser } from "../../packages/cli/test/support/test-io.ts";
 import { ByzantineProxy } from "../support/byzantine-proxy.ts";
@@ -54,7 +60,7 @@ function anonymously(node: string, ...argv: readonly string[]) {
 }
 
 function prove(node: string, { chip, seal }: Hinge, ...flags: readonly string[]) {
-  return asBuyer(node, "chip", "prove", chip, "--seal", seal, ...flags);
+  return asBuyer(node, "seal", "scan", seal, "--chip", chip, ...flags);
 }
 
 function rowsOf({ out }: { readonly out: string }) {
@@ -135,7 +141,7 @@ test("N-163 anyone can verify a unit and its digital thread without a key, and s
     });
     expect(out).not.toMatch(/owner|Cy /);
   }
-  expect((await asBuyer(url, "unit", "thread", unit)).out).toContain("unit.paid  owner Cy");
+  expect((await asBuyer(url, "unit", "thread", unit)).out).toContain("unit.paid  owner cy");
   const untrusted = await user.run("--node", url, "unit", "verify", unit);
   expect(untrusted).toMatchObject({ code: EXIT.notGenuine, out: expect.stringMatching(/^UNVERIFIED/) });
   expect(untrusted.err).toContain("--trust");
@@ -159,11 +165,11 @@ test("N-162 another chip does not pass for a genuine seal, whatever the node say
       home,
       "--node",
       proxy.url,
-      "chip",
-      "prove",
-      fake.chip,
-      "--seal",
+      "seal",
+      "scan",
       fake.seal,
+      "--chip",
+      fake.chip,
       "--as",
       buyer,
     ];
@@ -174,13 +180,16 @@ test("N-162 another chip does not pass for a genuine seal, whatever the node say
 });
 
 test("N-162 repeating a proof with an idempotency key does not show that the chip is present", async () => {
-  const signed = (await prove(url, hinge(2), "--dry-run")).out;
-  const [{ ops }] = rowsOf(await user.runIn({ input: signed }, "tx", "decode", "-", "--json"));
-  const { kind, ...fields } = ops[0];
+  const { api, light } = connect(url);
+  const { height, blockHash: block } = (await light.readHead()).header;
+  const by = await resolveParticipant(new WorkflowClient({ apis: [api], trusted: light.trusted }), buyer);
+  const challenge = { seal: parseId("seal", hinge(2).seal), height, block, by, purpose: { kind: "check" } } as const;
+  const proof = await proveSeal(light.trusted.chainId, await ChipFile.open(hinge(2).chip), challenge);
+  const { kind: _, ...fields } = Object(toJson(registry.operationSchema, proof));
   const pairs = Object.entries(fields).map(
     ([name, it]) => `--${name}=${typeof it === "string" ? it : JSON.stringify(it)}`,
   );
-  const submit = () => asBuyer(url, "op", ...kind.split("."), ...pairs, "--once", "scan");
+  const submit = () => asBuyer(url, "op", "seal", "prove", ...pairs, "--once", "scan");
   expect(await submit()).toMatchObject({ code: EXIT.ok, out: expect.stringMatching(/^GENUINE/) });
   expect(await submit()).toMatchObject({ code: EXIT.notGenuine, out: expect.stringMatching(/^UNVERIFIED/) });
 });
@@ -210,7 +219,7 @@ test("N-163 once a copied chip is proved, every command reports a suspected clon
   const { unit, seal } = original;
   const copy = copyOf(original);
   const [first] = rowsOf(await prove(url, original, "--json"));
-  expect(first).toMatchObject({ authenticity: { result: "genuine", isPresent: true }, status: "ok" });
+  expect(first).toMatchObject({ authenticity: { result: "genuine", isPresent: true } });
   const alarm = expect.stringMatching(/^SUSPECTED CLONE\n/);
   expect(await prove(url, copy)).toMatchObject({ code: EXIT.notGenuine, out: alarm });
   expect(await prove(url, original)).toMatchObject({ code: EXIT.notGenuine, out: alarm });
@@ -246,7 +255,7 @@ test("N-161 N-162 no altered, omitted or replayed response makes a cloned seal g
   };
   expect((await verifyAuthenticity(connect(url, { fetch: replay }).light, { seal })).result).toBe("genuine");
 
-  const [{ height }] = rowsOf(await prove(url, copy, "--json"));
+  const { height } = rowsOf(await prove(url, copy, "--json"))[0].authenticity;
   const results = new Set<string>();
   for (const attack of proxy.attacks()) results.add(await proxy.under(attack, resultOf));
   expect([...results].sort()).toEqual(["suspected clone", "unverified"]);

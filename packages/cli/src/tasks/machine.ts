@@ -26,17 +26,14 @@ import { collect, requiredOption, subcommand } from "../common/flags.ts";
 import { fileField, findMachine, optionalFile, optionalStandard } from "../common/production.ts";
 import type { SessionOf } from "../common/session.ts";
 import { defineTask, onRead, onWrite, parsePeriod, type Task } from "../common/task.ts";
-
-interface KeyFlags {
-  readonly insecurePlainKeys?: boolean;
-}
+import { type NewKeyFlags, PLAIN_KEYS_FLAG } from "./new-keys.ts";
 
 function withKeyFlags(command: Command): Command {
-  return command.option("--insecure-plain-keys", "Store the machine's key without a passphrase");
+  return command.option(...PLAIN_KEYS_FLAG);
 }
 
 /** N-227: stores a key named after the machine. An unregistered key of that name is from an interrupted attempt. */
-function machineKey(task: Task, serial: string, { insecurePlainKeys = false }: KeyFlags): NewMachineKey {
+function machineKey(task: Task, serial: string, { insecurePlainKeys = false }: NewKeyFlags): NewMachineKey {
   const store = task.session.keys;
   const base = serialPrefixOf(serial).toLowerCase();
   return async () => {
@@ -75,7 +72,7 @@ function profileOf({ process, material, tag, site, region }: ProfileFlags): Mach
   return { processes: process, materials: material, tags: tag, site, region };
 }
 
-interface RegisterFlags extends ProfileFlags, KeyFlags {
+interface RegisterFlags extends ProfileFlags, NewKeyFlags {
   readonly type: Machine["kind"];
   readonly model: string;
   readonly parent?: string;
@@ -141,7 +138,7 @@ function addOwnerTasks(noun: Command, sessionOf: SessionOf): void {
     summary: "Replace a machine's key with a new one",
     examples: ["machine rotate mia-printer --as mia"],
   });
-  onWrite(withKeyFlags(rotate), sessionOf, async (task, name: string, flags: KeyFlags) => {
+  onWrite(withKeyFlags(rotate), sessionOf, async (task, name: string, flags: NewKeyFlags) => {
     const { id, record } = await findMachine(task, name);
     await rotateMachineKey(task.client, { machine: id, newKey: machineKey(task, record.serial, flags) });
     task.done({ message: `Replaced the key of ${record.serial}.`, fields: await machineFields(task, id) });
@@ -176,7 +173,7 @@ function addTransferTasks(noun: Command, sessionOf: SessionOf): void {
     details: "The previous owner's copy of the key stops working. The machine's calibration ends.",
     examples: ["machine accept max-printer --as mia"],
   });
-  onWrite(withKeyFlags(accept), sessionOf, async (task, name: string, flags: KeyFlags) => {
+  onWrite(withKeyFlags(accept), sessionOf, async (task, name: string, flags: NewKeyFlags) => {
     const { id, record } = await findMachine(task, name);
     await acceptMachine(task.client, { machine: id, newKey: machineKey(task, record.serial, flags) });
     task.done({ message: `You now own ${record.serial}.`, fields: await machineFields(task, id) });

@@ -138,7 +138,7 @@ function addSealingTasks(noun: Command, sessionOf: SessionOf): void {
     task.done({
       message: seals.length === 0 ? "No seal was waiting for activation." : `Activated ${countOf(seals)}.`,
       fields: sealsField(seals),
-      next: units.slice(0, 1).map((it) => `unit verify ${shortId("unit", it)}`),
+      next: units.slice(0, 1).map((it) => `unit verify ${idToText("unit", it)}`),
     });
   });
 }
@@ -174,7 +174,7 @@ async function findSeal(
   if (chosen !== undefined) return chosen;
   throw new InputError(
     `${record.serial} has no seal${flags.slot === undefined ? "" : " in that slot"}`,
-    `Run \`touchmark unit verify ${shortId("unit", id)}\` to see its state.`,
+    `Run \`touchmark unit verify ${idToText("unit", id)}\` to see its state.`,
     "NOT_FOUND",
   );
 }
@@ -266,7 +266,7 @@ export function addSealTasks(program: Command, sessionOf: SessionOf): void {
       task.done({
         message: "Reported the seal. An arbiter must now decide.",
         fields: { seal: idToText("seal", seal), ...fileField(result) },
-        next: [`seal rule ${shortId("seal", seal)} --finding counterfeit --as ARBITER`],
+        next: [`seal rule ${idToText("seal", seal)} --finding counterfeit --as ARBITER`],
       });
     },
   );

@@ -109,7 +109,7 @@ function addShow(noun: Command, sessionOf: SessionOf): void {
         "Only the public fields are shown. A party to the record can see the rest with --as NAME.",
       );
     task.out.verification(true);
-    task.hint(`unit thread ${shortId("unit", id)}`);
+    task.hint(`unit thread ${idToText("unit", id)}`);
   });
 }
 

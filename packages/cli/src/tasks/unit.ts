@@ -174,7 +174,7 @@ function addTransferTasks(noun: Command, sessionOf: SessionOf): void {
   );
   unitTask(accept, sessionOf, async (task, { unit, serial }) => {
     await acceptUnit(task.client, { unit });
-    return { message: `Accepted ${serial}.`, next: [`seal scan ${shortId("unit", unit)}`] };
+    return { message: `Accepted ${serial}.`, next: [`seal scan ${idToText("unit", unit)}`] };
   });
 
   const install = defineUnitTask(
@@ -193,7 +193,7 @@ function addTransferTasks(noun: Command, sessionOf: SessionOf): void {
       await installUnit(task.client, { unit, into, slot: flags.slot });
       return {
         message: `Installed ${serial} in ${record.serial}.`,
-        next: [`unit thread ${shortId("unit", into)}`],
+        next: [`unit thread ${idToText("unit", into)}`],
       };
     },
   );

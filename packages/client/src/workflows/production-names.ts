@@ -57,17 +57,17 @@ export async function resolveUnit(
 }
 
 /** Finds a lot by its public record, as a certifier must: it may not read who owns the lot. */
-export function resolveAnyLot(
+export async function resolveAnyLot(
   client: WorkflowClient,
   text: string,
   preference?: Preference<"lot", PublicLot>,
 ): Promise<Found<"lot", PublicLot>> {
-  return resolve<"lot", PublicLot>(
-    client,
-    { ...publicLots, noun: "lot", path: "lots", idKind: "lot" },
-    text,
-    preference,
-  );
+  const entity: Entity<Id<"lot">, PublicLot> = { ...publicLots, noun: "lot", path: "lots", idKind: "lot" };
+  return await resolve(client, entity, text, preference).catch((error: unknown) => {
+    if (!(error instanceof InputError) || error.code !== "NOT_FOUND") throw error;
+    const advice = `${error.advice}\nIf the node restricts reading, another participant's lot needs its full id.`;
+    throw new InputError(error.message, advice, error.code);
+  });
 }
 
 /** Finds a seal by id or id prefix, without a key. */

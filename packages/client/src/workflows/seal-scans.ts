@@ -1,5 +1,5 @@
 /** N-228: challenges the chips of seals, to check them, to activate them or to prove receipt. */
-import { bytesToHex, equalBytes, type Id } from "@touchmark/core";
+import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Op,
   type ProofPurpose,
@@ -15,7 +15,6 @@ import { proveSeal, type SealChip } from "../seals.ts";
 import { TransactionError } from "../submission/failure.ts";
 import { batchesOf } from "./batches.ts";
 import type { WorkflowClient } from "./client.ts";
-import { shortId } from "./ids.ts";
 import type { StepReceipt } from "./receipt.ts";
 import type { Run } from "./run.ts";
 
@@ -106,7 +105,7 @@ function requireSound(found: readonly UnitSeal[]): void {
   const problem = bad.record.status === "SUSPECT" ? "is a suspected clone" : "was tampered with";
   throw new InputError(
     `the seal of ${bad.serial} ${problem}`,
-    `Do not accept the item as genuine. Run \`touchmark unit verify ${shortId("unit", bad.record.unit)}\` for details.`,
+    `Do not accept the item as genuine. Run \`touchmark unit verify ${idToText("unit", bad.record.unit)}\` for details.`,
     "NOT_GENUINE",
   );
 }

@@ -1,0 +1,132 @@
+/** Runs the production commands on a devnet in members mode. The how-to pages cover their main paths. */
+import { copyFileSync, mkdirSync, readdirSync, renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { EXIT, type RunOptions, TestUser } from "../../packages/cli/test/support/test-io.ts";
+import { type RunningDevnet, startMembersDevnet } from "./devnet-process.ts";
+
+const user = new TestUser();
+const home = join(user.directory, "net");
+let devnet: RunningDevnet | undefined;
+
+function path(name: string): string {
+  return join(user.directory, name);
+}
+
+/** Words are separated by spaces. Every confirmation is accepted unless `options` say otherwise. */
+function attempt(line: string, options: RunOptions = {}) {
+  const env = { TOUCHMARK_HOME: home, TOUCHMARK_NODE: devnet?.url };
+  return user.runIn({ env, typed: ["y", "y"], ...options }, ...line.split(" "));
+}
+
+async function run(line: string): Promise<string> {
+  const { code, out, err } = await attempt(line);
+  expect(code, `${line}\n${out}${err}`).toBe(EXIT.ok);
+  return out;
+}
+
+async function json(line: string) {
+  return JSON.parse(await run(`${line} --json`));
+}
+
+async function errorOf(line: string, options?: RunOptions): Promise<string> {
+  const { code, out, err } = await attempt(line, options);
+  expect(code, `${line}\n${out}`).not.toBe(EXIT.ok);
+  return `${out}${err}`;
+}
+
+async function publish(title: string, flags: string): Promise<void> {
+  writeFileSync(path(`${title}.step`), `the model of ${title}`);
+  await run(`design publish ${path(`${title}.step`)} --title ${title} --price 1 --currency EUR ${flags} --as ada`);
+}
+
+beforeAll(async () => {
+  await user.start();
+  devnet = await startMembersDevnet(home);
+  await Promise.all([
+    publish("Hub", "--policy licensed --material PLA=40g..60g --tolerance width=40mm+-0.2mm --step print"),
+    publish("Pin", "--policy open"),
+  ]);
+});
+
+afterAll(async () => {
+  await devnet?.stop();
+  await user.stop();
+});
+
+test("N-227 N-228 an order is made by a machine with its own key, inspected, sealed and received", async () => {
+  await run("order place Hub --maker mia --qty 2 --price 10 --terms inspected --inspector ivo --as cy");
+  expect(await errorOf("job start Hub --as mia")).toContain("touchmark order accept");
+  await run("order accept Hub --as mia");
+  renameSync(join(home, "keys/mia-printer.json"), path("printer.json"));
+  expect(await errorOf("job start Hub --as mia")).toContain("mia-printer is not in your key store");
+  renameSync(path("printer.json"), join(home, "keys/mia-printer.json"));
+  expect(await errorOf(`job start Hub --file ${path("Pin.step")} --as mia`)).toContain("CONTENT_MISMATCH");
+  await run("job open Hub --as mia");
+  await run("job start Hub --as mia-printer");
+  expect(await run("job finish Hub --as mia-printer")).toContain("2 units from 100g of PLA. The job is still open");
+  await run("job close Hub --as mia");
+
+  expect(await errorOf("unit inspect HUB-1 --measure width=40mm --as mia")).toContain("only ivo can inspect");
+  expect(await errorOf("unit inspect HUB-1 --measure width=400mm --as ivo", { typed: ["n"] })).toContain("CANCELLED");
+  writeFileSync(path("report.txt"), "both are round");
+  const { file } = await json(`unit inspect --order Hub --measure width=4cm --report ${path("report.txt")} --as ivo`);
+  // N-226: the buyer is a reader of the report.
+  await run(`file get ${file} --out ${path("copy.txt")} --as cy`);
+  expect(await errorOf(`file get ${file} --out ${path("stolen.txt")} --as max`)).not.toBe("");
+
+  expect(await run("seal attach --order Hub --as mia")).toContain("inspector must activate");
+  expect(await errorOf("seal activate HUB-1 --as mia")).toContain("you may not activate");
+  await run("seal activate --order Hub --as ivo");
+  await run("order ship Hub --as mia");
+  await run("order receive Hub --as cy");
+  expect(await run("unit verify HUB-2")).toMatch(/^GENUINE.*design +Hub\nmaker +mia\n/s);
+  expect(await run("unit show HUB-2 --as cy")).toMatch(/^owner +cy$/m);
+});
+
+test("N-227 a job whose result was never printed is not opened twice", async () => {
+  const line = "job start Pin --stock --qty 2 --as max";
+  expect(await errorOf(line, { outputError: new Error("disk full") })).toContain("OUTPUT_FAILED");
+  expect((await attempt(line)).err).toContain("started earlier");
+  // With two running jobs, the title would be ambiguous.
+  expect(await run("job finish Pin --as max")).toMatch(/PIN-1 .*PIN-2 /s);
+});
+
+test("N-229 a serial number that two makers use needs --maker", async () => {
+  await run("job start Pin --stock --as mia");
+  await run("job finish Pin --as mia");
+  expect(await errorOf("unit verify PIN-1")).toMatch(/AMBIGUOUS.*maker mia.*maker max/s);
+  expect(await errorOf("unit verify PIN-1 --maker max")).toMatch(/^UNVERIFIED.*^maker +max$/ms);
+});
+
+test("N-228 a scan that the ledger refuses for the sender is not a result about the item", async () => {
+  await run("key new stranger --insecure-plain-keys");
+  const output = await errorOf("seal scan HUB-1 --as stranger");
+  expect(output).toContain("UNKNOWN_SENDER");
+  expect(output).not.toMatch(/UNVERIFIED|again|pay/i);
+});
+
+test("N-228 activating a cloned chip fails, although the ledger records its response", async () => {
+  await run(`seal issue --out ${path("blank")} --as sealer`);
+  const chip = join(path("blank"), readdirSync(path("blank"))[0] ?? "");
+  mkdirSync(path("clone"));
+  copyFileSync(chip, path("clone/chip.json"));
+  await run(`seal attach PIN-2 --chip ${chip} --as max`);
+  expect(await errorOf(`seal activate PIN-2 --chip ${path("clone/chip.json")} --as ivo`)).toContain("suspected clone");
+  await run("seal rule PIN-2 --finding genuine --as arbiter");
+  expect(await run(`seal scan --chip ${chip} --as cy`)).toMatch(/^GENUINE/);
+});
+
+test("N-227 accepting a machine replaces the key that its previous owner knows", async () => {
+  expect(await json("machine register SLS-1 --model P4 --process sls --as max")).toMatchObject({ key: "sls-1" });
+  await run("machine transfer SLS-1 --to mia --as max");
+  expect(await json("machine accept SLS-1 --as mia")).toMatchObject({ key: "sls-1-2" });
+  expect(await errorOf("job start Pin --stock --as mia")).toMatch(/2 machines fit.*SLS-1/s);
+});
+
+test("N-226 a request that fails its checks stores no document", async () => {
+  writeFileSync(path("text.txt"), "a standard");
+  expect(await errorOf(`standard publish X-1 --document ${path("text.txt")} --as ben`)).toContain("ROLE_MISSING");
+  expect(await errorOf("standard publish X-1 --audit-max-age 0s --as bureau")).toContain("invalid --audit-max-age");
+  expect(await run("file list --as ben")).not.toContain("text/plain");
+});
