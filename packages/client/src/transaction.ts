@@ -122,7 +122,18 @@ function kindsOf(ops: readonly Op[]): string {
 }
 
 function invalid(ops: readonly Op[], rejection: Rejection): ClientError {
-  return new ClientError("OPERATION_INVALID", kindsOf(ops), rejection.toString());
+  const field = `${rejection.data["path"] ?? ""}`.replace(/^(?:\.ops\[\d+\])?\./, "");
+  const isLength = rejection.code === "CODEC_LENGTH" && field !== "";
+  const detail = isLength ? `${field} is too long or too short` : rejection.toString();
+  return new ClientError("OPERATION_INVALID", kindsOf(ops), detail);
+}
+
+/** Throws OPERATION_INVALID as `build` would, for callers that have side effects before they sign. */
+export function requireValidOps(ops: readonly Op[]): void {
+  for (const it of ops) {
+    const validated = validate(registry.operationSchema, it);
+    if (isRejection(validated)) throw invalid([it], validated);
+  }
 }
 
 /** Parses signed bytes so that they can be resubmitted without the key. */

@@ -65,7 +65,9 @@ export class Output {
     if (this.isJson) return this.json(row);
     const width = Math.max(...Object.keys(row).map((it) => it.length));
     for (const [name, value] of Object.entries(row)) {
-      if (value !== undefined) this.io.out(`${name.padEnd(width)}  ${formatValue(value)}\n`);
+      const isTextList = Array.isArray(value) && value.length > 0 && value.every((it) => typeof it === "string");
+      const text = isTextList ? value.map(formatValue).join(`\n${" ".repeat(width)}  `) : formatValue(value);
+      if (value !== undefined) this.io.out(`${name.padEnd(width)}  ${text}\n`);
     }
   }
 

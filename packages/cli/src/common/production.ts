@@ -37,7 +37,7 @@ export function fileField({ file }: DocumentResult): { readonly file: string | u
 }
 
 export function verdictOption(): Option {
-  return new Option("--verdict <verdict>", "The result").choices(["pass", "fail"]).default("pass");
+  return requiredOption("--verdict <verdict>", "The result").choices(["pass", "fail"]);
 }
 
 export function parseVerdict(text: string): "PASS" | "FAIL" {

@@ -14,6 +14,7 @@ import {
   resolveStandard,
   sanctionAccreditation,
   shortId,
+  standards,
   textDocument,
 } from "@touchmark/client";
 import { type Command, Option } from "commander";
@@ -49,11 +50,14 @@ async function findAccreditation(task: Task, text: string, flags: Partial<KeyFla
       it.office === (flags.office ?? it.office) &&
       it.status !== "REVOKED",
   );
-  const chosen = onlyChoice(
-    found,
-    { plural: "accreditations", flag: "its id, or with --standard and --office" },
-    ({ id, record }) => `${shortId("accr", id)}  ${record.office}  ${record.status}`,
+  const choices = await Promise.all(
+    found.map(async ({ id, record }) => {
+      const { code } = await task.client.require(standards, record.standard);
+      return { id, label: `${shortId("accr", id)}  ${code}  ${record.office}  ${record.status}` };
+    }),
   );
+  const flag = "its id, or with --standard and --office";
+  const chosen = onlyChoice(choices, { plural: "accreditations", flag }, (it) => it.label);
   if (chosen !== undefined) return chosen.id;
   throw new InputError(
     `${text} has no such accreditation`,

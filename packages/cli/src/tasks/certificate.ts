@@ -65,7 +65,7 @@ export function addCertificateTasks(program: Command, sessionOf: SessionOf): voi
   const issue = defineTask(noun, "issue", {
     summary: "Certify that something passed or failed a standard, as an accredited certifier or laboratory",
     details: "To certify a machine together with its encryption key, use `touchmark machine certify`.",
-    examples: ["certificate issue unit WHEEL-HUB-1 --measure load=1.2kN --as certifier"],
+    examples: ["certificate issue unit WHEEL-HUB-1 --verdict pass --measure load=1.2kN --as certifier"],
   })
     .addArgument(new Argument("<kind>", "The kind of subject").choices(KINDS))
     .argument("<subject>", "Its title, material, serial number or id")

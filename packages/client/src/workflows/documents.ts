@@ -1,6 +1,7 @@
 /** N-226: operations that refer to a document, such as a report, by its digest. */
 import { type Digest, type Id, portableHasher, toId } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
+import { requireValidOps } from "../transaction.ts";
 import { bytesSource, digestOfSource } from "../transfer/file-source.ts";
 import type { WorkflowClient } from "./client.ts";
 import type { StepReceipt } from "./receipt.ts";
@@ -58,6 +59,7 @@ export async function submitWithDocument(
   return await client.run(name, { ...input, document: digest }, async (run) => {
     const receipt = await run.submit(name, async () => {
       const { readers, ops } = await plan(digest);
+      requireValidOps([ops].flat());
       await storeDocument(client, run, document, readers);
       return ops;
     });

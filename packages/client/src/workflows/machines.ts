@@ -1,8 +1,8 @@
 /** Factory machines and their keys. */
-import { type Duration, durationToText, equalBytes, type Id, type Signer } from "@touchmark/core";
+import { type Duration, durationToText, equalBytes, type Id, SIGNATURE_BYTES, type Signer } from "@touchmark/core";
 import { keys, type Machine, machineSerials, machines, participants } from "@touchmark/state";
 import { InputError } from "../errors.ts";
-import { op } from "../transaction.ts";
+import { op, requireValidOps } from "../transaction.ts";
 import { requireActingAs } from "./checks.ts";
 import type { WorkflowClient } from "./client.ts";
 import { type DocumentResult, submitWithDocument } from "./documents.ts";
@@ -67,8 +67,11 @@ export async function registerMachine(
       );
     const { country } = await client.require(participants, registrant);
     const profile = profileFields(input, { site: "", region: country, tags: [] });
-    const key = await keyFields(client, input.newKey);
-    return op("machine.register", { type, model, serial, parent, ...profile, ...key });
+    const fields = { type, model, serial, parent, ...profile };
+    // Invalid text must not leave a key behind.
+    const unsigned = { key: await client.publicKey(), proof: new Uint8Array(SIGNATURE_BYTES) };
+    requireValidOps([op("machine.register", { ...fields, ...unsigned })]);
+    return op("machine.register", { ...fields, ...(await keyFields(client, input.newKey)) });
   });
   return { machine: receipt.id("mach", "machine.registered", "machine") };
 }

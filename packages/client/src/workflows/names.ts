@@ -3,6 +3,7 @@ import { fromBech32m, type Id, type IdKind, idFromText, idToText, isRejection, t
 import { type Entity, nameKey, participantNames, participants } from "@touchmark/state";
 import { ApiError, InputError } from "../errors.ts";
 import { NAME_CHARACTERS_MAX } from "../search-schemas.ts";
+import { formatMeasurement } from "../measurements.ts";
 import type { WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
 
@@ -143,6 +144,8 @@ async function listChoices<Kind extends IdKind, V>(
     const fields: Readonly<Record<string, unknown>> = Object(record);
     const parts = [shortId(kindOf(entity), id)];
     if (typeof fields["status"] === "string") parts.push(fields["status"]);
+    const { left, unit } = fields;
+    if (typeof left === "number" && typeof unit === "string") parts.push(formatMeasurement(left, unit));
     for (const field of PARTY_FIELDS) {
       const party = fields[field];
       if (party instanceof Uint8Array)
