@@ -8,16 +8,16 @@ import {
   type Fetch,
   LightClient,
   proveSeal,
+  readThread,
   resolveParticipant,
   toJson,
-  WorkflowClient,
-  readThread,
   trustGenesis,
   verifyAuthenticity,
+  WorkflowClient,
 } from "@touchmark/client";
+import { ChipFile } from "@touchmark/client/native";
 import { type IdKind, idFromText, isRejection, must } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { ChipFile } from "@touchmark/client/native";
 import { registry } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestUser } from "../../packages/cli/test/support/test-io.ts";
@@ -183,7 +183,13 @@ test("N-162 repeating a proof with an idempotency key does not show that the chi
   const { api, light } = connect(url);
   const { height, blockHash: block } = (await light.readHead()).header;
   const by = await resolveParticipant(new WorkflowClient({ apis: [api], trusted: light.trusted }), buyer);
-  const challenge = { seal: parseId("seal", hinge(2).seal), height, block, by, purpose: { kind: "check" } } as const;
+  const challenge = {
+    seal: parseId("seal", hinge(2).seal),
+    height,
+    block,
+    by,
+    purpose: { kind: "check" },
+  } as const;
   const proof = await proveSeal(light.trusted.chainId, await ChipFile.open(hinge(2).chip), challenge);
   const { kind: _, ...fields } = Object(toJson(registry.operationSchema, proof));
   const pairs = Object.entries(fields).map(

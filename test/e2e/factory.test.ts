@@ -37,7 +37,9 @@ async function errorOf(line: string, options?: RunOptions): Promise<string> {
 
 async function publish(title: string, flags: string): Promise<void> {
   writeFileSync(path(`${title}.step`), `the model of ${title}`);
-  await run(`design publish ${path(`${title}.step`)} --title ${title} --price 1 --currency EUR ${flags} --as ada`);
+  await run(
+    `design publish ${path(`${title}.step`)} --title ${title} --price 1 --currency EUR ${flags} --as ada`,
+  );
 }
 
 beforeAll(async () => {
@@ -64,13 +66,19 @@ test("N-227 N-228 an order is made by a machine with its own key, inspected, sea
   expect(await errorOf(`job start Hub --file ${path("Pin.step")} --as mia`)).toContain("CONTENT_MISMATCH");
   await run("job open Hub --as mia");
   await run("job start Hub --as mia-printer");
-  expect(await run("job finish Hub --as mia-printer")).toContain("2 units from 100g of PLA. The job is still open");
+  expect(await run("job finish Hub --as mia-printer")).toContain(
+    "2 units from 100g of PLA. The job is still open",
+  );
   await run("job close Hub --as mia");
 
   expect(await errorOf("unit inspect HUB-1 --measure width=40mm --as mia")).toContain("only ivo can inspect");
-  expect(await errorOf("unit inspect HUB-1 --measure width=400mm --as ivo", { typed: ["n"] })).toContain("CANCELLED");
+  expect(await errorOf("unit inspect HUB-1 --measure width=400mm --as ivo", { typed: ["n"] })).toContain(
+    "CANCELLED",
+  );
   writeFileSync(path("report.txt"), "both are round");
-  const { file } = await json(`unit inspect --order Hub --measure width=4cm --report ${path("report.txt")} --as ivo`);
+  const { file } = await json(
+    `unit inspect --order Hub --measure width=4cm --report ${path("report.txt")} --as ivo`,
+  );
   // N-226: the buyer is a reader of the report.
   await run(`file get ${file} --out ${path("copy.txt")} --as cy`);
   expect(await errorOf(`file get ${file} --out ${path("stolen.txt")} --as max`)).not.toBe("");
@@ -112,13 +120,17 @@ test("N-228 activating a cloned chip fails, although the ledger records its resp
   mkdirSync(path("clone"));
   copyFileSync(chip, path("clone/chip.json"));
   await run(`seal attach PIN-2 --chip ${chip} --as max`);
-  expect(await errorOf(`seal activate PIN-2 --chip ${path("clone/chip.json")} --as ivo`)).toContain("suspected clone");
+  expect(await errorOf(`seal activate PIN-2 --chip ${path("clone/chip.json")} --as ivo`)).toContain(
+    "suspected clone",
+  );
   await run("seal rule PIN-2 --finding genuine --as arbiter");
   expect(await run(`seal scan --chip ${chip} --as cy`)).toMatch(/^GENUINE/);
 });
 
 test("N-227 accepting a machine replaces the key that its previous owner knows", async () => {
-  expect(await json("machine register SLS-1 --model P4 --process sls --as max")).toMatchObject({ key: "sls-1" });
+  expect(await json("machine register SLS-1 --model P4 --process sls --as max")).toMatchObject({
+    key: "sls-1",
+  });
   await run("machine transfer SLS-1 --to mia --as max");
   expect(await json("machine accept SLS-1 --as mia")).toMatchObject({ key: "sls-1-2" });
   expect(await errorOf("job start Pin --stock --as mia")).toMatch(/2 machines fit.*SLS-1/s);
@@ -126,7 +138,11 @@ test("N-227 accepting a machine replaces the key that its previous owner knows",
 
 test("N-226 a request that fails its checks stores no document", async () => {
   writeFileSync(path("text.txt"), "a standard");
-  expect(await errorOf(`standard publish X-1 --document ${path("text.txt")} --as ben`)).toContain("ROLE_MISSING");
-  expect(await errorOf("standard publish X-1 --audit-max-age 0s --as bureau")).toContain("invalid --audit-max-age");
+  expect(await errorOf(`standard publish X-1 --document ${path("text.txt")} --as ben`)).toContain(
+    "ROLE_MISSING",
+  );
+  expect(await errorOf("standard publish X-1 --audit-max-age 0s --as bureau")).toContain(
+    "invalid --audit-max-age",
+  );
   expect(await run("file list --as ben")).not.toContain("text/plain");
 });

@@ -8,7 +8,12 @@ import { nextSerials, serialPrefixOf } from "../src/workflows/jobs.ts";
 const PLA = [{ class: "PLA", unit: "mg", min: Quantity.of(40_000), max: Quantity.of(60_000) }];
 
 function stock(number: number, grams: number, material = "PLA") {
-  return { lot: toId("lot", new Uint8Array(20).fill(number)), class: material, unit: "mg", available: grams * 1_000 };
+  return {
+    lot: toId("lot", new Uint8Array(20).fill(number)),
+    class: material,
+    unit: "mg",
+    available: grams * 1_000,
+  };
 }
 
 function gramsOf(quantities: ReturnType<typeof planReservations>) {
@@ -27,7 +32,10 @@ describe("N-227 material for a job", () => {
   });
 
   test("chosen lots are drawn in order, and unneeded ones are left alone", () => {
-    expect(reserve([stock(9, 500)], [stock(1, 100), stock(2, 100), stock(3, 100)])).toEqual([[1, 100], [2, 80]]);
+    expect(reserve([stock(9, 500)], [stock(1, 100), stock(2, 100), stock(3, 100)])).toEqual([
+      [1, 100],
+      [2, 80],
+    ]);
   });
 
   test("several lots, too little material and an unlisted material are errors", () => {
@@ -37,7 +45,11 @@ describe("N-227 material for a job", () => {
   });
 
   test("consumption defaults to the middle of the range, within the reservation", () => {
-    expect([consume(180), consume(130), consume(180, "PLA=0.17kg")]).toEqual([[[1, 150]], [[1, 130]], [[1, 170]]]);
+    expect([consume(180), consume(130), consume(180, "PLA=0.17kg")]).toEqual([
+      [[1, 150]],
+      [[1, 130]],
+      [[1, 170]],
+    ]);
   });
 
   test("consumption outside the range or above the reservation is an error", () => {

@@ -78,10 +78,14 @@ async function findOrder(task: Task, text: string) {
     isUnfinished(it) &&
     it.status !== "PLACED" &&
     ((await unplannedUnits(client, it)) > 0 || (await jobOfOrder(task, it, ["OPEN"])) !== undefined);
-  const that = "for you to make (without an order, use --stock or --test)";
+  const that = "for you to make";
   return await orElse(resolve(client, orders, text, { where: needsJob }), () =>
     resolve(client, orders, text, { where: isUnfinished, that }),
-  );
+  ).catch((error: unknown) => {
+    if (!(error instanceof InputError) || error.code !== "NOT_FOUND") throw error;
+    const advice = `${error.advice}\nTo make a design without an order, add --stock or --test.`;
+    throw new InputError(error.message, advice, error.code);
+  });
 }
 
 interface OpenFlags {

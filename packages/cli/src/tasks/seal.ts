@@ -91,9 +91,9 @@ function addIssueTask(noun: Command, sessionOf: SessionOf): void {
 }
 
 const ACTIVATORS = {
-  inspector: "The order's inspector must activate them.",
-  buyer: "The buyer activates them on receipt.",
-  independent: "A participant that is independent of you must activate them.",
+  inspector: "The order's inspector must activate each seal.",
+  buyer: "The buyer activates each seal on receipt.",
+  independent: "A participant that is independent of you must activate each seal.",
 } as const;
 
 function addSealingTasks(noun: Command, sessionOf: SessionOf): void {

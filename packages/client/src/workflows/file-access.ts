@@ -13,7 +13,6 @@ import {
   hasFileGrant,
   keys,
   type Licence,
-  type ListedEntity,
   licences,
   machines,
   orders,
@@ -26,6 +25,7 @@ import type { WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
 import { participantName } from "./names.ts";
 import { withProvenState } from "./proven-state.ts";
+import { linkedRecords } from "./related.ts";
 
 export interface FileRef {
   readonly id: Id<"file">;
@@ -44,24 +44,6 @@ export function fileOwnerOf(client: WorkflowClient, record: FileRecord): Promise
 
 function isSame(id: Uint8Array | undefined, other: Uint8Array | undefined): boolean {
   return id !== undefined && other !== undefined && equalBytes(id, other);
-}
-
-/** The records that a node links to an id and that fit, each proven. A node can still omit some. */
-export async function* linkedRecords<K, V>(
-  client: WorkflowClient,
-  entity: ListedEntity<K, V>,
-  of: string,
-  fits: (record: V) => boolean,
-): AsyncGenerator<{ readonly id: K; readonly record: V }> {
-  let after: string | undefined;
-  do {
-    const page = await client.api.list(entity, { of, signal: client.signal, ...(after ? { after } : {}) });
-    for (const { id, record: claimed } of page.items) {
-      const record = fits(claimed) ? await client.get(entity, id) : undefined;
-      if (record !== undefined && fits(record)) yield { id, record };
-    }
-    after = page.next;
-  } while (after !== undefined);
 }
 
 export function isUsableLicence(

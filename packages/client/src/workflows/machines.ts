@@ -1,5 +1,12 @@
 /** Factory machines and their keys. */
-import { type Duration, durationToText, equalBytes, type Id, SIGNATURE_BYTES, type Signer } from "@touchmark/core";
+import {
+  type Duration,
+  durationToText,
+  equalBytes,
+  type Id,
+  SIGNATURE_BYTES,
+  type Signer,
+} from "@touchmark/core";
 import { keys, type Machine, machineSerials, machines, participants } from "@touchmark/state";
 import { InputError } from "../errors.ts";
 import { op, requireValidOps } from "../transaction.ts";

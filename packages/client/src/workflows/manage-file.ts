@@ -15,11 +15,12 @@ import { op } from "../transaction.ts";
 import type { WorkflowClient } from "./client.ts";
 import { currentCustodians, shareKey } from "./custodians.ts";
 import { liveFile, verifyKey } from "./fetch-file.ts";
-import { type FileRef, fileOwnerOf, linkedRecords } from "./file-access.ts";
+import { type FileRef, fileOwnerOf } from "./file-access.ts";
 import { recoverKey, requestKey } from "./file-key.ts";
 import { shortId } from "./ids.ts";
 import { participantName } from "./names.ts";
 import { withProvenState } from "./proven-state.ts";
+import { linkedRecords } from "./related.ts";
 import { grantAccess } from "./store-file.ts";
 
 interface AboutFile {

@@ -2,8 +2,8 @@
 import { fromBech32m, type Id, type IdKind, idFromText, idToText, isRejection, toId } from "@touchmark/core";
 import { type Entity, nameKey, participantNames, participants } from "@touchmark/state";
 import { ApiError, InputError } from "../errors.ts";
-import { NAME_CHARACTERS_MAX } from "../search-schemas.ts";
 import { formatMeasurement } from "../measurements.ts";
+import { NAME_CHARACTERS_MAX } from "../search-schemas.ts";
 import type { WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
 

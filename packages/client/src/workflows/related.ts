@@ -5,11 +5,27 @@ import { InputError } from "../errors.ts";
 import type { WorkflowClient } from "./client.ts";
 import type { Found } from "./names.ts";
 
-/** Stops a malicious node from serving pages forever. */
-const PAGES_MAX = 100;
 const CHOICES_SHOWN_MAX = 10;
 
-/** The proven records that are related to an id and satisfy `where`. The node could omit some. */
+/** The records that a node links to an id and that fit, each proven. A node can still omit some. */
+export async function* linkedRecords<K, V>(
+  client: WorkflowClient,
+  entity: ListedEntity<K, V>,
+  of: string,
+  fits: (record: V) => boolean,
+): AsyncGenerator<{ readonly id: K; readonly record: V }> {
+  let after: string | undefined;
+  do {
+    const page = await client.api.list(entity, { of, signal: client.signal, ...(after ? { after } : {}) });
+    for (const { id, record: claimed } of page.items) {
+      const record = fits(claimed) ? await client.get(entity, id) : undefined;
+      if (record !== undefined && fits(record)) yield { id, record };
+    }
+    after = page.next;
+  } while (after !== undefined);
+}
+
+/** All of `linkedRecords`. */
 export async function findRelated<Kind extends IdKind, V>(
   client: WorkflowClient,
   entity: ListedEntity<Id<Kind>, V>,
@@ -17,15 +33,7 @@ export async function findRelated<Kind extends IdKind, V>(
   where: (record: V) => boolean,
 ): Promise<readonly Found<Kind, V>[]> {
   const found: Found<Kind, V>[] = [];
-  let after: string | undefined;
-  for (let pages = 0; pages < PAGES_MAX && (pages === 0 || after !== undefined); pages++) {
-    const page = await client.api.list(entity, { of, signal: client.signal, ...(after && { after }) });
-    for (const { id } of page.items.filter((it) => where(it.record))) {
-      const record = await client.get(entity, id);
-      if (record !== undefined && where(record)) found.push({ id, record });
-    }
-    after = page.next;
-  }
+  for await (const it of linkedRecords(client, entity, of, where)) found.push(it);
   return found;
 }
 

@@ -1,6 +1,16 @@
 /** What happens to a unit after it is made: transfers, assembly, flags, notes and its end of life. */
-import type { Digest, Id } from "@touchmark/core";
-import { designs, designVersions, jobs, orders, publicUnits, type Unit, units } from "@touchmark/state";
+import { type Digest, equalBytes, type Id } from "@touchmark/core";
+import {
+  designs,
+  designVersions,
+  hasRole,
+  jobs,
+  orders,
+  participants,
+  publicUnits,
+  type Unit,
+  units,
+} from "@touchmark/state";
 import { InputError } from "../errors.ts";
 import { type FieldsOf, op } from "../transaction.ts";
 import { requireActingAs, requireStatus } from "./checks.ts";
@@ -175,23 +185,37 @@ export function concedeUnit(client: WorkflowClient, input: UnitDocument): Promis
   });
 }
 
+async function requireWitness(client: WorkflowClient, id: Id<"unit">): Promise<void> {
+  const me = await client.me();
+  const maker = (await client.get(publicUnits, id))?.maker;
+  if (maker !== undefined && equalBytes(maker, me)) return;
+  if (hasRole(await client.require(participants, me), "certifier", client.now())) return;
+  let unit = await client.require(units, id);
+  const { serial } = unit;
+  while (unit.parent !== undefined) unit = await client.require(units, unit.parent);
+  await requireActingAs(
+    client,
+    [maker, unit.custodian],
+    `add to the record of ${serial}, apart from certifiers`,
+  );
+}
+
 /** Adds a note to the digital thread. `corrects` is the index of an earlier event. */
 export function addUnitNote(
   client: WorkflowClient,
   input: UnitDocument & { readonly isPublic?: boolean | undefined; readonly corrects?: number | undefined },
 ): Promise<DocumentResult> {
   const { unit, corrects, isPublic } = input;
-  return submitForUnit(client, "unit.note", input, (digest) =>
-    Promise.resolve({
-      readers: isPublic === true ? "public" : [],
-      ops: op("unit.note", { unit, digest, corrects }),
-    }),
-  );
+  return submitForUnit(client, "unit.note", input, async (digest) => {
+    await requireWitness(client, unit);
+    return { readers: isPublic === true ? "public" : [], ops: op("unit.note", { unit, digest, corrects }) };
+  });
 }
 
 /** Records the digest of a scan that identifies the physical unit. The scan is stored encrypted. */
 export function fingerprintUnit(client: WorkflowClient, input: UnitDocument): Promise<DocumentResult> {
-  return submitForUnit(client, "unit.fingerprint", input, (fingerprint) =>
-    Promise.resolve({ readers: [], ops: op("unit.fingerprint", { unit: input.unit, fingerprint }) }),
-  );
+  return submitForUnit(client, "unit.fingerprint", input, async (fingerprint) => {
+    await requireWitness(client, input.unit);
+    return { readers: [], ops: op("unit.fingerprint", { unit: input.unit, fingerprint }) };
+  });
 }
