@@ -96,8 +96,9 @@ function addGet(file: Command, sessionOf: SessionOf): void {
   onWrite(command, sessionOf, async (task, text: string, flags: GetFlags) => {
     const { client } = task;
     const { saveCiphertext, saveKey } = flags;
-    // A public file needs no key.
-    const licensee = task.hasKey ? await client.me() : undefined;
+    // A public file needs no registered key.
+    const licensee =
+      client.options.for ?? (task.hasKey ? await client.holderOf(await client.publicKey()) : undefined);
     const id = await resolveFile(client, { text, isKit: flags.kit, licensee });
     const out = flags.out ?? (await defaultFileName(client, id));
     // The designer chooses the default name, so it must never replace a file.
