@@ -228,7 +228,7 @@ test("F-4 N-192 k - 1 custodians cannot decrypt the stored file, and k can", asy
   expect(new TextDecoder().decode(await decryptBytes(ciphertext, key))).toBe(DESIGN);
 });
 
-test("F-4 N-196 a maker decrypts although one custodian returns a wrong share, and is told which", async () => {
+test("F-4 N-196 a maker decrypts although one custodian returns a wrong share, and the warning names it", async () => {
   const { binding, custodians } = await custodyOfDesign();
   const { key, share } = must(custodians[2], "custodian");
   const lied = Promise.withResolvers<void>();

@@ -34,7 +34,7 @@ function keyOf(seed: number): SecretKey {
 }
 
 /** The encryption key that the genesis names for a validator. */
-export function custodianKeyOf(i: number): EncryptionKeyPair {
+function custodianKeyOf(i: number): EncryptionKeyPair {
   return encryptionKeyPairOf(new Uint8Array(32).fill(200 + i));
 }
 

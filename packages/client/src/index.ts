@@ -124,7 +124,7 @@ export * from "./catalogue/read-model.ts";
 export * from "./catalogue/specification.ts";
 export * from "./custody/age.ts";
 export * from "./custody/encryption-keys.ts";
-export * from "./custody/share-schemas.ts";
+export * from "./share-schemas.ts";
 export * from "./custody/shares.ts";
 export {
   ApiError,

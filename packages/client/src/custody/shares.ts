@@ -22,7 +22,7 @@ import {
   encryptionKeyPairOf,
   sharedSecret,
 } from "./encryption-keys.ts";
-import type { ShareResponse } from "./share-schemas.ts";
+import type { ShareResponse } from "../share-schemas.ts";
 
 /** The file record that a share belongs to. No operation changes these fields. */
 export interface ShareBinding {
