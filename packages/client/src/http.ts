@@ -28,10 +28,10 @@ import type { ListedEntity } from "@touchmark/state";
 import * as schemas from "./api-schemas.ts";
 import { Authorizer, discard, type TokenSource } from "./authorizer.ts";
 import * as blockProofs from "./block-proof-schemas.ts";
-import { type SharesResponse, sharesResponse } from "./share-schemas.ts";
 import { ApiError, ClientError, parseProblemDetails } from "./errors.ts";
 import { type CopiesResponse, copiesResponse, type UploadResponse, uploadResponse } from "./file-schemas.ts";
 import * as search from "./search-schemas.ts";
+import { type SharesResponse, sharesResponse } from "./share-schemas.ts";
 import {
   challengeResponse,
   signInDigest,

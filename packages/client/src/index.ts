@@ -124,7 +124,6 @@ export * from "./catalogue/read-model.ts";
 export * from "./catalogue/specification.ts";
 export * from "./custody/age.ts";
 export * from "./custody/encryption-keys.ts";
-export * from "./share-schemas.ts";
 export * from "./custody/shares.ts";
 export {
   ApiError,
@@ -168,6 +167,7 @@ export { ProofBuilder } from "./proof-builder.ts";
 export * from "./seals.ts";
 export * from "./search.ts";
 export * from "./search-schemas.ts";
+export * from "./share-schemas.ts";
 export * from "./sign-in.ts";
 export { SseError, SseParser } from "./sse.ts";
 export { describeEntry, type EntryDescription, parseEntryKey, projectionKeyOf } from "./state-entries.ts";

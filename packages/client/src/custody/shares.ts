@@ -15,6 +15,7 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { combine, split } from "shamir-secret-sharing";
+import type { ShareResponse } from "../share-schemas.ts";
 import { decryptBytes, encryptBytes } from "./age.ts";
 import {
   ENCRYPTION_KEY_BYTES,
@@ -22,7 +23,6 @@ import {
   encryptionKeyPairOf,
   sharedSecret,
 } from "./encryption-keys.ts";
-import type { ShareResponse } from "../share-schemas.ts";
 
 /** The file record that a share belongs to. No operation changes these fields. */
 export interface ShareBinding {
