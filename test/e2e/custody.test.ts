@@ -205,7 +205,7 @@ test("F-6 an expired licence does not open the file", async () => {
     licence = receipt?.id("licn", "licence.granted", "licence");
   }
   const { until } = await ada.require(licences, licence);
-  await ada.sleep(Number((until - ada.now()) / 1_000_000n) + 100);
+  await ada.sleep(Math.max(0, Number((until - ada.now()) / 1_000_000n) + 100));
   const request = { file, recipient: newEncryptionKeyPair().publicKey, fee: record.fee };
   const reason = { kind: "licence", licence, certificate: undefined } as const;
   await expect(send(ivo, op("file.request", { ...request, reason }))).rejects.toMatchObject({
