@@ -52,10 +52,15 @@ export {
   audits,
   balances,
   certificates,
+  type Bid,
+  BPS,
+  bids,
   contentDigestOf,
   credentials,
+  currencies,
   designOffers,
   designVersions,
+  type Eligibility,
   encryptionKeys,
   fileCustody,
   fileDigests,
@@ -65,6 +70,7 @@ export {
   fileRequests,
   files,
   firstRequests,
+  holds,
   isListed,
   jobs,
   keys,
@@ -73,6 +79,10 @@ export {
   licences,
   lots,
   machines,
+  type Op,
+  type Order,
+  ORDER_UNITS_MAX,
+  offers,
   orders,
   participants,
   programmes,
@@ -82,6 +92,9 @@ export {
   publicMachines,
   publicSeals,
   publicUnits,
+  type Rfq,
+  type Role,
+  type Ruling,
   rfqs,
   sealUids,
   sessions,
@@ -103,13 +116,10 @@ export {
   type ListedEntity,
   type Lot,
   type Machine,
-  type Op,
-  type Order,
   type Participant,
   type Programme,
   type Proposal,
   type PublicUnit,
-  type Role,
   type Unit,
   type Version,
   units,
@@ -175,6 +185,8 @@ export * from "./submission/failure.ts";
 export * from "./submission/submit.ts";
 export * from "./submission/submit-once.ts";
 export { timeFromText, timeToText } from "./time-text.ts";
+export * from "./trade/payouts.ts";
+export * from "./trade/terms-file.ts";
 export * from "./transaction.ts";
 export * from "./transfer/copies.ts";
 export * from "./transfer/download.ts";
@@ -182,8 +194,10 @@ export * from "./transfer/file-source.ts";
 export type { StoredFile, TransferOptions } from "./transfer/transfer.ts";
 export * from "./transfer/upload.ts";
 export * from "./workflows/certificates.ts";
+export * from "./workflows/bids.ts";
 export * from "./workflows/client.ts";
 export * from "./workflows/credentials.ts";
+export * from "./workflows/currencies.ts";
 export * from "./workflows/delegations.ts";
 export * from "./workflows/design-contests.ts";
 export { type DesignOptions, REMIX_BPS_DEFAULT } from "./workflows/design-draft.ts";
@@ -207,8 +221,24 @@ export * from "./workflows/lots.ts";
 export * from "./workflows/machines.ts";
 export * from "./workflows/kits.ts";
 export * from "./workflows/licences.ts";
+export { getIfReadable } from "./workflows/ledger-reads.ts";
 export * from "./workflows/manage-file.ts";
 export * from "./workflows/names.ts";
+export * from "./workflows/offers.ts";
+export * from "./workflows/order-checks.ts";
+export * from "./workflows/order-delivery.ts";
+export * from "./workflows/order-disputes.ts";
+export { type HashedFile, hashFile } from "./workflows/order-documents.ts";
+export * from "./workflows/order-page.ts";
+export * from "./workflows/order-summary.ts";
+export {
+  type Charge,
+  formatPercent,
+  type OrderTerms,
+  parsePercent,
+  readTerms,
+} from "./workflows/order-terms.ts";
+export * from "./workflows/orders.ts";
 export * from "./workflows/parameters.ts";
 export * from "./workflows/participant-keys.ts";
 export * from "./workflows/participants.ts";
@@ -218,6 +248,11 @@ export * from "./workflows/proposal-text.ts";
 export * from "./workflows/proposals.ts";
 export * from "./workflows/receipt.ts";
 export * from "./workflows/related.ts";
+export * from "./workflows/payments.ts";
+export * from "./workflows/proposal-text.ts";
+export * from "./workflows/proposals.ts";
+export * from "./workflows/receipt.ts";
+export * from "./workflows/rfqs.ts";
 export type { BuildStep, Run, StepOptions } from "./workflows/run.ts";
 export * from "./workflows/sales.ts";
 export * from "./workflows/scopes.ts";

@@ -76,7 +76,7 @@ export {
   isInGoodStanding,
 } from "./modules/certification/standing.ts";
 export { minContestBond } from "./modules/designs/contests.ts";
-export { computePayoutTable, splitAmongAuthors } from "./modules/designs/royalty-split.ts";
+export { computePayoutTable, royaltyPerUnit, splitAmongAuthors } from "./modules/designs/royalty-split.ts";
 export { claimDigest } from "./modules/designs/versions.ts";
 export * from "./modules/governance/consensus-messages.ts";
 export { currentValidators, majorityOf, quorumOf, votersOf } from "./modules/governance/proposals.ts";
@@ -102,7 +102,10 @@ export {
 } from "./modules/orders/terms.ts";
 export { NO_REPUTATION, reputationOf } from "./modules/reputation/counters.ts";
 export * from "./modules/rfqs/eligibility.ts";
+export { termsOfBid } from "./modules/rfqs/lifecycle.ts";
+
 export { bidCommitment } from "./modules/rfqs/module.ts";
+
 export {
   type ChipReading,
   type ChipResponse,

@@ -1,10 +1,13 @@
 import {
-  balancesResponse,
+  type BalancesResponse,
   blockResponse,
   blocksResponse,
+  bytesToHex,
   clocksResponse,
+  currencies,
   type FeedOptions,
   feedEvent,
+  formatDecimal,
   Height,
   hexToBytes,
   type Id,
@@ -33,6 +36,7 @@ import { withTask } from "../common/task.ts";
 
 const ACCOUNT_ADVICE = "Pass an account id, a public key in hex, or the name of one of your keys.";
 const KEY_BYTES = 32;
+const CURRENCIES_MAX = 1_000;
 const BLOCKS_MAX = 1_000;
 /** N-115: the flag that reads state as of a past height. */
 const AS_OF = ["--height <height>", "Read as of this height (requires storage.history on the node)"] as const;
@@ -145,11 +149,28 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
   withExample(clocks, "clocks");
 }
 
+/** Text shows decimal money. JSON keeps the ledger's minor units, and adds the number of decimals. */
+async function balanceRow(
+  { api, isJson }: Session,
+  light: LightClient | undefined,
+  { currency, balance: { free, held, frozen } }: BalancesResponse["items"][number],
+): Promise<Row> {
+  const record =
+    light === undefined
+      ? (await api.list(currencies, { limit: CURRENCIES_MAX })).items.find((it) => it.id === currency)?.record
+      : (await light.read(currencies, currency)).value;
+  const decimals = record?.decimals;
+  if (isJson) return { currency, free, held, frozen: frozen && bytesToHex(frozen), decimals };
+  const format = (amount: number) =>
+    decimals === undefined ? `${amount} minor units` : formatDecimal(amount, decimals);
+  return { currency, free: format(free), held: format(held), frozen: frozen && "yes" };
+}
+
 /** Commands that take an account id, a public key or a local key name. */
 export function addAccountCommands(program: Command, sessionOf: SessionOf): void {
   const balanceCommand = subcommand(program, "pay")
     .command("balance [account]")
-    .description("Show an account's balances")
+    .description("Show an account's free money, and the money on hold for orders, bids and payments")
     .option("--as <name>", "Use the account of this key")
     .option(...AS_OF)
     .action(async (text: string | undefined, { as, height }: { as?: string } & AsOf, command: Command) => {
@@ -162,17 +183,22 @@ export function addAccountCommands(program: Command, sessionOf: SessionOf): void
       const listed = await listBalances(session.api, account, asOf(height).height);
       const light = await lightAsOf(session, height);
       const items = light === undefined ? listed : await proveBalances(light, account, listed);
-      const json = toJson(balancesResponse, { account, items, next: undefined });
-      const rows = rowsOf(json).map(({ currency, balance }) => ({
+      const rows = await Promise.all(items.map((it) => balanceRow(session, light, it)));
+      const owned = rows.map((it) => ({
         account: idToText("acct", account),
-        currency: textOf(currency),
-        ...objectOf(balance),
+        ...it,
         isProven: light !== undefined,
       }));
-      session.out.list(["currency", "free", "held", "frozen"], rows, "No balances.");
+      const columns = [
+        "currency",
+        "free",
+        "held",
+        ...(items.some((it) => it.balance.frozen) ? ["frozen"] : []),
+      ];
+      session.out.list(columns, owned, "No balances.");
       printVerification(session, light, height);
     });
-  withExample(balanceCommand, "pay balance", "pay balance acct1…");
+  withExample(balanceCommand, "pay balance --as ada", "pay balance acct1…");
 
   const reputation = subcommand(program, "participant")
     .command("reputation <account>")

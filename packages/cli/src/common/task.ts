@@ -147,6 +147,12 @@ export class Task {
     this.hint(...next);
   }
 
+  /** Prints a summary as part of a command's text output. */
+  print(summary: Summary): void {
+    this.progress.clear();
+    if (!this.session.isJson) this.session.io.out(formatSummary(this.session.io, summary));
+  }
+
   /** On a terminal, suggests commands to run next. They are given without "touchmark". */
   hint(...commands: readonly string[]): void {
     const { io, isJson } = this.session;

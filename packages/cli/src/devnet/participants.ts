@@ -14,6 +14,7 @@ export const PARTICIPANTS: Readonly<Record<string, DevnetParticipant>> = {
   max: { roles: ["maker"], about: "maker in the Netherlands, with an FDM printer and PLA" },
   ivo: { roles: [], about: "inspector, with a calibrated gauge" },
   cy: { roles: [], about: "customer" },
+  carl: { roles: ["carrier"], about: "carrier" },
   registrar: { roles: ["registrar"], about: "admits participants and grants roles" },
   arbiter: { roles: ["arbiter"], about: "rules on disputes" },
   backup: { roles: ["arbiter"], about: "backup arbiter" },

@@ -3,6 +3,7 @@ import type { SessionOf } from "../common/session.ts";
 import { addAccreditationTasks } from "./accreditation.ts";
 import { addCertificateTasks } from "./certificate.ts";
 import { addCredentialTasks } from "./credential.ts";
+import { addCurrencyTasks } from "./currency.ts";
 import { addDelegationTasks } from "./delegation.ts";
 import { addDesignTasks } from "./design.ts";
 import { addFileTasks } from "./file.ts";
@@ -19,7 +20,15 @@ import { addParticipantKeyTasks } from "./participant-keys.ts";
 import { addProgrammeTasks } from "./programme.ts";
 import { addProposalTasks } from "./proposal.ts";
 import { addSealTasks } from "./seal.ts";
+import { addOfferTasks } from "./offer.ts";
+import { addOrderTasks } from "./order.ts";
+import { addDisputeTasks } from "./order-disputes.ts";
+import { addOrderShowTask } from "./order-show.ts";
+import { addPayTasks } from "./pay.ts";
+import { addRfqTasks } from "./rfq.ts";
+import { addRfqShowTask } from "./rfq-show.ts";
 import { addSearchTasks } from "./search.ts";
+
 import { addSessionTasks } from "./session.ts";
 import { addStandardTasks } from "./standard.ts";
 import { addUnitTasks } from "./unit.ts";
@@ -35,6 +44,14 @@ const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
   addFileShowTasks,
   addFileAccessTasks,
   // Trade
+  addOfferTasks,
+  addOrderTasks,
+  addDisputeTasks,
+  addOrderShowTask,
+  addRfqTasks,
+  addRfqShowTask,
+  addPayTasks,
+  addCurrencyTasks,
   // Production
   addMachineTasks,
   addStandardTasks,

@@ -1,12 +1,18 @@
 import { bytesToKey } from "@touchmark/core";
 import { type StateView, viewOf } from "@touchmark/state";
 import type { WorkflowClient } from "./client.ts";
+import { isAccessDenied } from "./ledger-reads.ts";
 
 /**
  * Runs one of the ledger's own synchronous functions on proven entries. `read` must have no side effects: it is
- * repeated after each entry that it needs has been fetched.
+ * repeated after each entry that it needs has been fetched. With `isDenialAbsent`, an entry that the caller
+ * may not read appears not to exist.
  */
-export async function withProvenState<T>(client: WorkflowClient, read: (state: StateView) => T): Promise<T> {
+export async function withProvenState<T>(
+  client: WorkflowClient,
+  read: (state: StateView) => T,
+  { isDenialAbsent = false } = {},
+): Promise<T> {
   const entries = new Map<string, Uint8Array | undefined>();
   for (;;) {
     const missing: Uint8Array[] = [];
@@ -17,6 +23,13 @@ export async function withProvenState<T>(client: WorkflowClient, read: (state: S
     const result = read(viewOf({ get }));
     const [first] = missing;
     if (first === undefined) return result;
-    entries.set(bytesToKey(first), await client.getEntry(first));
+    entries.set(
+      bytesToKey(first),
+      await client
+        .getEntry(first)
+        .catch((error: unknown) =>
+          isDenialAbsent && isAccessDenied(error) ? undefined : Promise.reject(error),
+        ),
+    );
   }
 }

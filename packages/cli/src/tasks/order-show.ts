@@ -1,0 +1,100 @@
+import {
+  describeGoods,
+  equalBytes,
+  formatDeadline,
+  type Id,
+  InputError,
+  idToText,
+  type ListedDocument,
+  type Order,
+  type OrderPage,
+  orders,
+  participantName,
+  readOrderPage,
+  resolve,
+  shortId,
+  toJson,
+} from "@touchmark/client";
+import type { Command } from "commander";
+import { subcommand } from "../common/flags.ts";
+import type { SessionOf } from "../common/session.ts";
+import { defineTask, onRead, type Task } from "../common/task.ts";
+import { ORDER_ARGUMENT } from "./order.ts";
+
+export function addOrderShowTask(program: Command, sessionOf: SessionOf): void {
+  const command = defineTask(subcommand(program, "order"), "show", {
+    summary: "Show an order's status, money, deadlines, documents and next step",
+    examples: ['order show "Wheel hub" --as cy'],
+  }).argument("<order>", ORDER_ARGUMENT);
+  onRead(command, sessionOf, async (task, name: string, _: object) => {
+    const id = await findAnyOrder(task, name);
+    const page = await readOrderPage(task.client, id);
+    if (!task.session.isJson) return await printOrder(task, id, page);
+    task.out.record({
+      id: idToText("ordr", id),
+      isProven: true,
+      record: toJson(orders.value, page.order),
+      documents: page.documents.map(documentJson),
+      next: page.next,
+    });
+  });
+}
+
+/** A title means the reader's own order, if the reader is known, and an open order before one that has ended. */
+async function findAnyOrder(task: Task, name: string): Promise<Id<"ordr">> {
+  const me = task.hasKey ? await task.client.holderOf(await task.client.publicKey()) : undefined;
+  const isMine = ({ terms }: Order) =>
+    me === undefined ||
+    [terms.buyer, terms.maker, terms.inspector, terms.carrier, terms.arbiter, terms.backupArbiter].some(
+      (it) => it !== undefined && equalBytes(it, me),
+    );
+  for (const where of [(it: Order) => isMine(it) && it.until !== undefined, isMine]) {
+    try {
+      return (await resolve(task.client, orders, name, { where })).id;
+    } catch (error) {
+      if (!(error instanceof InputError && error.code === "NOT_FOUND")) throw error;
+    }
+  }
+  return (await resolve(task.client, orders, name)).id;
+}
+
+export function documentJson({ purpose, by, file }: ListedDocument) {
+  return { purpose, by: idToText("acct", by), file: file && idToText("file", file) };
+}
+
+export async function printDocuments(task: Task, documents: readonly ListedDocument[]): Promise<void> {
+  if (documents.length === 0) return;
+  const rows = documents.map(async ({ purpose, by, file }) => ({
+    document: purpose,
+    by: await participantName(task.client, by),
+    "read with":
+      file === undefined ? "(not available to you)" : `touchmark file get ${shortId("file", file)}`,
+  }));
+  task.out.list(["document", "by", "read with"], await Promise.all(rows), "");
+  task.out.note("");
+}
+
+async function printOrder(
+  task: Task,
+  id: Id<"ordr">,
+  { order, units, sections, documents, next }: OrderPage,
+) {
+  const { client } = task;
+  const { terms, status, until, received } = order;
+  const party = next && terms[next.by];
+  const made = units.map(({ serial, quality }) => (quality === "NONE" ? serial : `${serial} (${quality})`));
+  task.out.record({
+    order: idToText("ordr", id),
+    status,
+    goods: `${await describeGoods(client, terms)} at ${await client.money(terms.unitPrice, terms.currency)} each`,
+    buyer: await participantName(client, terms.buyer),
+    maker: await participantName(client, terms.maker),
+    units: made.length === 0 ? undefined : `${made.join(", ")}; ${received.length} received`,
+    next: party && `${await participantName(client, party)}: touchmark ${next.command}`,
+    deadline: until && next && `${formatDeadline(until)}, after which ${next.otherwise}`,
+  });
+  task.out.note("");
+  for (const section of sections) task.print(section);
+  await printDocuments(task, documents);
+  task.out.verification(true);
+}

@@ -1,0 +1,288 @@
+import {
+  type BiddingInput,
+  type CurrencyFormat,
+  cancelRfq,
+  chooseBid,
+  type Eligibility,
+  equalBytes,
+  findRfq,
+  type Id,
+  idToText,
+  ownBid,
+  parseMoney,
+  parsePercent,
+  placeBid,
+  publishRfq,
+  type Rfq,
+  resolve,
+  revealBid,
+  shortId,
+  standards,
+} from "@touchmark/client";
+import { type Command, Option } from "commander";
+import { usageError } from "../common/errors.ts";
+import { collect, parseInteger, requiredOption, subcommand } from "../common/flags.ts";
+import type { SessionOf } from "../common/session.ts";
+import { defineTask, onWrite, parsePeriod, type Task } from "../common/task.ts";
+import { orderDone } from "./order.ts";
+import {
+  addTermsFlags,
+  CURRENCY_FLAG,
+  designAndPrice,
+  filesField,
+  optionalFile,
+  optionalPeriod,
+  parseOrderQuantity,
+  type ResourceFlags,
+  resourcesOf,
+  type TermsFlags,
+  termsOf,
+} from "./trade-flags.ts";
+
+export const RFQ_ARGUMENT = "The RFQ's id or id prefix, or the title of its design";
+
+export function addRfqTasks(program: Command, sessionOf: SessionOf): void {
+  const rfq = subcommand(program, "rfq");
+  for (const add of [addPublish, addBid, addReveal, addChoose, addCancel]) add(rfq, sessionOf);
+}
+
+interface PublishFlags extends TermsFlags {
+  readonly maxPrice: string;
+  readonly currency?: string;
+  readonly qty: string;
+  readonly due: string;
+  readonly closes?: string;
+  readonly sealed?: true;
+  readonly revealWithin?: string;
+  readonly tick?: string;
+  readonly chooseWithin?: string;
+  readonly configuration?: string;
+  readonly invite?: readonly string[];
+  readonly process?: string;
+  readonly material?: string;
+  readonly model?: string;
+  readonly region?: readonly string[];
+  readonly certified?: readonly string[];
+  readonly minCompleted?: string;
+  readonly maxDisputed?: string;
+}
+
+function biddingOf({ sealed, revealWithin, tick }: PublishFlags, currency: CurrencyFormat): BiddingInput {
+  if (sealed) return { kind: "sealed", revealWithin: optionalPeriod("--reveal-within", revealWithin) };
+  if (revealWithin !== undefined)
+    throw usageError("open bids are not revealed", "Add --sealed, or leave out --reveal-within.");
+  return { kind: "open", tick: tick === undefined ? undefined : parseMoney(tick, currency) };
+}
+
+async function eligibilityOf(task: Task, flags: PublishFlags): Promise<Partial<Eligibility>> {
+  const {
+    invite = [],
+    certified = [],
+    region = [],
+    process,
+    material,
+    model,
+    minCompleted,
+    maxDisputed,
+  } = flags;
+  return {
+    invited: await Promise.all(invite.map((it) => task.participant(it))),
+    standards: await Promise.all(certified.map(async (it) => (await resolve(task.client, standards, it)).id)),
+    tags: [process && `process:${process.toLowerCase()}`, material && `material:${material}`].flatMap(
+      (it) => it || [],
+    ),
+    regions: region,
+    model,
+    ...(minCompleted && {
+      minCompleted: parseInteger("--min-completed", minCompleted, 0, Number.MAX_SAFE_INTEGER),
+    }),
+    ...(maxDisputed && { maxDisputedBps: parsePercent(maxDisputed) }),
+  };
+}
+
+function addEligibilityFlags(command: Command): Command {
+  const options = [
+    new Option("--invite <participant>", "Only this maker may bid, repeatable").argParser(collect),
+    new Option("--process <name>", "The process of the maker's machine, such as fdm"),
+    new Option("--material <name>", "A material that the machine handles, such as PLA"),
+    new Option("--model <name>", "The model of the machine"),
+    new Option("--region <code>", "The machine's region, exactly as registered, repeatable").argParser(
+      collect,
+    ),
+    new Option(
+      "--certified <standard>",
+      "A standard that the maker or its machine meets, repeatable",
+    ).argParser(collect),
+    new Option("--min-completed <count>", "The fewest buyers for which the maker has completed orders"),
+    new Option("--max-disputed <percent>", "The maker's highest dispute rate"),
+  ];
+  for (const option of options) command.addOption(option.helpGroup("Who may bid (default: every maker):"));
+  return command;
+}
+
+function addPublish(rfq: Command, sessionOf: SessionOf): void {
+  const command = defineTask(rfq, "publish", {
+    summary: "Ask makers to bid for an order",
+    details:
+      "The winning bid becomes an accepted order. Until then, your money for the highest price is held, with a deposit that you lose if you back out.",
+    examples: ['rfq publish "Wheel hub" --qty 3 --max-price 15.00 --sealed --closes 5m --as cy'],
+  })
+    .argument("<design>", "The design's title, or a version id")
+    .addOption(requiredOption("--max-price <amount>", "The most that you pay per unit, including royalties"))
+    .option(...CURRENCY_FLAG)
+    .option("--qty <count>", "The number of units", "1")
+    .option("--due <duration>", "The longest time until delivery", "14d")
+    .option("--closes <duration>", "How long makers can bid (default: up to 3d)")
+    .option("--sealed", "Keep the prices secret until bidding closes")
+    .option(
+      "--reveal-within <duration>",
+      "How long makers then have to reveal sealed bids (default: up to 1d)",
+    )
+    .addOption(
+      new Option("--tick <amount>", "The smallest step by which a maker lowers an open bid").conflicts(
+        "sealed",
+      ),
+    )
+    .option(
+      "--choose-within <duration>",
+      "Pick the winner yourself in this time (default: the lowest price wins)",
+    )
+    .option("--configuration <file>", "A file with options for the units, such as colour or engraving");
+  onWrite(
+    addTermsFlags(addEligibilityFlags(command)),
+    sessionOf,
+    async (task, design: string, flags: PublishFlags) => {
+      const { version, amount, currency } = await designAndPrice(
+        task,
+        design,
+        flags.maxPrice,
+        flags.currency,
+      );
+      const { rfq: id, files } = await publishRfq(task.client, {
+        version,
+        qty: parseOrderQuantity(flags.qty),
+        currency: currency.code,
+        maxUnitPrice: amount,
+        dueIn: parsePeriod("--due", flags.due),
+        closesIn: optionalPeriod("--closes", flags.closes),
+        bidding: biddingOf(flags, currency),
+        chooseWithin: optionalPeriod("--choose-within", flags.chooseWithin),
+        eligibility: await eligibilityOf(task, flags),
+        configuration: await optionalFile(flags.configuration),
+        ...(await termsOf(task, flags, currency)),
+      });
+      const short = shortId("rfq", id);
+      task.done({
+        message: "Published the RFQ.",
+        fields: { rfq: idToText("rfq", id), ...filesField(task, files) },
+        next: [`rfq bid ${short} --price AMOUNT  # by a maker`, `rfq show ${short}`],
+      });
+    },
+  );
+}
+
+interface BidFlags extends ResourceFlags {
+  readonly price: string;
+  readonly due?: string;
+  readonly wait?: true;
+}
+
+function addBid(rfq: Command, sessionOf: SessionOf): void {
+  const command = defineTask(rfq, "bid", {
+    summary: "Bid on an RFQ, or lower your open bid",
+    details:
+      "A sealed bid must be revealed after bidding closes, with `rfq reveal` or --wait. Its secret is saved in your home directory.",
+    examples: [
+      'rfq bid "Wheel hub" --price 11.50 --as mia',
+      'rfq bid "Wheel hub" --price 11.50 --wait --as max',
+    ],
+  })
+    .argument("<rfq>", RFQ_ARGUMENT)
+    .addOption(requiredOption("--price <amount>", "Your price per unit, including royalties"))
+    .option("--due <duration>", "The time until you deliver (default: the RFQ's due date)")
+    .option("--wait", "For a sealed bid, keep running until bidding closes, and then reveal it")
+    .option("--machine <machine>", "The serial number of your machine (default: one that meets the criteria)")
+    .option("--kit <kit>", "The published machine settings that you use")
+    .option("--licence <licence>", "The licence on which the order reserves its units");
+  onWrite(command, sessionOf, async (task, name: string, flags: BidFlags) => {
+    const { id, record } = await findRfq(task.client, name, (it) => it.status === "OPEN");
+    const { currency, version } = record.agreement;
+    const { bid, isSealed } = await placeBid(task.client, {
+      rfq: id,
+      unitPrice: (await task.money(flags.price, currency)).amount,
+      dueIn: optionalPeriod("--due", flags.due),
+      ...(await resourcesOf(task, version, flags)),
+    });
+    const short = shortId("rfq", id);
+    const isWaiting = isSealed && flags.wait === true;
+    task.done({
+      message: isSealed
+        ? "Placed the sealed bid. It must be revealed after bidding closes."
+        : "Placed the bid.",
+      fields: { bid: idToText("bid", bid), rfq: idToText("rfq", id) },
+      next: isWaiting ? [] : [isSealed ? `rfq reveal ${short} --wait` : `rfq show ${short}`],
+    });
+    if (isWaiting) await reveal(task, id, true);
+  });
+}
+
+async function reveal(task: Task, rfq: Id<"rfq">, shouldWait: boolean): Promise<void> {
+  const { bid, status, order } = await revealBid(task.client, { rfq, shouldWait });
+  const results: Partial<Record<typeof status, string>> = {
+    AWARDED: " It won.",
+    RETURNED: " It did not win.",
+  };
+  task.done({
+    message: `Revealed the bid.${results[status] ?? ""}`,
+    fields: { bid: idToText("bid", bid), status, order: order && idToText("ordr", order) },
+    next: [order === undefined ? `rfq show ${shortId("rfq", rfq)}` : `job start ${shortId("ordr", order)}`],
+  });
+}
+
+function addReveal(rfq: Command, sessionOf: SessionOf): void {
+  const command = defineTask(rfq, "reveal", {
+    summary: "Reveal your sealed bid after bidding closes",
+    details:
+      "Use the same home directory as for the bid. A bid that is not revealed in time loses its deposit.",
+    examples: ['rfq reveal "Wheel hub" --wait --as mia'],
+  })
+    .argument("<rfq>", RFQ_ARGUMENT)
+    .option("--wait", "If bidding is still open, wait until it closes");
+  onWrite(command, sessionOf, async (task, name: string, flags: { readonly wait?: true }) => {
+    const hasSealedBid = async (it: Rfq) =>
+      it.until !== undefined && (await ownBid(task.client, it))?.record.status === "SEALED";
+    await reveal(task, (await findRfq(task.client, name, hasSealedBid)).id, flags.wait === true);
+  });
+}
+
+async function findOwnRfq({ client }: Task, name: string, status: Rfq["status"]): Promise<Id<"rfq">> {
+  const me = await client.me();
+  return (await findRfq(client, name, (it) => it.status === status && equalBytes(it.buyer, me))).id;
+}
+
+function addChoose(rfq: Command, sessionOf: SessionOf): void {
+  const command = defineTask(rfq, "choose", {
+    summary: "Pick the winner of an RFQ that you published with --choose-within",
+    examples: ['rfq choose "Wheel hub" --maker mia --as cy'],
+  })
+    .argument("<rfq>", RFQ_ARGUMENT)
+    .option("--maker <participant>", "Whose bid wins (default: the lowest price)");
+  onWrite(command, sessionOf, async (task, name: string, flags: { readonly maker?: string }) => {
+    const maker = flags.maker === undefined ? undefined : await task.participant(flags.maker);
+    const { order } = await chooseBid(task.client, { rfq: await findOwnRfq(task, name, "CHOOSING"), maker });
+    await orderDone(task, order, "Chose the bid, which is now an order.");
+  });
+}
+
+function addCancel(rfq: Command, sessionOf: SessionOf): void {
+  const command = defineTask(rfq, "cancel", {
+    summary: "Cancel your RFQ before bidding closes",
+    details: "If there are bids, the bidders share your deposit.",
+    examples: ['rfq cancel "Wheel hub" --as cy'],
+  }).argument("<rfq>", RFQ_ARGUMENT);
+  onWrite(command, sessionOf, async (task, name: string, _: object) => {
+    const id = await findOwnRfq(task, name, "OPEN");
+    await cancelRfq(task.client, { rfq: id });
+    task.done({ message: "Cancelled the RFQ.", fields: { rfq: idToText("rfq", id) } });
+  });
+}

@@ -1,0 +1,42 @@
+/** N-223: the files that orders, offers, RFQs and payments refer to by digest. */
+import { bytesToHex, type Digest, type Id } from "@touchmark/core";
+import { InputError } from "../errors.ts";
+import { bytesSource, digestOfSource } from "../transfer/file-source.ts";
+import type { WorkflowClient } from "./client.ts";
+import type { Run } from "./run.ts";
+import { type FileInput, storeFile } from "./store-file.ts";
+
+export interface HashedFile extends FileInput {
+  readonly digest: Digest;
+}
+
+const NONCE_BYTES = 16;
+
+export async function hashFile(file: FileInput): Promise<HashedFile> {
+  if (file.source.size === 0)
+    throw new InputError(`${file.name} is empty`, "Check that it is the right file.");
+  return { ...file, digest: await digestOfSource(file.source) };
+}
+
+/** A text as a file. The random reference stops a reader of the digest from guessing a short text. */
+export async function textFile(run: Run, text: string): Promise<HashedFile> {
+  const nonce = await run.remember("text reference", () =>
+    crypto.getRandomValues(new Uint8Array(NONCE_BYTES)),
+  );
+  const bytes = new TextEncoder().encode(`${text}\n\nReference: ${bytesToHex(nonce)}\n`);
+  return await hashFile({ source: bytesSource(bytes), name: "statement.txt", mediaType: "text/plain" });
+}
+
+/** Call it after the step that records the digests, so that a declined confirmation stores nothing. */
+export async function storeDocuments(
+  client: WorkflowClient,
+  run: Run,
+  documents: readonly (HashedFile | undefined)[],
+  readers: "public" | readonly Id<"acct">[],
+): Promise<readonly Id<"file">[]> {
+  const access = readers === "public" ? { isPublic: true } : { readers };
+  const ids: Id<"file">[] = [];
+  for (const it of documents)
+    if (it !== undefined) ids.push((await storeFile(client, { ...it, ...access }, run)).id);
+  return ids;
+}

@@ -1,0 +1,270 @@
+/** R-1 to R-5: the buyer's side of a request for quotes. */
+import {
+  Amount,
+  addNanos,
+  DAY,
+  Duration,
+  durationToText,
+  equalBytes,
+  type Id,
+  idToText,
+} from "@touchmark/core";
+import {
+  type Bid,
+  BPS,
+  bids,
+  type Eligibility,
+  escrowTotal,
+  orders,
+  type Rfq,
+  rfqs,
+  termsOfBid,
+} from "@touchmark/state";
+import { InputError } from "../errors.ts";
+import { op } from "../transaction.ts";
+import type { WorkflowClient } from "./client.ts";
+import { shortId } from "./ids.ts";
+import { getIfReadable } from "./ledger-reads.ts";
+import { type Found, participantName, resolve } from "./names.ts";
+import { type HashedFile, storeDocuments } from "./order-documents.ts";
+import {
+  describeDueDate,
+  describeGoods,
+  describeTerms,
+  formatDeadline,
+  moneyLine,
+  plannedLines,
+} from "./order-summary.ts";
+import { checkPrice, completeTerms, currentDues, type OrderTerms } from "./order-terms.ts";
+import { requireFunds } from "./payments.ts";
+
+const DEFAULT_BIDDING_DAYS = 3n;
+const DEFAULT_REVEAL_DAYS = 1n;
+/** A default period takes at most this fraction of the time until the due date. */
+const PERIODS_UNTIL_DUE = 4n;
+
+export type BiddingInput =
+  | { readonly kind: "open"; readonly tick?: Amount | undefined }
+  | { readonly kind: "sealed"; readonly revealWithin?: Duration | undefined };
+
+export interface RfqInput {
+  readonly version: Id<"vers">;
+  readonly qty: number;
+  readonly currency: string;
+  readonly maxUnitPrice: Amount;
+  readonly dueIn: Duration;
+  readonly closesIn?: Duration | undefined;
+  readonly bidding: BiddingInput;
+  /** How long the buyer has to pick the winner once the prices are known. Without it, the lowest price wins. */
+  readonly chooseWithin?: Duration | undefined;
+  readonly eligibility?: Partial<Eligibility> | undefined;
+  /** A percentage refers to the highest total price. */
+  readonly terms?: OrderTerms | undefined;
+  /** Both are encrypted for the invited makers and the arbiters. Without invitations they are public files. */
+  readonly contract?: HashedFile | undefined;
+  readonly configuration?: HashedFile | undefined;
+}
+
+export function publishRfq(
+  client: WorkflowClient,
+  input: RfqInput,
+): Promise<{ readonly rfq: Id<"rfq">; readonly files: readonly Id<"file">[] }> {
+  const { contract, configuration } = input;
+  const request = { ...input, contract: contract?.digest, configuration: configuration?.digest };
+  return client.run("rfq.publish", request, async (run) => {
+    const receipt = await run.submit("publish", () => buildRfq(client, input));
+    const rfq = receipt.id("rfq", "rfq.published", "rfq");
+    const { eligibility, agreement } = await client.require(rfqs, rfq);
+    const { invited } = eligibility;
+    const readers =
+      invited.length === 0 ? "public" : [...invited, agreement.arbiter, agreement.backupArbiter];
+    return { rfq, files: await storeDocuments(client, run, [contract, configuration], readers) };
+  });
+}
+
+async function buildRfq(client: WorkflowClient, input: RfqInput) {
+  const { version, currency, qty, maxUnitPrice, bidding, contract, configuration } = input;
+  const buyer = await client.me();
+  const deal = { version, currency, qty, buyer, unitPrice: maxUnitPrice };
+  const dues = await currentDues(client, { version, currency, kit: undefined });
+  await checkPrice(client, { ...dues, ...deal });
+  const agreed = await completeTerms(client, { ...deal, contract: contract?.digest }, input.terms ?? {});
+  const agreement = { ...agreed, qty, configDigest: configuration?.digest };
+  const { closesIn, revealWithin } = await periodsOf(client, input);
+  const dueAt = client.after(input.dueIn);
+  const dearest = { ...agreement, ...dues, ...deal, maker: buyer, acceptBy: dueAt, dueAt };
+  const { arbiterFee, bond } = agreement;
+  const total = escrowTotal(dearest) + arbiterFee + bond;
+  const isPublic =
+    (contract ?? configuration) !== undefined && (input.eligibility?.invited ?? []).length === 0;
+  await requireFunds(client, total, currency);
+  await client.confirm({
+    title: `Request ${bidding.kind} bids for ${await describeGoods(client, deal)} at up to ${await client.money(maxUnitPrice, currency)} each`,
+    lines: [
+      await moneyLine(client, "You pay at most", escrowTotal(dearest), currency),
+      ...(await plannedLines(client, dearest, { isMakerKnown: false })),
+      await moneyLine(client, "Arbiter reserve, returned unless one rules", arbiterFee, currency),
+      await moneyLine(client, "Deposit, paid to the bidders if you back out", bond, currency),
+      await moneyLine(client, "Total held now", total, currency),
+    ],
+    notes: [
+      `Bidding closes in ${durationToText(closesIn)}. ${input.chooseWithin === undefined ? "The lowest price wins and becomes an order." : `Once the prices are known, you have ${durationToText(input.chooseWithin)} to choose.`}`,
+      describeDueDate(dearest),
+      ...(await describeTerms(client, agreement)),
+      ...(isPublic ? ["Your documents are not encrypted, because no makers are invited by name."] : []),
+    ],
+  });
+  // The time spent on the confirmation must not shorten a brief bidding period.
+  const closesAt = client.after(closesIn);
+  const revealsBy = addNanos(closesAt, revealWithin);
+  const anyMaker = {
+    standards: [],
+    tags: [],
+    regions: [],
+    invited: [],
+    minCompleted: 0,
+    maxDisputedBps: BPS,
+  };
+  return op("rfq.publish", {
+    agreement,
+    maxUnitPrice,
+    dueAt,
+    closesAt,
+    chooseBy: input.chooseWithin && addNanos(revealsBy, input.chooseWithin),
+    eligibility: { ...anyMaker, role: undefined, model: undefined, ...input.eligibility },
+    bidding:
+      bidding.kind === "sealed"
+        ? { kind: "sealed", revealsBy }
+        : { kind: "open", tick: bidding.tick ?? Amount.of(1), softClose: undefined },
+  });
+}
+
+async function periodsOf(client: WorkflowClient, { dueIn, bidding, chooseWithin, ...input }: RfqInput) {
+  const atMost = (days: bigint) =>
+    Duration.of(days * DAY < dueIn / PERIODS_UNTIL_DUE ? days * DAY : dueIn / PERIODS_UNTIL_DUE);
+  const closesIn = input.closesIn ?? atMost(DEFAULT_BIDDING_DAYS);
+  let revealWithin = Duration.of(0n);
+  if (bidding.kind === "sealed") {
+    const [min, usual] = [await client.parameter("revealMin"), atMost(DEFAULT_REVEAL_DAYS)];
+    revealWithin = bidding.revealWithin ?? (usual < min ? min : usual);
+    if (revealWithin < min)
+      throw new InputError(
+        "the reveal period is too short",
+        `Set --reveal-within to at least ${durationToText(min)}.`,
+      );
+  }
+  const decidedIn = Duration.of(closesIn + revealWithin + (chooseWithin ?? 0n));
+  if (decidedIn < dueIn) return { closesIn, revealWithin };
+  throw new InputError(
+    `finding the winner can take ${durationToText(decidedIn)}, but the order is due in ${durationToText(dueIn)}`,
+    "Raise --due, or shorten --closes, --reveal-within or --choose-within.",
+  );
+}
+
+/** Finds an RFQ by id, prefix or design title. A title means an RFQ that satisfies `prefer`, if there is one. */
+export async function findRfq(
+  client: WorkflowClient,
+  text: string,
+  prefer: (rfq: Rfq) => boolean | Promise<boolean>,
+): Promise<Found<"rfq", Rfq>> {
+  try {
+    return await resolve(client, rfqs, text, { where: prefer });
+  } catch (error) {
+    if (!(error instanceof InputError && error.code === "NOT_FOUND")) throw error;
+    return await resolve(client, rfqs, text);
+  }
+}
+
+/** The bids that the caller may read. R-3: those with a price come first, best first. */
+export async function readBids(client: WorkflowClient, rfq: Rfq): Promise<readonly Found<"bid", Bid>[]> {
+  const found: Found<"bid", Bid>[] = [];
+  for (const id of rfq.bids) {
+    const record = await getIfReadable(client, bids, id);
+    if (record !== undefined) found.push({ id, record });
+  }
+  const priceOf = ({ quote }: Bid) => quote?.unitPrice ?? Amount.max;
+  return found.sort(
+    ({ record: a }, { record: b }) => priceOf(a) - priceOf(b) || Number(a.priorityAt - b.priorityAt),
+  );
+}
+
+export function requireRfqStatus(id: Id<"rfq">, { status, until }: Rfq, wanted: Rfq["status"]): void {
+  if (status === wanted) return;
+  throw new InputError(
+    `RFQ ${shortId("rfq", id)} is ${status}${until === undefined ? "" : ` until ${formatDeadline(until)}`}, not ${wanted}`,
+    `\`touchmark rfq show ${shortId("rfq", id)}\` has the details.`,
+    "WRONG_STATUS",
+  );
+}
+
+async function requireOwnRfq(client: WorkflowClient, id: Id<"rfq">): Promise<Rfq> {
+  const rfq = await client.require(rfqs, id);
+  if (equalBytes(rfq.buyer, await client.me())) return rfq;
+  const advice = `Only ${await participantName(client, rfq.buyer)} can do this. Check --as.`;
+  throw new InputError(`you are not the buyer of RFQ ${shortId("rfq", id)}`, advice, "NOT_YOURS");
+}
+
+/** Awards an RFQ to a maker's bid. The default is the best bid. */
+export async function chooseBid(
+  client: WorkflowClient,
+  input: { readonly rfq: Id<"rfq">; readonly maker?: Id<"acct"> | undefined },
+): Promise<{ readonly order: Id<"ordr"> }> {
+  const { rfq: id, maker } = input;
+  const show = `\`touchmark rfq show ${shortId("rfq", id)}\` lists the bids.`;
+  const receipt = await client.submit("rfq.choose", input, async () => {
+    const rfq = await requireOwnRfq(client, id);
+    if (rfq.chooseBy === undefined)
+      throw new InputError("the lowest price wins this RFQ automatically", show, "WRONG_STATUS");
+    requireRfqStatus(id, rfq, "CHOOSING");
+    // Unlike `readBids`, this fails if the node hides a bid, which could be the best one.
+    for (const bid of rfq.bids) await client.require(bids, bid);
+    const bid = (await readBids(client, rfq)).find(
+      ({ record }) =>
+        record.status === "STANDING" && (maker === undefined || equalBytes(record.bidder, maker)),
+    );
+    if (bid?.record.quote === undefined)
+      throw new InputError("that maker has no standing bid", show, "NOT_FOUND");
+    const terms = termsOfBid(rfq, bid.record, bid.record.quote);
+    await client.confirm({
+      title: `Order ${await describeGoods(client, terms)} from ${await participantName(client, terms.maker)}`,
+      lines: [
+        await moneyLine(client, "You pay into escrow", escrowTotal(terms), terms.currency),
+        ...(await plannedLines(client, terms)),
+      ],
+      notes: [describeDueDate(terms), "Your deposit and the rest of your budget return to you."],
+    });
+    return op("rfq.choose", { bid: bid.id });
+  });
+  const [order] = receipt.ids("ordr", "order.placed", "order");
+  if (order !== undefined) return { order };
+  throw new InputError(
+    "the bid was dropped, because its maker can no longer take the order",
+    `Choose another. ${show}`,
+    "BID_DROPPED",
+  );
+}
+
+export async function cancelRfq(client: WorkflowClient, input: { readonly rfq: Id<"rfq"> }): Promise<void> {
+  await client.submit("rfq.cancel", input, async () => {
+    const rfq = await requireOwnRfq(client, input.rfq);
+    requireRfqStatus(input.rfq, rfq, "OPEN");
+    const { agreement, maxUnitPrice: unitPrice } = rfq;
+    const { currency, bond, arbiterFee } = agreement;
+    const lost = rfq.bids.length === 0 ? 0 : bond;
+    const held = escrowTotal({ ...agreement, unitPrice }) + arbiterFee + bond;
+    await client.confirm({
+      title: `Cancel the RFQ for ${await describeGoods(client, agreement)}`,
+      lines: [
+        await moneyLine(client, "Back to you", held - lost, currency),
+        await moneyLine(client, `Divided among the bidders (${rfq.bids.length} so far)`, lost, currency),
+      ],
+    });
+    return op("rfq.cancel", input);
+  });
+}
+
+/** The order that an awarded RFQ became, if the caller may read it. The link is the node's own report. */
+export async function awardedOrder(client: WorkflowClient, id: Id<"rfq">): Promise<Id<"ordr"> | undefined> {
+  const { items } = await client.api.list(orders, { of: idToText("rfq", id), signal: client.signal });
+  return items[0]?.id;
+}
