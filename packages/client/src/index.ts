@@ -38,30 +38,31 @@ export {
   toTxid,
 } from "@touchmark/core";
 export {
-  ENTITIES,
-  FILE_BYTES_MAX,
-  JOB_UNITS_MAX,
-  MANIFESTS,
-  OFFICES,
-  OPS_MAX,
-  ROLES,
-  TRADING_ROLES,
+  type AccessReason,
+  type Attachment,
   accountUsage,
   accreditations,
   attachments,
   audits,
-  balances,
-  certificates,
   type Bid,
   BPS,
+  balances,
   bids,
+  type CertificateSubject,
+  certificates,
   contentDigestOf,
   credentials,
   currencies,
   designOffers,
   designVersions,
   type Eligibility,
+  ENTITIES,
   encryptionKeys,
+  FILE_BYTES_MAX,
+  type FileCustody,
+  type FileRecord,
+  type FileRequest,
+  type FileSubject,
   fileCustody,
   fileDigests,
   fileGrantees,
@@ -72,18 +73,34 @@ export {
   firstRequests,
   holds,
   isListed,
+  JOB_UNITS_MAX,
+  type Job,
   jobs,
+  type KeyShare,
+  type Kit,
   keys,
   kits,
+  type LedgerSecret,
+  type Licence,
+  type ListedEntity,
+  type Lot,
   ledgerSecretToText,
   licences,
   lots,
+  MANIFESTS,
+  type Machine,
   machines,
+  OFFICES,
+  OPS_MAX,
   type Op,
-  type Order,
   ORDER_UNITS_MAX,
+  type Order,
   offers,
   orders,
+  type Participant,
+  type Programme,
+  type Proposal,
+  type PublicUnit,
   participants,
   programmes,
   proposals,
@@ -93,6 +110,7 @@ export {
   publicSeals,
   publicUnits,
   type Rfq,
+  ROLES,
   type Role,
   type Ruling,
   rfqs,
@@ -101,28 +119,10 @@ export {
   standards,
   storageUsage,
   storeKey,
-  type AccessReason,
-  type Attachment,
-  type CertificateSubject,
-  type FileCustody,
-  type FileRecord,
-  type FileRequest,
-  type FileSubject,
-  type Job,
-  type KeyShare,
-  type Kit,
-  type LedgerSecret,
-  type Licence,
-  type ListedEntity,
-  type Lot,
-  type Machine,
-  type Participant,
-  type Programme,
-  type Proposal,
-  type PublicUnit,
+  TRADING_ROLES,
   type Unit,
-  type Version,
   units,
+  type Version,
   validators,
 } from "@touchmark/state";
 export * from "./api-schemas.ts";
@@ -193,8 +193,8 @@ export * from "./transfer/download.ts";
 export * from "./transfer/file-source.ts";
 export type { StoredFile, TransferOptions } from "./transfer/transfer.ts";
 export * from "./transfer/upload.ts";
-export * from "./workflows/certificates.ts";
 export * from "./workflows/bids.ts";
+export * from "./workflows/certificates.ts";
 export * from "./workflows/client.ts";
 export * from "./workflows/credentials.ts";
 export * from "./workflows/currencies.ts";
@@ -203,11 +203,11 @@ export * from "./workflows/design-contests.ts";
 export { type DesignOptions, REMIX_BPS_DEFAULT } from "./workflows/design-draft.ts";
 export * from "./workflows/design-lookup.ts";
 export * from "./workflows/design-metadata.ts";
-export * from "./workflows/documents.ts";
 export * from "./workflows/design-page.ts";
 export * from "./workflows/design-publish.ts";
 export type { RemixParent, Royalty } from "./workflows/design-royalties.ts";
 export * from "./workflows/designs.ts";
+export * from "./workflows/documents.ts";
 export { type FetchFileInput, type FetchFileResult, fetchFile } from "./workflows/fetch-file.ts";
 export { fileOwnerOf } from "./workflows/file-access.ts";
 export * from "./workflows/file-challenges.ts";
@@ -217,11 +217,11 @@ export * from "./workflows/inspections.ts";
 export * from "./workflows/job-plans.ts";
 export * from "./workflows/jobs.ts";
 export * from "./workflows/key-requests.ts";
+export * from "./workflows/kits.ts";
+export { getIfReadable } from "./workflows/ledger-reads.ts";
+export * from "./workflows/licences.ts";
 export * from "./workflows/lots.ts";
 export * from "./workflows/machines.ts";
-export * from "./workflows/kits.ts";
-export * from "./workflows/licences.ts";
-export { getIfReadable } from "./workflows/ledger-reads.ts";
 export * from "./workflows/manage-file.ts";
 export * from "./workflows/names.ts";
 export * from "./workflows/offers.ts";
@@ -242,16 +242,16 @@ export * from "./workflows/orders.ts";
 export * from "./workflows/parameters.ts";
 export * from "./workflows/participant-keys.ts";
 export * from "./workflows/participants.ts";
+export * from "./workflows/payments.ts";
 export * from "./workflows/production-names.ts";
 export * from "./workflows/programmes.ts";
 export * from "./workflows/proposal-text.ts";
-export * from "./workflows/proposals.ts";
-export * from "./workflows/receipt.ts";
-export * from "./workflows/related.ts";
-export * from "./workflows/payments.ts";
 export * from "./workflows/proposal-text.ts";
 export * from "./workflows/proposals.ts";
+export * from "./workflows/proposals.ts";
 export * from "./workflows/receipt.ts";
+export * from "./workflows/receipt.ts";
+export * from "./workflows/related.ts";
 export * from "./workflows/rfqs.ts";
 export type { BuildStep, Run, StepOptions } from "./workflows/run.ts";
 export * from "./workflows/sales.ts";

@@ -33,7 +33,6 @@ import { InputError } from "../errors.ts";
 import { op } from "../transaction.ts";
 import type { WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
-import { listProven } from "./ledger-reads.ts";
 import type { Found } from "./names.ts";
 import { ownFabricators } from "./offers.ts";
 import {
@@ -48,6 +47,7 @@ import { checkPrice } from "./order-terms.ts";
 import { licenceNotes } from "./orders.ts";
 import { requireFunds } from "./payments.ts";
 import { withProvenState } from "./proven-state.ts";
+import { findRelated } from "./related.ts";
 import { readBids, requireRfqStatus } from "./rfqs.ts";
 
 const SALT_BYTES = 32;
@@ -222,18 +222,18 @@ async function qualificationFor(
   machine: Id<"mach"> | undefined,
 ): Promise<Qualification | undefined> {
   const me = await client.me();
-  const [programme] = await listProven(
+  const [programme] = await findRelated(
     client,
     programmes,
-    { of: idToText("acct", me) },
+    idToText("acct", me),
     (it) => it.status === "ACTIVE" && equalBytes(it.producer, me) && equalBytes(it.standard, standard),
   );
   if (programme !== undefined) return { kind: "programme", id: programme.id };
   if (machine === undefined) return undefined;
-  const issued = await listProven(
+  const issued = await findRelated(
     client,
     certificates,
-    { of: idToText("mach", machine) },
+    idToText("mach", machine),
     (it) =>
       it.verdict === "PASS" &&
       equalBytes(it.standard, standard) &&

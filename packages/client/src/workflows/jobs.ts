@@ -12,6 +12,7 @@ import { shortId } from "./ids.ts";
 import { planConsumption, type Stock } from "./job-materials.ts";
 import { type OpenJobInput, planJob } from "./job-plans.ts";
 import { actingMachine, type MachineKeys, machineSigner } from "./machines.ts";
+import { licenseOrder } from "./orders.ts";
 import type { Run } from "./run.ts";
 
 interface JobInput {
@@ -69,6 +70,8 @@ async function open(
     const { takesLicence, ...fields } = await planJob(client, input);
     await check(fields);
     const { purpose, qty: quota, dueBy: until } = fields;
+    // An order from an RFQ or a firm offer can be accepted without a licence.
+    if (purpose.kind === "order") await licenseOrder(client, run, purpose.order);
     if (purpose.kind === "order" || !takesLicence) return op("job.open", fields);
     // The step is new in each attempt. A later attempt finds this licence, unless it has been used up.
     const taken = await run.submit(`licence ${until}`, () =>

@@ -14,11 +14,11 @@ import { op } from "../transaction.ts";
 import type { WorkflowClient } from "./client.ts";
 import { versionTitle } from "./design-metadata.ts";
 import { shortId } from "./ids.ts";
-import { listProven } from "./ledger-reads.ts";
 import { type Found, participantName } from "./names.ts";
 import { type HashedFile, storeDocuments } from "./order-documents.ts";
 import { describeTerms, formatDeadline, moneyLine, plannedLines } from "./order-summary.ts";
 import { checkPrice, completeTerms, currentDues, type OrderTerms } from "./order-terms.ts";
+import { findRelated } from "./related.ts";
 
 export interface OfferInput {
   readonly version: Id<"vers">;
@@ -98,7 +98,7 @@ export async function ownFabricators(client: WorkflowClient): Promise<readonly F
   const me = await client.me();
   const where = (it: Machine) =>
     equalBytes(it.owner, me) && it.kind === "fabricator" && it.status === "ACTIVE";
-  return await listProven(client, machines, { of: idToText("acct", me) }, where);
+  return await findRelated(client, machines, idToText("acct", me), where);
 }
 
 async function advertisedMachine(client: WorkflowClient, { machine, kit }: OfferInput): Promise<Machine> {
@@ -147,7 +147,7 @@ export async function findOffers(
     (maker === undefined || equalBytes(it.maker, maker)) &&
     it.priceSeq === priceSeq &&
     it.qtyLeft >= qty;
-  const found = await listProven(client, offers, { of: idToText("vers", version), status: "OPEN" }, fits);
+  const found = await findRelated(client, offers, idToText("vers", version), fits);
   return found.toSorted((a, b) => a.record.unitPrice - b.record.unitPrice);
 }
 

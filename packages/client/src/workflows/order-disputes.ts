@@ -67,7 +67,7 @@ function submitStatement(
   return client.run(name, { ...statement, documents: documents.map((it) => it.digest) }, async (run) => {
     const all = [...(text === undefined ? [] : [await textFile(run, text)]), ...documents];
     const [first, ...others] = all;
-    if (first === undefined) throw new InputError("there is nothing to record", "Give a text or a file.");
+    if (first === undefined) throw new InputError("there is nothing to record", "Give a message or a file.");
     if (all.length > PARTY_DOCUMENTS_MAX)
       throw new InputError(
         "too many files",

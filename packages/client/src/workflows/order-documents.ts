@@ -18,7 +18,7 @@ export async function hashFile(file: FileInput): Promise<HashedFile> {
   return { ...file, digest: await digestOfSource(file.source) };
 }
 
-/** A text as a file. The random reference stops a reader of the digest from guessing a short text. */
+/** Wraps a message in a file. The random reference stops a reader of the digest from guessing it. */
 export async function textFile(run: Run, text: string): Promise<HashedFile> {
   const nonce = await run.remember("text reference", () =>
     crypto.getRandomValues(new Uint8Array(NONCE_BYTES)),

@@ -23,7 +23,6 @@ import { op } from "../transaction.ts";
 import type { WorkflowClient } from "./client.ts";
 import { versionTitle } from "./design-metadata.ts";
 import { shortId } from "./ids.ts";
-import { listProven } from "./ledger-reads.ts";
 import { participantName } from "./names.ts";
 import { findOffers, listOffers } from "./offers.ts";
 import { ORDER_ACTIONS, requireOrderFor } from "./order-checks.ts";
@@ -38,6 +37,7 @@ import {
 } from "./order-summary.ts";
 import { checkPrice, completeTerms, currentDues, type OrderTerms } from "./order-terms.ts";
 import { requireFunds } from "./payments.ts";
+import { findRelated } from "./related.ts";
 import type { Run } from "./run.ts";
 
 const DEFAULT_DUE_DAYS = 14n;
@@ -263,7 +263,7 @@ async function usableLicence(
     equalBytes(it.grantee, maker) &&
     licenceCovers(it, { maker, version, order, test: false }) &&
     it.quota - it.used - it.reserved >= units;
-  const found = await listProven(client, licences, { of: idToText("acct", maker), status: "ACTIVE" }, fits);
+  const found = await findRelated(client, licences, idToText("acct", maker), fits);
   // A licence for this order has no other use, and one for a single machine limits the jobs.
   const rank = ({ record }: { readonly record: Licence }) =>
     (record.order ? 0 : 2) + (record.machine ? 1 : 0);
@@ -319,10 +319,10 @@ export async function leaveOrder(
     const { terms, committedAt = order.placedAt } = order;
     const isUpheld = (it: FileRequest) =>
       it.status === "REFUNDED" && equalBytes(it.requester, terms.maker) && it.statusAt > committedAt;
-    for (const { id: request, record } of await listProven(
+    for (const { id: request, record } of await findRelated(
       client,
       fileRequests,
-      { of: idToText("acct", terms.maker) },
+      idToText("acct", terms.maker),
       isUpheld,
     )) {
       const subject = (await client.require(files, record.file)).attachedTo?.id;

@@ -1,0 +1,61 @@
+import { expect, test } from "vitest";
+import {
+  isPresetName,
+  parseTermsFile,
+  presetTerms,
+  TERMS_PRESETS,
+  termKeys,
+  termsTemplate,
+  type WrittenTerms,
+  writtenTerms,
+} from "../../src/trade/terms-file.ts";
+
+function itemsOf(terms: WrittenTerms) {
+  return Object.fromEntries(Object.entries(terms).map(([key, { items }]) => [key, items]));
+}
+
+test.each(Object.keys(TERMS_PRESETS).filter(isPresetName))(
+  "N-220 the file printed for %s has the preset's terms",
+  (name) => {
+    expect(itemsOf(parseTermsFile("terms.yaml", termsTemplate(name)))).toEqual(itemsOf(presetTerms(name)));
+  },
+);
+
+test("N-220 every example in a printed file is valid once it is uncommented", () => {
+  const text = termsTemplate("basic").replaceAll(/^# (?=[a-z-]+: )/gm, "");
+  expect(Object.keys(parseTermsFile("terms.yaml", text))).toEqual(termKeys());
+});
+
+test("N-220 values keep their exact text and their line", () => {
+  const text =
+    "# A comment\nbond: 90071992547409.10\npayments:\n  - 1.10 to ben on delivery\njurisdiction: NO\n";
+  expect(parseTermsFile("t.yaml", text)).toEqual({
+    bond: { items: ["90071992547409.10"], source: "t.yaml:2: bond" },
+    payments: { items: ["1.10 to ben on delivery"], source: "t.yaml:3: payments" },
+    jurisdiction: { items: ["NO"], source: "t.yaml:5: jurisdiction" },
+  });
+});
+
+test("N-220 a flag lists items with commas, and none empties the list", () => {
+  const terms = writtenTerms({ "lot-standards": "A, B", payments: "none", market: "EU, UK" }, (key) => key);
+  expect(itemsOf(terms)).toEqual({ "lot-standards": ["A", "B"], payments: [], market: ["EU, UK"] });
+});
+
+test.each([
+  [
+    "a mistyped key",
+    "bond: 1\ninspecter: ivo",
+    "t.yaml:2: inspecter: unknown key",
+    "Did you mean inspector?",
+  ],
+  ["an inherited key", "constructor: 1", "t.yaml:1: constructor: unknown key", "inspector"],
+  ["a repeated key", "bond: 1\nbond: 2", "t.yaml:2: ", "order terms"],
+  ["a missing value", "\nbond:", "t.yaml:2: bond: expected a value", "bond: 10%"],
+  ["a list for a single value", "bond: [1, 2]", "t.yaml:1: bond: expected a value", "bond: 10%"],
+  ["an alias", "market: &a EU\njurisdiction: *a", "t.yaml:2: jurisdiction: expected a value", "DE"],
+  ["a list of terms", "- bond", "t.yaml:1: expected lines", "order terms"],
+  ["a second document", "bond: 1\n---\nbond: 2", "t.yaml:2: ", "order terms"],
+])("N-220 a file with %s is rejected with its line", (_, text, message, advice) => {
+  const error = { message: expect.stringContaining(message), advice: expect.stringContaining(advice) };
+  expect(() => parseTermsFile("t.yaml", text)).toThrow(expect.objectContaining(error));
+});

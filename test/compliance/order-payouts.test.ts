@@ -1,0 +1,100 @@
+/** Compares the payouts that the client shows with the balances after the ledger has settled. */
+import { type OrderPayout, plannedPayouts, settlementPayouts } from "@touchmark/client";
+import { DAY, equalBytes, type Id } from "@touchmark/core";
+import { bpsOf, escrowTotal, PAY_IN_FULL } from "@touchmark/state";
+import { expect, test } from "vitest";
+import { OrderFixture } from "../../packages/state/test/modules/orders/order-fixture.ts";
+import { amount } from "../../packages/state/test/support/money.ts";
+import { digestOf } from "../../packages/state/test/support/parties.ts";
+
+const PAYEES = ["Mia", "Ada", "Ben", "Otto", "Ivo", "Moe", "Arb", "Fund", "Cy"];
+
+function totals({ ledger }: OrderFixture, payouts: readonly OrderPayout[]): Record<string, number> {
+  const totalFor = (id: Id<"acct">) =>
+    payouts.reduce((sum, it) => sum + (equalBytes(it.payee ?? ledger.id("Fund"), id) ? it.amount : 0), 0);
+  return Object.fromEntries(PAYEES.map((name) => [name, totalFor(ledger.id(name))]));
+}
+
+function gains(fixture: OrderFixture, before: readonly number[]): Record<string, number> {
+  const after = fixture.free(...PAYEES);
+  return Object.fromEntries(PAYEES.map((name, at) => [name, (after[at] ?? 0) - (before[at] ?? 0)]));
+}
+
+function freight({ ledger }: OrderFixture) {
+  return (["shipped", "delivered"] as const).map((when) => ({
+    payee: ledger.id("Moe"),
+    amount: amount(301),
+    when,
+  }));
+}
+
+test.each([
+  [1, 437],
+  [3, 4_999],
+  [7, 1_033],
+])("N-221 the planned payouts for %i units at %i are what every party receives", (qty, price) => {
+  const fixture = new OrderFixture();
+  fixture.plantVersion(fixture.version, "Ben", [{ version: fixture.version, amount: 349 }], {
+    authors: [
+      { payee: fixture.ledger.id("Ben"), bps: 3_333 },
+      { payee: fixture.ledger.id("Ada"), bps: 6_667 },
+    ],
+  });
+  const before = fixture.free(...PAYEES);
+  const order = fixture.delivered({ qty, unitPrice: amount(price), lines: freight(fixture) });
+  const terms = fixture.terms(order);
+  const planned = totals(fixture, plannedPayouts(fixture.ledger.view, terms));
+  fixture.mustSend("Cy", { kind: "order.confirm", order });
+  expect(gains(fixture, before)).toEqual({ ...planned, Cy: -escrowTotal(terms) });
+});
+
+test.each([
+  [0, 0, 10_000, 0],
+  [1, 2_500, 3_333, 5_001],
+  [3, 0, 0, 10_000],
+])(
+  "N-221 the payouts shown for a ruling that voids %i units are what every party receives",
+  (voided, buyerBps, feeOnBuyerBps, bondBps) => {
+    const fixture = new OrderFixture();
+    const order = fixture.disputed({ lines: freight(fixture) });
+    const ruling = {
+      voidUnits: fixture.order(order).units.slice(0, voided),
+      buyerBps,
+      feeOnBuyerBps,
+      bondBps,
+    };
+    fixture.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("grounds") });
+    const { ledger } = fixture;
+    const payouts = settlementPayouts(ledger.view, fixture.order(order), ruling, ledger.now);
+    const { Cy = 0, Mia = 0, ...others } = totals(fixture, payouts);
+    const { bond, arbiterFee } = fixture.terms(order);
+    const makersPart = arbiterFee - bpsOf(arbiterFee, feeOnBuyerBps);
+    const forfeited = payouts.find((it) => it.purpose === "forfeited bond")?.amount ?? 0;
+    const before = fixture.free(...PAYEES);
+    fixture.mustSend("Cy", { kind: "order.approve", order, proposal: { kind: "settle", ruling } });
+    // The unused reserve and bond are returned, and are not among the payouts.
+    expect(gains(fixture, before)).toEqual({
+      ...others,
+      Cy: Cy + makersPart,
+      Mia: Mia + bond - makersPart - forfeited,
+    });
+  },
+);
+
+test("N-221 a late order that settles before shipping refunds the penalty and the unpaid freight", () => {
+  const fixture = new OrderFixture();
+  const order = fixture.ready({ lines: freight(fixture) });
+  const proposal = { kind: "settle", ruling: PAY_IN_FULL } as const;
+  fixture.mustSend("Mia", { kind: "order.propose", order, proposal });
+  const late = fixture.after(12n * DAY);
+  const {
+    Cy = 0,
+    Mia = 0,
+    ...others
+  } = totals(fixture, settlementPayouts(fixture.ledger.view, fixture.order(order), PAY_IN_FULL, late));
+  const { bond, arbiterFee } = fixture.terms(order);
+  const before = fixture.free(...PAYEES);
+  expect(fixture.codeAt(late, "Cy", { kind: "order.approve", order, proposal })).toBe("ok");
+  expect(Cy).toBeGreaterThan(2 * 301);
+  expect(gains(fixture, before)).toEqual({ ...others, Cy: Cy + arbiterFee, Mia: Mia + bond });
+});
