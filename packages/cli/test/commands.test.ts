@@ -105,7 +105,7 @@ describe("N-92 operations and transactions", () => {
     expect(lookup.out).toContain("-1000000 ns");
     expect(JSON.parse((await user.run("tx", "get", txid, "--json")).out)).toMatchObject({ txid, height: 1 });
     expect((await user.run(...PAY.slice(0, -1), "6", "--wait", "received")).code).toBe(0);
-    expect((await user.run("pay", "balance", ACCOUNT)).out).toContain("11");
+    expect((await user.run("pay", "balance", ACCOUNT)).out).toContain("0.11");
   });
 
   test("N-92 a transaction signed offline can be decoded, and sending it twice executes it once", async () => {
@@ -118,7 +118,7 @@ describe("N-92 operations and transactions", () => {
     writeFileSync(file, signed.out);
     const first = await user.run("tx", "send", file, "--json");
     expect(await user.run("tx", "send", file, "--json")).toEqual(first);
-    expect((await user.run("pay", "balance", ACCOUNT)).out).toContain("9");
+    expect((await user.run("pay", "balance", ACCOUNT)).out).toContain("0.09");
     const dry = await user.run(...PAY, "--dry-run");
     expect((await user.runIn({ input: dry.out }, "tx", "decode", "-")).out).toContain("isSigned");
   });

@@ -163,6 +163,10 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
       const balance = { free: balanceOf(options, name), held: 0 };
       return { account: name, items: balance.free === 0 ? [] : [{ currency: "EUR", balance }] };
     }
+    case "currencies": {
+      const reserves = { supply: 0, attested: 0, attestedUntil: HORIZON, attestor: ACCOUNT };
+      return { items: [{ id: "EUR", record: { issuer: ACCOUNT, decimals: 2, paused: false, ...reserves } }] };
+    }
     case "participants": {
       if (name.startsWith("acct1")) return name === ACCOUNT ? 404 : { ...participantOf(ZERO), id: name };
       return /^[0-9a-f]{64}$/.test(name) && name !== UNREGISTERED_KEY ? participantOf(name) : 404;
