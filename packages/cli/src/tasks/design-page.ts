@@ -63,7 +63,8 @@ async function termsSections(client: WorkflowClient, page: DesignPage): Promise<
   });
   const floor = minIn === 0 ? "" : ` and at least ${await client.money(minIn, currency)} per unit`;
   const fee = content?.fee && (await client.money(content.fee.amount, content.fee.currency));
-  const isHidden = content === undefined && version.policy !== "open" && page.files.some((it) => it.role === "content");
+  const isHidden =
+    content === undefined && version.policy !== "open" && page.files.some((it) => it.role === "content");
   const restriction = content?.restriction;
   const standard = restriction && (await client.require(standards, restriction.standard)).code;
   const certified = restriction?.kind === "machine" ? "machines" : "makers with a machine";

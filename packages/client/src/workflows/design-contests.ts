@@ -56,11 +56,7 @@ async function ownerOf(client: WorkflowClient, id: Id<"vers">): Promise<Id<"acct
   return (await client.require(designs, (await client.require(designVersions, id)).design)).owner;
 }
 
-async function confirmContest(
-  client: WorkflowClient,
-  id: Id<"vers">,
-  owner: Id<"acct">
-) {
+async function confirmContest(client: WorkflowClient, id: Id<"vers">, owner: Id<"acct">) {
   const contester = await client.me();
   const { status, dismissals, currency } = await client.require(designVersions, id);
   const title = await quotedTitle(client, id);
@@ -104,7 +100,10 @@ export async function resolveContest(
   const { file } = await submitWithDocument(client, "design.resolve", request, async (reason) => {
     const { contester } = await requireOwnContest(client, version);
     await confirmDecision(client, version, contester, upheld);
-    return { readers: [contester, await ownerOf(client, version)], ops: op("design.resolve", { version, upheld, reason }) };
+    return {
+      readers: [contester, await ownerOf(client, version)],
+      ops: op("design.resolve", { version, upheld, reason }),
+    };
   });
   return { reasons: must(file, "the stored reasons") };
 }

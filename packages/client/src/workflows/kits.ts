@@ -73,7 +73,10 @@ async function requirePublishable(
   if (failed > 0) throw notPassed("has units that failed inspection", startAgain);
   if (status === "ABORTED") throw notPassed("was aborted", startAgain);
   if (passed === 0)
-    throw notPassed("has no inspected unit", "Finish the job, and ask an inspector to run `touchmark unit inspect`.");
+    throw notPassed(
+      "has no inspected unit",
+      "Finish the job, and ask an inspector to run `touchmark unit inspect`.",
+    );
   if (status !== "COMPLETED") throw notPassed("is still open", `Run \`touchmark job close ${job}\`.`);
   if (!equalBytes(settings.digest, settingsDigest))
     throw new InputError(
