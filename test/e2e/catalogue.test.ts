@@ -158,7 +158,8 @@ test("N-218 an interrupted publication resumes, and reveals the file's digest on
   await expect(readMetadata(deceived, version)).rejects.toMatchObject({ code: "FILE_CORRUPT" });
 });
 
-test("N-219 a remix pays every ancestor, and the lowest price in the error is the ledger's", async () => {
+// The remaining tests run concurrently, because each publication waits a second for its claim.
+test.concurrent("N-219 a remix pays every ancestor, and the lowest price in the error is the ledger's", async () => {
   const terms = [
     "--remix",
     "approval",
@@ -186,7 +187,7 @@ test("N-219 a remix pays every ancestor, and the lowest price in the error is th
   expect(out).toMatch(/0\.36 EUR to mia for "Gear"/);
 });
 
-test("N-218 a revision and another format keep the fee and the restriction, and a revision keeps the terms", async () => {
+test.concurrent("N-218 a revision and another format keep the fee and the restriction, and a revision keeps the terms", async () => {
   const image = save("a.png", Buffer.from("\x89PNG\r\n\x1a\n", "latin1"));
   const catalogue = [
     "--title",
@@ -231,7 +232,7 @@ test("N-218 a revision and another format keep the fee and the restriction, and 
   expect(await as("cy", "design", "show", "Lever")).toMatchObject({ id: first.version });
 });
 
-test("the arbiter of a contest can read the evidence, and the winner can publish the file", async () => {
+test.concurrent("the arbiter of a contest can read the evidence, and the winner can publish the file", async () => {
   const model = save("Pulley.stl");
   await as("ben", "design", "publish", model, "--price", "1");
   await as("ben", "design", "offer", "Pulley", "--to", "ada", "--price", "0");
@@ -257,12 +258,14 @@ test("the arbiter of a contest can read the evidence, and the winner can publish
     record: { status: "RETIRED", wrongful: true },
   });
   await as("ada", "design", "publish", model, "--price", "1");
+  const namesake = await tryAs("ben", "design", "publish", save("pulley.step", "ISO"), "--policy", "open");
+  expect(namesake).toMatchObject({ code: 0, err: expect.stringContaining('already named "pulley"') });
 });
 
 const samples = thirdPartyModels().filter((it) => !it.includes("must-fail"));
 
 // tidy-allow(focus): the samples are not part of the repository, and their absence is printed
-test.skipIf(samples.length === 0)(
+test.concurrent.skipIf(samples.length === 0)(
   "N-218 every valid third-party sample is published with its geometry",
   async () => {
     const publish = async (path: string, at: number) => {

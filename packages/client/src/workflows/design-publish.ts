@@ -112,6 +112,7 @@ async function publishVersion(
   const saltWhenUsable = await claimFile(client, run, content, async () => {
     await checkedParents();
     warnOfTolerances(client, fields.characteristics, metadata);
+    if (revised === undefined) await warnOfSameTitle(client, metadata.title);
   });
   const stored: { readonly file: Id<"file">; readonly role: Attachment["role"] }[] = [];
   for (const it of publicFiles) stored.push({ file: (await storeFile(client, it, run)).id, role: it.role });
@@ -159,6 +160,16 @@ function warnOfTolerances(
     if (actual !== undefined)
       client.warn(`The model's ${characteristic.code} is ${actual}, which is outside its tolerance.`);
   }
+}
+
+/** Titles are not unique, but a command that gets a shared title has to ask for an id. */
+async function warnOfSameTitle(client: WorkflowClient, title: string): Promise<void> {
+  // A node without an index cannot answer, and the warning is not worth failing for.
+  const found = await client.api.names("vers", title).catch(() => undefined);
+  if (found === undefined || found.items.length === 0) return;
+  client.warn(
+    `Another design is already named ${JSON.stringify(title)}, so commands will need an id to choose between them. To replace your own design, use \`touchmark design revise\`.`,
+  );
 }
 
 async function contentRecord(client: WorkflowClient, version: Id<"vers">): Promise<FileRecord | undefined> {
