@@ -193,7 +193,7 @@ test.concurrent("N-218 a revision and another format keep the fee and the restri
     "--title",
     "Lever",
     "--tag",
-    "Door, handle",
+    "Cabinet, handle",
     "--image",
     image,
     "--licence-file",
@@ -218,7 +218,7 @@ test.concurrent("N-218 a revision and another format keep the fee and the restri
   expect(after).toMatchObject({
     id: second.version,
     record: { seq: 2, price: 600, authors, materials, termsDigest },
-    metadata: { tags: ["door", "handle"], images: before.metadata.images, file: { format: "3mf" } },
+    metadata: { tags: ["cabinet", "handle"], images: before.metadata.images, file: { format: "3mf" } },
     accessFee: { currency: "EUR", amount: 700 },
   });
   const roles = after.files.map((it: { readonly role: string }) => it.role);
@@ -265,14 +265,13 @@ test.concurrent("the arbiter of a contest can read the evidence, and the winner 
 const samples = thirdPartyModels().filter((it) => !it.includes("must-fail"));
 
 // tidy-allow(focus): the samples are not part of the repository, and their absence is printed
-test.concurrent.skipIf(samples.length === 0)(
-  "N-218 every valid third-party sample is published with its geometry",
-  async () => {
+test
+  .skipIf(samples.length === 0)
+  .concurrent("N-218 every valid third-party sample is published with its geometry", async () => {
     const publish = async (path: string, at: number) => {
       const flags = ["--title", `Sample ${at}`, "--price", "1"];
       const { geometry } = await as(at % 2 === 0 ? "ada" : "ben", "design", "publish", path, ...flags);
       expect(geometry.dimensions.width, basename(path)).toBeGreaterThan(0);
     };
     await Promise.all(samples.map(publish));
-  },
-);
+  });

@@ -1,5 +1,6 @@
 /** N-217: reads the ZIP archive of a 3MF file, with limits on what it may expand to. */
-import { type FileEntry, Reader, ZipReader } from "@zip.js/zip.js/lib/zip-core-custom.js";
+// The library's other entry points use `import.meta`, which a bundle for a plain script tag cannot contain.
+import { type FileEntry, type Reader, ZipReader } from "@zip.js/zip.js/lib/zip-core-reader.js";
 import type { FileSource } from "../transfer/file-source.ts";
 import { ModelDefect, quote } from "./model-defect.ts";
 import { readRange } from "./read-range.ts";
@@ -12,20 +13,30 @@ const EXPANDED_BYTES_MAX = 4 * 2 ** 30;
 const EXPANSION_RATIO_MAX = 100;
 /** Up to this size, any ratio is harmless. */
 const EXPANDED_BYTES_ALLOWANCE = 16 * 2 ** 20;
+const CHUNK_BYTES = 2 ** 16;
 
-class SourceReader extends Reader<FileSource> {
-  private readonly source: FileSource;
-
-  constructor(source: FileSource) {
-    super(source);
-    this.source = source;
-    this.size = source.size;
-  }
-
-  override readUint8Array(offset: number, length: number): Promise<Uint8Array> {
-    if (length > DIRECTORY_BYTES_MAX) throw new ModelDefect("the archive's directory is too large");
-    return readRange(this.source, offset, length);
-  }
+function readerOf(source: FileSource): Reader<FileSource> {
+  return {
+    size: source.size,
+    get readable() {
+      return source.stream(0);
+    },
+    readUint8Array(offset, length) {
+      if (length > DIRECTORY_BYTES_MAX) throw new ModelDefect("the archive's directory is too large");
+      return readRange(source, offset, length);
+    },
+    createReadable({ offset = 0, size = source.size } = {}) {
+      let at = offset;
+      return new ReadableStream({
+        async pull(controller) {
+          const chunk = await readRange(source, at, Math.min(CHUNK_BYTES, offset + size - at));
+          at += chunk.length;
+          if (chunk.length === 0) controller.close();
+          else controller.enqueue(chunk);
+        },
+      });
+    },
+  };
 }
 
 function asDefect(cause: unknown, context: string): ModelDefect {
@@ -54,7 +65,7 @@ export class ZipArchive {
   }
 
   static async open(source: FileSource): Promise<ZipArchive> {
-    const reader = new ZipReader(new SourceReader(source), { useWebWorkers: false, checkCrc32: true });
+    const reader = new ZipReader(readerOf(source), { useWebWorkers: false, checkCrc32: true });
     const limit = Math.min(
       EXPANDED_BYTES_MAX,
       Math.max(EXPANDED_BYTES_ALLOWANCE, source.size * EXPANSION_RATIO_MAX),

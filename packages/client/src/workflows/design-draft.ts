@@ -80,7 +80,7 @@ export const REMIX_BPS_DEFAULT = 1_000;
 /** The limit of the ledger's schemas for the names of materials, characteristics and steps. */
 const NAME_BYTES_MAX = 32;
 
-export interface DraftFile extends ClaimedFile {
+interface DraftFile extends ClaimedFile {
   readonly role: Attachment["role"];
 }
 
