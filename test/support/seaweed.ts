@@ -6,13 +6,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { AwsClient } from "aws4fetch";
-import type { S3Settings } from "../../packages/node/src/files/s3-store.ts";
 
 const CREDENTIALS = { accessKeyId: "test", secretAccessKey: "test-secret", region: "us-east-1" } as const;
 const SERVICES = ["master", "volume", "filer", "s3"];
 
 export interface S3Server {
-  readonly settings: S3Settings;
+  readonly settings: typeof CREDENTIALS & { readonly url: string };
   stop(): Promise<void>;
 }
 

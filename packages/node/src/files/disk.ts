@@ -1,6 +1,7 @@
 /** Asynchronous file system helpers. Synchronous calls would stall API requests. */
 import { createReadStream } from "node:fs";
 import { open } from "node:fs/promises";
+import { countBuffer } from "./buffer-collection.ts";
 import { type ByteRange, CHUNK_BYTES, type Chunks } from "./content.ts";
 
 export const OWNER_ONLY_DIRECTORY = { recursive: true, mode: 0o700 } as const;
@@ -15,7 +16,10 @@ export function ignoreMissing(error: unknown): undefined {
 export async function* readChunks(path: string, { start, end }: ByteRange): Chunks {
   if (start >= end) return;
   try {
-    yield* createReadStream(path, { start, end: end - 1, highWaterMark: CHUNK_BYTES });
+    for await (const chunk of createReadStream(path, { start, end: end - 1, highWaterMark: CHUNK_BYTES })) {
+      countBuffer(chunk);
+      yield chunk;
+    }
   } catch (error) {
     ignoreMissing(error);
   }

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { PeerKey } from "@touchmark/consensus";
 import { bytesToHex, encode, equalBytes, type ValueOf } from "@touchmark/core";
 import pLimit, { type LimitFunction } from "p-limit";
+import { countBuffer } from "./buffer-collection.ts";
 import { type ByteRange, CHUNK_BYTES, type Chunks, type Content } from "./content.ts";
 import { fileRequest } from "./file-protocol.ts";
 import type { FileLedger, FileNetwork } from "./ports.ts";
@@ -89,6 +90,7 @@ export class FilePeers {
     for (let attempt = 1; ; attempt++) {
       await this.options.throttle.wait(length);
       const bytes = await this.send(peer, { kind: "read", file, offset, length });
+      if (bytes !== undefined) countBuffer(bytes);
       if (bytes?.length === length) return bytes;
       if (bytes !== undefined || attempt === CHUNK_ATTEMPTS) throw new PeerFailed(bytesToHex(peer));
       await sleep(CHUNK_RETRY_MS);

@@ -93,14 +93,14 @@ export class Maintenance {
 
   private async verifyAll(): Promise<void> {
     const { store, local, throttle, telemetry, scrubMarker, signal } = this.options;
-    const pace = async (bytes: number): Promise<void> => {
+    const afterChunk = async (bytes: number): Promise<void> => {
       signal.throwIfAborted();
       await throttle.wait(bytes);
     };
     const result = { files: 0, corrupt: 0, unreadable: 0 };
     for await (const content of store.list()) {
       // One unreadable file must not end the scrub. `read` has reported the error.
-      const isGood = await isIntact(local.read(content), pace).catch(() => undefined);
+      const isGood = await isIntact(local.read(content), afterChunk).catch(() => undefined);
       signal.throwIfAborted();
       result.files++;
       if (isGood === undefined) result.unreadable++;

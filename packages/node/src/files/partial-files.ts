@@ -1,5 +1,6 @@
 import { mkdir, open, readdir, rm, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
+import { countBuffer } from "./buffer-collection.ts";
 import { ignoreMissing, OWNER_ONLY_DIRECTORY } from "./disk.ts";
 
 /** A large backlog of unwritten data would delay the WAL's next sync, and with it consensus. */
@@ -31,6 +32,7 @@ export class PartialFiles {
 
   /** Returns the new size. The caller must not append to one file concurrently. */
   async append(name: string, bytes: Uint8Array): Promise<number> {
+    countBuffer(bytes);
     await mkdir(this.root, OWNER_ONLY_DIRECTORY);
     const { bavail, bsize } = await statfs(this.root);
     if (bavail * bsize - bytes.length < this.freeBytesMin)

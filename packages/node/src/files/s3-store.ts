@@ -1,6 +1,7 @@
 import { open, rm, stat } from "node:fs/promises";
 import { AwsV4Signer } from "aws4fetch";
 import { parser as createParser } from "sax";
+import { countBuffer } from "./buffer-collection.ts";
 import { type ByteRange, type Chunks, type Content, nameOf, parseName } from "./content.ts";
 import type { FileStore } from "./file-store.ts";
 
@@ -72,8 +73,11 @@ export class S3Store implements FileStore {
     const headers = { range: `bytes=${start}-${end - 1}` };
     const accepts = [NOT_FOUND, RANGE_NOT_SATISFIABLE];
     const { ok, body } = await this.send({ method: "GET", content, headers, accepts });
-    if (ok) yield* body ?? [];
-    else await body?.cancel();
+    if (!ok) return await body?.cancel();
+    for await (const chunk of body ?? []) {
+      countBuffer(chunk);
+      yield chunk;
+    }
   }
 
   async add(content: Content, path: string): Promise<void> {

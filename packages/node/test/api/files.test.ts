@@ -84,7 +84,7 @@ async function start(options: TestNodeOptions = {}) {
 const pathOf = ({ id }: StoredFile) => `/v1/files/${idToText("file", id)}/content`;
 const EMPTY = new Uint8Array(0);
 
-test("F-2 N-181 N-182 a stranger can neither poison, block nor start an upload, and the owner resumes it", async () => {
+test("F-2 N-181 N-182 another participant can neither poison, block nor start an upload, and the owner resumes it", async () => {
   const { api, register, send, signed, upload, service, settings, failures } = await start();
   const bytes = randomFile(UPLOAD_CHUNK_BYTES + 100);
   const file = await register("Ada", bytes);

@@ -147,7 +147,7 @@ test("N-187 a removed file is deleted, but not by a node that is behind or while
   a.isCaughtUp = true;
   await a.sweep();
   expect(a.holds(file)).toBe(false);
-  // The new record appears behind the sweep's cursor, and its owner is told that the file is stored.
+  // The new record appears behind the sweep's cursor, and the node reports the file as stored.
   network.afterScan = async () => {
     const again = network.register(bytes);
     expect(await b.service.uploads.receive(again, 0, new Uint8Array(0))).toMatchObject({ isStored: true });
