@@ -102,7 +102,10 @@ export class LocalCopies {
 }
 
 /** Reads verified chunks to their end. */
-export async function isIntact(chunks: Chunks, afterChunk?: (bytes: number) => Promise<void>): Promise<boolean> {
+export async function isIntact(
+  chunks: Chunks,
+  afterChunk?: (bytes: number) => Promise<void>,
+): Promise<boolean> {
   try {
     for await (const chunk of chunks) await afterChunk?.(chunk.length);
     return true;
