@@ -30,6 +30,7 @@ export {
   Quantity,
   SECOND,
   type SecretKey,
+  type Shape,
   type Signer,
   type Txid,
   toDigest,
@@ -57,6 +58,8 @@ export {
   designVersions,
   type Eligibility,
   ENTITIES,
+  ENTITIES,
+  type Entity,
   encryptionKeys,
   FILE_BYTES_MAX,
   type FileCustody,
@@ -72,6 +75,7 @@ export {
   files,
   firstRequests,
   holds,
+  isCurrencyCode,
   isListed,
   JOB_UNITS_MAX,
   type Job,
@@ -180,7 +184,13 @@ export * from "./search-schemas.ts";
 export * from "./share-schemas.ts";
 export * from "./sign-in.ts";
 export { SseError, SseParser } from "./sse.ts";
-export { describeEntry, type EntryDescription, parseEntryKey, projectionKeyOf } from "./state-entries.ts";
+export {
+  describeEntry,
+  type EntryDescription,
+  parseEntryKey,
+  projectionKeyOf,
+  shapeOfEntry,
+} from "./state-entries.ts";
 export * from "./submission/failure.ts";
 export * from "./submission/submit.ts";
 export * from "./submission/submit-once.ts";
@@ -251,6 +261,7 @@ export * from "./workflows/proposals.ts";
 export * from "./workflows/proposals.ts";
 export * from "./workflows/receipt.ts";
 export * from "./workflows/receipt.ts";
+export * from "./workflows/record-names.ts";
 export * from "./workflows/related.ts";
 export * from "./workflows/rfqs.ts";
 export type { BuildStep, Run, StepOptions } from "./workflows/run.ts";

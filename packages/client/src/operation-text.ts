@@ -83,6 +83,8 @@ export interface OperationField {
   readonly format: string;
   readonly sample: string;
   readonly isOptional: boolean;
+  /** Set if the field is a single id. */
+  readonly idKind: string | undefined;
 }
 
 export interface OperationText {
@@ -103,9 +105,15 @@ export const OPERATIONS: readonly OperationText[] = registry.operations.map(
       format: describeShape(shape),
       sample: sampleValue(field, shape),
       isOptional: shape.kind === "optional",
+      idKind: idKindOf(shape),
     })),
   }),
 );
+
+function idKindOf(shape: Shape): string | undefined {
+  if (shape.kind === "optional") return idKindOf(shape.of);
+  return shape.kind === "id" ? shape.of : undefined;
+}
 
 function describeShape(shape: Shape): string {
   switch (shape.kind) {

@@ -7,6 +7,7 @@ import {
   idFromText,
   isRejection,
   type Json,
+  type Shape,
   toJson,
 } from "@touchmark/core";
 import {
@@ -72,4 +73,9 @@ export function describeEntry(key: Uint8Array, value: Uint8Array | undefined): E
     }
   }
   return { space: `${number}`, key: bytesToHex(keyBytes), record: value && bytesToHex(value) };
+}
+
+/** The shape of the record under a store key. Undefined if this client does not know its keyspace. */
+export function shapeOfEntry(key: Uint8Array): Shape | undefined {
+  return KEYSPACE_DEFINITIONS.find((it) => it.number === numberOfKey(key))?.value.shape;
 }

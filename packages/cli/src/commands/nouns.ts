@@ -1,10 +1,12 @@
 import {
-  ApiError,
   bestPriceResponse,
   describeEntry,
   designOffers,
   ENTITIES,
+  type Entity,
+  isCurrencyCode,
   isListed,
+  type Json,
   type LightClient,
   type ListedEntity,
   MANIFESTS,
@@ -14,6 +16,8 @@ import {
   publicSeals,
   publicUnits,
   recordOf,
+  type Shape,
+  shapeOfEntry,
   storeKey,
   toJson,
   verifyAuthenticity,
@@ -22,8 +26,11 @@ import type { Command } from "commander";
 import { authenticityJson, authenticityLines, parseSubject } from "../common/authenticity-output.ts";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { parseId, parseInteger, subcommand, withExample } from "../common/flags.ts";
-import { objectOf, type Row, rowsOf } from "../common/output.ts";
+import { fullId, fullIdOfAnyKind } from "../common/ids.ts";
+import { type JsonObject, objectOf, type Row, rowsOf } from "../common/output.ts";
+import { isDenial, RecordFormatter } from "../common/record-formatter.ts";
 import type { Session, SessionOf } from "../common/session.ts";
+import { withTask } from "../common/task.ts";
 
 /** N-126: the help text for each noun, which is the first word of a command such as `order place`. */
 const NOUNS = new Map(MANIFESTS.flatMap((it) => Object.entries(it.commands)));
@@ -43,9 +50,8 @@ export function addReadCommands(program: Command, sessionOf: SessionOf): void {
     const lacks = (verb: string) => !noun.commands.some((it) => it.name() === verb);
     const entity = ENTITIES.find((it) => it.noun === name);
     if (entity === undefined) continue;
-    const sample = entity.idKind === undefined ? "EUR" : `${entity.idKind}1…`;
     // `participant show` is defined separately because it also accepts keys.
-    if (name !== "participant" && lacks("show")) addShow(noun, { name, sample }, sessionOf);
+    if (name !== "participant" && lacks("show")) addShow(noun, entity, sessionOf);
     if (isListed(entity) && lacks("list")) addList(noun, entity, sessionOf);
     if (name === "rfq") addBestPrice(noun, sessionOf);
     if (name === "design") addShowOffer(noun, sessionOf);
@@ -54,51 +60,75 @@ export function addReadCommands(program: Command, sessionOf: SessionOf): void {
 
 function addBestPrice(noun: Command, sessionOf: SessionOf): void {
   const command = noun
-    .command("best-price <id>")
+    .command("best-price <rfq>")
     .description("Show the lowest open bid, without the bidder")
     .action(async (id: string, _: object, self: Command) => {
-      const { api, out } = sessionOf(self);
-      const best = await api.bestPrice(parseId("rfq", id));
+      const session = sessionOf(self);
+      const { api, out } = session;
+      const best = await api.bestPrice(parseId("rfq", await fullId(session, "rfq", id)));
       out.record(objectOf(toJson(bestPriceResponse, best)));
       if (best.unitPrice === undefined)
         out.note("No price: there is no bid yet, bids are sealed, or bidding has closed.");
       else out.unproven("Only the RFQ's buyer can verify other participants' bids.");
     });
-  withExample(command, "rfq best-price rfq1…");
+  withExample(command, 'rfq best-price "Wheel hub"');
 }
 
 function addShowOffer(noun: Command, sessionOf: SessionOf): void {
   const command = noun
-    .command("show-offer <id>")
+    .command("show-offer <design>")
     .description("Show the pending offer to transfer a design")
-    .action((id: string, _: object, self: Command) =>
-      showEntry(
-        sessionOf(self),
+    .action(async (text: string, _: object, self: Command) => {
+      const session = sessionOf(self);
+      const id = await fullId(session, "dsgn", text);
+      await showEntry(
+        session,
         id,
         storeKey(designOffers, parseId("dsgn", id)),
-        `${id} has no pending offer`,
-      ),
-    );
-  withExample(command, "design show-offer dsgn1…");
+        `${text} has no pending offer`,
+      );
+    });
+  withExample(command, 'design show-offer "Wheel hub"');
 }
 
-function addShow(
-  noun: Command,
-  { name, sample }: { readonly name: string; readonly sample: string },
-  sessionOf: SessionOf,
-): void {
+/** Names that exist on the devnet, or after the tutorial. */
+const SAMPLE_NAMES: ReadonlyMap<string, string> = new Map([
+  ["currency", "EUR"],
+  ["standard", "DEV-1"],
+  ["machine", "mia-printer"],
+  ["programme", "PLA"],
+  ...["kit", "licence", "offer", "bid", "job"].map((noun) => [noun, '"Wheel hub"'] as const),
+]);
+
+function addShow(noun: Command, { noun: name, idKind }: Entity, sessionOf: SessionOf): void {
+  const sample = SAMPLE_NAMES.get(name) ?? `${idKind}1k3v9`;
   const command = noun
-    .command("show <id>")
+    .command(`show <${name}>`)
     .summary(`Show one ${name}`)
-    .description("Show the current record. It is verified if a genesis is known (see --trust).")
-    .action(async (id: string, _: object, self: Command) => {
-      const prefix = sample.endsWith("…") ? sample.slice(0, -1) : "";
+    .description(
+      "Show the current record, given by its name, id or id prefix. It is verified if a genesis is known.",
+    )
+    .action(async (text: string, _: object, self: Command) => {
+      const session = sessionOf(self);
+      const id = idKind === undefined ? text.toUpperCase() : await fullId(session, idKind, text);
       const key = parseEntryKey(id);
-      if (key === undefined || !id.startsWith(prefix))
-        throw usageError(`invalid ${name} id ${id}`, `Expected a value like ${sample}.`);
-      await showEntry(sessionOf(self), id, key);
+      if (key === undefined) throw usageError(`invalid ${name} ${text}`, `Expected a value like ${sample}.`);
+      await showEntry(session, id, key);
     });
   withExample(command, `${name} show ${sample}`);
+}
+
+/** Formats JSON of this shape for text output. Without a genesis there are no proven names, so it is unchanged. */
+async function readable(
+  session: Session,
+  shape: Shape | undefined,
+  json: Json,
+  currency?: string,
+): Promise<Json> {
+  if (session.isJson || shape === undefined || (await session.trusted()) === undefined) return json;
+  return await withTask(session, {}, (task) =>
+    new RecordFormatter(task.client).format(shape, json, { currency }),
+  );
 }
 
 async function showEntry(
@@ -111,9 +141,14 @@ async function showEntry(
   const light = await session.light();
   const read = async (at: Uint8Array) => {
     const entry = await (light === undefined ? api.proof(at) : light.readEntry(at));
-    return { height: entry.height, record: describeEntry(at, entry.value).record, isPublicPart: at !== key };
+    return {
+      height: entry.height,
+      record: describeEntry(at, entry.value).record,
+      shape: shapeOfEntry(at),
+      isPublicPart: at !== key,
+    };
   };
-  const { height, record, isPublicPart } = await read(key).catch((error: unknown) => {
+  const { height, record, shape, isPublicPart } = await read(key).catch((error: unknown) => {
     const publicPart = isDenial(error) ? projectionKeyOf(key) : undefined;
     if (publicPart === undefined) throw error;
     return read(publicPart);
@@ -139,7 +174,7 @@ async function showEntry(
     });
   if (authenticity !== undefined) out.note(...authenticityLines(authenticity));
   out.record({ id });
-  out.details(record);
+  out.details(await readable(session, shape, record, isCurrencyCode(id) ? id : undefined));
   if (isPublicPart)
     out.note("Only the public fields are shown. A party to the record can see the rest with --as NAME.");
   out.note(
@@ -149,16 +184,11 @@ async function showEntry(
   );
 }
 
-function isDenial(error: unknown): boolean {
-  if (error instanceof ApiError) return error.status === 401 || error.status === 403;
-  return error instanceof CliError && error.code === "SIGN_IN_REQUIRED";
-}
-
 /**
  * N-163: puts the authenticity result first in the row of a unit or seal. The proven fields replace the node's,
  * which could pair the id of a genuine unit with the serial number of a fake.
  */
-async function withAuthenticity(light: LightClient | undefined, row: Row): Promise<Row> {
+async function withAuthenticity(light: LightClient | undefined, row: JsonObject): Promise<JsonObject> {
   const subject = parseSubject(`${row["id"]}`);
   if (subject === undefined) return row;
   const { result, unitRecord, sealRecord } = await verifyAuthenticity(light, subject);
@@ -179,6 +209,30 @@ interface ListOptions {
 
 const LIMIT_MAX = 1_000;
 
+/** Formats only the columns that a table shows, because each name takes a request. */
+async function readableRows(
+  session: Session,
+  entity: ListedEntity,
+  rows: readonly JsonObject[],
+): Promise<readonly Row[]> {
+  const { idKind, columns, value } = entity;
+  if (session.isJson || (await session.trusted()) === undefined) return rows;
+  const needed = ["currency", "unit", ...columns];
+  return await withTask(session, {}, async ({ client }) => {
+    const formatter = new RecordFormatter(client);
+    const formatted: Row[] = [];
+    for (const row of rows) {
+      const { id, terms, agreement } = row;
+      const fields = Object.fromEntries(Object.entries(row).filter(([name]) => needed.includes(name)));
+      const currency = idKind === undefined ? id : objectOf(terms ?? agreement)["currency"];
+      const units = { currency: typeof currency === "string" ? currency : undefined };
+      const cells = objectOf(await formatter.format(value.shape, fields, units));
+      formatted.push({ ...row, ...cells, id: await formatter.ownLabel(idKind ?? "", `${id}`) });
+    }
+    return formatted;
+  });
+}
+
 function addList(noun: Command, entity: ListedEntity, sessionOf: SessionOf): void {
   const { noun: name, path, columns } = entity;
   const hasFilters = entity.linkIndex !== undefined;
@@ -190,20 +244,22 @@ function addList(noun: Command, entity: ListedEntity, sessionOf: SessionOf): voi
     .option("--limit <count>", "Page size", "50");
   if (hasFilters)
     command
-      .option("--of <id>", "Only records related to this id")
+      .option("--of <record>", "Only records related to this participant, design or other record")
       .option("--status <status>", "Only records with this status");
   command.action(async ({ limit, as: _, ...query }: ListOptions, self: Command) => {
     const session = sessionOf(self);
     const { api, out, isJson } = session;
     const count = parseInteger("--limit", limit, 1, LIMIT_MAX);
-    const page = toJson(pageOf(recordOf(entity)), await api.list(entity, { ...query, limit: count }));
+    const of = query.of === undefined ? {} : { of: await fullIdOfAnyKind(session, query.of) };
+    const page = toJson(pageOf(recordOf(entity)), await api.list(entity, { ...query, ...of, limit: count }));
     const hasAuthenticity = name === "unit" || name === "seal";
     const light = hasAuthenticity ? await session.light() : undefined;
-    const rows: Row[] = [];
+    const rows: JsonObject[] = [];
     for (const { id, record } of rowsOf(page))
-      rows.push(await withAuthenticity(light, { id, ...objectOf(record) }));
+      rows.push(await withAuthenticity(light, { id: `${id}`, ...objectOf(record) }));
     const { next } = objectOf(page);
-    out.list([...(hasAuthenticity ? ["authenticity"] : []), "id", ...columns], rows, `No ${path} found.`);
+    const shown = [...(hasAuthenticity ? ["authenticity"] : []), "id", ...columns];
+    out.list(shown, await readableRows(session, entity, rows), `No ${path} found.`);
     if (light !== undefined)
       out.note(
         "Only the authenticity and the public fields are verified. `touchmark unit verify ID` gives the reasons.",
@@ -213,5 +269,5 @@ function addList(noun: Command, entity: ListedEntity, sessionOf: SessionOf): voi
     if (isJson) out.record({ next });
     else out.note(`More results are available: --after ${next}`);
   });
-  withExample(command, `${name} list${hasFilters ? " --of acct1…" : ""}`);
+  withExample(command, `${name} list${hasFilters ? " --of mia" : ""}`);
 }

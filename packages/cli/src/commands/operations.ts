@@ -25,6 +25,7 @@ import {
   requiredOption,
   withExample,
 } from "../common/flags.ts";
+import { fullId } from "../common/ids.ts";
 import { Journal } from "../common/journal.ts";
 import { printOutcome, settle } from "../common/outcomes.ts";
 import { printProofOutcome } from "../common/proof-outcome.ts";
@@ -92,7 +93,7 @@ export async function resolveActor(session: Session, options: SubmitFlags) {
 /** Submits a transaction and prints its outcome. Throws unless it succeeds. */
 export async function send(session: Session, signed: SignedTransaction, flags: SubmitFlags): Promise<void> {
   const submitter = await session.submitter();
-  printOutcome(session, await submitter.submit(signed, parseSubmitFlags(session, flags)));
+  await printOutcome(session, await submitter.submit(signed, parseSubmitFlags(session, flags)));
 }
 
 function parseSubmitFlags({ timeoutMs, io }: Session, { wait = "final", spread = "1" }: SubmitFlags) {
@@ -146,7 +147,7 @@ export async function signAndSubmit(
   );
   try {
     if (op.kind === "seal.prove") await printProofOutcome(session, op.seal, outcome);
-    else printOutcome(session, outcome);
+    else await printOutcome(session, outcome);
   } finally {
     if (once === undefined) await settle(session, fingerprint, outcome);
   }
@@ -166,17 +167,13 @@ async function submitTexts(
 function parseOperation(name: string, texts: Readonly<Record<string, string>>, nowMs: number): Op {
   const op = opFromTexts(name, texts, nowMs);
   if (!isRejection(op)) return op;
-  const { suggestion, path, want, ...rest } = op.data;
-  const hint = suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`;
-  if (op.code === "FIELD_INVALID") {
-    throw usageError(
-      `invalid field "${String(path ?? "").replace(/^\./, "")}" in ${name}: ${want === undefined ? rest["cause"] : `expected ${want}`}`,
-      `Run \`touchmark op ${name.replace(".", " ")} --help\` to see its fields.`,
-    );
-  }
+  const { path, want, cause } = op.data;
+  const field = String(path ?? "").replace(/^\./, "");
+  const declared = OPERATIONS.find((it) => it.name === name)?.fields.find((it) => it.name === field);
+  const expected = want ?? (declared && `${declared.format}, such as ${declared.sample}`);
   throw usageError(
-    `${op.code === "FIELD_UNKNOWN" ? "unknown field" : "unknown operation"}: ${rest["name"]}${hint}`,
-    "Run `touchmark op list` to see all operations and their fields.",
+    `invalid field "${field}" in ${name}: ${expected === undefined ? cause : `expected ${expected}`}`,
+    `Run \`touchmark op ${name.replace(".", " ")} --help\` to see its fields.`,
   );
 }
 
@@ -205,11 +202,14 @@ function addVerb(
   }
   withTransactionFlags(command).action(
     async (options: SubmitFlags & Readonly<Record<string, unknown>>, self: Command) => {
-      const texts = fields.flatMap(({ name: field }) => {
+      const session = sessionOf(self);
+      const texts: Record<string, string> = {};
+      for (const { name: field, idKind } of fields) {
         const value = options[field];
-        return typeof value === "string" ? [[field, value] as const] : [];
-      });
-      await submitTexts(sessionOf(self), name, Object.fromEntries(texts), options);
+        if (typeof value === "string") texts[field] = await fullId(session, idKind ?? "", value);
+      }
+      const actor = options.for === undefined ? {} : { for: await fullId(session, "acct", options.for) };
+      await submitTexts(session, name, texts, { ...options, ...actor });
     },
   );
   const samples = fields.flatMap((it) => (it.isOptional ? [] : [`${flagOf(it.name)} ${quoted(it.sample)}`]));

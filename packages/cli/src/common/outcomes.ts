@@ -1,26 +1,51 @@
 /** N-157: prints the outcome of a transaction, with advice that cannot lead to a double payment. */
-import { bytesToHex, isRejection, isSafeToSignAgain, type Outcome, readTransaction } from "@touchmark/client";
-import { CliError, EXIT } from "./errors.ts";
+import {
+  bytesToHex,
+  failureDetails,
+  isRejection,
+  isSafeToSignAgain,
+  type Outcome,
+  readTransaction,
+  StepReceipt,
+  TransactionError,
+} from "@touchmark/client";
+import { CliError, EXIT, toCliError } from "./errors.ts";
 import { Journal } from "./journal.ts";
+import { refusalError } from "./refusals.ts";
 import type { Session } from "./session.ts";
+import { withTask } from "./task.ts";
 
 export function outcomeRow({ txid, kind, code, title, height }: Outcome) {
   return { txid: bytesToHex(txid), status: kind, height, code, reason: title };
 }
 
 /** Throws unless the transaction succeeded or the caller did not wait for it. */
-export function printOutcome(
-  { out, isJson }: Session,
+export async function printOutcome(
+  session: Session,
   outcome: Outcome & { readonly isResent?: boolean },
-): void {
+): Promise<void> {
+  const { out, isJson } = session;
   const { kind, isVerified: isProven, isResent } = outcome;
-  out.record({ ...outcomeRow(outcome), ...(isJson ? { isProven, isResent } : {}) });
+  const ids = await createdIds(session, outcome);
+  const created = ids.length === 0 ? undefined : ids.join(" ");
+  out.record({ ...outcomeRow(outcome), ...(isJson ? { created: ids, isProven, isResent } : { created }) });
   if (isResent === true)
     out.note("An earlier run of this command signed this transaction. Nothing new was signed.");
   if (kind === "received")
     out.note("The transaction is not final yet. `touchmark tx get TXID` shows its outcome.");
   else if (kind !== "rejected") out.verification(isProven);
-  if (kind !== "ok" && kind !== "received") throw failureOf(outcome);
+  if (kind !== "ok" && kind !== "received") throw await failureOf(session, outcome);
+}
+
+/** The outcome is already known, so a failure to read its events must not change the exit code. */
+async function createdIds(session: Session, { kind, txid }: Outcome): Promise<readonly string[]> {
+  const light = kind === "ok" ? await session.light() : undefined;
+  try {
+    return light === undefined ? [] : (await StepReceipt.read(session.api, light, txid)).createdIds();
+  } catch (error) {
+    if (toCliError(error) === undefined) throw error;
+    return [];
+  }
 }
 
 const FAILURE_MESSAGES: Partial<Record<Outcome["kind"], string>> = {
@@ -28,8 +53,13 @@ const FAILURE_MESSAGES: Partial<Record<Outcome["kind"], string>> = {
   expired: "the transaction expired before it was ordered",
 };
 
-function failureOf(outcome: Outcome): CliError {
+async function failureOf(session: Session, outcome: Outcome): Promise<CliError> {
   const { kind, code = "FAILED" } = outcome;
+  if (kind === "failed" && isSafeToSignAgain(outcome)) {
+    const error = new TransactionError(outcome, await failureDetails(session.api, outcome));
+    const { message, advice } = await withTask(session, {}, (task) => refusalError(error, task.client));
+    return new CliError(code, EXIT.refused, message, `${advice}\n${adviceAfter(outcome)}`);
+  }
   const message = FAILURE_MESSAGES[kind] ?? "the transaction is invalid";
   return new CliError(code, EXIT.refused, message, adviceAfter(outcome));
 }
@@ -39,7 +69,7 @@ function adviceAfter(outcome: Outcome): string {
     outcome.kind === "failed"
       ? ` \`touchmark tx get ${bytesToHex(outcome.txid)} --json\` shows details.`
       : "";
-  if (isSafeToSignAgain(outcome)) return `It will never execute, so it is safe to sign a new one.${details}`;
+  if (isSafeToSignAgain(outcome)) return `It will never execute, so it is safe to sign a new one.`;
   if (outcome.code === "WRONG_CHAIN" && outcome.isVerified)
     return "Use the genesis and the nodes of the transaction's chain.";
   if (outcome.isVerified)

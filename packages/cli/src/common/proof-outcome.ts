@@ -36,7 +36,7 @@ export async function printProofOutcome(
   // A refusal for another reason, such as the sender's quota, says nothing about the item. It has its own advice.
   const isUnrelated =
     outcome.kind !== "ok" && outcome.kind !== "received" && !isChipRefusal(outcome.code ?? "");
-  if (isUnrelated && authenticity.result === "unverified") return printOutcome(session, outcome);
+  if (isUnrelated && authenticity.result === "unverified") return await printOutcome(session, outcome);
   const { isVerified: isProven, isResent } = outcome;
   if (isJson)
     out.record({ authenticity: authenticityJson(authenticity), ...outcomeRow(outcome), isProven, isResent });

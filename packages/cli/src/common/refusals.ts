@@ -1,11 +1,62 @@
 /** N-244: turns a failed transaction into an error with its details and the fix. */
-import type { TransactionError } from "@touchmark/client";
+import {
+  ApiError,
+  ClientError,
+  type FailureDetails,
+  InputError,
+  idFromText,
+  isRejection,
+  participantName,
+  type TransactionError,
+  type WorkflowClient,
+} from "@touchmark/client";
 import { CliError, EXIT } from "./errors.ts";
 import { formatTime } from "./output.ts";
 
-export function refusalError({ code, message, operation, details, advice }: TransactionError): CliError {
-  const values = Object.entries(details).map(([name, value]) => `${name}: ${formatTime(value)}`);
-  const subject = operation === undefined ? "" : `the ledger refused ${operation}: `;
+type Details = FailureDetails["details"];
+
+/** If the details name a currency, these are amounts of it. */
+const MONEY_DETAILS: readonly string[] = ["amount", "free", "min"];
+
+/** `client` turns ids into names and minor units into decimal money. */
+export async function refusalError(error: TransactionError, client: WorkflowClient): Promise<CliError> {
+  const { code, message, operation, details, advice } = error;
+  const readable = await readableDetails(client, details);
+  const values = Object.entries(readable).map(([name, value]) => `${name}: ${formatTime(value)}`);
+  const subject = operation === undefined ? "" : `the ledger refused ${operation}. `;
   const text = `${subject}${message}${values.length === 0 ? "" : ` (${values.join(", ")})`}`;
-  return new CliError(code, EXIT.refused, text, advice);
+  return new CliError(code, EXIT.refused, text, commandAdvice(code, readable) ?? advice);
+}
+
+async function readableDetails(client: WorkflowClient, details: Details): Promise<Details> {
+  const { currency, ...rest } = details;
+  const readable: Record<string, string> = {};
+  try {
+    for (const [name, value] of Object.entries(rest)) {
+      const account = idFromText("acct", value);
+      if (!isRejection(account)) readable[name] = await participantName(client, account);
+      else if (currency !== undefined && MONEY_DETAILS.includes(name))
+        readable[name] = await client.money(Number(value), currency);
+      else readable[name] = value;
+    }
+  } catch (error) {
+    // The refusal matters more than a failure to format it.
+    if (error instanceof ApiError || error instanceof ClientError || error instanceof InputError)
+      return details;
+    throw error;
+  }
+  return readable;
+}
+
+/** The details come from a node, so only plain words may appear in a suggested command. */
+function commandAdvice(code: string, { participant, role, parameter }: Details): string | undefined {
+  const word = (text: string | undefined, fallback: string) =>
+    /^[\w.-]+$/.test(text ?? "") ? text : fallback;
+  if (code === "ROLE_MISSING" && participant !== undefined)
+    return `A registrar can grant a trading role: \`touchmark participant grant ${word(participant, "NAME")} ${word(role, "ROLE")}\`. Other roles need a proposal.`;
+  if (code === "INSUFFICIENT_FUNDS")
+    return "Add money to the account. `touchmark pay balance` shows your balance.";
+  if (code === "DEADLINE_OUT_OF_BOUNDS" && parameter !== undefined)
+    return "Choose a time no later than `latest`.";
+  return undefined;
 }

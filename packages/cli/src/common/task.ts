@@ -271,7 +271,7 @@ export async function withTask<T>(
   try {
     return await use(task);
   } catch (error) {
-    throw error instanceof TransactionError ? refusalError(error) : error;
+    throw error instanceof TransactionError ? await refusalError(error, task.client) : error;
   } finally {
     await task.close();
   }

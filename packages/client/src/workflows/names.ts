@@ -6,6 +6,7 @@ import { formatMeasurement } from "../measurements.ts";
 import { NAME_CHARACTERS_MAX } from "../search-schemas.ts";
 import type { WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
+import { isNamedKind, recordName } from "./record-names.ts";
 
 export interface Found<Kind extends IdKind, V> {
   readonly id: Id<Kind>;
@@ -118,7 +119,10 @@ export async function candidates<Kind extends IdKind, V>(
       if (error instanceof ApiError && error.status === 403) return undefined;
       throw error;
     });
-    if (record !== undefined) found.push({ id, record });
+    if (record === undefined) continue;
+    const isNameChecked = isNamedKind(kind) && !idText.startsWith(text);
+    if (!isNameChecked || (await recordName(client, kind, id, record))?.toLowerCase() === text.toLowerCase())
+      found.push({ id, record });
   }
   return found;
 }

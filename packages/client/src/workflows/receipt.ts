@@ -1,13 +1,17 @@
 /** N-241: the proven result of a transaction that succeeded. */
 import {
+  deriveId,
   encode,
   equalBytes,
   type Height,
   type Id,
   type IdKind,
+  idToText,
   type Nanos,
+  portableHasher,
   type Txid,
   toId,
+  toJson,
 } from "@touchmark/core";
 import { eventDigest, type Named, registry } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
@@ -62,6 +66,17 @@ export class StepReceipt {
       const value = it.kind === event ? it[field] : undefined;
       return value instanceof Uint8Array ? [toId(kind, value)] : [];
     });
+  }
+
+  /** W-10: the ids that the transaction's first operation created, as text. */
+  createdIds(): readonly string[] {
+    const json = JSON.stringify(this.events.map((it) => toJson(registry.eventSchema, it)));
+    const mentioned = new Set(json.match(/[a-z]+1[0-9a-z]{38}/g));
+    const kinds = new Set([...mentioned].map((it) => it.slice(0, it.indexOf("1"))));
+    const derived = [...mentioned].flatMap((_, index) =>
+      [...kinds].map((kind) => idToText(kind, deriveId(portableHasher, kind, this.txid, 0, index))),
+    );
+    return derived.filter((it) => mentioned.has(it));
   }
 
   /** Like `ids`, for an event that the transaction must have emitted. */

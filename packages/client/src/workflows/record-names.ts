@@ -1,0 +1,59 @@
+/** N-243: the proven name of a record. */
+import { toId } from "@touchmark/core";
+import { designs, rfqs } from "@touchmark/state";
+import type { WorkflowClient } from "./client.ts";
+import { readMetadata } from "./design-metadata.ts";
+
+/** The fields that name a record, for the kinds that have a name of their own. */
+const NAME_FIELDS: ReadonlyMap<string, string> = new Map([
+  ["acct", "name"],
+  ["mach", "serial"],
+  ["unit", "serial"],
+  ["stnd", "code"],
+  ["lot", "class"],
+  ["prog", "class"],
+]);
+
+/** These kinds are named by the title of their design version. */
+const TITLED_KINDS: readonly string[] = ["vers", "dsgn", "kit", "licn", "offr", "rfq", "bid", "ordr", "job"];
+
+export function isTitledKind(kind: string): boolean {
+  return TITLED_KINDS.includes(kind);
+}
+
+export function isNamedKind(kind: string): boolean {
+  return NAME_FIELDS.has(kind) || isTitledKind(kind);
+}
+
+/** A serial number, code, material or design title. Undefined if the record has none. */
+export async function recordName(
+  client: WorkflowClient,
+  kind: string,
+  id: Uint8Array,
+  record: unknown,
+): Promise<string | undefined> {
+  const name = fieldOf(record, NAME_FIELDS.get(kind) ?? "");
+  if (typeof name === "string") return name;
+  if (!isTitledKind(kind)) return undefined;
+  const version = await versionOf(client, kind, id, record);
+  return version instanceof Uint8Array
+    ? (await readMetadata(client, toId("vers", version)))?.title
+    : undefined;
+}
+
+async function versionOf(
+  client: WorkflowClient,
+  kind: string,
+  id: Uint8Array,
+  record: unknown,
+): Promise<unknown> {
+  if (kind === "vers") return id;
+  if (kind === "dsgn") return (await client.require(designs, toId("dsgn", id))).head;
+  const rfq = kind === "bid" ? fieldOf(record, "rfq") : undefined;
+  const holder = rfq instanceof Uint8Array ? await client.require(rfqs, toId("rfq", rfq)) : record;
+  return fieldOf(fieldOf(holder, "terms") ?? fieldOf(holder, "agreement") ?? holder, "version");
+}
+
+function fieldOf(value: unknown, name: string): unknown {
+  return typeof value === "object" && value !== null ? Reflect.get(value, name) : undefined;
+}
