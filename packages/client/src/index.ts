@@ -41,6 +41,13 @@ export {
 export {
   type AccessReason,
   type Attachment,
+  FILE_BYTES_MAX,
+  JOB_UNITS_MAX,
+  MANIFESTS,
+  OFFICES,
+  OPS_MAX,
+  ROLES,
+  TRADING_ROLES,
   accountUsage,
   accreditations,
   attachments,
@@ -265,6 +272,7 @@ export * from "./workflows/record-names.ts";
 export * from "./workflows/related.ts";
 export * from "./workflows/rfqs.ts";
 export type { BuildStep, Run, StepOptions } from "./workflows/run.ts";
+export { type BuildStep, isStepKey, RUN_REQUEST_KEY, type Run, type StepOptions } from "./workflows/run.ts";
 export * from "./workflows/sales.ts";
 export * from "./workflows/scopes.ts";
 export * from "./workflows/seal-scans.ts";

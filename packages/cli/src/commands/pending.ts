@@ -3,6 +3,7 @@ import {
   ClientError,
   describeTransaction,
   isRejection,
+  isStepKey,
   type Outcome,
   readTransaction,
 } from "@touchmark/client";
@@ -16,18 +17,26 @@ import type { Session, SessionOf } from "../common/session.ts";
 
 const NONE_PENDING = "No transactions are pending.";
 
+const UNFINISHED =
+  "A step belongs to a task command that did not finish. Repeat that command to finish it. No step executes twice.";
+
+/** The transactions of generated commands, and the steps of unfinished workflow runs. */
 export function pendingTransactions({ home }: Session) {
-  return Journal.pending(home)
+  const steps = Journal.unfinishedRuns(home).flatMap((run) =>
+    run.entries().flatMap(([key, entry]) => (isStepKey(key) ? [{ run, key, entry }] : [])),
+  );
+  const single = Journal.pending(home)
     .entries()
-    .map(([key, entry]) => {
-      const transaction = readTransaction(entry.bytes);
-      if (isRejection(transaction))
-        throw usageError(
-          `pending/${key}.json in ${home} is corrupt`,
-          "Check whether its transaction executed, then delete the file.",
-        );
-      return { key, entry, transaction, txid: bytesToHex(transaction.txid) };
-    });
+    .map(([key, entry]) => ({ run: undefined, key, entry }));
+  return [...single, ...steps].map(({ run, key, entry }) => {
+    const transaction = readTransaction(entry.bytes);
+    if (isRejection(transaction))
+      throw usageError(
+        `${key}.json under ${home} is corrupt`,
+        "Check whether its transaction executed, then delete the file.",
+      );
+    return { run, key, entry, transaction, txid: bytesToHex(transaction.txid) };
+  });
 }
 
 function opsOf(bytes: Uint8Array): string {
@@ -44,18 +53,20 @@ async function resolveAll(session: Session): Promise<void> {
   const pending = pendingTransactions(session).filter((it) => it.transaction.chainId === chainId);
   const resolved = new Map<string, Outcome>();
   const rows = await Promise.all(
-    pending.map(async ({ key, transaction, txid }) => {
+    pending.map(async ({ run, key, transaction, txid }) => {
+      const about = { operations: opsOf(transaction.bytes), isStep: run !== undefined };
       try {
         const outcome = await submitter.submit(transaction, { timeoutMs, signal: io.interrupted });
-        resolved.set(key, outcome);
-        return { ...outcomeRow(outcome), isProven: outcome.isVerified };
+        if (run === undefined) resolved.set(key, outcome);
+        return { ...outcomeRow(outcome), ...about, isProven: outcome.isVerified };
       } catch (error) {
         if (!(error instanceof ClientError) || error.code !== "OUTCOME_PENDING") throw error;
-        return { txid, status: "unknown", isProven: false };
+        return { txid, ...about, status: "unknown", isProven: false };
       }
     }),
   );
-  out.list(["txid", "status", "code", "isProven"], rows, NONE_PENDING);
+  out.list(["txid", "operations", "status", "code", "isProven", "isStep"], rows, NONE_PENDING);
+  if (rows.some((it) => it.isStep)) out.note(UNFINISHED);
   if (rows.length > 0 && !isJson && (await session.trusted()) === undefined) out.verification(false);
   for (const [key, outcome] of resolved) await settle(session, key, outcome);
   const unknown = rows.filter((it) => it.status === "unknown").length;
@@ -77,11 +88,18 @@ export function addPendingCommands(tx: Command, sessionOf: SessionOf): void {
     .action((_: object, command: Command) => {
       const session = sessionOf(command);
       const rows = pendingTransactions(session).map(
-        ({ txid, transaction: { bytes, chainId, validUntil } }) => {
-          return { txid, operations: opsOf(bytes), chainId, validUntil: `${validUntil}` };
+        ({ run, txid, transaction: { bytes, chainId, validUntil } }) => {
+          return {
+            txid,
+            operations: opsOf(bytes),
+            chainId,
+            validUntil: `${validUntil}`,
+            isStep: run !== undefined,
+          };
         },
       );
-      session.out.list(["txid", "operations", "chainId", "validUntil"], rows, NONE_PENDING);
+      session.out.list(["txid", "operations", "chainId", "validUntil", "isStep"], rows, NONE_PENDING);
+      if (rows.some((it) => it.isStep)) session.out.note(UNFINISHED);
     });
 
   withExample(tx.command("resolve"), "tx resolve")
@@ -90,7 +108,7 @@ export function addPendingCommands(tx: Command, sessionOf: SessionOf): void {
 
   withExample(tx.command("forget <txid>"), "tx forget 9f86d081…")
     .description(
-      "Drop a pending transaction. If it executes or has executed, repeating its command pays twice.",
+      "Drop a pending transaction, or all steps of its task command. If it executes or has executed, repeating its command pays twice.",
     )
     .action(async (txid: string, _: object, command: Command) => {
       const session = sessionOf(command);
@@ -102,7 +120,8 @@ export function addPendingCommands(tx: Command, sessionOf: SessionOf): void {
           `${txid} is not pending`,
           "See `touchmark tx pending`.",
         );
-      await Journal.pending(session.home).replace(found.key, found.entry, undefined);
+      if (found.run !== undefined) found.run.remove();
+      else await Journal.pending(session.home).replace(found.key, found.entry, undefined);
       session.out.record({ forgotten: txid });
     });
 }

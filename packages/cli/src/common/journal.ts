@@ -1,7 +1,14 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { bytesToHex, hexToBytes, type Json, type Outbox, type OutboxEntry } from "@touchmark/client";
+import {
+  bytesToHex,
+  hexToBytes,
+  type Json,
+  type Outbox,
+  type OutboxEntry,
+  RUN_REQUEST_KEY,
+} from "@touchmark/client";
 import { createDirectory } from "@touchmark/client/native";
 import { usageError } from "./errors.ts";
 import { writeDurably } from "./files.ts";
@@ -41,6 +48,14 @@ export class Journal implements Outbox {
   /** The steps and secrets of one workflow run (N-240). */
   static workflow(home: string, name: string): Journal {
     return new Journal(join(home, "workflows", name));
+  }
+
+  /** The runs that have not finished. A run with an idempotency key is kept for ever, so it is left out. */
+  static unfinishedRuns(home: string): readonly Journal[] {
+    const directory = join(home, "workflows");
+    const names = existsSync(directory) ? readdirSync(directory) : [];
+    const runs = names.filter((it) => !it.includes(".")).map((it) => Journal.workflow(home, it));
+    return runs.filter((it) => it.read(RUN_REQUEST_KEY) === undefined);
   }
 
   /** Deletes all entries at once, so that a crash cannot leave some steps of a run without the others. */

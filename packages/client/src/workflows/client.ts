@@ -26,7 +26,14 @@ import { submitOnce } from "../submission/submit-once.ts";
 import { TransactionBuilder } from "../transaction.ts";
 import { keyText } from "./ids.ts";
 import { StepReceipt } from "./receipt.ts";
-import { type BuildStep, Run, type StepOptions, type StepRequest, storageName } from "./run.ts";
+import {
+  type BuildStep,
+  RUN_REQUEST_KEY,
+  Run,
+  type StepOptions,
+  type StepRequest,
+  storageName,
+} from "./run.ts";
 import { memorySpool, type Spool } from "./spool.ts";
 import { getOrCreate, memoryStore, type WorkflowStore } from "./store.ts";
 
@@ -288,7 +295,9 @@ export class WorkflowClient {
         "Repeat it without the key to learn its outcome. Nothing new was signed.",
         "OUTCOME_PENDING",
       );
-    const first = await getOrCreate(this.store.open(id), "request", () => new TextEncoder().encode(request));
+    const first = await getOrCreate(this.store.open(id), RUN_REQUEST_KEY, () =>
+      new TextEncoder().encode(request),
+    );
     if (new TextDecoder().decode(first) !== request) throw new ClientError("IDEMPOTENCY_KEY_REUSED", key);
   }
 

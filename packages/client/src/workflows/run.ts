@@ -23,6 +23,9 @@ export interface StepRequest extends StepOptions {
 
 const NAME_DIGITS = 32;
 const STEPS_KEY = "steps";
+const STEP_PREFIX = "step-";
+/** The entry that binds a run's idempotency key to its request. */
+export const RUN_REQUEST_KEY = "request";
 
 function jsonOf(_: string, value: unknown): unknown {
   if (typeof value === "bigint") return `${value}`;
@@ -104,5 +107,10 @@ export class Run {
 }
 
 function keyOf(step: string): string {
-  return `step-${storageName(step)}`;
+  return `${STEP_PREFIX}${storageName(step)}`;
+}
+
+/** Whether an entry of a run holds a signed transaction. */
+export function isStepKey(key: string): boolean {
+  return key.startsWith(STEP_PREFIX);
 }
