@@ -10,7 +10,7 @@ import { type Seal, seals } from "../../src/records/seals.ts";
 import { certificationActions } from "./actions/certification.ts";
 import { designActions } from "./actions/designs.ts";
 import { fabricationActions } from "./actions/fabrication.ts";
-import { fileActions } from "./actions/files.ts";
+import { advanceChallenge, fileActions } from "./actions/files.ts";
 import { governanceActions } from "./actions/governance.ts";
 import { identityActions } from "./actions/identity.ts";
 import { kitActions } from "./actions/kits.ts";
@@ -66,6 +66,8 @@ class ActionPicker {
 
 const ANY_ACTION = new ActionPicker(ALL_ACTIONS);
 
+const FILE_THEME = new ActionPicker(designActions, orderActions, licenceActions, fileActions, fileActions);
+
 /**
  * Each walk concentrates on a few modules, selected by its seed. With equal weights, few workflows would
  * finish.
@@ -76,7 +78,7 @@ const THEMES: readonly ActionPicker[] = [
   new ActionPicker(materialActions, paymentActions, designActions, licenceActions),
   new ActionPicker(designActions, rfqActions, rfqActions, paymentActions),
   new ActionPicker(orderActions, kitActions, fabricationActions, unitActions, sealActions, sealActions),
-  new ActionPicker(designActions, licenceActions, fileActions, fileActions),
+  FILE_THEME,
 ];
 const THEME_CHANCE = 0.7;
 
@@ -100,9 +102,12 @@ export const PRELUDE: readonly Op["kind"][] = [
   "programme.certify",
 ];
 
+function themeOf(world: World): ActionPicker {
+  return must(THEMES[world.theme % THEMES.length], "a theme");
+}
+
 function pickAction(world: World): WeightedAction {
-  const theme = must(THEMES[world.theme % THEMES.length], "a theme");
-  return (world.chance(THEME_CHANCE) ? theme : ANY_ACTION).draw(world);
+  return (world.chance(THEME_CHANCE) ? themeOf(world) : ANY_ACTION).draw(world);
 }
 
 /** Operations that advance an order from each status. Without this bias, few orders would settle. */
@@ -157,7 +162,8 @@ function advanceSeal(world: World): WalkAction | undefined {
  * state.
  */
 function drawAction(world: World, kind?: Op["kind"]): WalkAction {
-  const next = world.chance(0.45) ? advanceOrder(world) : world.chance(0.1) ? advanceSeal(world) : undefined;
+  const advance = themeOf(world) === FILE_THEME ? advanceChallenge : advanceOrder;
+  const next = world.chance(0.45) ? advance(world) : world.chance(0.1) ? advanceSeal(world) : undefined;
   const wanted = kind === undefined ? next : ALL_ACTIONS[kind][1](world);
   for (let action = wanted; ; action = pickAction(world)[1](world)) if (action !== undefined) return action;
 }

@@ -1,15 +1,18 @@
-import { type Id, must } from "@touchmark/core";
+import { DAY, type Id, must } from "@touchmark/core";
 import type { Op } from "../../../src/modules/all.ts";
 import type { filesModule } from "../../../src/modules/files/module.ts";
 import { certificates, standards } from "../../../src/records/certification.ts";
 import { contests, designVersions } from "../../../src/records/designs.ts";
 import {
   type AccessReason,
+  attachments,
   contentDigestOf,
   encryptionKeys,
   FILE_BYTES_MAX,
   type FileRecord,
+  type FileRequest,
   type FileSubject,
+  fileDigests,
   fileGrants,
   fileOwner,
   fileRequests,
@@ -19,7 +22,8 @@ import {
 import { licences } from "../../../src/records/licences.ts";
 import { currentArbiter, orders } from "../../../src/records/orders.ts";
 import type { StateView } from "../../../src/store/keyspace.ts";
-import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
+import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
+import { licenceOf } from "./orders.ts";
 
 function viewOf(world: World): StateView {
   return { get: (space, key) => world.find(space, key) };
@@ -38,8 +42,10 @@ function custodyOf(world: World) {
 }
 
 /** Usually the encrypted content of a version, so that the file can be attached. */
-function register(world: World): WalkAction {
-  const version = world.pickLikely(designVersions, (it) => it.status === "LIVE");
+function register(
+  world: World,
+  version = world.pickLikely(designVersions, (it) => it.status === "LIVE"),
+): WalkAction {
   const owner = version && subjectOwner(viewOf(world), { kind: "version", id: version[0] });
   const custody = world.chance(0.85) ? custodyOf(world) : undefined;
   const content = version?.[1].contentDigest ?? world.digest();
@@ -117,6 +123,66 @@ function request(world: World): WalkAction | undefined {
   const [requester, reason] = claims.length === 0 || world.chance(0.1) ? own : world.pick(claims);
   const fee = world.chance(0.95) ? record.fee : undefined;
   return world.by(requester, { kind: "file.request", file, reason, recipient: world.prng.bytes(32), fee });
+}
+
+/** The next step from a maker's request to its leaving the order. */
+function challengeStep(
+  world: World,
+  order: Id<"ordr">,
+  [id, record]: Entry<Id<"freq">, FileRequest>,
+): WalkAction {
+  const { file, requester, challenge, status } = record;
+  const digest = world.digest();
+  if (status === "REFUNDED") return world.by(requester, { kind: "order.leave", order, request: id });
+  if (challenge === undefined) return world.by(requester, { kind: "file.challenge", request: id, digest });
+  if (challenge.isExamined)
+    return world.by(challenge.arbiter, { kind: "file.rule", request: id, upheld: true, digest });
+  const reason = { kind: "challenge", request: id } as const;
+  return world.by(challenge.arbiter, {
+    kind: "file.request",
+    file,
+    reason,
+    recipient: digest,
+    fee: undefined,
+  });
+}
+
+/** Takes an accepted order one step towards `order.leave`. Random actions would almost never get there. */
+export function advanceChallenge(world: World): WalkAction | undefined {
+  const found = world.all(orders).find(([, it]) => it.status === "ACCEPTED");
+  if (found === undefined) return undefined;
+  const [order, { terms }] = found;
+  const subject = { kind: "version", id: terms.version } as const;
+  const version = must(world.find(designVersions, subject.id), "a version");
+  const owner = must(subjectOwner(viewOf(world), subject), "an owner");
+  const file = world.find(attachments, subject)?.find((it) => it.role === "content")?.file;
+  const record = file && world.find(files, file);
+  if (file === undefined || record?.plainDigest === undefined) {
+    const stored = world.find(fileDigests, { registrant: owner, digest: version.contentDigest });
+    if (stored === undefined || isSame(stored, file)) return register(world, [subject.id, version]);
+    return world.by(owner, { kind: "file.attach", file: stored, subject, role: "content" });
+  }
+  const open = world.pickMatching(
+    fileRequests,
+    (it) =>
+      isSame(it.file, file) &&
+      isSame(it.requester, terms.maker) &&
+      ["PENDING", "CHALLENGED", "REFUNDED"].includes(it.status),
+  );
+  if (open !== undefined) return challengeStep(world, order, open);
+  const licence = licenceOf(world, terms.maker, subject.id);
+  if (licence === undefined) {
+    const grant = { machine: undefined, order, quota: 1, scrap: 0, tests: 0, until: world.after(100n * DAY) };
+    return world.by(owner, { kind: "licence.grant", subject, grantee: terms.maker, ...grant });
+  }
+  const reason = { kind: "licence", licence, certificate: undefined } as const;
+  return world.by(terms.maker, {
+    kind: "file.request",
+    file,
+    reason,
+    recipient: world.digest(),
+    fee: record.fee,
+  });
 }
 
 export const fileActions: ActionTable<keyof (typeof filesModule)["operations"]> = {
