@@ -14,6 +14,7 @@ Suites:
   net             four validator processes: idle, at peak throughput, overloaded and with delay
   fairness        how often transactions are reordered, also with a Byzantine leader
   soak            memory, handles and disk under steady load
+  search          latency of design search over 100,000 designs
 
 Each figure is printed with a baseline from the same run and the ratio value / baseline. Lower is better
 for times, and higher is better for rates.
@@ -26,7 +27,7 @@ Flags:
   --html FILE     also write an HTML page with plots
   --json          print one JSON line per figure instead of a table
   --seed N        seed for the inputs (default: 1)
-  --runs N        runs per median (default: 5; 1 for net, fairness and soak)
+  --runs N        runs per median (default: 5; 1 for net, fairness, soak and search)
   --minutes N     duration of a soak test (default: 2)
   --rate N        transfers per second in a soak test (default: 50)
   --tiny          smoke run with a few milliseconds per figure

@@ -20,6 +20,7 @@ import { walBenches } from "./micro/wal.ts";
 import { fairnessBenches } from "./net/fairness.ts";
 import { netBenches } from "./net/network.ts";
 import { soakBenches } from "./net/soak.ts";
+import { searchBench } from "./search.ts";
 
 /** The suites, by their command line names. */
 export const SUITES: ReadonlyMap<string, readonly Bench[]> = new Map([
@@ -49,4 +50,5 @@ export const SUITES: ReadonlyMap<string, readonly Bench[]> = new Map([
   ["net", netBenches],
   ["fairness", fairnessBenches],
   ["soak", soakBenches],
+  ["search", [searchBench]],
 ]);

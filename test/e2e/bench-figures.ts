@@ -73,10 +73,22 @@ export const FIGURE_NAMES = [
   "soak.memory",
   "soak.handles",
   "soak.disk-per-transfer",
+  ...[
+    "all",
+    "common-word",
+    "rare-word",
+    "several-words",
+    "word-and-tag",
+    "word-and-price-limit",
+    "designer",
+    "word-by-price",
+    "common-word-by-price",
+    "everything-by-price",
+  ].map((it) => `search.${it}.p95`),
 ];
 
 /** All suites except `micro`, which has its own test. */
-export const SUITES = ["block", "scale", "net", "fairness", "soak"] as const;
+export const SUITES = ["block", "scale", "net", "fairness", "soak", "search"] as const;
 
 export function figureNamesOf(suite: (typeof SUITES)[number]): readonly string[] {
   // `envelope.64` belongs to the block suite.

@@ -35,7 +35,11 @@ const link = connectToNode(workerPort(), limits.linkMs, {
   async start(): Promise<{ api: number; metrics: number }> {
     const chain = await ChainReader.open(path);
     const onFailure = (error: unknown) => link.internalError(serializeError(error, API_ORIGIN).cause);
-    index = indexSettings && new IndexThread(indexSettings, path, { readFile, log: link.log });
+    let indexedHeight = 0;
+    const onIndexed = (height: number): void => {
+      indexedHeight = height;
+    };
+    index = indexSettings && new IndexThread(indexSettings, path, { readFile, onIndexed, log: link.log });
     index?.final(config.finalHeight);
     const server = await ApiServer.start({
       ...config,
@@ -48,6 +52,10 @@ const link = connectToNode(workerPort(), limits.linkMs, {
       onFailure,
     });
     server.setApiKeys(apiKeys);
+    if (index !== undefined)
+      server.metrics.sampledGauge("index_lag_blocks", "Final blocks that the index has not applied", () =>
+        Math.max(0, server.finality.finalHeight - indexedHeight),
+      );
     const metricsServer = await startMetricsServer({
       listen: metrics,
       link,

@@ -12,12 +12,10 @@ import {
 } from "./indexer.ts";
 
 /** Served by the index thread. */
-export interface IndexMethods extends Pick<Indexer, "final" | "reach" | "query" | "rebuild" | "close"> {
-  height(): number | undefined;
-}
+export type IndexMethods = Pick<Indexer, "final" | "reach" | "query" | "rebuild" | "close">;
 
 /** Served by the API thread. */
-export type IndexHost = Pick<IndexerOptions, "readFile" | "log">;
+export type IndexHost = Pick<IndexerOptions, "readFile" | "log" | "onIndexed">;
 
 export interface IndexThreadData extends IndexSettings {
   readonly chainPath: string;
@@ -48,10 +46,6 @@ export class IndexThread implements Index {
 
   final(height: number): void {
     this.thread.rpc.notify("final", [height]);
-  }
-
-  height(): Promise<number | undefined> {
-    return this.thread.rpc.call("height", []).catch(() => undefined);
   }
 
   reach(height: number, ms: number): Promise<Readiness> {

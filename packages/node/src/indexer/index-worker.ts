@@ -12,7 +12,6 @@ const { chainPath, origin, ...settings }: IndexThreadData = workerData;
 const chain = await ChainReader.open(chainPath);
 const handlers: IndexMethods = {
   final: (height) => indexer.final(height),
-  height: () => indexer.height,
   reach: (height, ms) => indexer.reach(height, ms),
   query: (statement, parameters) => indexer.query(statement, parameters),
   rebuild: () => indexer.rebuild(),
@@ -26,5 +25,6 @@ const indexer: Indexer = new Indexer({
   ...settings,
   chain,
   readFile: (digest, bytesMax) => rpc.call("readFile", [digest, bytesMax]),
+  onIndexed: (height) => rpc.notify("onIndexed", [height]),
   log: (level, message, fields) => rpc.notify("log", [level, message, fields]),
 });

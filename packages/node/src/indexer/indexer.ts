@@ -18,6 +18,8 @@ export interface IndexSettings {
 export interface IndexerOptions extends IndexSettings {
   readonly chain: IndexedChain;
   readonly readFile: ReadFile;
+  /** Reports the height that queries see, which is 0 during a scan. */
+  onIndexed(height: number): void;
   log(level: "info" | "warn", message: string, fields: LogFields): void;
 }
 
@@ -41,7 +43,7 @@ export function dialectOf({ url }: Pick<IndexSettings, "url">): Dialect {
 }
 
 /** Loads only the driver that is in use. */
-async function openDatabase({ path, url }: IndexSettings): Promise<Database> {
+export async function openDatabase({ path, url }: IndexSettings): Promise<Database> {
   if (url === "") return (await import("./sqlite.ts")).openSqlite(path);
   return await (await import("./postgres.ts")).openPostgres(url);
 }
@@ -72,11 +74,6 @@ export class Indexer implements Index {
     this.options = options;
     this.dialect = dialectOf(options);
     this.running = this.run();
-  }
-
-  /** The height that queries see. Undefined while the database is unavailable or being scanned. */
-  get height(): number | undefined {
-    return this.session?.writer.committed;
   }
 
   final(height: number): void {
@@ -152,6 +149,7 @@ export class Indexer implements Index {
       }
       const session = { database, writer, metadataHeight: -1, isOver: this.isClosed || this.wantsRebuild };
       this.session = session;
+      this.options.onIndexed(writer.committed ?? 0);
       const loops = [
         this.followBlocks(session),
         this.readMetadata(session, "first"),
@@ -171,6 +169,7 @@ export class Indexer implements Index {
       const target = this.finalHeight;
       while (!session.isOver && !writer.hasReached(target)) {
         await writer.step(target);
+        this.options.onIndexed(writer.committed ?? 0);
         this.conditions.changed();
         // SQLite is synchronous, so queries run only if the loop yields.
         await setImmediate();

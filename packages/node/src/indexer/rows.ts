@@ -21,6 +21,7 @@ import {
   designVersions,
   fileOwner,
   files,
+  holds,
   jobs,
   type Keyspace,
   kits,
@@ -222,11 +223,13 @@ function* partiesIn(shape: Shape, value: unknown): Iterable<readonly [role: stri
   }
 }
 
-/** Undefined if the record does not exist. */
+/** Undefined if the record does not exist or is not indexed. */
 export function rowsOf(state: StateView, { kind, id }: Reference, text: string): RecordRows | undefined {
   const entity = must(INDEXED_ENTITIES.get(kind), "an indexed kind");
   const record = state.get(entity, toId(kind, id));
-  if (record === undefined) return undefined;
+  // A hold that another record manages is created and emptied without events of its own.
+  const isManagedHold = kind === "hold" && state.get(holds, toId("hold", id))?.owner.kind === "object";
+  if (record === undefined || isManagedHold) return undefined;
   const specifics = SPECIFICS.get(kind)?.(state, id, text) ?? {};
   const { name, version, details, related = [] } = specifics;
   const parties = [

@@ -7,7 +7,11 @@ import { temporaryDirectory } from "../execution/threads.ts";
 /** An index on the test's thread that starts with its first use, because most API tests never use it. */
 export function lazyIndex(chain: IndexedChain, chainId: string): Index {
   const path = join(temporaryDirectory(), "index.sqlite");
-  const host = { readFile: () => Promise.resolve(undefined), log: () => undefined };
+  const host = {
+    readFile: () => Promise.resolve(undefined),
+    log: () => undefined,
+    onIndexed: () => undefined,
+  };
   let indexer: Indexer | undefined;
   const started = () => {
     indexer ??= new Indexer({ path, url: "", chainId, chain, ...host });

@@ -1,0 +1,185 @@
+/** Tests of how the index follows a chain. They run on both databases. */
+import { readFileSync } from "node:fs";
+import { Height } from "@touchmark/core";
+import { expect, onTestFinished, test } from "vitest";
+import {
+  IndexedNode,
+  type IndexSettings,
+  IndexWriter,
+  openDatabase,
+  type Sql,
+} from "../../../packages/node/test/indexer/indexed-node.ts";
+import { MemoryChain } from "../../../packages/node/test/indexer/memory-chain.ts";
+import { plantedDesigner } from "../../../packages/node/test/indexer/planted-designs.ts";
+import { eventCountsIn, PlayedStory, stateRowsIn } from "./stories.ts";
+
+/** Creates an empty database for one test. */
+export type NewDatabase = () => Promise<IndexSettings>;
+
+/** It has machines, lots, designs, a kit, an RFQ, an order, jobs, units and seals. */
+export const STORY = "bracket-delivered.story";
+/** Reconnecting takes two seconds, and the host may be slow. */
+export const EVENTUALLY = { timeout: 100_000 };
+
+let played: PlayedStory | undefined;
+export function story(): PlayedStory {
+  played ??= new PlayedStory(STORY);
+  return played;
+}
+
+export function startNode(...args: ConstructorParameters<typeof IndexedNode>): IndexedNode {
+  const node = new IndexedNode(...args);
+  onTestFinished(() => node.indexer.close());
+  return node;
+}
+
+export async function caughtUp(...args: ConstructorParameters<typeof IndexedNode>): Promise<IndexedNode> {
+  const node = startNode(...args);
+  await expect.poll(() => node.catchUp(), { ...EVENTUALLY, interval: 10 }).toBe("ready");
+  return node;
+}
+
+/** The rows of an index that is built from the state alone, as on a node that started from a snapshot. */
+async function scannedRows(chain: MemoryChain, database: NewDatabase): Promise<readonly string[]> {
+  chain.first = Height.of(chain.height + 1);
+  return await stateRowsIn((await caughtUp(chain, await database())).indexer);
+}
+
+/** Checks that following the story block by block gives the same rows as a scan of its final state. */
+export async function expectSameAsScan(it: PlayedStory, database: NewDatabase): Promise<void> {
+  const node = await caughtUp(it.chain(0), await database());
+  for (const block of it.ledger.blocks) {
+    node.chain.append(block);
+    expect(await node.catchUp(), `${node.warnings}`).toBe("ready");
+  }
+  expect(await stateRowsIn(node.indexer)).toEqual(await scannedRows(it.chain(), database));
+  expect(await eventCountsIn(node.indexer)).toEqual(it.eventCounts);
+}
+
+export function indexingSuite(database: NewDatabase): void {
+  test("N-201 an index that follows each block equals one built from a snapshot", async () => {
+    await expectSameAsScan(story(), database);
+  });
+
+  test("N-202 a transaction that fails at any statement changes nothing, and each event is applied once", async () => {
+    const [settings, chain] = [await database(), story().chain()];
+    let failures = 0;
+    for (let isDone = false, allowed = 0; !isDone; allowed += 7) {
+      const opened = await openDatabase(settings).catch(() => undefined);
+      if (opened === undefined) continue;
+      let left = Number.POSITIVE_INFINITY;
+      const query: Sql["query"] = (...args) =>
+        left-- > 0 ? opened.writer.query(...args) : Promise.reject(new Error("lost"));
+      const writer = await IndexWriter.open(
+        { dialect: opened.writer.dialect, query },
+        chain,
+        settings.chainId,
+      );
+      while (!writer.hasReached(0)) await writer.step(0);
+      left = allowed;
+      try {
+        while (!writer.hasReached(chain.height)) await writer.step((writer.committed ?? 0) + 1);
+        isDone = true;
+      } catch (error) {
+        expect(`${error}`).toBe("Error: lost");
+        failures++;
+      }
+      if (isDone) expect(await eventCountsIn(opened.reader)).toEqual(story().eventCounts);
+      await opened.close();
+    }
+    expect(failures).toBeGreaterThan(5);
+  });
+
+  test("N-203 a database of another chain is left unchanged, also by a request to rebuild on PostgreSQL", async () => {
+    const settings = await database();
+    await (await caughtUp(story().chain(), settings)).indexer.close();
+    const node = startNode(new MemoryChain(), { ...settings, chainId: "other" });
+    expect(await node.get("/v1/search/designs")).toMatchObject({ code: "INDEX_UNAVAILABLE" });
+    await expect
+      .poll(() => node.warnings.join(), EVENTUALLY)
+      .toContain("holds the index of chain test, and this node runs other");
+    if (settings.url !== "") {
+      node.indexer.rebuild();
+      expect(await node.catchUp()).toBe("failed");
+    }
+    await node.indexer.close();
+    const pruned = story().chain();
+    pruned.first = pruned.height;
+    // A rebuilt index would lack the events of the pruned blocks.
+    expect(await eventCountsIn((await caughtUp(pruned, settings)).indexer)).toEqual(story().eventCounts);
+  });
+
+  test("N-203 a writer whose cursor was moved by another one discards its transaction", async () => {
+    const [settings, chain] = [await database(), story().chain()];
+    const opened = await openDatabase(settings);
+    onTestFinished(() => opened.close());
+    const first = await IndexWriter.open(opened.writer, chain, settings.chainId);
+    while (!first.hasReached(0)) await first.step(0);
+    const second = await IndexWriter.open(opened.writer, chain, settings.chainId);
+    await first.step(chain.height);
+    // Without stored events, no primary key can catch the repetition.
+    await opened.writer.query("DELETE FROM events");
+    await expect(second.step(chain.height)).rejects.toThrow("another process has written");
+    expect(await eventCountsIn(opened.reader)).toEqual(story().eventCounts);
+  });
+
+  test("N-203 the index is rebuilt after a rollback, and on a chain with other state roots", async () => {
+    const settings = await database();
+    await (await caughtUp(story().chain(), settings)).indexer.close();
+    const rolledBack = await caughtUp(story().chain(4), settings);
+    expect(await stateRowsIn(rolledBack.indexer)).toEqual(await scannedRows(story().chain(4), database));
+    await rolledBack.indexer.close();
+    const fork = new MemoryChain([plantedDesigner("Ada")], Array(9).fill({ writes: [], receipts: [] }));
+    fork.fork = "other";
+    expect(await stateRowsIn((await caughtUp(fork, settings)).indexer)).toHaveLength(1);
+  });
+
+  test("N-203 the index is rebuilt if blocks were pruned before it read them, and drops pruned events", async () => {
+    const node = await caughtUp(story().chain(2), await database());
+    for (const block of story().ledger.blocks.slice(2)) node.chain.append(block);
+    node.chain.first = Height.of(10);
+    expect(await node.catchUp()).toBe("ready");
+    expect(await stateRowsIn(node.indexer)).toEqual(await scannedRows(story().chain(), database));
+    node.chain.append({ writes: [], receipts: [] });
+    node.chain.first = node.chain.height;
+    await node.catchUp();
+    expect(await node.indexer.query("SELECT * FROM events")).toEqual([]);
+  });
+
+  test("N-203 a rebuild restores damaged rows", async () => {
+    const [settings, chain] = [await database(), story().chain()];
+    const before = await caughtUp(chain, settings);
+    const rows = await stateRowsIn(before.indexer);
+    await before.indexer.close();
+    const opened = await openDatabase(settings);
+    await opened.writer.query("DELETE FROM parties");
+    await opened.close();
+    const node = await caughtUp(chain, settings);
+    expect(await stateRowsIn(node.indexer)).not.toEqual(rows);
+    node.indexer.rebuild();
+    expect(await node.catchUp()).toBe("ready");
+    expect(await stateRowsIn(node.indexer)).toEqual(rows);
+    expect(await eventCountsIn(node.indexer)).toEqual(story().eventCounts);
+  });
+
+  test("N-204 a query waits for the final height, and reports an index that has not reached it", async () => {
+    const node = startNode(story().chain(), await database());
+    expect(await node.indexer.reach(node.chain.height, 0)).toBe("behind");
+    expect((await node.get("/v1/names", { query: { kind: "unit", q: "B3" } })).items).toHaveLength(1);
+  });
+
+  test("N-200 the schema reference names every column, and its example queries return rows", async () => {
+    const { indexer } = await caughtUp(story().chain(), await database());
+    const page = readFileSync(new URL("../../../docs/reference/index-schema.md", import.meta.url), "utf8");
+    const examples = [...page.matchAll(/```sql\n([^`]+)```/g)].map(([, it = ""]) => it);
+    expect(examples.length).toBeGreaterThan(2);
+    for (const it of examples) expect(await indexer.query(it), it).not.toEqual([]);
+    const columns = await indexer.query(
+      indexer.dialect === "sqlite"
+        ? "SELECT t.name AS t, c.name AS c FROM sqlite_master t, pragma_table_info(t.name) c WHERE t.type = 'table' AND t.name NOT LIKE 'design_terms_%'"
+        : "SELECT table_name AS t, column_name AS c FROM information_schema.columns WHERE table_schema = 'touchmark'",
+    );
+    const lineOf = (table: unknown) => page.split("\n").find((it) => it.startsWith(`| \`${table}\``)) ?? "";
+    expect(columns.filter(({ t, c }) => !lineOf(t).includes(`\`${c}\``))).toEqual([]);
+  });
+}

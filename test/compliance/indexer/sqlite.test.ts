@@ -1,0 +1,19 @@
+import { writeFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { catalogueSuite } from "./catalogue-suite.ts";
+import { indexingSuite, startNode, story } from "./indexing-suite.ts";
+import { productionSuite } from "./production-suite.ts";
+import { newSqlite } from "./sqlite-database.ts";
+
+indexingSuite(newSqlite);
+catalogueSuite(newSqlite);
+productionSuite(newSqlite);
+
+test("N-203 a corrupt file fails queries until a rebuild replaces it", async () => {
+  const settings = await newSqlite();
+  writeFileSync(settings.path, "not a database".repeat(100));
+  const node = startNode(story().chain(), settings);
+  expect(await node.catchUp()).toBe("failed");
+  node.indexer.rebuild();
+  expect(await node.catchUp()).toBe("ready");
+});
