@@ -61,7 +61,7 @@ export function indexingSuite(database: NewDatabase): void {
     await expectSameAsScan(story(), database);
   });
 
-  test("N-202 a transaction that fails at any statement changes nothing, and each event is applied once", async () => {
+  test("N-202 a transaction that fails part-way changes nothing, and each event is applied once", async () => {
     const [settings, chain] = [await database(), story().chain()];
     let failures = 0;
     for (let isDone = false, allowed = 0; !isDone; allowed += 7) {
