@@ -5,6 +5,7 @@ import { MemoryChain } from "../../../packages/node/test/indexer/memory-chain.ts
 import { load } from "../../../packages/state/test/stories/files.ts";
 import { parseStory } from "../../../packages/state/test/stories/parse.ts";
 import { playStory } from "../../../packages/state/test/stories/run.ts";
+import type { Ledger } from "../../../packages/state/test/support/ledger.ts";
 
 /** The blocks of a story test, and its names. */
 export class PlayedStory {
@@ -16,7 +17,7 @@ export class PlayedStory {
     this.setup = playStory(rows === undefined ? load(file) : parseStory("more.story", text), load);
   }
 
-  get ledger() {
+  get ledger(): Ledger {
     return this.setup.ledger;
   }
 
