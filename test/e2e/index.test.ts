@@ -20,12 +20,20 @@ test("N-203 a node finalises transactions while its PostgreSQL server is down, a
   await network.healthy(0);
   const api = new Api({ url: network.urlOf(0) });
   const { id } = await api.participant(network.attestor.publicKey);
-  const found = () => api.names("acct", idToText("acct", id).slice(0, 12)).then((it) => it.items.length, (it) => it.code);
+  const found = () =>
+    api.names("acct", idToText("acct", id).slice(0, 12)).then(
+      (it) => it.items.length,
+      (it) => it.code,
+    );
   await expect.poll(found, EVENTUALLY).toBe(1);
 
   server.crash();
   const validFor = Duration.of(200n * SECOND);
-  const builder = new TransactionBuilder({ chainId: network.genesis.chainId, signer: network.attestor, validFor });
+  const builder = new TransactionBuilder({
+    chainId: network.genesis.chainId,
+    signer: network.attestor,
+    validFor,
+  });
   const until = Nanos.of(BigInt(Date.now()) * 1_000_000n + 3_600n * SECOND);
   const attest = op("currency.attest", { currency: "EUR", amount: Amount.of(1), until, digest: ZERO_DIGEST });
   const { status } = await api.submit(builder.build(attest), { wait: "final" });
@@ -35,7 +43,9 @@ test("N-203 a node finalises transactions while its PostgreSQL server is down, a
   expect(metrics).toMatch(/^touchmark_index_lag_blocks [1-9]/m);
   await expect.poll(found, EVENTUALLY).toBe(1);
 
-  expect(await sendAdminRequest(network.homeOf(0), { kind: "reindex" })).toMatchObject({ result: { ok: true } });
+  expect(await sendAdminRequest(network.homeOf(0), { kind: "reindex" })).toMatchObject({
+    result: { ok: true },
+  });
   await expect.poll(found, EVENTUALLY).toBe(1);
   expect(network.historyOf(0)).toContain("the index failed");
   expect(network.historyOf(0)).not.toContain(PASSWORD);
