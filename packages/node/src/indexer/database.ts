@@ -73,7 +73,7 @@ export async function queryEach(
   return results.flat();
 }
 
-/** A text column. NULL reads as an empty string. */
+/** A string column. NULL reads as an empty string. */
 export function textIn(row: Row, column: string): string {
   return String(row[column] ?? "");
 }

@@ -24,7 +24,7 @@ function withoutPlural(word: string): string {
   return /[^s]s$/.test(word) ? word.slice(0, -1) : word;
 }
 
-/** The distinct words of a text, ignoring case, accents, punctuation and plurals. */
+/** The distinct words of a string, ignoring case, accents, punctuation and plurals. */
 export function wordsOf(text: string): readonly string[] {
   const plain = text.normalize("NFKD").replaceAll(/\p{M}/gu, "").toLowerCase();
   const words = plain.match(WORD) ?? [];
