@@ -15,10 +15,13 @@ export type IndexedChain = Pick<
   "view" | "height" | "first" | "outcome" | "receipts" | "entries"
 >;
 
-/** A transaction ends with the block that reaches one of these limits. SQLite serves no query meanwhile. */
-const GROUP_ROWS_MAX = 1_000;
+/**
+ * A transaction ends with the block that reaches one of these limits. Ids are random, so each transaction
+ * rewrites many index pages, and catching up is much faster with large ones.
+ */
+const GROUP_ROWS_MAX = 10_000;
 const GROUP_RECEIPTS_MAX = 10_000;
-const GROUP_BLOCKS_MAX = 1_000;
+const GROUP_BLOCKS_MAX = 10_000;
 
 interface ScanPosition {
   /** The kinds that are not complete yet. */

@@ -2,6 +2,8 @@ import { DatabaseSync } from "node:sqlite";
 import { type Database, type Sql, toParameter } from "./database.ts";
 
 const CACHE_KIB = 32_768;
+/** About 64 MB. Each checkpoint syncs the disk that the consensus WAL also uses. */
+const CHECKPOINT_PAGES = 16_000;
 
 function sqlOf(connection: DatabaseSync): Sql {
   return {
@@ -17,6 +19,7 @@ export function openSqlite(path: string): Database {
   try {
     // A power failure may lose the last transactions, with their cursor. They are then applied again.
     writer.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL");
+    writer.exec(`PRAGMA cache_size = -${CACHE_KIB}; PRAGMA wal_autocheckpoint = ${CHECKPOINT_PAGES}`);
     const reader = new DatabaseSync(path, { readOnly: true });
     reader.exec(`PRAGMA cache_size = -${CACHE_KIB}`);
     return {

@@ -28,7 +28,7 @@ export interface RouteCall {
   readonly as?: Caller;
 }
 
-const WAIT_MS = 600_000;
+const WAIT_MS = 3_600_000;
 
 export class IndexedNode {
   readonly chain: MemoryChain;
