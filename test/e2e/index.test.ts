@@ -13,7 +13,7 @@ test("N-203 a node finalises transactions while its PostgreSQL server is down, a
   const server = new PostgresServer((await claimPorts()) + 1);
   onTestFinished(() => server.remove());
   const network = new TestNetwork(1, 1, await claimPorts());
-  onTestFinished(() => network.stop());
+  onTestFinished(async () => void (await network.stop()));
   await network.init();
   const url = server.createDatabase().replace("@", `:${PASSWORD}@`);
   network.startWith(0, { env: { TOUCHMARK_INDEX_URL: url } });
