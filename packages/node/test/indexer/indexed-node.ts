@@ -66,17 +66,17 @@ export class IndexedNode {
       template,
     );
     const access = call.as === undefined ? "public" : "members";
-    const service = {
+    const service: object = {
       chain,
       index,
       finality: { finalHeight: chain.height, horizon: now },
       link: { log: (_: string, __: string, { error }: { error: string }) => this.warnings.push(error) },
       viewerOf: (caller: Caller) => new Viewer(access, caller, { state: chain.view, now: () => now }),
-    } as unknown as Service;
+    };
     const client = { caller: call.as ?? ANONYMOUS } as Parameters<typeof route.run>[1]["client"];
     const path = new Map(call.id === undefined ? [] : [["id", call.id]]);
     try {
-      const reply = await route.run(service, {
+      const reply = await route.run(service as Service, {
         path,
         query: new Map(Object.entries(call.query ?? {})),
         body: undefined,
