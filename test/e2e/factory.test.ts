@@ -65,8 +65,8 @@ test("N-227 N-228 an order is made by a machine with its own key, inspected, sea
   renameSync(path("printer.json"), join(home, "keys/mia-printer.json"));
   expect(await errorOf(`job start Hub --file ${path("Pin.step")} --as mia`)).toContain("CONTENT_MISMATCH");
   await run("job open Hub --as mia");
-  await run("job start Hub --as mia-printer");
-  expect(await run("job finish Hub --as mia-printer")).toContain(
+  await run("job start Hub --as mia-printer --read-as mia");
+  expect(await run("job finish Hub --as mia-printer --read-as mia")).toContain(
     "2 units from 100g of PLA. The job is still open",
   );
   await run("job close Hub --as mia");
@@ -108,8 +108,8 @@ test("N-229 a serial number that two makers use needs --maker", async () => {
 });
 
 test("N-228 a scan that the ledger refuses for the sender is not a result about the item", async () => {
-  await run("key new stranger --insecure-plain-keys");
-  const output = await errorOf("seal scan HUB-1 --as stranger");
+  await run("key new unregistered --insecure-plain-keys");
+  const output = await errorOf("seal scan HUB-1 --as unregistered");
   expect(output).toContain("UNKNOWN_SENDER");
   expect(output).not.toMatch(/UNVERIFIED|again|pay/i);
 });

@@ -52,6 +52,7 @@ export function createProgram(argv: readonly string[], io: Io, { err, setExit }:
     .option("--trust <genesis>", "Genesis file to verify responses against")
     .option("--json", "Print one JSON object per line")
     .option("--passphrase-file <file>", "Read the key passphrase from a file (or set TOUCHMARK_PASSPHRASE)")
+    .option("--read-as <key>", "Key to sign in with, if --as is a machine key")
     .option("--api-key-file <file>", "Read as the operator of the first node (or set TOUCHMARK_API_KEY)")
     .option("--timeout <duration>", "How long to wait for a response", "30s")
     .exitOverride()

@@ -25,7 +25,7 @@ export interface ReadAccessOptions {
   readonly keys: KeyStore;
   readonly timeoutMs: number;
   readonly isJson: boolean;
-  /** The value of --as. */
+  /** The value of --read-as or --as. */
   readonly as: string | undefined;
   readonly apiKeyFile: string | undefined;
 }

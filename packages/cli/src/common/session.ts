@@ -33,6 +33,7 @@ export interface GlobalOptions {
   readonly passphraseFile?: string;
   readonly timeout?: string;
   readonly apiKeyFile?: string;
+  readonly readAs?: string;
   /** Not global, but every command that reads from a node has this flag. */
   readonly as?: string;
 }
@@ -85,7 +86,8 @@ export class Session {
     this.timeoutMs = Number(
       parseDuration("--timeout", timeout ?? DEFAULT_TIMEOUT, SECOND, TIMEOUT_MAX) / MILLISECOND,
     );
-    const { as = io.env["TOUCHMARK_AS"], apiKeyFile } = options;
+    const { readAs, apiKeyFile } = options;
+    const as = readAs ?? options.as ?? io.env["TOUCHMARK_AS"];
     const { keys, timeoutMs } = this;
     this.readAccess = new ReadAccess({ io, home: this.home, keys, timeoutMs, isJson: json, as, apiKeyFile });
   }
