@@ -55,7 +55,7 @@ test("I-1 a registrar cannot verify a participant with its own legal digest", ()
   const ledger = openLedger();
   const sham = registration(ledger, "Sham", undefined);
   const legalDigest = digestOf("register entry of Reg");
-  const proof = proofOf(ledger, "participant", "Sham", legalDigest);
+  const proof = proofOf(ledger, "participant", "Sham", firstKeyBinding({ ...sham, legalDigest }, undefined));
   sendOk(ledger, "Sham", { ...sham, legalDigest, proof });
   expect(code(ledger, "Reg", { kind: "participant.verify", participant: ledger.id("Sham") })).toBe(
     "NOT_INDEPENDENT",
