@@ -1,10 +1,12 @@
 import { join } from "node:path";
-import { systemTimer } from "@touchmark/client";
+import { idToText, shortId, systemTimer } from "@touchmark/client";
 import { type Command, Option } from "commander";
 import { usageError } from "../common/errors.ts";
 import { parseInteger, withExample } from "../common/flags.ts";
-import type { GlobalOptions, Session, SessionOf } from "../common/session.ts";
-import { Demo } from "../devnet/demo/demo.ts";
+import { type GlobalOptions, Session, type SessionOf } from "../common/session.ts";
+import { withTask } from "../common/task.ts";
+import { Actors } from "../devnet/actors.ts";
+import { giveMoney } from "../devnet/faucet.ts";
 import { runManufacturingDemo } from "../devnet/demo/manufacturing.ts";
 import { runPaymentsDemo } from "../devnet/demo/payments.ts";
 import {
@@ -67,6 +69,31 @@ export function addDevnetCommand(
       setExit(await runNodeBinary(session.io, ["start", "--home", home]));
     });
   withExample(follow, "devnet follow");
+  addFund(devnet, sessionOf);
+}
+
+/** N-236: a newcomer's source of test money. */
+function addFund(parent: Command, sessionOf: SessionOf): void {
+  const fund = parent
+    .command("fund")
+    .description("Give a participant test money from the devnet's bank")
+    .argument("<participant>", "Name or id of the recipient")
+    .argument("[amount]", `Amount in ${CURRENCY}`, DEFAULT_GIFT)
+    .action(async (name: string, text: string, _: object, command: Command) => {
+      const session = sessionOf(command);
+      const devnet = existingDevnet(session.keys.isDevnet ? session.home : devnetDirectory(session, command));
+      const options = { ...command.optsWithGlobals<GlobalOptions>(), home: devnet.directory, as: "bank" };
+      await withTask(new Session(session.io, options), {}, async (task) => {
+        const [to, { amount }] = [await task.participant(name), await task.money(text, CURRENCY)];
+        await giveMoney(new Actors(devnet, session.io.interrupted), [to], amount);
+        task.done({
+          message: `Gave ${name} ${await task.client.money(amount, CURRENCY)}.`,
+          fields: { participant: idToText("acct", to) },
+          next: [`pay balance ${shortId("acct", to)}`],
+        });
+      });
+    });
+  withExample(fund, "devnet fund dana", "devnet fund cy 250");
 }
 
 /** The home itself if the user chose one. The default home may hold real keys, so the devnet gets a subdirectory. */
@@ -102,10 +129,11 @@ async function runDevnet(
     await nodes.waitUntilHealthy(signal);
     out.note(...nodes.apis.map(({ url }, index) => `  Node ${index} API: ${url}`));
     const selection = saveNetwork(session, devnet);
-    if (!signal.aborted) await setUp(devnet, nodes.apis, out, signal);
+    const actors = new Actors(devnet, signal);
+    if (!signal.aborted) await setUp(actors);
     if (demo !== undefined && !signal.aborted)
       await withOperatorApis(devnet, nodes.apis, async (apis) => {
-        const runner = new Demo(devnet, apis, out, signal);
+        const runner = { actors, apis, out };
         await runPaymentsDemo(runner);
         if (demo === true && !signal.aborted) await runManufacturingDemo(runner);
       });

@@ -63,6 +63,7 @@ const PORT_STRIDE = 10;
 const FOLLOWERS_MAX = 8;
 
 export const CURRENCY = "EUR";
+export const CURRENCY_DECIMALS = 2;
 
 /**
  * L-39: delays last seconds. A period in which somebody must act lasts long enough for a person to type the command.
@@ -198,7 +199,7 @@ async function createDevnet(
       participant: signerNamed(name),
     })),
     currencies: [
-      { code: CURRENCY, decimals: 2, issuer: signerNamed("bank"), attestor: signerNamed("attestor") },
+      { code: CURRENCY, decimals: CURRENCY_DECIMALS, issuer: signerNamed("bank"), attestor: signerNamed("attestor") },
     ],
     fund: signerNamed("fund"),
     arbiters: [signerNamed("arbiter"), signerNamed("backup")],

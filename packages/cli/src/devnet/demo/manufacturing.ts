@@ -1,10 +1,8 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { Amount, type Id, op, trustGenesis } from "@touchmark/client";
+import { Amount, type Id, readSmallFile } from "@touchmark/client";
 import { ThreadFormatter } from "../../common/thread-formatter.ts";
-import { CURRENCY } from "../devnet-home.ts";
-import { type Demo, formatMoney, mismatchError } from "./demo.ts";
-import { setUpDesigns } from "./designs.ts";
+import { giveMoney } from "../faucet.ts";
+import { balanceOf, type Demo, formatCents, mismatchError } from "./demo.ts";
+import { publishHinges, publishSettings } from "./designs.ts";
 import { handOver, produceUnits, runTender, sealUnits } from "./order.ts";
 import { setUpWorkshop } from "./workshop.ts";
 
@@ -18,6 +16,8 @@ const PAYOUTS = {
   mia: [13_485, "manufacturing"],
 } as const;
 const PRICE = 16_197;
+const STARTING_BALANCE = Amount.of(30_000);
+const MODEL_BYTES_MAX = 1_048_576;
 
 /**
  * N-99: the manufacturing demo. It follows an order from design to delivery, then checks the payouts and
@@ -37,42 +37,27 @@ export async function runManufacturingDemo(demo: Demo): Promise<void> {
     demo.out.note(`${((performance.now() - start) / 1_000).toFixed(1).padStart(5)} s  ${description}`);
     return result;
   };
-  await step("Fund the accounts", () => fundAccounts(demo));
-  const workshop = await step("Publish a standard, calibrate instruments and certify material", () =>
-    setUpWorkshop(demo, run),
-  );
-  const product = await step("Register Ada's design, Ben's remix and Otto's print settings", () =>
-    setUpDesigns(demo, workshop, run),
-  );
+  const { actors } = demo;
+  const payers = ["cy", "mia", "max", "moe"].map((it) => actors.account(it));
+  await step("Fund the buyer and the makers", () => giveMoney(actors, payers, STARTING_BALANCE));
+  const workshop = await step("Equip Otto with a printer, a gauge and certified material", () => setUpWorkshop(actors));
+  const { version, file } = await step("Publish Ada's design and Ben's remix as encrypted STL files", () => publishHinges(actors, workshop, run));
+  const kit = await step("Test and publish Otto's print settings", () => publishSettings(actors, workshop, version, run));
   const before = await balances(demo);
-  const order = await step("Collect sealed bids; Mia wins a tie by bidding first", () =>
-    runTender(demo, product),
-  );
-  const units = await step("Print three hinges on Mia's printer; Ivo inspects them", () =>
-    produceUnits(demo, { order, product, workshop, run }),
-  );
-  const sealed = await step("Seal each hinge with a chip", () => sealUnits(demo, units));
-  await step("Deliver; Cy scans the chips, which releases the payment", () => handOver(demo, order, sealed));
+  const order = await step("Collect sealed bids; Mia wins a tie by bidding first", () => runTender(actors, version, kit));
+  await step("Download the design with Mia's licence, and decrypt it", async () => readSmallFile(await actors.as("mia"), file, MODEL_BYTES_MAX));
+  const units = await step("Print three hinges on Mia's printer; Ivo inspects them", () => produceUnits(actors, order, workshop));
+  const chips = await step("Seal each hinge with a chip", () => sealUnits(actors, units, run));
+  await step("Deliver; Cy scans the chips, which releases the payment", () => handOver(actors, order, chips));
   await checkPayouts(demo, before);
   await showThread(demo, units);
-}
-
-const STARTING_BALANCES = { cy: 30_000, mia: 2_000, max: 2_000, moe: 2_000 };
-
-async function fundAccounts(demo: Demo): Promise<void> {
-  await demo.execute(
-    "bank",
-    ...Object.entries(STARTING_BALANCES).map(([name, amount]) =>
-      op("currency.mint", { currency: CURRENCY, to: demo.account(name), amount: Amount.of(amount) }),
-    ),
-  );
 }
 
 type Balances = ReadonlyMap<string, number>;
 
 async function balances(demo: Demo): Promise<Balances> {
   const found = new Map<string, number>();
-  for (const name of ["cy", ...Object.keys(PAYOUTS)]) found.set(name, await demo.balance(name));
+  for (const name of ["cy", ...Object.keys(PAYOUTS)]) found.set(name, await balanceOf(demo, name));
   return found;
 }
 
@@ -80,11 +65,11 @@ async function checkPayouts(demo: Demo, before: Balances): Promise<void> {
   const after = await balances(demo);
   const gained = (name: string) => (after.get(name) ?? 0) - (before.get(name) ?? 0);
   const rows = Object.entries(PAYOUTS).map(([payee, [amount, reason]]) => {
-    return { payee, received: formatMoney(gained(payee)), expected: formatMoney(amount), reason };
+    return { payee, received: formatCents(gained(payee)), expected: formatCents(amount), reason };
   });
   demo.out.note(
     "",
-    `Cy paid ${formatMoney(-gained("cy"))}, which the ledger split in a single transaction:`,
+    `Cy paid ${formatCents(-gained("cy"))}, which the ledger split in a single transaction:`,
     "",
   );
   demo.out.list(["payee", "received", "expected", "reason"], rows, "No payouts.");
@@ -96,8 +81,8 @@ async function checkPayouts(demo: Demo, before: Balances): Promise<void> {
 async function showThread(demo: Demo, units: readonly Id<"unit">[]): Promise<void> {
   const [unit] = units;
   if (unit === undefined) throw mismatchError("no units were produced");
-  const genesis: unknown = JSON.parse(readFileSync(join(demo.devnet.directory, "genesis.json"), "utf8"));
-  const lines = await new ThreadFormatter(demo.api(), trustGenesis(genesis)).lines(unit);
+  const { api } = await demo.actors.as("cy");
+  const lines = await new ThreadFormatter(api, demo.actors.trusted).lines(unit);
   demo.out.note(
     "",
     "The first hinge's authenticity and full history (its digital thread), checked against the genesis file:",

@@ -11,54 +11,49 @@ import {
   bytesToHex,
   ClientError,
   Height,
-  op,
-  type SignedTransaction,
+  type Txid,
+  transferMoney,
   toJson,
 } from "@touchmark/client";
 import { CliError, EXIT } from "../../common/errors.ts";
 import type { Row } from "../../common/output.ts";
 import { CURRENCY, type Devnet, metricsUrl } from "../devnet-home.ts";
-import { type Demo, digestOf, formatMoney, inDays, mismatchError } from "./demo.ts";
+import { giveMoney } from "../faucet.ts";
+import { balanceOf, type Demo, formatCents, mismatchError } from "./demo.ts";
 
 const PAYERS = ["alice", "bob", "carol", "dave"];
 const ROUNDS = 3;
 const MINTED = Amount.of(100_000);
-const RESERVES = Amount.of(1_000_000_000);
 const EXECUTION_TIMEOUT_MS = 300_000;
 const POLL_INTERVAL_MS = 50;
 
 interface Payment {
-  readonly transaction: SignedTransaction;
+  readonly txid: Txid;
   readonly node: number;
   readonly label: string;
+  /** How long the sender waited for a proven result. */
+  readonly ms: number;
 }
 
 export async function runPaymentsDemo(demo: Demo): Promise<void> {
-  const { out, devnet } = demo;
-  out.note("", "== Payments ==", `A bank issues ${formatMoney(MINTED)} each to ${PAYERS.join(", ")}.`);
-  const reserves = { currency: CURRENCY, amount: RESERVES, until: inDays(30), digest: digestOf("reserves") };
-  await demo.execute("attestor", op("currency.attest", reserves));
-  for (const name of PAYERS)
-    await demo.execute(
-      "bank",
-      op("currency.mint", { currency: CURRENCY, to: demo.account(name), amount: MINTED }),
-    );
-
-  const payments = await signPayments(demo);
+  const { out, actors } = demo;
+  const { devnet } = actors;
+  out.note("", "== Payments ==", `A bank issues ${formatCents(MINTED)} each to ${PAYERS.join(", ")}.`);
+  await giveMoney(actors, PAYERS.map((it) => actors.account(it)), MINTED);
   out.note(
-    `They send ${payments.length} payments at the same time, through different nodes. The agreed order:`,
+    `They send ${ROUNDS * PAYERS.length} payments at the same time, through different nodes. The agreed order:`,
     "",
   );
   const before = await readStageTimes(devnet);
-  const times = await Promise.all(payments.map((it) => demo.submit(it.transaction, it.node, it.label)));
-  const rows = await Promise.all(payments.map((it, i) => describePayment(demo, it, times[i] ?? 0)));
+  const payments = await sendPayments(demo);
+  const rows = await Promise.all(payments.map((it) => describePayment(demo, it)));
   rows.sort((a, b) => a.height - b.height || a.index - b.index);
   out.list(Object.keys(rows[0] ?? {}), rows, "No payments.");
   out.note(
     "",
     "Each validator timestamps a payment on arrival, and those timestamps decide the order.",
     "spreadMs is the time from the first timestamp to the last. orderedMs is the time from the first to the consensus timestamp.",
-    "finalMs is how long the sender waited for finality.",
+    "provenMs is how long the sender took to check its balance, pay and verify the result.",
   );
 
   const stages = stageRows(before, await readStageTimes(devnet));
@@ -67,23 +62,23 @@ export async function runPaymentsDemo(demo: Demo): Promise<void> {
   await compareNodes(demo, Height.of(Math.max(...rows.map((it) => it.height))));
 }
 
-async function signPayments(demo: Demo): Promise<readonly Payment[]> {
-  const payments: Payment[] = [];
-  for (let round = 0; round < ROUNDS; round++) {
-    for (const [i, from] of PAYERS.entries()) {
-      const to = PAYERS[(i + round + 1) % PAYERS.length] ?? from;
-      const amount = Amount.of(100 * (round + 1) + i);
-      const transfer = op("pay.transfer", { currency: CURRENCY, to: demo.account(to), amount });
-      const node = (i + round) % demo.apis.length;
-      payments.push({ transaction: await demo.sign(from, transfer), node, label: `${from} to ${to}` });
-    }
-  }
-  return payments;
+function sendPayments({ actors, apis }: Demo): Promise<readonly Payment[]> {
+  const send = async (round: number, from: string, i: number): Promise<Payment> => {
+    const to = PAYERS[(i + round + 1) % PAYERS.length] ?? from;
+    const node = (i + round) % apis.length;
+    const client = await actors.as(from, node);
+    const start = performance.now();
+    const amount = Amount.of(100 * (round + 1) + i);
+    const { txid } = await transferMoney(client, { currency: CURRENCY, to: actors.account(to), amount });
+    return { txid, node, label: `${from} to ${to}`, ms: performance.now() - start };
+  };
+  const rounds = Array.from({ length: ROUNDS }, (_, round) => PAYERS.map((from, i) => send(round, from, i)));
+  return Promise.all(rounds.flat());
 }
 
 /** Checks that every node gives the payment the same position and time, and returns its table row. */
-async function describePayment({ apis, signal }: Demo, { transaction, node, label }: Payment, ms: number) {
-  const responses = await Promise.all(apis.map((api) => waitForExecution(api, transaction, signal)));
+async function describePayment({ apis, actors }: Demo, { txid, node, label, ms }: Payment) {
+  const responses = await Promise.all(apis.map((api) => waitForExecution(api, txid, actors.signal)));
   const positions = new Set(responses.map((it) => `${it.status} ${it.height} ${it.index} ${it.time}`));
   const [response] = responses;
   if (response === undefined || positions.size !== 1)
@@ -99,11 +94,11 @@ async function describePayment({ apis, signal }: Demo, { transaction, node, labe
     timestamps: timestamps.length,
     spreadMs: sinceFirst(timestamps.at(-1)),
     orderedMs: sinceFirst(response.time),
-    finalMs: ms.toFixed(1),
+    provenMs: ms.toFixed(1),
   };
 }
 
-async function waitForExecution(api: Api, { txid }: SignedTransaction, signal: AbortSignal) {
+async function waitForExecution(api: Api, txid: Txid, signal: AbortSignal) {
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(EXECUTION_TIMEOUT_MS)]);
   let cause: unknown;
   while (!deadline.aborted) {
@@ -123,17 +118,18 @@ async function waitForExecution(api: Api, { txid }: SignedTransaction, signal: A
 }
 
 async function compareNodes(demo: Demo, height: Height): Promise<void> {
-  const { apis, out, signal } = demo;
+  const { apis, out, actors } = demo;
+  const { signal } = actors;
   const blocks = await Promise.all(apis.map((api) => api.block(height, { signal })));
   const roots = [...new Set(blocks.map((it) => bytesToHex(it.stateRoot)))];
   if (roots.length !== 1)
     throw mismatchError(`the state roots at height ${height} differ: ${roots.join(", ")}`);
   const rows: Row[] = [];
   for (const account of PAYERS) {
-    const responses = await Promise.all(apis.map((api) => api.balances(demo.account(account))));
+    const responses = await Promise.all(apis.map((api) => api.balances(actors.account(account))));
     if (new Set(responses.map((it) => JSON.stringify(toJson(balancesResponse, it)))).size !== 1)
       throw mismatchError(`the nodes disagree on the balance of ${account}`);
-    rows.push({ account, balance: formatMoney(await demo.balance(account)) });
+    rows.push({ account, balance: formatCents(await balanceOf(demo, account)) });
   }
   out.note("");
   out.list(["account", "balance"], rows, "No balances.");

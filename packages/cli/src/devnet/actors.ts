@@ -1,0 +1,67 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import {
+  Api, bytesSource, type FileInput, type Id, memoryStore, newKey, type Signer, signerOf, type TrustPoint, trustGenesis, WorkflowClient, type WorkflowOptions,
+} from "@touchmark/client";
+import { readKeyFile, writeKeyFile } from "@touchmark/client/native";
+import { parseId } from "../common/flags.ts";
+import { Journal } from "../common/journal.ts";
+import { apiUrl, type Devnet } from "./devnet-home.ts";
+
+/** Runs public workflows as a devnet's participants, with verified submissions and without confirmation. */
+export class Actors {
+  readonly devnet: Devnet;
+  readonly trusted: TrustPoint;
+  readonly signal: AbortSignal;
+  private readonly store = memoryStore();
+  private readonly clients = new Map<string, Promise<WorkflowClient>>();
+
+  constructor(devnet: Devnet, signal: AbortSignal) {
+    this.devnet = devnet;
+    this.signal = signal;
+    this.trusted = trustGenesis(JSON.parse(readFileSync(join(devnet.directory, "genesis.json"), "utf8")));
+  }
+
+  account(name: string): Id<"acct"> {
+    return parseId("acct", this.devnet.accounts[name] ?? name);
+  }
+
+  /** The key with this name, which is created if necessary. */
+  async signer(name: string): Promise<Signer> {
+    const path = join(this.devnet.directory, "keys", `${name}.json`);
+    if (!existsSync(path)) await writeKeyFile(path, newKey(), undefined);
+    return signerOf(await readKeyFile(path, () => Promise.resolve("")));
+  }
+
+  /** A participant's client. It reads from the given node, and submits there first. */
+  as(name: string, node = 0): Promise<WorkflowClient> {
+    const client = this.clients.get(`${name} ${node}`) ?? this.connect(name, node);
+    this.clients.set(`${name} ${node}`, client);
+    return client;
+  }
+
+  /** N-231: a client for one step that executes once in the devnet's life. Repeating it returns the same result. */
+  async once(name: string, step: string): Promise<WorkflowClient> {
+    const home = join(this.devnet.directory, "setup");
+    const store: WorkflowOptions["store"] = {
+      open: (run) => Journal.workflow(home, run),
+      remove: (run) => Promise.resolve(Journal.workflow(home, run).remove()),
+    };
+    return new WorkflowClient({ ...(await this.as(name)).options, store, idempotencyKey: step });
+  }
+
+  private async connect(name: string, node: number): Promise<WorkflowClient> {
+    const { devnet, trusted, signal, store } = this;
+    const key = await this.signer(name);
+    const credentials = devnet.access === "members" ? { signer: key } : undefined;
+    const apis = Array.from(
+      { length: devnet.validators },
+      (_, offset) => new Api({ url: apiUrl(devnet, (node + offset) % devnet.validators), credentials }),
+    );
+    return new WorkflowClient({ apis, trusted, key, signal, store });
+  }
+}
+
+export function sampleFile(name: string, text: string): FileInput {
+  return { name, source: bytesSource(new TextEncoder().encode(text)) };
+}

@@ -1,0 +1,66 @@
+/** N-231: the devnet's standard, machines, material and chips. Each step executes once, so all can be repeated. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import {
+  acceptLot, applyForProgramme, calibrateMachine, certifyProgramme, DAY, Duration, grantAccreditation, type Id, offerLot, parseMeasurement, publishStandard, recordAudit, registerLot, registerMachine, type SealChip,
+} from "@touchmark/client";
+import { ChipFile, createDirectory } from "@touchmark/client/native";
+import type { Actors } from "./actors.ts";
+
+export const MATERIAL = "PLA";
+const YEAR = Duration.of(365n * DAY);
+const OFFICES = { certifier: "certifier", auditor: "auditor", ivo: "lab" } as const;
+
+/** Publishes DEV-1, and accredits the certifier, the auditor and Ivo under it. */
+export async function setUpStandard(actors: Actors): Promise<Id<"stnd">> {
+  const { standard } = await publishStandard(await actors.once("bureau", "standard"), { code: "DEV-1", auditMaxAge: YEAR });
+  await Promise.all(
+    Object.entries(OFFICES).map(async ([name, office]) =>
+      grantAccreditation(await actors.once("bureau", name), { standard, holder: actors.account(name), office, validFor: YEAR }),
+    ),
+  );
+  return standard;
+}
+
+/** The printer's serial number and the name of its key are `OWNER-printer`. */
+export async function addPrinter(actors: Actors, owner: string, region: string): Promise<Id<"mach">> {
+  const serial = `${owner}-printer`;
+  const { machine } = await registerMachine(await actors.once(owner, serial), {
+    ...{ type: "fabricator", model: "MK4", serial, region, processes: ["fdm"], materials: [MATERIAL] },
+    newKey: () => actors.signer(serial),
+  });
+  return machine;
+}
+
+export async function addGauge(actors: Actors, owner: string, standard: Id<"stnd">): Promise<Id<"mach">> {
+  const serial = `${owner}-gauge`;
+  const gauge = { type: "instrument", model: "CMM 7", serial, newKey: () => actors.signer(serial) } as const;
+  const { machine } = await registerMachine(await actors.once(owner, serial), gauge);
+  await calibrateMachine(await actors.once("auditor", serial), { machine, standard, validFor: YEAR });
+  return machine;
+}
+
+/** Certifies Sue as a producer of the material. */
+export async function setUpProgramme(actors: Actors, standard: Id<"stnd">): Promise<Id<"prog">> {
+  const application = { standard, material: MATERIAL, capacity: parseMeasurement("10000kg"), validFor: YEAR };
+  const { programme } = await applyForProgramme(await actors.once("sue", "programme"), application);
+  const { audit } = await recordAudit(await actors.once("auditor", "programme"), { programme, verdict: "PASS" });
+  await certifyProgramme(await actors.once("certifier", "programme"), { programme, audit });
+  return programme;
+}
+
+export async function supplyMaterial(actors: Actors, maker: string, programme: Id<"prog">): Promise<Id<"lot">> {
+  const sue = await actors.once("sue", maker);
+  const { lot } = await registerLot(sue, { material: MATERIAL, quantity: parseMeasurement("100kg"), programme });
+  await offerLot(sue, { lot, to: actors.account(maker), expiresIn: YEAR });
+  await acceptLot(await actors.once(maker, maker), { lot });
+  return lot;
+}
+
+/** The software chips `PREFIX-1.json` and so on in the devnet's `chips` directory. Missing ones are created. */
+export function chipsNamed(actors: Actors, prefix: string, count: number): Promise<readonly SealChip[]> {
+  const directory = join(actors.devnet.directory, "chips");
+  createDirectory(directory);
+  const paths = Array.from({ length: count }, (_, at) => join(directory, `${prefix}-${at + 1}.json`));
+  return Promise.all(paths.map((path) => existsSync(path) ? ChipFile.open(path) : ChipFile.create(path, { profile: "counter", algorithm: "p256" })));
+}

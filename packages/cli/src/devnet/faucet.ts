@@ -1,0 +1,27 @@
+import { Amount, attestReserves, currencies, hashFile, type Id, mintMoney, type WorkflowClient } from "@touchmark/client";
+import { type Actors, sampleFile } from "./actors.ts";
+import { CURRENCY } from "./devnet-home.ts";
+
+/** Each attestation leaves room to mint another 10 million EUR. */
+const SPARE_RESERVES = 1_000_000_000;
+
+/** Attests more reserves if they would not cover the amount, or if the attestation has expired. */
+export async function coverWithReserves(actors: Actors, amount: Amount): Promise<void> {
+  const attestor = await actors.as("attestor");
+  const { supply, attested, attestedUntil } = await attestor.require(currencies, CURRENCY);
+  if (supply + amount <= attested && attestor.now() < attestedUntil) return;
+  const reserves = Amount.of(Math.min(Amount.max, supply + amount + SPARE_RESERVES));
+  const report = await hashFile(sampleFile("reserves.txt", `Imaginary reserves of ${reserves} cents`));
+  await attestReserves(attestor, { amount: reserves, currency: CURRENCY, report });
+}
+
+export async function mint(bank: WorkflowClient, to: Id<"acct">, amount: Amount): Promise<void> {
+  await mintMoney(bank, { to, amount, currency: CURRENCY });
+}
+
+/** N-236: mints test money for each of the accounts. */
+export async function giveMoney(actors: Actors, accounts: readonly Id<"acct">[], amount: Amount): Promise<void> {
+  await coverWithReserves(actors, Amount.of(amount * accounts.length));
+  const bank = await actors.as("bank");
+  await Promise.all(accounts.map((to) => mint(bank, to, amount)));
+}
