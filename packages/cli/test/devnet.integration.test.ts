@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { claimPorts } from "../../../test/support/ports.ts";
@@ -36,10 +36,13 @@ test("N-95 N-230 N-231 N-232 L-39 a devnet is set up once, needs no flags, and s
   expect(first.out).toMatch(/^ {2}mia +maker/m);
   expect(first.out).not.toContain("export");
   expect(await inNewTerminal("devnet --validators 4 --exit")).toMatchObject({ code: EXIT.usage });
+  // As if the first start had been killed just before the end of its setup.
+  rmSync(join(user.directory, ".touchmark/devnet/setup.done"));
 
   const stop = new AbortController();
   const running = [inNewTerminal("devnet", stop.signal), inNewTerminal("devnet follow", stop.signal)];
   await expect.poll(() => statusOf(), UNTIL_READY).toMatchObject({ fastPeriods: true });
+  await expect.poll(() => existsSync(join(user.directory, ".touchmark/devnet/setup.done")), UNTIL_READY).toBe(true);
   expect((await inNewTerminal("pay balance --as cy")).out).toMatch(/\b10,?000\.?00\b/);
   const machines = await inNewTerminal("machine list --json");
   expect(machines.out.trimEnd().split("\n")).toHaveLength(3);

@@ -12,6 +12,7 @@ import { runPaymentsDemo } from "../devnet/demo/payments.ts";
 import {
   ACCESS_MODES,
   type Access,
+  CURRENCY,
   existingDevnet,
   openDevnet,
   openFollower,
@@ -25,6 +26,8 @@ import { runNodeBinary } from "./node.ts";
 const VALIDATORS_MAX = 31;
 const PORT_BASE_MIN = 1_024;
 const PORT_BASE_MAX = 65_000;
+const DEFAULT_GIFT = "1000";
+const STOPPED = "The network has stopped.";
 const STATUS_INTERVAL_MS = 1_000;
 
 interface DevnetOptions {
@@ -143,10 +146,13 @@ async function runDevnet(
   } catch (error) {
     // Report the original error, not a secondary one from shutdown.
     await nodes.stop().catch(() => undefined);
+    // A node's exit or Ctrl-C cancels the step in progress. The next start resumes the setup.
+    nodes.failed.throwIfAborted();
+    if (io.interrupted.aborted) return out.note("", STOPPED);
     throw error;
   }
   await nodes.stop();
-  out.note("", "The network has stopped.");
+  out.note("", STOPPED);
 }
 
 /** Shows a status line until interrupted. */

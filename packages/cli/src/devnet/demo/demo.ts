@@ -1,4 +1,4 @@
-import { type Api, balances, formatMoney } from "@touchmark/client";
+import { type Api, formatMoney } from "@touchmark/client";
 import { CliError, EXIT } from "../../common/errors.ts";
 import type { Output } from "../../common/output.ts";
 import type { Actors } from "../actors.ts";
@@ -11,11 +11,10 @@ export interface Demo {
   readonly out: Output;
 }
 
-/** The proven balance that is neither held nor frozen, in cents. */
-export async function balanceOf({ actors }: Demo, name: string): Promise<number> {
-  // The issuer can read every balance in its currency, including that of the fund.
-  const bank = await actors.as("bank");
-  return (await bank.get(balances, { account: actors.account(name), currency: CURRENCY }))?.free ?? 0;
+/** The balance that is neither held nor frozen, in cents, as reported by the first node. */
+export async function balanceOf({ actors, apis: [api] }: Demo, name: string): Promise<number> {
+  const balances = await api?.balances(actors.account(name));
+  return balances?.items.find((it) => it.currency === CURRENCY)?.balance.free ?? 0;
 }
 
 export function mismatchError(message: string): CliError {

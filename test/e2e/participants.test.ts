@@ -1,0 +1,132 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { EXIT, TestUser } from "../../packages/cli/test/support/test-io.ts";
+import { type RunningDevnet, startMembersDevnet } from "./devnet-process.ts";
+
+/** The how-to pages cover the usual paths with public access. These tests use members mode. */
+const user = new TestUser();
+const home = join(user.directory, "net");
+let devnet: RunningDevnet | undefined;
+
+beforeAll(async () => {
+  await user.start();
+  devnet = await startMembersDevnet(home);
+});
+
+afterAll(async () => {
+  await devnet?.stop();
+  await user.stop();
+});
+
+/** Agrees to every confirmation. `@name` is a file in the test's directory. */
+function run(line: string) {
+  const argv = line.split(" ").map((it) => it.replace(/^@/, `${user.directory}/`));
+  return user.runIn({ env: { TOUCHMARK_NODE: undefined, TOUCHMARK_HOME: home }, typed: ["y"] }, ...argv);
+}
+
+/** Runs a command that must succeed, and returns its JSON output. */
+async function ok(line: string) {
+  const { code, out, err } = await run(`${line} --json`);
+  expect(code, `${line}\n${err}`).toBe(EXIT.ok);
+  return JSON.parse(out);
+}
+
+async function errorOf(line: string): Promise<string> {
+  const { err } = await run(`${line} --json`);
+  return JSON.parse(err.trimEnd().split("\n").at(-1) || "{}").error;
+}
+
+function save(name: string, json: unknown): string {
+  writeFileSync(join(user.directory, name), JSON.stringify(json));
+  return `@${name}`;
+}
+
+async function admit(name: string): Promise<string> {
+  const file = save(name, await ok(`participant request --name ${name} --country DE`));
+  return (await ok(`participant approve ${file} --as registrar`)).participant;
+}
+
+test("N-233 an altered request registers nothing, and the original registers once", async () => {
+  const request = await ok("participant request --name Erik --country se --legal-id 556-1");
+  const other = await ok("participant request --name Eve --country SE");
+  const approve = (changes: object) => errorOf(`participant approve ${save("altered", { ...request, ...changes })} --as registrar`);
+  for (const changes of [{ name: "Eric" }, { country: "NO" }, { key: other.key }, { legalDigest: other.legalDigest }])
+    expect(await approve(changes)).toBe("POSSESSION_UNPROVEN");
+  expect(await approve({ legalId: "556-2" })).toBe("DIGEST_MISMATCH");
+  expect(await approve({ chainId: "devnet-0000000000000000" })).toBe("WRONG_CHAIN");
+  const file = save("erik", request);
+  expect(await errorOf(`participant approve ${file} --as ada`)).toBe("ROLE_MISSING");
+  expect(await errorOf(`participant approve ${file} --role arbiter --as registrar`)).toBe("ROLE_NOT_GRANTABLE");
+  expect(await errorOf(`participant recover ${file} --as registrar`)).toBe("USAGE");
+  await ok(`participant approve ${file} --role maker --role designer --as registrar`);
+  expect(await ok("participant show Erik")).toMatchObject({ status: "VERIFIED", country: "SE", roles: "maker, designer" });
+  expect(await approve({})).toBe("KEY_USED");
+});
+
+test("N-233 spelling variants of a register number are one legal entity, and an existing name is not approved", async () => {
+  const first = await ok("participant request --name Mia --key other-mia --country DE --legal-id hrb-77");
+  const second = await ok("participant request --name Mila --country DE --legal-id HRB77");
+  expect(first.legalDigest).toBe(second.legalDigest);
+  expect(await errorOf(`participant approve ${save("mia", first)} --as registrar`)).toBe("DUPLICATE");
+});
+
+test("N-234 N-236 a newcomer gets money, and keeps it after a cancelled and a completed key rotation", async () => {
+  await admit("finn");
+  await ok("devnet fund finn 12.50");
+  const before = await ok("participant show finn");
+  const cancelled = await user.runIn({ env: { TOUCHMARK_NODE: undefined, TOUCHMARK_HOME: home }, typed: ["n"] }, "participant", "rotate", "--as", "finn");
+  expect(cancelled.err).toContain("CANCELLED");
+  expect((await ok("key show finn")).publicKey).toBe(before.key);
+  const { publicKey, oldKey } = await ok("participant rotate --as finn");
+  expect(await ok("participant show finn")).toMatchObject({ id: before.id, key: publicKey });
+  expect((await ok(`key show ${oldKey}`)).publicKey).toBe(before.key);
+  expect(await errorOf("pay transfer bob 12.51 EUR --as finn")).toBe("INSUFFICIENT_FUNDS");
+  await ok("pay transfer bob 12.50 EUR --as finn");
+});
+
+test("N-234 a session and a delegate act only within their scope, and not after it is revoked", async () => {
+  expect(await errorOf("session grant admin --allow participant.rotate --as cy")).toBe("NOT_PERMITTED");
+  await ok("session grant till --allow pay --limit 5EUR --read --as cy");
+  await ok("pay transfer bob 5 EUR --as till");
+  expect(await errorOf("pay transfer bob 1 EUR --as till")).toBe("SPENDING_LIMIT");
+  await ok("session revoke till --as cy");
+  expect((await run("pay transfer bob 1 EUR --as till")).code).not.toBe(EXIT.ok);
+  await ok("delegation offer carol --allow pay.transfer --limit 3EUR --as cy");
+  await ok("delegation accept cy --as carol");
+  await ok("pay transfer bob 2 EUR --as carol --for cy");
+  expect(await ok("delegation show cy --as carol")).toMatchObject({ status: "ACCEPTED", spending: "1.00 EUR" });
+  await ok("delegation revoke cy --as carol");
+  expect(await errorOf("pay transfer bob 1 EUR --as carol --for cy")).toBe("NOT_DELEGATED");
+});
+
+test("N-234 a credential's document is readable by its subject only, and the issuer can revoke it", async () => {
+  const { credential, file } = await ok(`credential issue mia ${save("vat.txt", "VAT 1")} --type VAT --as registrar`);
+  await ok(`file get ${file} --out @copy.txt --as mia`);
+  expect(readFileSync(join(user.directory, "copy.txt"), "utf8")).toBe('"VAT 1"');
+  expect((await run(`file get ${file} --out @stolen.txt --as max`)).code).not.toBe(EXIT.ok);
+  await ok(`credential revoke ${credential} --as registrar`);
+  expect((await run(`credential show ${credential} --as mia`)).out).toContain("REVOKED");
+});
+
+test("N-235 each form opens the proposal that it describes", async () => {
+  await ok("key new node --insecure-plain-keys");
+  const request = await ok(`validator request ${join(home, "keys/node.json")} --as certifier`);
+  const forms = [
+    ["set fundBps 200", "Set fundBps to 200"],
+    ["grant-role dave arbiter", "Grant dave the role arbiter"],
+    ["withdraw-role moe maker", "Withdraw the role maker from moe"],
+    ["suspend alice --wait", "Suspend alice indefinitely"],
+    ["reinstate alice", "Reinstate alice"],
+    ["remove-arbiter backup", "Remove backup from the list of arbiters"],
+    ["add-currency usd --issuer bank --attestor attestor", "Create the currency USD with 2 decimals, issued by bank and attested by attestor"],
+    ["disable lot.merge --wait", "Disable the operation lot.merge"],
+    ["enable lot.merge", "Enable the operation lot.merge"],
+    ["activate-version 2 --height 9000000", "Activate ledger version 2 at height 9000000"],
+    [`add-validator ${save("validator", request)}`, `Add a validator operated by certifier, with the key ${request.key}`],
+  ];
+  for (const [form, action] of forms) expect(await ok(`proposal open ${form} --as operator-0`)).toMatchObject({ action });
+  expect(await errorOf("proposal open set holdMax 1s --as operator-0")).toBe("USAGE");
+  expect(await errorOf("proposal open set fastPeriods 0 --as operator-0")).toBe("PARAMETER_NOT_SETTABLE");
+  expect(await errorOf("proposal open set holdMax 9d --as ada")).toBe("NOT_A_VALIDATOR");
+});
