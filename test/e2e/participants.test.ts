@@ -50,17 +50,29 @@ async function admit(name: string): Promise<string> {
 test("N-233 an altered request registers nothing, and the original registers once", async () => {
   const request = await ok("participant request --name Erik --country se --legal-id 556-1");
   const other = await ok("participant request --name Eve --country SE");
-  const approve = (changes: object) => errorOf(`participant approve ${save("altered", { ...request, ...changes })} --as registrar`);
-  for (const changes of [{ name: "Eric" }, { country: "NO" }, { key: other.key }, { legalDigest: other.legalDigest }])
+  const approve = (changes: object) =>
+    errorOf(`participant approve ${save("altered", { ...request, ...changes })} --as registrar`);
+  for (const changes of [
+    { name: "Eric" },
+    { country: "NO" },
+    { key: other.key },
+    { legalDigest: other.legalDigest },
+  ])
     expect(await approve(changes)).toBe("POSSESSION_UNPROVEN");
   expect(await approve({ legalId: "556-2" })).toBe("DIGEST_MISMATCH");
   expect(await approve({ chainId: "devnet-0000000000000000" })).toBe("WRONG_CHAIN");
   const file = save("erik", request);
   expect(await errorOf(`participant approve ${file} --as ada`)).toBe("ROLE_MISSING");
-  expect(await errorOf(`participant approve ${file} --role arbiter --as registrar`)).toBe("ROLE_NOT_GRANTABLE");
+  expect(await errorOf(`participant approve ${file} --role arbiter --as registrar`)).toBe(
+    "ROLE_NOT_GRANTABLE",
+  );
   expect(await errorOf(`participant recover ${file} --as registrar`)).toBe("USAGE");
   await ok(`participant approve ${file} --role maker --role designer --as registrar`);
-  expect(await ok("participant show Erik")).toMatchObject({ status: "VERIFIED", country: "SE", roles: "maker, designer" });
+  expect(await ok("participant show Erik")).toMatchObject({
+    status: "VERIFIED",
+    country: "SE",
+    roles: "maker, designer",
+  });
   expect(await approve({})).toBe("KEY_USED");
 });
 
@@ -75,7 +87,13 @@ test("N-234 N-236 a newcomer gets money, and keeps it after a cancelled and a co
   await admit("finn");
   await ok("devnet fund finn 12.50");
   const before = await ok("participant show finn");
-  const cancelled = await user.runIn({ env: { TOUCHMARK_NODE: undefined, TOUCHMARK_HOME: home }, typed: ["n"] }, "participant", "rotate", "--as", "finn");
+  const cancelled = await user.runIn(
+    { env: { TOUCHMARK_NODE: undefined, TOUCHMARK_HOME: home }, typed: ["n"] },
+    "participant",
+    "rotate",
+    "--as",
+    "finn",
+  );
   expect(cancelled.err).toContain("CANCELLED");
   expect((await ok("key show finn")).publicKey).toBe(before.key);
   const { publicKey, oldKey } = await ok("participant rotate --as finn");
@@ -95,13 +113,18 @@ test("N-234 a session and a delegate act only within their scope, and not after 
   await ok("delegation offer carol --allow pay.transfer --limit 3EUR --as cy");
   await ok("delegation accept cy --as carol");
   await ok("pay transfer bob 2 EUR --as carol --for cy");
-  expect(await ok("delegation show cy --as carol")).toMatchObject({ status: "ACCEPTED", spending: "1.00 EUR" });
+  expect(await ok("delegation show cy --as carol")).toMatchObject({
+    status: "ACCEPTED",
+    spending: "1.00 EUR",
+  });
   await ok("delegation revoke cy --as carol");
   expect(await errorOf("pay transfer bob 1 EUR --as carol --for cy")).toBe("NOT_DELEGATED");
 });
 
 test("N-234 a credential's document is readable by its subject only, and the issuer can revoke it", async () => {
-  const { credential, file } = await ok(`credential issue mia ${save("vat.txt", "VAT 1")} --type VAT --as registrar`);
+  const { credential, file } = await ok(
+    `credential issue mia ${save("vat.txt", "VAT 1")} --type VAT --as registrar`,
+  );
   await ok(`file get ${file} --out @copy.txt --as mia`);
   expect(readFileSync(join(user.directory, "copy.txt"), "utf8")).toBe('"VAT 1"');
   expect((await run(`file get ${file} --out @stolen.txt --as max`)).code).not.toBe(EXIT.ok);
@@ -119,13 +142,20 @@ test("N-235 each form opens the proposal that it describes", async () => {
     ["suspend alice --wait", "Suspend alice indefinitely"],
     ["reinstate alice", "Reinstate alice"],
     ["remove-arbiter backup", "Remove backup from the list of arbiters"],
-    ["add-currency usd --issuer bank --attestor attestor", "Create the currency USD with 2 decimals, issued by bank and attested by attestor"],
+    [
+      "add-currency usd --issuer bank --attestor attestor",
+      "Create the currency USD with 2 decimals, issued by bank and attested by attestor",
+    ],
     ["disable lot.merge --wait", "Disable the operation lot.merge"],
     ["enable lot.merge", "Enable the operation lot.merge"],
     ["activate-version 2 --height 9000000", "Activate ledger version 2 at height 9000000"],
-    [`add-validator ${save("validator", request)}`, `Add a validator operated by certifier, with the key ${request.key}`],
+    [
+      `add-validator ${save("validator", request)}`,
+      `Add a validator operated by certifier, with the key ${request.key}`,
+    ],
   ];
-  for (const [form, action] of forms) expect(await ok(`proposal open ${form} --as operator-0`)).toMatchObject({ action });
+  for (const [form, action] of forms)
+    expect(await ok(`proposal open ${form} --as operator-0`)).toMatchObject({ action });
   expect(await errorOf("proposal open set holdMax 1s --as operator-0")).toBe("USAGE");
   expect(await errorOf("proposal open set fastPeriods 0 --as operator-0")).toBe("PARAMETER_NOT_SETTABLE");
   expect(await errorOf("proposal open set holdMax 9d --as ada")).toBe("NOT_A_VALIDATOR");

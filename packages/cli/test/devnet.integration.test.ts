@@ -42,7 +42,9 @@ test("N-95 N-230 N-231 N-232 L-39 a devnet is set up once, needs no flags, and s
   const stop = new AbortController();
   const running = [inNewTerminal("devnet", stop.signal), inNewTerminal("devnet follow", stop.signal)];
   await expect.poll(() => statusOf(), UNTIL_READY).toMatchObject({ fastPeriods: true });
-  await expect.poll(() => existsSync(join(user.directory, ".touchmark/devnet/setup.done")), UNTIL_READY).toBe(true);
+  await expect
+    .poll(() => existsSync(join(user.directory, ".touchmark/devnet/setup.done")), UNTIL_READY)
+    .toBe(true);
   expect((await inNewTerminal("pay balance --as cy")).out).toMatch(/\b10,?000\.?00\b/);
   const machines = await inNewTerminal("machine list --json");
   expect(machines.out.trimEnd().split("\n")).toHaveLength(3);

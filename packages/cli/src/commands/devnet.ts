@@ -6,7 +6,6 @@ import { parseInteger, withExample } from "../common/flags.ts";
 import { type GlobalOptions, Session, type SessionOf } from "../common/session.ts";
 import { withTask } from "../common/task.ts";
 import { Actors } from "../devnet/actors.ts";
-import { giveMoney } from "../devnet/faucet.ts";
 import { runManufacturingDemo } from "../devnet/demo/manufacturing.ts";
 import { runPaymentsDemo } from "../devnet/demo/payments.ts";
 import {
@@ -17,6 +16,7 @@ import {
   openDevnet,
   openFollower,
 } from "../devnet/devnet-home.ts";
+import { giveMoney } from "../devnet/faucet.ts";
 import { NodeProcesses } from "../devnet/node-processes.ts";
 import { withOperatorApis } from "../devnet/operator-apis.ts";
 import { setUp } from "../devnet/setup.ts";

@@ -1,7 +1,18 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import {
-  Api, bytesSource, type FileInput, type Id, memoryStore, newKey, type Signer, signerOf, type TrustPoint, trustGenesis, WorkflowClient, type WorkflowOptions,
+  Api,
+  bytesSource,
+  type FileInput,
+  type Id,
+  memoryStore,
+  newKey,
+  type Signer,
+  signerOf,
+  type TrustPoint,
+  trustGenesis,
+  WorkflowClient,
+  type WorkflowOptions,
 } from "@touchmark/client";
 import { readKeyFile, writeKeyFile } from "@touchmark/client/native";
 import { parseId } from "../common/flags.ts";

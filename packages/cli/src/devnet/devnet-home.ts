@@ -199,7 +199,12 @@ async function createDevnet(
       participant: signerNamed(name),
     })),
     currencies: [
-      { code: CURRENCY, decimals: CURRENCY_DECIMALS, issuer: signerNamed("bank"), attestor: signerNamed("attestor") },
+      {
+        code: CURRENCY,
+        decimals: CURRENCY_DECIMALS,
+        issuer: signerNamed("bank"),
+        attestor: signerNamed("attestor"),
+      },
     ],
     fund: signerNamed("fund"),
     arbiters: [signerNamed("arbiter"), signerNamed("backup")],

@@ -2,7 +2,21 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import {
-  acceptLot, applyForProgramme, calibrateMachine, certifyProgramme, DAY, Duration, grantAccreditation, type Id, offerLot, parseMeasurement, publishStandard, recordAudit, registerLot, registerMachine, type SealChip,
+  acceptLot,
+  applyForProgramme,
+  calibrateMachine,
+  certifyProgramme,
+  DAY,
+  Duration,
+  grantAccreditation,
+  type Id,
+  offerLot,
+  parseMeasurement,
+  publishStandard,
+  recordAudit,
+  registerLot,
+  registerMachine,
+  type SealChip,
 } from "@touchmark/client";
 import { ChipFile, createDirectory } from "@touchmark/client/native";
 import type { Actors } from "./actors.ts";
@@ -13,10 +27,18 @@ const OFFICES = { certifier: "certifier", auditor: "auditor", ivo: "lab" } as co
 
 /** Publishes DEV-1, and accredits the certifier, the auditor and Ivo under it. */
 export async function setUpStandard(actors: Actors): Promise<Id<"stnd">> {
-  const { standard } = await publishStandard(await actors.once("bureau", "standard"), { code: "DEV-1", auditMaxAge: YEAR });
+  const { standard } = await publishStandard(await actors.once("bureau", "standard"), {
+    code: "DEV-1",
+    auditMaxAge: YEAR,
+  });
   await Promise.all(
     Object.entries(OFFICES).map(async ([name, office]) =>
-      grantAccreditation(await actors.once("bureau", name), { standard, holder: actors.account(name), office, validFor: YEAR }),
+      grantAccreditation(await actors.once("bureau", name), {
+        standard,
+        holder: actors.account(name),
+        office,
+        validFor: YEAR,
+      }),
     ),
   );
   return standard;
@@ -44,14 +66,25 @@ export async function addGauge(actors: Actors, owner: string, standard: Id<"stnd
 export async function setUpProgramme(actors: Actors, standard: Id<"stnd">): Promise<Id<"prog">> {
   const application = { standard, material: MATERIAL, capacity: parseMeasurement("10000kg"), validFor: YEAR };
   const { programme } = await applyForProgramme(await actors.once("sue", "programme"), application);
-  const { audit } = await recordAudit(await actors.once("auditor", "programme"), { programme, verdict: "PASS" });
+  const { audit } = await recordAudit(await actors.once("auditor", "programme"), {
+    programme,
+    verdict: "PASS",
+  });
   await certifyProgramme(await actors.once("certifier", "programme"), { programme, audit });
   return programme;
 }
 
-export async function supplyMaterial(actors: Actors, maker: string, programme: Id<"prog">): Promise<Id<"lot">> {
+export async function supplyMaterial(
+  actors: Actors,
+  maker: string,
+  programme: Id<"prog">,
+): Promise<Id<"lot">> {
   const sue = await actors.once("sue", maker);
-  const { lot } = await registerLot(sue, { material: MATERIAL, quantity: parseMeasurement("100kg"), programme });
+  const { lot } = await registerLot(sue, {
+    material: MATERIAL,
+    quantity: parseMeasurement("100kg"),
+    programme,
+  });
   await offerLot(sue, { lot, to: actors.account(maker), expiresIn: YEAR });
   await acceptLot(await actors.once(maker, maker), { lot });
   return lot;
@@ -62,5 +95,11 @@ export function chipsNamed(actors: Actors, prefix: string, count: number): Promi
   const directory = join(actors.devnet.directory, "chips");
   createDirectory(directory);
   const paths = Array.from({ length: count }, (_, at) => join(directory, `${prefix}-${at + 1}.json`));
-  return Promise.all(paths.map((path) => existsSync(path) ? ChipFile.open(path) : ChipFile.create(path, { profile: "counter", algorithm: "p256" })));
+  return Promise.all(
+    paths.map((path) =>
+      existsSync(path)
+        ? ChipFile.open(path)
+        : ChipFile.create(path, { profile: "counter", algorithm: "p256" }),
+    ),
+  );
 }

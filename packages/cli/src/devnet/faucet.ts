@@ -1,4 +1,12 @@
-import { Amount, attestReserves, currencies, hashFile, type Id, mintMoney, type WorkflowClient } from "@touchmark/client";
+import {
+  Amount,
+  attestReserves,
+  currencies,
+  hashFile,
+  type Id,
+  mintMoney,
+  type WorkflowClient,
+} from "@touchmark/client";
 import { type Actors, sampleFile } from "./actors.ts";
 import { CURRENCY } from "./devnet-home.ts";
 
@@ -20,7 +28,11 @@ export async function mint(bank: WorkflowClient, to: Id<"acct">, amount: Amount)
 }
 
 /** N-236: mints test money for each of the accounts. */
-export async function giveMoney(actors: Actors, accounts: readonly Id<"acct">[], amount: Amount): Promise<void> {
+export async function giveMoney(
+  actors: Actors,
+  accounts: readonly Id<"acct">[],
+  amount: Amount,
+): Promise<void> {
   await coverWithReserves(actors, Amount.of(amount * accounts.length));
   const bank = await actors.as("bank");
   await Promise.all(accounts.map((to) => mint(bank, to, amount)));

@@ -4,7 +4,14 @@ import { join } from "node:path";
 import { Amount, issueSeals } from "@touchmark/client";
 import { writeDurably } from "../common/files.ts";
 import type { Actors } from "./actors.ts";
-import { addGauge, addPrinter, chipsNamed, setUpProgramme, setUpStandard, supplyMaterial } from "./equipment.ts";
+import {
+  addGauge,
+  addPrinter,
+  chipsNamed,
+  setUpProgramme,
+  setUpStandard,
+  supplyMaterial,
+} from "./equipment.ts";
 import { coverWithReserves, mint } from "./faucet.ts";
 
 const DONE_FILE = "setup.done";
@@ -15,21 +22,34 @@ const BLANK_SEALS = 24;
 export async function setUp(actors: Actors): Promise<void> {
   const done = join(actors.devnet.directory, DONE_FILE);
   if (existsSync(done)) return;
-  await Promise.all([fund(actors), stockSeals(actors), equip(actors), addPrinter(actors, "mia", "DE-BY"), addPrinter(actors, "max", "NL")]);
+  await Promise.all([
+    fund(actors),
+    stockSeals(actors),
+    equip(actors),
+    addPrinter(actors, "mia", "DE-BY"),
+    addPrinter(actors, "max", "NL"),
+  ]);
   writeDurably(done, "");
 }
 
 async function fund(actors: Actors): Promise<void> {
   await coverWithReserves(actors, Amount.of(STARTING_BALANCE * FUNDED.length));
-  await Promise.all(FUNDED.map(async (name) => mint(await actors.once("bank", name), actors.account(name), STARTING_BALANCE)));
+  await Promise.all(
+    FUNDED.map(async (name) => mint(await actors.once("bank", name), actors.account(name), STARTING_BALANCE)),
+  );
 }
 
 async function stockSeals(actors: Actors): Promise<void> {
-  await issueSeals(await actors.once("sealer", "stock"), { chips: await chipsNamed(actors, "stock", BLANK_SEALS) });
+  await issueSeals(await actors.once("sealer", "stock"), {
+    chips: await chipsNamed(actors, "stock", BLANK_SEALS),
+  });
 }
 
 async function equip(actors: Actors): Promise<void> {
   const standard = await setUpStandard(actors);
-  const [programme] = await Promise.all([setUpProgramme(actors, standard), addGauge(actors, "ivo", standard)]);
+  const [programme] = await Promise.all([
+    setUpProgramme(actors, standard),
+    addGauge(actors, "ivo", standard),
+  ]);
   await Promise.all(["mia", "max"].map((maker) => supplyMaterial(actors, maker, programme)));
 }

@@ -18,7 +18,12 @@ export async function balanceOf({ actors, apis: [api] }: Demo, name: string): Pr
 }
 
 export function mismatchError(message: string): CliError {
-  return new CliError("DEMO_MISMATCH", EXIT.network, message, "This is a bug. Please report it, and keep the devnet's directory.");
+  return new CliError(
+    "DEMO_MISMATCH",
+    EXIT.network,
+    message,
+    "This is a bug. Please report it, and keep the devnet's directory.",
+  );
 }
 
 export function formatCents(cents: number): string {

@@ -1,6 +1,21 @@
 /** The manufacturing demo's designs. Ada and Ben are designers, and Otto is a maker. */
 import {
-  Amount, DAY, Duration, digestOfSource, endJob, finishJob, grantLicence, type Id, inspectUnits, issueCertificate, openAndStartJob, parseMeasurement, type PublishedDesign, publishDesign, publishKit, Quantity,
+  Amount,
+  DAY,
+  Duration,
+  digestOfSource,
+  endJob,
+  finishJob,
+  grantLicence,
+  type Id,
+  inspectUnits,
+  issueCertificate,
+  openAndStartJob,
+  type PublishedDesign,
+  parseMeasurement,
+  publishDesign,
+  publishKit,
+  Quantity,
 } from "@touchmark/client";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
@@ -21,7 +36,11 @@ const HINGE = {
 } as const;
 
 /** Publishes Ada's design and Ben's remix, and returns the remix. `run` keeps titles unique across demos. */
-export async function publishHinges(actors: Actors, { standard }: Workshop, run: string): Promise<PublishedDesign> {
+export async function publishHinges(
+  actors: Actors,
+  { standard }: Workshop,
+  run: string,
+): Promise<PublishedDesign> {
   const original = await publishDesign(await actors.as("ada"), {
     ...HINGE,
     title: `Demo hinge ${run}`,
@@ -36,7 +55,11 @@ export async function publishHinges(actors: Actors, { standard }: Workshop, run:
     price: Amount.of(349),
     parents: [{ version: original.version }],
   });
-  await issueCertificate(await actors.as("certifier"), { subject: { kind: "version", id: remix.version }, standard, verdict: "PASS" });
+  await issueCertificate(await actors.as("certifier"), {
+    subject: { kind: "version", id: remix.version },
+    standard,
+    verdict: "PASS",
+  });
   return remix;
 }
 
@@ -45,13 +68,24 @@ interface Allowance {
   readonly tests?: number;
 }
 
-export async function license(actors: Actors, version: Id<"vers">, maker: string, allowance: Allowance): Promise<Id<"licn">> {
+export async function license(
+  actors: Actors,
+  version: Id<"vers">,
+  maker: string,
+  allowance: Allowance,
+): Promise<Id<"licn">> {
   const terms = { ...allowance, grantee: actors.account(maker), validFor: LICENCE_TERM };
-  return (await grantLicence(await actors.as("ben"), { subject: { kind: "version", id: version }, ...terms })).licence;
+  return (await grantLicence(await actors.as("ben"), { subject: { kind: "version", id: version }, ...terms }))
+    .licence;
 }
 
 /** Publishes Otto's kit (tested print settings). He must first make and inspect a test unit. */
-export async function publishSettings(actors: Actors, workshop: Workshop, version: Id<"vers">, run: string): Promise<Id<"kit">> {
+export async function publishSettings(
+  actors: Actors,
+  workshop: Workshop,
+  version: Id<"vers">,
+  run: string,
+): Promise<Id<"kit">> {
   const licence = await license(actors, version, "otto", { quota: 0, tests: 1 });
   const otto = await actors.as("otto");
   const machineKeys = () => actors.signer("otto-printer");

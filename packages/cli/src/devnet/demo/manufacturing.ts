@@ -40,13 +40,25 @@ export async function runManufacturingDemo(demo: Demo): Promise<void> {
   const { actors } = demo;
   const payers = ["cy", "mia", "max", "moe"].map((it) => actors.account(it));
   await step("Fund the buyer and the makers", () => giveMoney(actors, payers, STARTING_BALANCE));
-  const workshop = await step("Equip Otto with a printer, a gauge and certified material", () => setUpWorkshop(actors));
-  const { version, file } = await step("Publish Ada's design and Ben's remix as encrypted STL files", () => publishHinges(actors, workshop, run));
-  const kit = await step("Test and publish Otto's print settings", () => publishSettings(actors, workshop, version, run));
+  const workshop = await step("Equip Otto with a printer, a gauge and certified material", () =>
+    setUpWorkshop(actors),
+  );
+  const { version, file } = await step("Publish Ada's design and Ben's remix as encrypted STL files", () =>
+    publishHinges(actors, workshop, run),
+  );
+  const kit = await step("Test and publish Otto's print settings", () =>
+    publishSettings(actors, workshop, version, run),
+  );
   const before = await balances(demo);
-  const order = await step("Collect sealed bids; Mia wins a tie by bidding first", () => runTender(actors, version, kit));
-  await step("Download the design with Mia's licence, and decrypt it", async () => readSmallFile(await actors.as("mia"), file, MODEL_BYTES_MAX));
-  const units = await step("Print three hinges on Mia's printer; Ivo inspects them", () => produceUnits(actors, order, workshop));
+  const order = await step("Collect sealed bids; Mia wins a tie by bidding first", () =>
+    runTender(actors, version, kit),
+  );
+  await step("Download the design with Mia's licence, and decrypt it", async () =>
+    readSmallFile(await actors.as("mia"), file, MODEL_BYTES_MAX),
+  );
+  const units = await step("Print three hinges on Mia's printer; Ivo inspects them", () =>
+    produceUnits(actors, order, workshop),
+  );
   const chips = await step("Seal each hinge with a chip", () => sealUnits(actors, units, run));
   await step("Deliver; Cy scans the chips, which releases the payment", () => handOver(actors, order, chips));
   await checkPayouts(demo, before);

@@ -1,6 +1,22 @@
 /** The manufacturing demo's order. Cy buys, Mia, Max and Moe bid as makers, and Ivo inspects. */
 import {
-  Amount, activateSeals, attachSeals, DAY, Duration, finishJob, type Id, inspectUnits, issueSeals, MILLISECOND, openAndStartJob, placeBid, publishRfq, receiveOrder, revealBid, type SealChip, shipOrder,
+  Amount,
+  activateSeals,
+  attachSeals,
+  DAY,
+  Duration,
+  finishJob,
+  type Id,
+  inspectUnits,
+  issueSeals,
+  MILLISECOND,
+  openAndStartJob,
+  placeBid,
+  publishRfq,
+  receiveOrder,
+  revealBid,
+  type SealChip,
+  shipOrder,
 } from "@touchmark/client";
 import type { Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
@@ -21,10 +37,17 @@ const BIDDING_MS_MIN = 3_000;
 export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"kit">): Promise<Id<"ordr">> {
   const start = performance.now();
   const licences = new Map<string, Id<"licn">>();
-  for (const maker of Object.keys(BIDS)) licences.set(maker, await license(actors, version, maker, { quota: 10 }));
+  for (const maker of Object.keys(BIDS))
+    licences.set(maker, await license(actors, version, maker, { quota: 10 }));
   const biddingMs = Math.max(BIDDING_MS_MIN, Math.ceil(BIDDING_TIME_FACTOR * (performance.now() - start)));
   const { rfq } = await publishRfq(await actors.as("cy"), {
-    ...{ version, qty: UNITS, currency: CURRENCY, maxUnitPrice: Amount.of(6_000), bidding: { kind: "sealed", revealWithin: DAY } },
+    ...{
+      version,
+      qty: UNITS,
+      currency: CURRENCY,
+      maxUnitPrice: Amount.of(6_000),
+      bidding: { kind: "sealed", revealWithin: DAY },
+    },
     dueIn: Duration.of(14n * DAY),
     closesIn: Duration.of(BigInt(biddingMs) * MILLISECOND),
     terms: {
@@ -40,7 +63,12 @@ export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"ki
     },
   });
   const bid = async (name: Bidder) =>
-    placeBid(await actors.as(name), { rfq, unitPrice: Amount.of(BIDS[name]), kit, licence: licences.get(name) });
+    placeBid(await actors.as(name), {
+      rfq,
+      unitPrice: Amount.of(BIDS[name]),
+      kit,
+      licence: licences.get(name),
+    });
   await bid("mia");
   await Promise.all([bid("max"), bid("moe")]);
   const reveal = async (name: Bidder) => revealBid(await actors.as(name), { rfq, shouldWait: true });
@@ -51,17 +79,33 @@ export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"ki
 }
 
 /** Mia's printer makes the units from certified material and Ivo inspects each one. */
-export async function produceUnits(actors: Actors, order: Id<"ordr">, workshop: Workshop): Promise<readonly Id<"unit">[]> {
+export async function produceUnits(
+  actors: Actors,
+  order: Id<"ordr">,
+  workshop: Workshop,
+): Promise<readonly Id<"unit">[]> {
   const mia = await actors.as("mia");
   const machineKeys = () => actors.signer("mia-printer");
-  const { job } = await openAndStartJob(mia, { ...workshop.mia, purpose: { kind: "order", order }, machineKeys });
+  const { job } = await openAndStartJob(mia, {
+    ...workshop.mia,
+    purpose: { kind: "order", order },
+    machineKeys,
+  });
   const units = (await finishJob(mia, { job, machineKeys })).units.map((it) => it.unit);
-  await inspectUnits(await actors.as("ivo"), { units, instrument: workshop.ivosGauge, measurements: PASSING_MEASUREMENTS });
+  await inspectUnits(await actors.as("ivo"), {
+    units,
+    instrument: workshop.ivosGauge,
+    measurements: PASSING_MEASUREMENTS,
+  });
   return units;
 }
 
 /** Mia attaches a new seal to each unit, and Ivo scans it to activate it. The devnet's stock of seals is left alone. */
-export async function sealUnits(actors: Actors, units: readonly Id<"unit">[], run: string): Promise<readonly SealChip[]> {
+export async function sealUnits(
+  actors: Actors,
+  units: readonly Id<"unit">[],
+  run: string,
+): Promise<readonly SealChip[]> {
   const chips = await chipsNamed(actors, `demo-${run}`, units.length);
   await issueSeals(await actors.as("sealer"), { chips });
   await attachSeals(await actors.as("mia"), { units, chips, slot: "body" });

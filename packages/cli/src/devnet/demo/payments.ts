@@ -12,8 +12,8 @@ import {
   ClientError,
   Height,
   type Txid,
-  transferMoney,
   toJson,
+  transferMoney,
 } from "@touchmark/client";
 import { CliError, EXIT } from "../../common/errors.ts";
 import type { Row } from "../../common/output.ts";
@@ -39,7 +39,11 @@ export async function runPaymentsDemo(demo: Demo): Promise<void> {
   const { out, actors } = demo;
   const { devnet } = actors;
   out.note("", "== Payments ==", `A bank issues ${formatCents(MINTED)} each to ${PAYERS.join(", ")}.`);
-  await giveMoney(actors, PAYERS.map((it) => actors.account(it)), MINTED);
+  await giveMoney(
+    actors,
+    PAYERS.map((it) => actors.account(it)),
+    MINTED,
+  );
   out.note(
     `They send ${ROUNDS * PAYERS.length} payments at the same time, through different nodes. The agreed order:`,
     "",

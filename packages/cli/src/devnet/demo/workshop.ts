@@ -25,6 +25,11 @@ export async function setUpWorkshop(actors: Actors): Promise<Workshop> {
     machine: await addPrinter(actors, maker, "DE-BY"),
     lots: [await supplyMaterial(actors, maker, programme)],
   });
-  const [mia, otto, ivosGauge, ottosGauge] = await Promise.all([bench("mia"), bench("otto"), addGauge(actors, "ivo", standard), addGauge(actors, "otto", standard)]);
+  const [mia, otto, ivosGauge, ottosGauge] = await Promise.all([
+    bench("mia"),
+    bench("otto"),
+    addGauge(actors, "ivo", standard),
+    addGauge(actors, "otto", standard),
+  ]);
   return { standard, mia, otto, ivosGauge, ottosGauge };
 }

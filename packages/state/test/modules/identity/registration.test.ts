@@ -1,5 +1,6 @@
 import { portableHasher, toDigest, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { firstKeyBinding } from "../../../src/modules/identity/key-registry.ts";
 import { nameKey } from "../../../src/engine/participant-names.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
 import { participantNames } from "../../../src/records/identity.ts";
