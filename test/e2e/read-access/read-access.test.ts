@@ -30,13 +30,13 @@ const UNRELATED = "dave";
 /** Bids 51.50 EUR and loses. */
 const RIVAL = "max";
 
-const CYS_BALANCE = 13_803;
+const CYS_BALANCE = 1_013_803;
 /** Private amounts in cents that the rival may not read either. */
 const DEAL_AMOUNTS = {
   "the bids of Mia and Moe, and the order's price": 4_999,
   "the escrow": 16_197,
   "Mia's earnings": 13_485,
-  "Mia's balance": 15_485,
+  "Mia's balance": 1_043_485,
   "Cy's balance": CYS_BALANCE,
   "Cy's starting balance": 30_000,
   "Ben's royalty": 699,

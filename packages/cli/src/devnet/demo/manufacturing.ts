@@ -1,9 +1,9 @@
-import { Amount, type Id, readSmallFile } from "@touchmark/client";
+import { Amount, type Id } from "@touchmark/client";
 import { ThreadFormatter } from "../../common/thread-formatter.ts";
 import { giveMoney } from "../faucet.ts";
 import { balanceOf, type Demo, formatCents, mismatchError } from "./demo.ts";
 import { publishHinges, publishSettings } from "./designs.ts";
-import { handOver, produceUnits, runTender, sealUnits } from "./order.ts";
+import { downloadModel, handOver, produceUnits, runTender, sealUnits } from "./order.ts";
 import { setUpWorkshop } from "./workshop.ts";
 
 /** The expected payouts in cents, calculated by hand. They add up to `PRICE`. */
@@ -17,7 +17,6 @@ const PAYOUTS = {
 } as const;
 const PRICE = 16_197;
 const STARTING_BALANCE = Amount.of(30_000);
-const MODEL_BYTES_MAX = 1_048_576;
 
 /**
  * N-99: the manufacturing demo. It follows an order from design to delivery, then checks the payouts and
@@ -53,8 +52,7 @@ export async function runManufacturingDemo(demo: Demo): Promise<void> {
   const order = await step("Collect sealed bids; Mia wins a tie by bidding first", () =>
     runTender(actors, version, kit),
   );
-  await step("Download the design with Mia's licence, and decrypt it", async () =>
-    readSmallFile(await actors.as("mia"), file, MODEL_BYTES_MAX),
+  await step("Download the design with Mia's licence, and decrypt it", () => downloadModel(actors, file),
   );
   const units = await step("Print three hinges on Mia's printer; Ivo inspects them", () =>
     produceUnits(actors, order, workshop),

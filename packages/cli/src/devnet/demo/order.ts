@@ -5,7 +5,9 @@ import {
   attachSeals,
   DAY,
   Duration,
+  fetchFile,
   finishJob,
+  readAllBytes,
   type Id,
   inspectUnits,
   issueSeals,
@@ -76,6 +78,11 @@ export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"ki
   const order = revealed.find((it) => it.order !== undefined)?.order;
   if (order === undefined) throw mismatchError("the last reveal did not create an order");
   return order;
+}
+
+/** The custodians release the key to Mia. The workflow checks the plaintext against the version's digest. */
+export async function downloadModel(actors: Actors, file: Id<"file">): Promise<void> {
+  await fetchFile(await actors.as("mia"), { file, save: async (plaintext) => void (await readAllBytes(plaintext)) });
 }
 
 /** Mia's printer makes the units from certified material and Ivo inspects each one. */
