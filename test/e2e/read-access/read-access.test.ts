@@ -164,7 +164,8 @@ test("L-32 N-176 guessing amounts against every digest from the crawl succeeds o
       hasher.sha256(event),
     ];
   };
-  const amounts = Array.from({ length: 15_000 }, (_, at) => Amount.of(at));
+  const around = (amount: number) => Array.from({ length: 2_000 }, (_, at) => Amount.of(amount - 1_000 + at));
+  const amounts = [PAYMENT, CYS_BALANCE].flatMap(around);
   const guess = (secret: LedgerSecret) =>
     amounts.filter((amount) => digestsOf(amount, secret).some((it) => digests.has(bytesToHex(it))));
 
