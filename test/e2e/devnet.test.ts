@@ -92,10 +92,10 @@ const SMOKE_COMMANDS: readonly (readonly [command: string, expected: string])[] 
   ["genesis show GENESIS", "Complete. Chain id: devnet-"],
   ["proof get EUR", '"chainId":"devnet-'],
   ["participant show bob", "VERIFIED"],
-  ["machine list --status ACTIVE", "P400"],
+  ["machine list --status ACTIVE", "MK4"],
   ["standard list", "CURRENT"],
   ["accreditation list", "certifier"],
-  ["programme list", "PA12"],
+  ["programme list", "PLA"],
   ["certificate list", "PASS"],
   ["lot list", "mg"],
   ["design list", "vers1"],
@@ -155,7 +155,7 @@ test("N-126 N-123 every listed entity can be shown with a proof, and a digital t
   expect(thread).toMatchObject({ code: 0, err: "" });
   expect(thread.out).toMatch(/├─ origin\n│ {2}├─ made by mia/);
   expect(thread.out).toContain("unit.paid  owner cy");
-  expect(JSON.parse((await inProcess("unit", "thread", id, "--json")).out).events).toHaveLength(8);
+  expect(JSON.parse((await inProcess("unit", "thread", id, "--json")).out).events).toHaveLength(9);
 });
 
 test("N-163 a node cannot list a genuine unit under another serial number", async () => {

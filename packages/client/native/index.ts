@@ -8,5 +8,6 @@ export { directorySpool } from "./directory-spool.ts";
 export * from "./encryption-key-file.ts";
 export { createDirectory, type KeyFileCode, KeyFileError } from "./files.ts";
 export { readKeyFile, readPublicKey, writeKeyFile } from "./key-file.ts";
+export { NATIVE_CRYPTO } from "./light-crypto.ts";
 export { pathSource } from "./path-source.ts";
 export { saveStream } from "./save-stream.ts";

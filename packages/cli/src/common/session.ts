@@ -13,6 +13,7 @@ import {
   type TrustPoint,
   trustGenesis,
 } from "@touchmark/client";
+import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import type { Command } from "commander";
 import { usageError } from "./errors.ts";
 import { readJson } from "./files.ts";
@@ -111,7 +112,7 @@ export class Session {
   /** Reads proven state from the first node. Undefined if there is no genesis. */
   async light(): Promise<LightClient | undefined> {
     const trusted = await this.trusted();
-    this.cachedLight ??= trusted && new LightClient(this.api, trusted);
+    this.cachedLight ??= trusted && new LightClient(this.api, trusted, NATIVE_CRYPTO);
     return this.cachedLight;
   }
 
@@ -127,9 +128,9 @@ export class Session {
   private async readTrust(): Promise<TrustPoint | undefined> {
     const homeGenesis = join(this.home, "genesis.json");
     if (this.trustFile === undefined && this.network !== undefined)
-      return this.network.genesis && trustGenesis(this.network.genesis);
+      return this.network.genesis && trustGenesis(this.network.genesis, NATIVE_CRYPTO);
     const file = this.trustFile ?? (existsSync(homeGenesis) ? homeGenesis : undefined);
-    return file === undefined ? undefined : trustGenesis(await readJson(this.io, file));
+    return file === undefined ? undefined : trustGenesis(await readJson(this.io, file), NATIVE_CRYPTO);
   }
 
   async requireTrusted(): Promise<TrustPoint> {

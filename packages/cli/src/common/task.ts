@@ -18,7 +18,7 @@ import {
   WorkflowClient,
   type WorkflowOptions,
 } from "@touchmark/client";
-import { directorySpool } from "@touchmark/client/native";
+import { NATIVE_CRYPTO, directorySpool } from "@touchmark/client/native";
 import type { Command } from "commander";
 import { CliError, EXIT, usageError } from "./errors.ts";
 import { checkName, parseDuration, withExample } from "./flags.ts";
@@ -73,6 +73,7 @@ export class Task {
     this.client = new WorkflowClient({
       ...options,
       apis,
+      crypto: NATIVE_CRYPTO,
       timeoutMs,
       key: {
         publicKey: () => this.publicKey(session.keyName(flags.as)),

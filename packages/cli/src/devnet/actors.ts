@@ -14,7 +14,7 @@ import {
   WorkflowClient,
   type WorkflowOptions,
 } from "@touchmark/client";
-import { readKeyFile, writeKeyFile } from "@touchmark/client/native";
+import { NATIVE_CRYPTO, readKeyFile, writeKeyFile } from "@touchmark/client/native";
 import { parseId } from "../common/flags.ts";
 import { Journal } from "../common/journal.ts";
 import { apiUrl, type Devnet } from "./devnet-home.ts";
@@ -30,7 +30,7 @@ export class Actors {
   constructor(devnet: Devnet, signal: AbortSignal) {
     this.devnet = devnet;
     this.signal = signal;
-    this.trusted = trustGenesis(JSON.parse(readFileSync(join(devnet.directory, "genesis.json"), "utf8")));
+    this.trusted = trustGenesis(JSON.parse(readFileSync(join(devnet.directory, "genesis.json"), "utf8")), NATIVE_CRYPTO);
   }
 
   account(name: string): Id<"acct"> {
@@ -69,7 +69,7 @@ export class Actors {
       { length: devnet.validators },
       (_, offset) => new Api({ url: apiUrl(devnet, (node + offset) % devnet.validators), credentials }),
     );
-    return new WorkflowClient({ apis, trusted, key, signal, store });
+    return new WorkflowClient({ apis, trusted, key, signal, store, crypto: NATIVE_CRYPTO });
   }
 }
 

@@ -17,7 +17,7 @@ import { systemTimer } from "../backoff.ts";
 import { ApiError, ClientError, InputError } from "../errors.ts";
 import type { Api } from "../http.ts";
 import { LightClient, type Proven, type ReadOptions } from "../light/light-client.ts";
-import type { TrustPoint } from "../light/trusted-set.ts";
+import type { LightCrypto, TrustPoint } from "../light/trusted-set.ts";
 import { type CurrencyFormat, formatMoney } from "../money.ts";
 import { ProofBuilder } from "../proof-builder.ts";
 import { failureDetails, TransactionError } from "../submission/failure.ts";
@@ -70,6 +70,8 @@ export interface WorkflowOptions {
   readonly apis: readonly Api[];
   /** From `trustGenesis`. */
   readonly trusted: TrustPoint;
+  /** The default is portable. In Node, `NATIVE_CRYPTO` is much faster. */
+  readonly crypto?: LightCrypto | undefined;
   /** Not needed for reading. */
   readonly key?: Signer | LockedKey | undefined;
   /** The participant to act for, under a delegation. */
@@ -121,13 +123,13 @@ export class WorkflowClient {
     if (api === undefined) throw new ClientError("ADDRESS_INVALID", "empty node list");
     this.options = options;
     this.api = api;
-    this.light = new LightClient(api, trusted);
+    this.light = new LightClient(api, trusted, options.crypto);
     this.chainId = trusted.chainId;
     this.proofs = new ProofBuilder(trusted.chainId);
     this.signal = signal;
     this.spool = options.spool ?? memorySpool();
     this.store = store;
-    this.submitter = new Submitter({ apis, trusted });
+    this.submitter = new Submitter({ apis, trusted, light: options.crypto ?? {} });
   }
 
   async signer(): Promise<Signer> {
