@@ -66,7 +66,7 @@ export const CURRENCY = "EUR";
 export const CURRENCY_DECIMALS = 2;
 
 /**
- * L-39: delays last seconds. A period in which somebody must act lasts long enough for a person to type the command.
+ * L-39: delays last seconds. A period in which a participant must act lasts long enough for a person to type the command.
  * `windowMin` and `revealMin` are only lower bounds for periods that a buyer chooses.
  */
 const PARAMETERS = {
