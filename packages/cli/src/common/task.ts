@@ -18,7 +18,7 @@ import {
   WorkflowClient,
   type WorkflowOptions,
 } from "@touchmark/client";
-import { NATIVE_CRYPTO, directorySpool } from "@touchmark/client/native";
+import { directorySpool, NATIVE_CRYPTO } from "@touchmark/client/native";
 import type { Command } from "commander";
 import { CliError, EXIT, usageError } from "./errors.ts";
 import { checkName, parseDuration, withExample } from "./flags.ts";

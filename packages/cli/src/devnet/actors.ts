@@ -30,7 +30,10 @@ export class Actors {
   constructor(devnet: Devnet, signal: AbortSignal) {
     this.devnet = devnet;
     this.signal = signal;
-    this.trusted = trustGenesis(JSON.parse(readFileSync(join(devnet.directory, "genesis.json"), "utf8")), NATIVE_CRYPTO);
+    this.trusted = trustGenesis(
+      JSON.parse(readFileSync(join(devnet.directory, "genesis.json"), "utf8")),
+      NATIVE_CRYPTO,
+    );
   }
 
   account(name: string): Id<"acct"> {

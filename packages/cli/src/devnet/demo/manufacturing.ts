@@ -52,8 +52,7 @@ export async function runManufacturingDemo(demo: Demo): Promise<void> {
   const order = await step("Collect sealed bids; Mia wins a tie by bidding first", () =>
     runTender(actors, version, kit),
   );
-  await step("Download the design with Mia's licence, and decrypt it", () => downloadModel(actors, file),
-  );
+  await step("Download the design with Mia's licence, and decrypt it", () => downloadModel(actors, file));
   const units = await step("Print three hinges on Mia's printer; Ivo inspects them", () =>
     produceUnits(actors, order, workshop),
   );

@@ -7,7 +7,6 @@ import {
   Duration,
   fetchFile,
   finishJob,
-  readAllBytes,
   type Id,
   inspectUnits,
   issueSeals,
@@ -15,6 +14,7 @@ import {
   openAndStartJob,
   placeBid,
   publishRfq,
+  readAllBytes,
   receiveOrder,
   revealBid,
   type SealChip,
@@ -82,7 +82,10 @@ export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"ki
 
 /** The custodians release the key to Mia. The workflow checks the plaintext against the version's digest. */
 export async function downloadModel(actors: Actors, file: Id<"file">): Promise<void> {
-  await fetchFile(await actors.as("mia"), { file, save: async (plaintext) => void (await readAllBytes(plaintext)) });
+  await fetchFile(await actors.as("mia"), {
+    file,
+    save: async (plaintext) => void (await readAllBytes(plaintext)),
+  });
 }
 
 /** Mia's printer makes the units from certified material and Ivo inspects each one. */

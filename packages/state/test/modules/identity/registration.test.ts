@@ -1,8 +1,7 @@
 import { portableHasher, toDigest, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { firstKeyBinding } from "../../../src/modules/identity/key-registry.ts";
 import { nameKey } from "../../../src/engine/participant-names.ts";
-import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
+import { firstKeyBinding, possessionDigest } from "../../../src/modules/identity/key-registry.ts";
 import { participantNames } from "../../../src/records/identity.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
