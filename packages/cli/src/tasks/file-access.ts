@@ -18,12 +18,12 @@ import {
   setFileFee,
   shortId,
   standards,
+  timeToText,
 } from "@touchmark/client";
 import type { Command } from "commander";
 import { usageError } from "../common/errors.ts";
 import { fileInput } from "../common/files.ts";
 import { subcommand } from "../common/flags.ts";
-import { formatTime } from "../common/output.ts";
 import type { SessionOf } from "../common/session.ts";
 import { defineTask, onWrite, type Task, type TaskHelp } from "../common/task.ts";
 
@@ -191,7 +191,7 @@ function addChallenge(parent: Command, sessionOf: SessionOf): void {
       const file = await resolveFile(client, { text, isKit: flags.kit, licensee: await client.me() });
       const result = await challengeFile(client, { file, statement });
       task.done({
-        message: `Challenged the file. ${await participantName(client, result.arbiter)} must rule by ${formatTime(`${result.until}`)}.`,
+        message: `Challenged the file. ${await participantName(client, result.arbiter)} must rule by ${timeToText(result.until)}.`,
         fields: {
           request: idToText("freq", result.request),
           arbiter: idToText("acct", result.arbiter),

@@ -17,6 +17,7 @@ import {
   participantName,
   shortId,
   standards,
+  timeToText,
   toJson,
   type WorkflowClient,
 } from "@touchmark/client";
@@ -99,7 +100,7 @@ function addLog(parent: Command, sessionOf: SessionOf): void {
     const log = await fileAccessLog(client, { file: await findFile(task, text, flags) });
     const rows = await Promise.all(
       log.map(async ({ id, record: { at, requester, machine, reason, fee, status, challenge } }) => ({
-        time: `${at}`,
+        time: task.session.isJson ? `${at}` : timeToText(at),
         requester: await participantName(client, requester),
         account: idToText("acct", requester),
         machine: machine && idToText("mach", machine),
