@@ -326,7 +326,7 @@ async function chooseArbiters(
 }
 
 /** names the parties that the ledger would refuse. */
-export async function checkParties(client: WorkflowClient, parties: Parties): Promise<void> {
+async function checkParties(client: WorkflowClient, parties: Parties): Promise<void> {
   const now = client.now();
   for (const role of ["maker", "carrier"] as const) {
     const id = parties[role];
