@@ -15,10 +15,7 @@ import {
 } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { collectInbox } from "../../packages/node/src/api/inbox/collect.ts";
-import { Changes } from "../../packages/node/src/indexer/changes.ts";
-import { createTables } from "../../packages/node/src/indexer/schema.ts";
-import { openSqlite } from "../../packages/node/src/indexer/sqlite.ts";
+import { inboxesOf } from "../../packages/node/test/indexer/inboxes.ts";
 import { load } from "../../packages/state/test/stories/files.ts";
 import { playStory } from "../../packages/state/test/stories/run.ts";
 import type { Setup } from "../../packages/state/test/stories/setup.ts";
@@ -44,18 +41,7 @@ class Scene {
   async inboxes(now = this.setup.ledger.now): Promise<ReadonlyMap<string, Inbox>> {
     const { ledger, names, declared } = this.setup;
     const people = [...declared].filter((it) => names.ids.has(it));
-    const database = openSqlite(":memory:");
-    const sql = database.writer;
-    await createTables(sql);
-    const changes = new Changes();
-    for (const name of people) changes.mention({ kind: "acct", id: this.id("acct", name) });
-    for (const { height, receipts } of ledger.blocks) changes.addBlock(height, receipts);
-    await changes.write(sql, ledger.view);
-    const found = new Map<string, Inbox>();
-    for (const name of people)
-      found.set(name, await collectInbox(sql, { state: ledger.view, now }, this.id("acct", name)));
-    await database.close();
-    return found;
+    return await inboxesOf(ledger, new Map(people.map((it) => [it, this.id("acct", it)])), now);
   }
 
   /** Every item, as "participant action record deadline". */

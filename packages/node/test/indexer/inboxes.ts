@@ -1,0 +1,26 @@
+import type { Inbox } from "@touchmark/client";
+import type { Id, Nanos } from "@touchmark/core";
+import type { AppliedBlock, StateView } from "@touchmark/state";
+import { collectInbox } from "../../src/api/inbox/collect.ts";
+import { Changes } from "../../src/indexer/changes.ts";
+import { createTables } from "../../src/indexer/schema.ts";
+import { openSqlite } from "../../src/indexer/sqlite.ts";
+
+/** Indexes the blocks in memory, and returns the inbox of each named participant. */
+export async function inboxesOf(
+  { blocks, view }: { readonly blocks: readonly AppliedBlock[]; readonly view: StateView },
+  people: ReadonlyMap<string, Id<"acct">>,
+  now: Nanos,
+): Promise<ReadonlyMap<string, Inbox>> {
+  const database = openSqlite(":memory:");
+  const sql = database.writer;
+  await createTables(sql);
+  const changes = new Changes();
+  for (const id of people.values()) changes.mention({ kind: "acct", id });
+  for (const { height, receipts } of blocks) changes.addBlock(height, receipts);
+  await changes.write(sql, view);
+  const found = new Map<string, Inbox>();
+  for (const [name, id] of people) found.set(name, await collectInbox(sql, { state: view, now }, id));
+  await database.close();
+  return found;
+}
