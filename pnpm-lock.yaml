@@ -279,6 +279,9 @@ importers:
 
   test:
     dependencies:
+      '@touchmark/cli':
+        specifier: workspace:*
+        version: link:../packages/cli
       '@touchmark/client':
         specifier: workspace:*
         version: link:../packages/client

@@ -265,13 +265,13 @@ test.concurrent("the arbiter of a contest can read the evidence, and the winner 
 const samples = thirdPartyModels().filter((it) => !it.includes("must-fail"));
 
 // tidy-allow(focus): the samples are not part of the repository, and their absence is printed
-test
-  .skipIf(samples.length === 0)
-  .concurrent("N-218 every valid third-party sample is published with its geometry", async () => {
-    const publish = async (path: string, at: number) => {
-      const flags = ["--title", `Sample ${at}`, "--price", "1"];
-      const { geometry } = await as(at % 2 === 0 ? "ada" : "ben", "design", "publish", path, ...flags);
-      expect(geometry.dimensions.width, basename(path)).toBeGreaterThan(0);
-    };
-    await Promise.all(samples.map(publish));
-  });
+const sampleTest = test.skipIf(samples.length === 0);
+
+sampleTest.concurrent("N-218 every valid third-party sample is published with its geometry", async () => {
+  const publish = async (path: string, at: number) => {
+    const flags = ["--title", `Sample ${at}`, "--price", "1"];
+    const { geometry } = await as(at % 2 === 0 ? "ada" : "ben", "design", "publish", path, ...flags);
+    expect(geometry.dimensions.width, basename(path)).toBeGreaterThan(0);
+  };
+  await Promise.all(samples.map(publish));
+});

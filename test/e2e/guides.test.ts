@@ -2,12 +2,13 @@ import { spawnSync } from "node:child_process";
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type RunningDevnet, startDevnet } from "./devnet-process.ts";
 import { parsePage } from "./guides/page.ts";
 
 const GUIDES = join(import.meta.dirname, "../../docs/guide");
-const RUNNER = join(import.meta.dirname, "guides/run-page.ts");
+const RUNNER = fileURLToPath(new URL("./guides/run-page.ts", import.meta.url));
 const PAGE_TIMEOUT_MS = 600_000;
 /** The tutorial runs last, so it also shows that no other page makes its names ambiguous. */
 const PAGES = globSync(["files.md", "how-to/*.md", "tutorial.md"], { cwd: GUIDES }).sort();

@@ -40,7 +40,9 @@ interface ProgramHooks {
 /** Builds the command tree. */
 export function createProgram(argv: readonly string[], io: Io, { err, setExit }: ProgramHooks): Command {
   const program = new Command("touchmark")
-    .description("Run and use Touchmark, a permissioned blockchain for manufacturing.")
+    .description(
+      "Run and use Touchmark, a permissioned blockchain for manufacturing.\n\nTo try it, run `touchmark devnet` and follow docs/guide/tutorial.md.",
+    )
     .helpOption("-h, --help", "Show help")
     .option("--home <directory>", "Data directory (env: TOUCHMARK_HOME, default: ~/.touchmark)")
     .option(
@@ -58,6 +60,15 @@ export function createProgram(argv: readonly string[], io: Io, { err, setExit }:
     .exitOverride()
     .configureOutput({ writeOut: io.out, writeErr: err });
   const sessionOf: SessionOf = (command) => new Session(io, command.optsWithGlobals<GlobalOptions>());
+  program.commandsGroup(LEDGER_GROUP);
+  addNouns(program);
+  addTaskCommands(program, sessionOf);
+  addOperationCommands(program, sessionOf);
+  addReadCommands(program, sessionOf);
+  addAuditCommand(program, sessionOf, setExit);
+  addValidatorCommands(program, sessionOf);
+  addCustodianCommands(program, sessionOf);
+  addAccountCommands(program, sessionOf);
   program.commandsGroup("Node commands:");
   addDevnetCommand(program, sessionOf, setExit);
   addNodeCommands(program, sessionOf, setExit);
@@ -74,15 +85,6 @@ export function createProgram(argv: readonly string[], io: Io, { err, setExit }:
   addTransactionCommands(program, sessionOf);
   addLoadCommand(program, sessionOf, setExit);
   addNetworkCommands(program, sessionOf);
-  program.commandsGroup(LEDGER_GROUP);
-  addNouns(program);
-  addTaskCommands(program, sessionOf);
-  addOperationCommands(program, sessionOf);
-  addReadCommands(program, sessionOf);
-  addAuditCommand(program, sessionOf, setExit);
-  addValidatorCommands(program, sessionOf);
-  addCustodianCommands(program, sessionOf);
-  addAccountCommands(program, sessionOf);
   program.commandsGroup("Additional commands:");
   addCompletionCommand(program, sessionOf);
   program

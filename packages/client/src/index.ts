@@ -41,13 +41,6 @@ export {
 export {
   type AccessReason,
   type Attachment,
-  FILE_BYTES_MAX,
-  JOB_UNITS_MAX,
-  MANIFESTS,
-  OFFICES,
-  OPS_MAX,
-  ROLES,
-  TRADING_ROLES,
   accountUsage,
   accreditations,
   attachments,
@@ -64,7 +57,6 @@ export {
   designOffers,
   designVersions,
   type Eligibility,
-  ENTITIES,
   ENTITIES,
   type Entity,
   encryptionKeys,
@@ -271,7 +263,6 @@ export * from "./workflows/receipt.ts";
 export * from "./workflows/record-names.ts";
 export * from "./workflows/related.ts";
 export * from "./workflows/rfqs.ts";
-export type { BuildStep, Run, StepOptions } from "./workflows/run.ts";
 export { type BuildStep, isStepKey, RUN_REQUEST_KEY, type Run, type StepOptions } from "./workflows/run.ts";
 export * from "./workflows/sales.ts";
 export * from "./workflows/scopes.ts";

@@ -73,9 +73,9 @@ describe("N-227 default serial numbers", () => {
     let lookups = 0;
     const isUsed = (serial: string) => {
       lookups++;
-      return Promise.resolve(Number(serial.slice(2)) <= 100_000 || serial === "A-100003");
+      return Promise.resolve(Number(serial.slice(4)) <= 100_000 || serial === "HUB-100003");
     };
-    expect(await nextSerials("A", 3, isUsed)).toEqual(["A-100001", "A-100002", "A-100004"]);
+    expect(await nextSerials("HUB", 3, isUsed)).toEqual(["HUB-100001", "HUB-100002", "HUB-100004"]);
     expect(lookups).toBeLessThan(50);
     expect(await nextSerials("B", 1, () => Promise.resolve(false))).toEqual(["B-1"]);
   });

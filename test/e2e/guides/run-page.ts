@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Io, run } from "../../../packages/cli/src/index.ts";
+import { type Io, run } from "@touchmark/cli";
 import { missingLines, parsePage, type ShellCommand } from "./page.ts";
 import { createSampleFiles } from "./sample-files.ts";
 

@@ -190,7 +190,7 @@ async function scanTarget(task: Task, text: string | undefined, flags: SealFlags
       flags,
       (it) => given !== undefined && equalBytes(it.record.uid, given.uid),
     );
-    // A chip with another UID is challenged too, so that a fake gets the same result as any other wrong chip.
+    // A chip with another UID is challenged too, so that a fake gets the same result as every other wrong chip.
     return { seal: found.seal, chip: given ?? chipOf(found, chips) };
   }
   if (given === undefined)

@@ -86,7 +86,9 @@ export class TestUser {
         return Promise.resolve(reply === undefined ? undefined : reply === "y");
       },
       nodeBinary: fileURLToPath(
-        new URL(hasRealNodes === true ? "../../../node/src/main.ts" : "./stub-node.ts", import.meta.url),
+        hasRealNodes === true
+          ? new URL("../../../node/src/main.ts", import.meta.url)
+          : new URL("./stub-node.ts", import.meta.url),
       ),
       interrupted: AbortSignal.any([
         this.stopped.signal,

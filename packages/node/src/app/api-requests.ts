@@ -3,21 +3,25 @@ import type { PeerKey } from "@touchmark/consensus";
 import { equalBytes } from "@touchmark/core";
 import type { ApiThread } from "../api/api-thread.ts";
 import { API_REQUESTS, type NodeLink, PEER_REQUEST_MS } from "../api/node-link.ts";
-import type { Transport, TransportHandlers } from "../p2p/transport.ts";
+import type { PeerStatus, Transport, TransportHandlers } from "../p2p/transport.ts";
 
 /** N-185: a peer with more than this waiting in its send queue gets no file traffic. */
 const BACKLOG_BYTES_MAX = 256 * 1_024;
 
-function isBacklogged({ peers }: Pick<Transport, "peers">, peer: PeerKey): boolean {
+interface SendQueues {
+  readonly peers: readonly Pick<PeerStatus, "key" | "queuedBytes">[];
+}
+
+function isBacklogged({ peers }: SendQueues, peer: PeerKey): boolean {
   return peers.some(({ key, queuedBytes }) => queuedBytes > BACKLOG_BYTES_MAX && equalBytes(key, peer));
 }
 
 /** Extends the given handlers. `api` returns undefined until the API thread has started. */
-export function withApiRequests(
-  handlers: TransportHandlers,
-  transport: Pick<Transport, "peers">,
+export function withApiRequests<Handlers extends Pick<TransportHandlers, "request">>(
+  handlers: Handlers,
+  transport: SendQueues,
   api: () => Pick<ApiThread, "servePeer"> | undefined,
-): TransportHandlers {
+): Omit<Handlers, "request"> & Pick<TransportHandlers, "request"> {
   return {
     ...handlers,
     async request(from, name, body) {

@@ -3,7 +3,7 @@ import type { Actors } from "../actors.ts";
 import { addGauge, addPrinter, setUpProgramme, setUpStandard, supplyMaterial } from "../equipment.ts";
 
 /** What a maker needs for a job. */
-export interface Bench {
+interface Bench {
   readonly machine: Id<"mach">;
   readonly lots: readonly Id<"lot">[];
 }
