@@ -261,6 +261,7 @@ test("N-128 the load command makes real payments, and its exit code reports miss
 
 /** The expected output of each example in the guide. */
 const EXAMPLE_OUTPUTS = [
+  /^paid by a workflow$/m,
   /^paid: ok$/m,
   /^proven at \d+: made by mia, \d+ events$/m,
   /^sold at cursor /m,

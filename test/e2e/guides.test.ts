@@ -73,3 +73,9 @@ test("the Python program in other-languages.md makes a payment", () => {
   const { stdout, stderr } = spawnSync("bash", ["-c", script], { cwd, env, encoding: "utf8" });
   expect(stdout, stderr).toMatch(/^status +ok$.*^Verified/ms);
 });
+
+test("the tutorial has at most 20 commands, without inline JSON, hexadecimal or nanoseconds", () => {
+  const commands = parsePage(readFileSync(join(GUIDES, "tutorial.md"), "utf8")).flatMap((it) => it.commands);
+  expect(commands.length).toBeLessThanOrEqual(20);
+  expect(commands.filter((it) => /[{[]|[0-9a-f]{12}/.test(it.source))).toEqual([]);
+});
