@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { commandPath } from "../src/common/flags.ts";
 import { EXIT } from "../src/index.ts";
 import { createProgram } from "../src/program.ts";
+import { parser } from "./support/parser.ts";
 import { TestUser } from "./support/test-io.ts";
 
 const user = new TestUser();
@@ -62,12 +63,22 @@ function wordsOf(command: Command): readonly string[] {
   return commandPath(command).split(" ").slice(1);
 }
 
-test("N-90 every command's help ends with an example of that command", async () => {
+/** Splits a command line into words, up to a redirection, a pipe or a comment. */
+function argumentsOf(line: string): readonly string[] {
+  const words = line.match(/(?:[^\s"']|"[^"]*"|'[^']*')+/g) ?? [];
+  const end = words.findIndex((it) => /^[>|#]/.test(it));
+  return words.slice(1, end < 0 ? undefined : end).map((it) => it.replaceAll(/^["']|["']$/g, ""));
+}
+
+test("N-90 every command's help ends with examples of that command, which parse", async () => {
+  const dryRun = parser();
   expect(LOCAL_COMMANDS.length).toBeGreaterThan(200);
   for (const command of LOCAL_COMMANDS) {
     const { code, out } = await user.run(...wordsOf(command), "--help");
     expect({ code, path: commandPath(command) }).toEqual({ code: EXIT.ok, path: commandPath(command) });
     expect(out).toContain(`Example:\n  ${commandPath(command)}`);
+    for (const line of out.slice(out.indexOf("Example:")).match(/^ {2}touchmark .*/gm) ?? [])
+      await expect(dryRun.parseAsync(argumentsOf(line), { from: "user" }), line).resolves.toBeDefined();
   }
 });
 
@@ -98,7 +109,8 @@ test("N-90 every command suggests a correction for a mistyped flag", async () =>
 });
 
 test("N-90 every noun suggests a correction for a mistyped verb", async () => {
-  for (const noun of program.commands.filter((it) => it.commands.length > 0)) {
+  // `devnet` is also a command by itself, so an unknown word after it is an extra argument.
+  for (const noun of program.commands.filter((it) => it.commands.length > 0 && it.name() !== "devnet")) {
     const verb = noun.commands[0]?.name() ?? "";
     const { code, err } = await user.run(noun.name(), `${verb}x`);
     expect({ noun: noun.name(), code }).toEqual({ noun: noun.name(), code: EXIT.usage });
@@ -131,7 +143,9 @@ const QUERIES = [
     "currency show EUR",
     `tx get ${"ab".repeat(32)}`,
   ],
-  ...ENTITIES.filter((it) => isListed(it) && it.columns.length > 0).map(({ noun }) => `${noun} list`),
+  ...ENTITIES.filter((it) => isListed(it) && program.commands.some((noun) => noun.name() === it.noun)).map(
+    ({ noun }) => `${noun} list`,
+  ),
 ];
 
 test("N-91 every query exits with 4 and advice when no node responds", async () => {

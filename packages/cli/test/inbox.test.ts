@@ -1,26 +1,7 @@
 import { INBOX_ACTIONS, idToText, toId } from "@touchmark/client";
-import type { Command } from "commander";
 import { expect, test } from "vitest";
-import { createProgram } from "../src/program.ts";
 import { inboxCommands } from "../src/tasks/inbox.ts";
-
-const ignore = () => undefined;
-const noInput = () => Promise.reject(new Error("unexpected prompt"));
-
-/** The real command tree, with actions that do nothing. */
-function parser(): Command {
-  const host = { env: {}, homeDirectory: "", isTerminal: false, nodeBinary: "" };
-  const streams = { out: ignore, err: ignore, flush: () => Promise.resolve(undefined) };
-  const input = { readInput: noInput, promptHidden: noInput, confirm: noInput };
-  const io = { ...host, ...streams, ...input, interrupted: new AbortController().signal };
-  const program = createProgram([], io, { err: ignore, setExit: ignore });
-  const commands = [program];
-  for (const command of commands) {
-    commands.push(...command.commands);
-    if (command.commands.length === 0) command.action(ignore);
-  }
-  return program;
-}
+import { parser } from "./support/parser.ts";
 
 test("N-212 every command that the inbox prints parses, and names the record by a short id", async () => {
   const program = parser();

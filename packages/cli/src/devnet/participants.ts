@@ -11,7 +11,7 @@ export const PARTICIPANTS: Readonly<Record<string, DevnetParticipant>> = {
   ada: { roles: ["designer"], about: "designer" },
   ben: { roles: ["designer"], about: "designer" },
   mia: { roles: ["maker"], about: "maker in Germany, with an FDM printer, PLA and blank seals" },
-  max: { roles: ["maker"], about: "maker in the Netherlands, with an FDM printer and PLA" },
+  max: { roles: ["maker"], about: "maker, with an FDM printer in the Netherlands and PLA" },
   ivo: { roles: [], about: "inspector, with a calibrated gauge" },
   cy: { roles: [], about: "customer" },
   carl: { roles: ["carrier"], about: "carrier" },

@@ -5,8 +5,9 @@ import { DirectoryStore } from "../../src/files/directory-store.ts";
 import { temporaryDirectory } from "../execution/threads.ts";
 import { testFileStore } from "./store-suite.ts";
 
-describe("N-180 the directory store", () => testFileStore(
-  "directory",
-  () => new DirectoryStore(join(temporaryDirectory(), "store")),
-  2 * CHUNK_BYTES + 1,
-));
+describe("N-180 the directory store", () =>
+  testFileStore(
+    "directory",
+    () => new DirectoryStore(join(temporaryDirectory(), "store")),
+    2 * CHUNK_BYTES + 1,
+  ));

@@ -105,12 +105,19 @@ async function readRank(sql: Sql, query: DesignQuery, rank: Rank, after: Cursor 
   const select = (source: string, conditions: readonly Condition[], count: number): Condition => {
     const [where, ...parameters] = allOf(conditions);
     const order = columns.map((it) => `${it} ${direction}`).join(", ");
-    return [`SELECT d.number, d.price, d.currency FROM ${source} WHERE ${where} ORDER BY ${order} LIMIT ?`, ...parameters, count];
+    return [
+      `SELECT d.number, d.price, d.currency FROM ${source} WHERE ${where} ORDER BY ${order} LIMIT ?`,
+      ...parameters,
+      count,
+    ];
   };
   const run = ([statement, ...parameters]: Condition) => sql.query(statement, parameters);
   const available: readonly Condition[] = [...filters, ["d.is_available = 1"]];
   if (!hasText) return await run(select("designs d", available, limit));
-  const text: readonly Condition[] = [["design_terms.rowid = d.number"], hasTerms(sql.dialect, rank.terms, rank.unless)];
+  const text: readonly Condition[] = [
+    ["design_terms.rowid = d.number"],
+    hasTerms(sql.dialect, rank.terms, rank.unless),
+  ];
   if (byPrice) {
     // Sorting every match of a common word is slow, but the first designs in price order then fill a page.
     const [first, ...firstParameters] = select("designs d", available, limit * PROBES_PER_RESULT);

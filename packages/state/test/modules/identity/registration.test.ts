@@ -130,9 +130,9 @@ test("I-2 proofs for recovery keys and signing keys are not interchangeable", ()
 test("I-14 a name is indexed once its participant is verified, and a namesake makes it ambiguous", () => {
   const ledger = openLedger();
   const holders = () => ledger.view.get(participantNames, nameKey({ hasher: portableHasher }, "mia"));
-  sendOk(ledger, "Sham", { ...registration(ledger, "Sham", undefined), name: "MIA" });
+  sendOk(ledger, "MIA", registration(ledger, "MIA", undefined));
   expect(holders()).toEqual({ first: ledger.id("Mia"), count: 1 });
-  sendOk(ledger, "Reg", { kind: "participant.verify", participant: ledger.id("Sham") });
-  sendOk(ledger, "Reg", { ...registration(ledger, "Nia", "Reg"), name: "Mia" });
+  sendOk(ledger, "Reg", { kind: "participant.verify", participant: ledger.id("MIA") });
+  sendOk(ledger, "Reg", registration(ledger, "mIa", "Reg"));
   expect(holders()).toEqual({ first: ledger.id("Mia"), count: 3 });
 });

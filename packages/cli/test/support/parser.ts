@@ -1,0 +1,20 @@
+import type { Command } from "commander";
+import { createProgram } from "../../src/program.ts";
+
+const ignore = () => undefined;
+const noInput = () => Promise.reject(new Error("unexpected prompt"));
+
+/** The real command tree, with actions that do nothing. */
+export function parser(): Command {
+  const host = { env: {}, homeDirectory: "", isTerminal: false, nodeBinary: "" };
+  const streams = { out: ignore, err: ignore, flush: () => Promise.resolve(undefined) };
+  const input = { readInput: noInput, promptHidden: noInput, confirm: noInput };
+  const io = { ...host, ...streams, ...input, interrupted: new AbortController().signal };
+  const program = createProgram([], io, { err: ignore, setExit: ignore });
+  const commands = [program];
+  for (const command of commands) {
+    commands.push(...command.commands);
+    if (command.commands.length === 0) command.action(ignore);
+  }
+  return program;
+}
