@@ -169,8 +169,8 @@ describe("records and lists", () => {
     const refusals = ledger.blocks.flatMap((it) => it.receipts).flatMap((it) => it.refusal ?? []);
     expect(refusals.slice(-3).map(({ data }) => data.map((it) => it.name))).toEqual([
       ["units"],
-      ["account", "amount"],
-      ["free", "amount"],
+      ["account", "amount", "currency"],
+      ["free", "amount", "currency"],
     ]);
   });
 

@@ -160,3 +160,12 @@ test("N-235 each form opens the proposal that it describes", async () => {
   expect(await errorOf("proposal open set fastPeriods 0 --as operator-0")).toBe("PARAMETER_NOT_SETTABLE");
   expect(await errorOf("proposal open set holdMax 9d --as ada")).toBe("NOT_A_VALIDATOR");
 });
+
+test("N-233 N-243 a misleading name is not registered, and a name in another alphabet is shown with its id", async () => {
+  for (const name of ["mi\u0430", "x\u001b[31m", "mi\u200ba", "acct150km5uaz"])
+    expect(await errorOf(`participant request --name ${name} --country DE --key spare`), name).toBe("USAGE");
+  const cyrillic = "\u0441\u0443";
+  const file = save("cyrillic", await ok(`participant request --name ${cyrillic} --country BG --key cyrillic`));
+  await ok(`participant approve ${file} --as registrar`);
+  expect((await run(`pay transfer ${cyrillic} 1 --as ada`)).err).toContain(`Transfer to ${cyrillic} (acct1`);
+});

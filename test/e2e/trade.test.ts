@@ -177,3 +177,21 @@ test("holds, redemptions and minting move decimal amounts", async () => {
   await run("currency unfreeze ben --as bank");
   expect(await free("ben")).toBe(before + 125 - 200 + 5);
 });
+
+test("N-242 a price that rises while the user reads the summary is not paid", async () => {
+  await run(`design publish ${file("cam.step", "cam")} --title Cam --price 1 --as ben`);
+  const before = [await free("max"), await free("cy")];
+  const commands = ["job start Cam --stock --qty 2 --as max", "order place Cam --maker mia --price 12 --as cy"];
+  for (const [at, line] of commands.entries()) {
+    const whileAsked = () => run(`design reprice Cam --price ${at + 5} --as ben`);
+    expect((await attempt(line, { whileAsked })).err, line).toContain("TERMS_CHANGED");
+  }
+  expect([await free("max"), await free("cy")]).toEqual(before);
+});
+
+test("N-243 an ambiguous title lists the designer and the royalty of each design", async () => {
+  await run(`design publish ${file("copy.step", "copy")} --title Cam --price 9 --as ada`);
+  const error = await failure("order place Cam --maker mia --price 12 --as cy");
+  expect(error).toMatch(/by ada +royalty 9.00 EUR/);
+  expect(error).toMatch(/by ben +royalty 6.00 EUR/);
+});

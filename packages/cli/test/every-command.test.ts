@@ -151,7 +151,9 @@ const QUERIES = [
 test("N-91 every query exits with 4 and advice when no node responds", async () => {
   for (const command of QUERIES) {
     const { code, out, err } = await user.run("--node", UNREACHABLE_URL, ...command.split(" "));
-    expect({ command, code, out }).toEqual({ command, code: EXIT.unreachable, out: "" });
+    // A task command needs a genesis before it contacts a node.
+    const expected = command === "proposal list" ? EXIT.usage : EXIT.unreachable;
+    expect({ command, code, out }).toEqual({ command, code: expected, out: "" });
     expect(err).toContain("touchmark devnet");
   }
 });

@@ -10,7 +10,8 @@ export function parser(): Command {
   const streams = { out: ignore, err: ignore, flush: () => Promise.resolve(undefined) };
   const input = { readInput: noInput, promptHidden: noInput, confirm: noInput };
   const io = { ...host, ...streams, ...input, interrupted: new AbortController().signal };
-  const program = createProgram([], io, { err: ignore, setExit: ignore });
+  // Naming a subcommand leaves out the global --version flag, as it does in a real call.
+  const program = createProgram(["op"], io, { err: ignore, setExit: ignore });
   const commands = [program];
   for (const command of commands) {
     commands.push(...command.commands);

@@ -18,6 +18,8 @@ export interface RunOptions {
   readonly input?: string;
   /** Responses to passphrase prompts, in order. */
   readonly typed?: readonly string[];
+  /** Runs while a confirmation waits for its answer. */
+  readonly whileAsked?: () => Promise<unknown>;
   readonly interrupted?: AbortSignal;
   /** Starts real nodes instead of the stub. */
   readonly hasRealNodes?: boolean;
@@ -59,7 +61,7 @@ export class TestUser {
   }
 
   async runIn(
-    { env = {}, input = "", typed = [], interrupted, outputError, hasRealNodes }: RunOptions,
+    { env = {}, input = "", typed = [], whileAsked, interrupted, outputError, hasRealNodes }: RunOptions,
     ...argv: readonly string[]
   ): Promise<RunResult> {
     let [out, err] = ["", ""];
@@ -80,10 +82,11 @@ export class TestUser {
         this.questions.push(question);
         return Promise.resolve(replies.shift());
       },
-      confirm: (question) => {
+      confirm: async (question) => {
+        await whileAsked?.();
         this.questions.push(question);
         const reply = replies.shift();
-        return Promise.resolve(reply === undefined ? undefined : reply === "y");
+        return reply === undefined ? undefined : reply === "y";
       },
       nodeBinary: fileURLToPath(
         hasRealNodes === true

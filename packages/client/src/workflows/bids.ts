@@ -43,7 +43,7 @@ import {
   moneyLine,
   plannedLines,
 } from "./order-summary.ts";
-import { checkPrice } from "./order-terms.ts";
+import { requireSameDues, checkPrice } from "./order-terms.ts";
 import { licenceNotes } from "./orders.ts";
 import { requireFunds } from "./payments.ts";
 import { withProvenState } from "./proven-state.ts";
@@ -178,6 +178,8 @@ async function confirmBid(
       ...(bid.licence === undefined ? await licenceNotes(client, terms.version) : []),
     ],
   });
+  // The RFQ has fixed the royalty.
+  await requireSameDues(client, { kit, feeSeq });
 }
 
 type Qualification = BidResources["qualifications"][number];

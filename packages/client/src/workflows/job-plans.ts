@@ -238,8 +238,9 @@ async function planWithoutOrder(
   const notes = ["The money is held now and paid as units are made. The rest is returned when the job ends."];
   const title = `Make ${qty} × ${await versionTitle(client, id)} for stock`;
   if (lines.length > 0) await client.confirm({ title, lines, notes });
+  const maxPerUnit = Amount.of(version.price + (kit?.fee ?? 0));
   const purpose =
-    kind === "test" ? { kind, version: id, licence } : { kind, version: id, licence, kit: kit?.id };
+    kind === "test" ? { kind, version: id, licence } : { kind, version: id, licence, kit: kit?.id, maxPerUnit };
   return { purpose, machine, lots: reserved, qty, settingsDigest, dueBy: client.after(due), takesLicence };
 }
 

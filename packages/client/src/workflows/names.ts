@@ -1,6 +1,6 @@
 /** N-243: finds records by name or id prefix. The node only suggests candidates, and the client proves them. */
-import { fromBech32m, type Id, type IdKind, idFromText, idToText, isRejection, toId } from "@touchmark/core";
-import { type Entity, nameKey, participantNames, participants } from "@touchmark/state";
+import { MILLISECOND, fromBech32m, type Id, type IdKind, idFromText, idToText, isRejection, toId } from "@touchmark/core";
+import { designs, designVersions, type Entity, nameKey, participantNames, participants } from "@touchmark/state";
 import { ApiError, InputError } from "../errors.ts";
 import { formatMeasurement } from "../measurements.ts";
 import { NAME_CHARACTERS_MAX } from "../search-schemas.ts";
@@ -22,6 +22,8 @@ export interface Preference<Kind extends IdKind, V> {
 
 /** Shorter prefixes match too many ids for a node's claim of uniqueness to mean anything. */
 const PREFIX_CHARACTERS_MIN = 4;
+/** Words of printable ASCII characters, with single spaces between them. */
+const PLAIN_NAME = /^[!-~]+(?: [!-~]+)*$/;
 const CHOICES_SHOWN_MAX = 10;
 
 /** Finds the record that a full id, a unique id prefix or a name refers to. */
@@ -85,13 +87,13 @@ export async function resolveParticipant(client: WorkflowClient, text: string): 
   );
 }
 
-/** A participant's name for display. A name that does not identify it is followed by its short id. */
+/** A participant's name for display. The short id follows a name that is shared, or that could imitate another. */
 export async function participantName(client: WorkflowClient, id: Id<"acct">): Promise<string> {
   const record = await client.get(participants, id);
   if (record?.name === undefined) return shortId("acct", id);
   const holders = await client.get(participantNames, nameKey(client.light.chain, record.name));
   const isUnique = holders?.count === 1 && idToText("acct", holders.first) === idToText("acct", id);
-  return isUnique ? record.name : `${record.name} (${shortId("acct", id)})`;
+  return isUnique && PLAIN_NAME.test(record.name) ? record.name : `${record.name} (${shortId("acct", id)})`;
 }
 
 function kindOf<Kind extends IdKind, V>(entity: Entity<Id<Kind>, V>): Kind;
@@ -155,7 +157,15 @@ async function listChoices<Kind extends IdKind, V>(
       if (party instanceof Uint8Array)
         parts.push(`${field} ${await participantName(client, toId("acct", party))}`);
     }
+    if (entity.idKind === "vers") parts.push(...(await describeVersion(client, toId("vers", id))));
     lines.push(`  ${parts.join("  ")}`);
   }
   return lines.join("\n");
+}
+
+async function describeVersion(client: WorkflowClient, id: Id<"vers">): Promise<readonly string[]> {
+  const { design, price, currency, claimedAt } = await client.require(designVersions, id);
+  const owner = await participantName(client, (await client.require(designs, design)).owner);
+  const published = new Date(Number(claimedAt / MILLISECOND)).toISOString().replace(/\.\d+/, "");
+  return [`by ${owner}`, `royalty ${await client.money(price, currency)}`, `published ${published}`];
 }

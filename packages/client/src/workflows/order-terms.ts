@@ -286,13 +286,24 @@ const PARTY_LABELS: readonly (readonly [PartyName, string])[] = [
   ["backupArbiter", "backup arbiter"],
 ];
 
+const SORTED_ARBITERS_MAX = 8;
+
+/** The ledger's list is sorted by id, which looks random to a user. Only its start is sorted, to bound the reads. */
+async function predictableOrder(client: WorkflowClient, roster: readonly Id<"acct">[]): Promise<readonly Id<"acct">[]> {
+  const first = await Promise.all(
+    roster.slice(0, SORTED_ARBITERS_MAX).map(async (id) => ({ id, name: (await client.require(participants, id)).name ?? "" })),
+  );
+  const sorted = first.toSorted((a, b) => Number(a.name > b.name) - Number(a.name < b.name));
+  return [...sorted.map((it) => it.id), ...roster.slice(SORTED_ARBITERS_MAX)];
+}
+
 /** Keeps the named arbiters, and otherwise takes the first on the ledger's list that the ledger would accept. */
 async function chooseArbiters(
   client: WorkflowClient,
   parties: Parties,
 ): Promise<Pick<Agreement, "arbiter" | "backupArbiter">> {
   const now = client.now();
-  const roster = (await client.get(arbiterRoster, SINGLETON_KEY)) ?? [];
+  const roster = await predictableOrder(client, (await client.get(arbiterRoster, SINGLETON_KEY)) ?? []);
   const { arbiter, backupArbiter } = await withProvenState(
     client,
     (state) => {
@@ -392,5 +403,19 @@ export async function checkPrice(
     `a unit price of ${await client.money(unitPrice, currency)} does not cover the royalties and fees`,
     `The minimum is ${await client.money(minimum, currency)}, which leaves nothing for the maker.`,
     "PRICE_TOO_LOW",
+  );
+}
+
+/** Call this after a confirmation: the designer or the kit's author can change a price while the user reads it. */
+export async function requireSameDues(
+  client: WorkflowClient,
+  { version, priceSeq, kit, feeSeq }: Pick<Terms, "kit" | "feeSeq"> & Partial<Pick<Terms, "version" | "priceSeq">>,
+): Promise<void> {
+  const isSamePrice = version === undefined || (await client.require(designVersions, version)).priceSeq === priceSeq;
+  if (isSamePrice && (kit === undefined || (await client.require(kits, kit)).feeSeq === feeSeq)) return;
+  throw new InputError(
+    `the ${isSamePrice ? "kit's fee" : "design's royalty"} changed after the summary was shown`,
+    "Nothing was signed. Repeat the command to see the new amounts.",
+    "TERMS_CHANGED",
   );
 }

@@ -35,7 +35,7 @@ import {
   moneyLine,
   plannedLines,
 } from "./order-summary.ts";
-import { checkPrice, completeTerms, currentDues, type OrderTerms } from "./order-terms.ts";
+import { requireSameDues, checkPrice, completeTerms, currentDues, type OrderTerms } from "./order-terms.ts";
 import { requireFunds } from "./payments.ts";
 import { findRelated } from "./related.ts";
 import type { Run } from "./run.ts";
@@ -107,6 +107,7 @@ async function buildOrder(client: WorkflowClient, input: OrderInput) {
   const acceptBy = isTaken ? (offer.until < dueAt ? offer.until : dueAt) : answerBy;
   const terms = { ...agreement, ...dues, ...deal, acceptBy, dueAt };
   await confirmPlacement(client, terms, isTaken && offer.firm);
+  await requireSameDues(client, terms);
   if (isTaken && id !== undefined) return op("offer.take", { offer: id, qty, configDigest });
   return op("order.place", { maker, agreement, kit, unitPrice, acceptBy, dueAt });
 }

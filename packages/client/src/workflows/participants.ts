@@ -58,6 +58,7 @@ export async function requestRegistration(
   const [name, country] = [input.name.trim(), input.country.toUpperCase()];
   const { legal = name } = input;
   requireLength("name", name, NAME_BYTES_MAX);
+  requireClearName(name);
   if (!/^[A-Z]{2}$/.test(country))
     throw new InputError(
       `invalid country ${JSON.stringify(input.country)}`,
@@ -172,10 +173,27 @@ export async function approveRegistration(
   });
 }
 
+/** Names that a reader could mistake for another participant's name or id. */
+const MISLEADING_NAMES = [
+  [/[\p{C}\p{Zl}\p{Zp}]|^\s|\s$|\s\s/u, "has invisible characters or extra spaces"],
+  [/acct1[0-9a-z]{4}/i, "contains an account id"],
+  [/\p{sc=Latn}[\p{sc=Cyrl}\p{sc=Grek}]|[\p{sc=Cyrl}\p{sc=Grek}]\p{sc=Latn}/u, "mixes alphabets within a word"],
+] as const;
+
+function requireClearName(name: string): void {
+  const [, defect] = MISLEADING_NAMES.find(([pattern]) => pattern.test(name)) ?? [];
+  if (defect !== undefined)
+    throw new InputError(
+      `the name ${JSON.stringify(name)} ${defect}`,
+      "It could be mistaken for another participant. The applicant must choose another name.",
+    );
+}
+
 async function checkApproval(client: WorkflowClient, input: ApprovalInput): Promise<void> {
   const { request } = input;
   const { name, country, legalId, registrar } = request;
   verifyKeyRequest(client, request);
+  requireClearName(name);
   const me = await client.me();
   await requireRegistrar(client, me);
   if (!equalBytes(me, registrar))

@@ -74,8 +74,9 @@ export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"ki
   await bid("mia");
   await Promise.all([bid("max"), bid("moe")]);
   const reveal = async (name: Bidder) => revealBid(await actors.as(name), { rfq, shouldWait: true });
-  const revealed = await Promise.all([reveal("moe"), reveal("max"), reveal("mia")]);
-  const order = revealed.find((it) => it.order !== undefined)?.order;
+  await Promise.all([reveal("moe"), reveal("max")]);
+  // The last reveal awards the RFQ, and only the winner learns the order's id from it.
+  const { order } = await reveal("mia");
   if (order === undefined) throw mismatchError("the last reveal did not create an order");
   return order;
 }

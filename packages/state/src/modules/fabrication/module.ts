@@ -109,7 +109,7 @@ import { made as unitMade } from "../unit-lifecycle/events.ts";
 /** An order job takes its version, kit and licence from the order. */
 const purposeSchema = variant({
   order: [1, { order: idSchema("ordr") }],
-  stock: [2, { version: versionId, kit: optional(idSchema("kit")), licence: optional(idSchema("licn")) }],
+  stock: [2, { version: versionId, kit: optional(idSchema("kit")), licence: optional(idSchema("licn")), maxPerUnit: optional(Amount.schema) }],
   test: [3, { version: versionId, licence: optional(idSchema("licn")) }],
 });
 type Purpose = ValueOf<typeof purposeSchema>;
@@ -130,7 +130,7 @@ const open = operation({
   },
   who: "A maker",
   description:
-    "Open a job for an order, for stock or as a test on one of the maker's active fabricators. Material and licence quota are reserved. A stock job also holds its royalties and kit fees.",
+    "Open a job for an order, for stock or as a test on one of the maker's active fabricators. Material and licence quota are reserved. A stock job also holds its royalties and kit fees, and is refused if they exceed `maxPerUnit`.",
   codes: [
     ...STOCK_CODES,
     ...RESERVE_QUOTA_CODES,
@@ -139,6 +139,7 @@ const open = operation({
     "MACHINE_UNSUITABLE",
     "MATERIAL_MISMATCH",
     "KIT_MISMATCH",
+    "TERMS_CHANGED",
   ],
   events: [opened, lotReserved, lotOfferLapsed, ...ORDER_HOOK_EVENTS],
   objects: ({ purpose, machine, lots }) => [subjectOf(purpose), machine, ...lots.map((it) => it.lot)],
@@ -204,7 +205,11 @@ function planOf(ctx: Context, purpose: Purpose, settings: Digest): Plan {
   if (purpose.kind === "test") return { ...plan, kit: undefined, fee: Amount.of(0) };
   const kit = findLiveKit(ctx, id, settings);
   check(kit === purpose.kit || isSameId(kit, purpose.kit), "KIT_MISMATCH");
-  return { ...plan, kit, fee: kit === undefined ? Amount.of(0) : ctx.require(kits, kit).fee };
+  const fee = kit === undefined ? Amount.of(0) : ctx.require(kits, kit).fee;
+  // J-1: the designer or the kit's author could otherwise raise the price after the maker has read it.
+  const amount = addAmounts(royaltyPerUnit(table), fee);
+  check(amount <= (purpose.maxPerUnit ?? amount), "TERMS_CHANGED", { amount, currency });
+  return { ...plan, kit, fee };
 }
 
 /** Uses the prices fixed in the order, regardless of later changes to the version, kit or licence. */

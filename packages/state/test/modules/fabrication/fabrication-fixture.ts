@@ -155,7 +155,7 @@ export class FabricationFixture extends CertificationWorld {
   }
 
   stock(licence?: Id<"licn">): Named {
-    return { kind: "stock", version: this.version, kit: undefined, licence };
+    return { kind: "stock", version: this.version, kit: undefined, licence, maxPerUnit: undefined };
   }
 
   test(licence?: Id<"licn">): Named {

@@ -142,9 +142,11 @@ function ownPlan(world: World): Plan | undefined {
     kits,
     (it) => it.status === "LIVE" && isSame(it.version, id) && isSame(it.settingsDigest, settings),
   )?.[0];
+  // A few makers agree to the royalty only, so a kit's fee exceeds their maximum.
+  const maxPerUnit = (id[0] ?? 0) < 32 ? version.price : undefined;
   const purpose: Purpose = test
     ? { kind: "test", version: id, licence }
-    : { kind: "stock", version: id, kit: world.chance(0.9) ? kit : undefined, licence };
+    : { kind: "stock", version: id, kit: world.chance(0.9) ? kit : undefined, licence, maxPerUnit };
   return { maker, purpose, version, qty: world.prng.between(1, 3), settings };
 }
 

@@ -51,6 +51,7 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "design.contest": ["NOT_FOUND", "WRONG_STATUS"],
   "design.resolve": ["NOT_FOUND", "NOT_YOURS", "DEADLINE_PASSED"],
   "job.open": [
+    "TERMS_CHANGED",
     ...JOB,
     "NOT_YOURS",
     "KIT_MISMATCH",

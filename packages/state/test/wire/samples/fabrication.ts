@@ -19,7 +19,7 @@ const step = {
   from: SAMPLE_TIME,
   to: Nanos.of(SAMPLE_TIME + 1n),
 };
-const purpose = { kind: "stock", version, kit, licence };
+const purpose = { kind: "stock", version, kit, licence, maxPerUnit: 350 };
 const made = { serial: "BR-0001", fingerprints: [digest], bestBefore: SAMPLE_TIME };
 const end = { job, made: 3, scrapped: 1 };
 const opened = { order, version, kit, machine, qty: 3, settingsDigest, dueBy };
