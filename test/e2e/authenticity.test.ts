@@ -240,8 +240,12 @@ test("N-163 once a copied chip is proved, every command reports a suspected clon
     const { out } = await asBuyer(url, ...command.split(" "), "--json");
     expect(out, command).toMatch(/^\{"authenticity":\{"result":"suspected clone"/);
   }
-  expect((await asBuyer(url, "unit", "list")).out).toMatch(new RegExp(`^suspected clone +${unit.slice(0, 13)}`, "m"));
-  expect((await asBuyer(url, "seal", "list")).out).toMatch(new RegExp(`^suspected clone +${seal.slice(0, 13)}`, "m"));
+  expect((await asBuyer(url, "unit", "list")).out).toMatch(
+    new RegExp(`^suspected clone +${unit.slice(0, 13)}`, "m"),
+  );
+  expect((await asBuyer(url, "seal", "list")).out).toMatch(
+    new RegExp(`^suspected clone +${seal.slice(0, 13)}`, "m"),
+  );
 });
 
 test("N-161 N-162 no altered, omitted or replayed response makes a cloned seal genuine", async () => {

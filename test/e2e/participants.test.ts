@@ -165,7 +165,10 @@ test("N-233 N-243 a misleading name is not registered, and a name in another alp
   for (const name of ["mi\u0430", "x\u001b[31m", "mi\u200ba", "acct150km5uaz"])
     expect(await errorOf(`participant request --name ${name} --country DE --key spare`), name).toBe("USAGE");
   const cyrillic = "\u0441\u0443";
-  const file = save("cyrillic", await ok(`participant request --name ${cyrillic} --country BG --key cyrillic`));
+  const file = save(
+    "cyrillic",
+    await ok(`participant request --name ${cyrillic} --country BG --key cyrillic`),
+  );
   await ok(`participant approve ${file} --as registrar`);
   expect((await run(`pay transfer ${cyrillic} 1 --as ada`)).err).toContain(`Transfer to ${cyrillic} (acct1`);
 });

@@ -181,7 +181,10 @@ test("holds, redemptions and minting move decimal amounts", async () => {
 test("N-242 a price that rises while the user reads the summary is not paid", async () => {
   await run(`design publish ${file("cam.step", "cam")} --title Cam --price 1 --as ben`);
   const before = [await free("max"), await free("cy")];
-  const commands = ["job start Cam --stock --qty 2 --as max", "order place Cam --maker mia --price 12 --as cy"];
+  const commands = [
+    "job start Cam --stock --qty 2 --as max",
+    "order place Cam --maker mia --price 12 --as cy",
+  ];
   for (const [at, line] of commands.entries()) {
     const whileAsked = () => run(`design reprice Cam --price ${at + 5} --as ben`);
     expect((await attempt(line, { whileAsked })).err, line).toContain("TERMS_CHANGED");

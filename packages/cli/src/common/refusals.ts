@@ -54,8 +54,10 @@ function commandAdvice(code: string, { participant, role, parameter }: Details):
     /^[\w.-]+$/.test(text ?? "") ? text : fallback;
   if (code === "ROLE_MISSING" && participant !== undefined)
     return `A registrar can grant a trading role: \`touchmark participant grant ${word(participant, "NAME")} ${word(role, "ROLE")}\`. Other roles need a proposal.`;
-  if (code === "FEE_NOT_AGREED") return "The fee has changed. Repeat the command to see it. A machine key cannot pay a fee.";
-  if (code === "NOT_DELEGATED") return "Leave out --for, or ask that participant to run `touchmark delegation offer`.";
+  if (code === "FEE_NOT_AGREED")
+    return "The fee has changed. Repeat the command to see it. A machine key cannot pay a fee.";
+  if (code === "NOT_DELEGATED")
+    return "Leave out --for, or ask that participant to run `touchmark delegation offer`.";
   if (code === "INSUFFICIENT_FUNDS")
     return "Add money to the account. `touchmark pay balance` shows your balance.";
   if (code === "DEADLINE_OUT_OF_BOUNDS" && parameter !== undefined)

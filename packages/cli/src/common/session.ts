@@ -136,7 +136,10 @@ export class Session {
   async requireTrusted(): Promise<TrustPoint> {
     const trusted = await this.trusted();
     if (trusted !== undefined) return trusted;
-    throw usageError("no genesis to verify against", "Start a local network with `touchmark devnet`, save a network with `touchmark network add`, or pass --trust GENESIS.");
+    throw usageError(
+      "no genesis to verify against",
+      "Start a local network with `touchmark devnet`, save a network with `touchmark network add`, or pass --trust GENESIS.",
+    );
   }
 
   /** The public key in hex. Reading it needs no passphrase. */

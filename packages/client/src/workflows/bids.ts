@@ -43,7 +43,7 @@ import {
   moneyLine,
   plannedLines,
 } from "./order-summary.ts";
-import { requireSameDues, checkPrice } from "./order-terms.ts";
+import { checkPrice, requireSameDues } from "./order-terms.ts";
 import { licenceNotes } from "./orders.ts";
 import { requireFunds } from "./payments.ts";
 import { withProvenState } from "./proven-state.ts";

@@ -240,7 +240,9 @@ async function planWithoutOrder(
   if (lines.length > 0) await client.confirm({ title, lines, notes });
   const maxPerUnit = Amount.of(version.price + (kit?.fee ?? 0));
   const purpose =
-    kind === "test" ? { kind, version: id, licence } : { kind, version: id, licence, kit: kit?.id, maxPerUnit };
+    kind === "test"
+      ? { kind, version: id, licence }
+      : { kind, version: id, licence, kit: kit?.id, maxPerUnit };
   return { purpose, machine, lots: reserved, qty, settingsDigest, dueBy: client.after(due), takesLicence };
 }
 

@@ -1,6 +1,22 @@
 /** N-243: finds records by name or id prefix. The node only suggests candidates, and the client proves them. */
-import { MILLISECOND, fromBech32m, type Id, type IdKind, idFromText, idToText, isRejection, toId } from "@touchmark/core";
-import { designs, designVersions, type Entity, nameKey, participantNames, participants } from "@touchmark/state";
+import {
+  fromBech32m,
+  type Id,
+  type IdKind,
+  idFromText,
+  idToText,
+  isRejection,
+  MILLISECOND,
+  toId,
+} from "@touchmark/core";
+import {
+  designs,
+  designVersions,
+  type Entity,
+  nameKey,
+  participantNames,
+  participants,
+} from "@touchmark/state";
 import { ApiError, InputError } from "../errors.ts";
 import { formatMeasurement } from "../measurements.ts";
 import { NAME_CHARACTERS_MAX } from "../search-schemas.ts";

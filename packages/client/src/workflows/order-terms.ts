@@ -289,9 +289,14 @@ const PARTY_LABELS: readonly (readonly [PartyName, string])[] = [
 const SORTED_ARBITERS_MAX = 8;
 
 /** The ledger's list is sorted by id, which looks random to a user. Only its start is sorted, to bound the reads. */
-async function predictableOrder(client: WorkflowClient, roster: readonly Id<"acct">[]): Promise<readonly Id<"acct">[]> {
+async function predictableOrder(
+  client: WorkflowClient,
+  roster: readonly Id<"acct">[],
+): Promise<readonly Id<"acct">[]> {
   const first = await Promise.all(
-    roster.slice(0, SORTED_ARBITERS_MAX).map(async (id) => ({ id, name: (await client.require(participants, id)).name ?? "" })),
+    roster
+      .slice(0, SORTED_ARBITERS_MAX)
+      .map(async (id) => ({ id, name: (await client.require(participants, id)).name ?? "" })),
   );
   const sorted = first.toSorted((a, b) => Number(a.name > b.name) - Number(a.name < b.name));
   return [...sorted.map((it) => it.id), ...roster.slice(SORTED_ARBITERS_MAX)];
@@ -409,9 +414,15 @@ export async function checkPrice(
 /** Call this after a confirmation: the designer or the kit's author can change a price while the user reads it. */
 export async function requireSameDues(
   client: WorkflowClient,
-  { version, priceSeq, kit, feeSeq }: Pick<Terms, "kit" | "feeSeq"> & Partial<Pick<Terms, "version" | "priceSeq">>,
+  {
+    version,
+    priceSeq,
+    kit,
+    feeSeq,
+  }: Pick<Terms, "kit" | "feeSeq"> & Partial<Pick<Terms, "version" | "priceSeq">>,
 ): Promise<void> {
-  const isSamePrice = version === undefined || (await client.require(designVersions, version)).priceSeq === priceSeq;
+  const isSamePrice =
+    version === undefined || (await client.require(designVersions, version)).priceSeq === priceSeq;
   if (isSamePrice && (kit === undefined || (await client.require(kits, kit)).feeSeq === feeSeq)) return;
   throw new InputError(
     `the ${isSamePrice ? "kit's fee" : "design's royalty"} changed after the summary was shown`,

@@ -35,7 +35,7 @@ import {
   moneyLine,
   plannedLines,
 } from "./order-summary.ts";
-import { requireSameDues, checkPrice, completeTerms, currentDues, type OrderTerms } from "./order-terms.ts";
+import { checkPrice, completeTerms, currentDues, type OrderTerms, requireSameDues } from "./order-terms.ts";
 import { requireFunds } from "./payments.ts";
 import { findRelated } from "./related.ts";
 import type { Run } from "./run.ts";

@@ -177,7 +177,10 @@ export async function approveRegistration(
 const MISLEADING_NAMES = [
   [/[\p{C}\p{Zl}\p{Zp}]|^\s|\s$|\s\s/u, "has invisible characters or extra spaces"],
   [/acct1[0-9a-z]{4}/i, "contains an account id"],
-  [/\p{sc=Latn}[\p{sc=Cyrl}\p{sc=Grek}]|[\p{sc=Cyrl}\p{sc=Grek}]\p{sc=Latn}/u, "mixes alphabets within a word"],
+  [
+    /\p{sc=Latn}[\p{sc=Cyrl}\p{sc=Grek}]|[\p{sc=Cyrl}\p{sc=Grek}]\p{sc=Latn}/u,
+    "mixes alphabets within a word",
+  ],
 ] as const;
 
 function requireClearName(name: string): void {

@@ -67,7 +67,13 @@ export async function printUnit({ loop, chain }: TestNode, notes: number): Promi
   await advanceTime(loop, 2);
   const version = toId("vers", idIn(await send("Ada", versionOf(builder)), "version"));
   const machine = toId("mach", idIn(await send("Ben", printerOf(builder)), "machine"));
-  const purpose = { kind: "stock", version, kit: undefined, licence: undefined, maxPerUnit: undefined } as const;
+  const purpose = {
+    kind: "stock",
+    version,
+    kit: undefined,
+    licence: undefined,
+    maxPerUnit: undefined,
+  } as const;
   const dueBy = Nanos.of(builder.nextTime + DAY);
   const plan = { purpose, machine, lots: [], qty: 1, settingsDigest: digestOf("settings"), dueBy };
   const job = toId("job", idIn(await send("Ben", { kind: "job.open", ...plan }), "job"));

@@ -109,6 +109,10 @@ export const materialsManifest = {
     LOTS_MISMATCH: [302, "Lots are not compatible", "Use lots of the same class, unit and programme."],
     LOT_RESERVED: [303, "Part of the lot is reserved for a job", "Wait until the job ends."],
     LOT_ALREADY_USED: [304, "Cannot withdraw a lot that has been used", "Write it off with `lot.lose`."],
-    TERMS_CHANGED: [305, "The price or the terms have changed", "Check the current terms, then repeat the request if you accept them."],
+    TERMS_CHANGED: [
+      305,
+      "The price or the terms have changed",
+      "Check the current terms, then repeat the request if you accept them.",
+    ],
   },
 } as const satisfies Manifest;

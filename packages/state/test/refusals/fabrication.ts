@@ -66,7 +66,16 @@ const OPENING = casesOf(setUp, {
     WRONG_STATUS: (it) => [it.plantVersion({ status: "RETIRED" }), open(it)],
     MACHINE_UNSUITABLE: (it) => open(it, { machine: it.calliper }),
     KIT_MISMATCH: (it) => [plantKit(it), open(it)],
-    TERMS_CHANGED: (it) => open(it, { purpose: { kind: "stock", version: it.version, kit: undefined, licence: undefined, maxPerUnit: Amount.of(0) } }),
+    TERMS_CHANGED: (it) =>
+      open(it, {
+        purpose: {
+          kind: "stock",
+          version: it.version,
+          kit: undefined,
+          licence: undefined,
+          maxPerUnit: Amount.of(0),
+        },
+      }),
     MATERIAL_MISMATCH: (it) => open(it, lotsOf(it.giveLot("Mia", 10, { class: "PA11" }), 5)),
     DUPLICATE: (it) => open(it, lotsOf(it.giveLot("Mia", 10), 5, 5)),
     QUANTITY_ZERO: (it) => open(it, lotsOf(it.giveLot("Mia", 10), 0)),

@@ -109,7 +109,15 @@ import { made as unitMade } from "../unit-lifecycle/events.ts";
 /** An order job takes its version, kit and licence from the order. */
 const purposeSchema = variant({
   order: [1, { order: idSchema("ordr") }],
-  stock: [2, { version: versionId, kit: optional(idSchema("kit")), licence: optional(idSchema("licn")), maxPerUnit: optional(Amount.schema) }],
+  stock: [
+    2,
+    {
+      version: versionId,
+      kit: optional(idSchema("kit")),
+      licence: optional(idSchema("licn")),
+      maxPerUnit: optional(Amount.schema),
+    },
+  ],
   test: [3, { version: versionId, licence: optional(idSchema("licn")) }],
 });
 type Purpose = ValueOf<typeof purposeSchema>;
