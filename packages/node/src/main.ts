@@ -1,4 +1,7 @@
 #!/usr/bin/env node
-import { runNodeMain } from "./app/program.ts";
+import { limitMainHeap } from "./runtime/heaps.ts";
 
+if (process.argv.includes("start")) limitMainHeap();
+// Imported only now, so that the program is not loaded twice.
+const { runNodeMain } = await import("./app/program.ts");
 await runNodeMain();

@@ -10,3 +10,22 @@ export function limitHeapGrowth(): void {
   setFlagsFromString(`--max-semi-space-size=${SEMI_SPACE_MIB}`);
   setFlagsFromString(`--heap-growing-percent=${GROWTH_PERCENT}`);
 }
+
+/** Semi-space size of the main thread, in MiB. V8's default of 64 lets its two semi-spaces take 128 MiB. */
+const MAIN_SEMI_SPACE_MIB = 16;
+const SEMI_SPACE_FLAG = /--max[-_]semi[-_]space[-_]size/;
+const DESCRIPTOR_PATH = /\/(dev|proc\/self)\/fd\//;
+
+/**
+ * N-130: V8 sizes the main thread's young generation before any code runs. This function therefore executes the
+ * program again with the limit as a flag, keeping the process id. It returns if the flag is already set.
+ */
+export function limitMainHeap(): void {
+  const { argv, env, execArgv, execPath, platform } = process;
+  const isLimited = SEMI_SPACE_FLAG.test([...execArgv, env["NODE_OPTIONS"]].join(" "));
+  // Only the standard streams stay open, so a path such as /dev/fd/63 would become unreadable.
+  const needsDescriptor = argv.some((it) => DESCRIPTOR_PATH.test(it));
+  if (isLimited || needsDescriptor || platform === "win32") return;
+  const flag = `--max-semi-space-size=${MAIN_SEMI_SPACE_MIB}`;
+  process.execve?.(execPath, [execPath, flag, ...execArgv, ...argv.slice(1)], env);
+}

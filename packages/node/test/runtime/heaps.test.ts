@@ -11,3 +11,12 @@ function bytesTaken(...how: readonly string[]): number {
 test("N-130 a worker with medium-lived objects uses less than half the memory that it would with V8's defaults", () => {
   expect(bytesTaken("small")).toBeLessThan(bytesTaken() / 2);
 });
+
+test("N-130 the main thread gets a semi-space of 16 MiB, unless the operator sets another size", () => {
+  const program = fileURLToPath(new URL("./main-heap.ts", import.meta.url));
+  const limitWith = (...flags: readonly string[]) =>
+    Number(execFileSync(process.execPath, [...flags, program], { encoding: "utf8" }));
+  const limit = limitWith();
+  expect(limit).toBe(limitWith("--max-semi-space-size=16"));
+  expect(limit).toBeLessThan(limitWith("--max-semi-space-size=32"));
+});
