@@ -1,7 +1,7 @@
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { PeerKey } from "@touchmark/consensus";
-import { bytesToHex, encode, equalBytes, type ValueOf } from "@touchmark/core";
+import { bytesToHex, encode, equalBytes, must, type ValueOf } from "@touchmark/core";
 import pLimit, { type LimitFunction } from "p-limit";
 import { countBuffer } from "./buffer-collection.ts";
 import { type ByteRange, CHUNK_BYTES, type Chunks, type Content } from "./content.ts";
@@ -10,7 +10,7 @@ import type { FileLedger, FileNetwork } from "./ports.ts";
 import type { Throttle } from "./throttle.ts";
 
 /** N-185: a connection allows 16 requests, and most must stay free for fetching transactions. */
-const REQUESTS_PER_PEER = 3;
+export const REQUESTS_PER_PEER = 3;
 const QUEUED_PER_PEER = 64;
 /** Once enough peers have reported a copy, slower peers get this long to be counted too. */
 const GRACE_MS = 250;
@@ -80,10 +80,16 @@ export class FilePeers {
     return Math.floor((this.options.ledger.validators().length - 1) / 3) + 1;
   }
 
-  /** Unverified bytes, with one request in flight. Throws `PeerFailed`. */
-  async *read(peer: PeerKey, file: Content, { start, end }: ByteRange): Chunks {
-    for (let offset = start; offset < end; offset += CHUNK_BYTES)
-      yield await this.readChunk(peer, file, offset, Math.min(CHUNK_BYTES, end - offset));
+  /** Unverified bytes, in order, with up to `inFlightMax` requests in flight. Throws `PeerFailed`. */
+  async *read(peer: PeerKey, file: Content, { start, end }: ByteRange, inFlightMax = 1): Chunks {
+    const inFlight: Promise<Uint8Array>[] = [];
+    for (let offset = start; offset < end; offset += CHUNK_BYTES) {
+      const chunk = this.readChunk(peer, file, offset, Math.min(CHUNK_BYTES, end - offset));
+      // A request can fail before its turn, or after the reader has stopped.
+      chunk.catch(() => undefined);
+      if (inFlight.push(chunk) === inFlightMax) yield await must(inFlight.shift(), "the oldest request");
+    }
+    for (const chunk of inFlight) yield await chunk;
   }
 
   private async readChunk(peer: PeerKey, file: Content, offset: number, length: number) {

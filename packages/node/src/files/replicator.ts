@@ -3,7 +3,7 @@ import { bytesToHex } from "@touchmark/core";
 import pLimit from "p-limit";
 import type { BlockList } from "./block-list.ts";
 import { type Content, nameOf, SMALL_FILE_BYTES } from "./content.ts";
-import { type FilePeers, PeerFailed } from "./file-peers.ts";
+import { type FilePeers, PeerFailed, REQUESTS_PER_PEER } from "./file-peers.ts";
 import type { FileTelemetry } from "./file-telemetry.ts";
 import type { LocalCopies } from "./local-copies.ts";
 import type { PartialFiles } from "./partial-files.ts";
@@ -84,7 +84,7 @@ export class Replicator {
     const startedAt = performance.now();
     let fetched = 0;
     try {
-      for await (const chunk of peers.read(peer, file, range)) {
+      for await (const chunk of peers.read(peer, file, range, REQUESTS_PER_PEER)) {
         await partials.append(name, chunk);
         telemetry.transferred.inc({ kind: "fetch" }, chunk.length);
         fetched += chunk.length;

@@ -112,7 +112,7 @@ test("N-184 an interrupted fetch resumes from its partial file", async () => {
   b.isUp = true;
   await b.sweep();
   await b.sweep();
-  expect([b.holds(file), offsets.map((it) => it / CHUNK_BYTES)]).toEqual([true, [0, 1, 1, 2]]);
+  expect([b.holds(file), offsets.map((it) => it / CHUNK_BYTES)]).toEqual([true, [0, 1, 2, 1, 2]]);
 });
 
 test("N-184 a peer cannot make a node store an unregistered file, or read beyond a file", async () => {
