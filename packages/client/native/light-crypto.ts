@@ -2,4 +2,7 @@ import type { LightCrypto } from "@touchmark/client";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 
 /** For light clients in Node. Every proven read verifies a quorum of signatures, which is slow in JavaScript. */
-export const NATIVE_CRYPTO: LightCrypto = { hasher: nativeHasher, verifier: nativeVerifier };
+export const NATIVE_CRYPTO = {
+  hasher: nativeHasher,
+  verifier: nativeVerifier,
+} as const satisfies LightCrypto;

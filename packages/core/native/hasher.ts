@@ -1,4 +1,4 @@
-import { hash } from "node:crypto";
+import { createHash, hash } from "node:crypto";
 import {
   assert,
   DIGEST_BYTES,
@@ -7,6 +7,7 @@ import {
   must,
   pairOutputBuffer,
   portableHasher,
+  type StreamHasher,
   toDigest,
 } from "@touchmark/core";
 import { sodium } from "./sodium.ts";
@@ -97,7 +98,7 @@ function sodiumInto(digest: Uint8Array, bytes: Uint8Array): void {
   digest.set(OUTPUT);
 }
 
-export const nativeHasher: Hasher = {
+export const nativeHasher: StreamHasher = {
   sha256(bytes) {
     const digest = new Uint8Array(DIGEST_BYTES);
     if (bytes.length > SODIUM_BYTES_MAX) opensslInto(digest, offHeap(bytes));
@@ -105,4 +106,11 @@ export const nativeHasher: Hasher = {
     return toDigest(digest);
   },
   sha256Pairs,
+  createSha256() {
+    const running = createHash("sha256");
+    return {
+      update: (chunk) => void running.update(chunk),
+      digest: () => toDigest(Uint8Array.from(running.digest())),
+    };
+  },
 };

@@ -23,6 +23,17 @@ export interface Hasher {
   sha256Pairs(level: Uint8Array, digests?: Uint8Array): Uint8Array;
 }
 
+/** SHA-256 of data that arrives in chunks. */
+export interface RunningHash {
+  update(chunk: Uint8Array): void;
+  digest(): Digest;
+}
+
+/** A hasher for files, which are too large to hold in memory. */
+export interface StreamHasher extends Hasher {
+  createSha256(): RunningHash;
+}
+
 /** Checks the arguments of `sha256Pairs` and returns the output buffer, allocating it if necessary. */
 export function pairOutputBuffer(
   level: Uint8Array,
@@ -44,7 +55,7 @@ export function toDigest(bytes: Uint8Array): Digest {
 
 export const ZERO_DIGEST: Digest = toDigest(new Uint8Array(DIGEST_BYTES));
 
-export const portableHasher: Hasher = {
+export const portableHasher: StreamHasher = {
   sha256: (bytes) => toDigest(portableSha256(bytes)),
   sha256Pairs(level, output) {
     const digests = pairOutputBuffer(level, output);
@@ -53,13 +64,11 @@ export const portableHasher: Hasher = {
     }
     return digests;
   },
+  createSha256() {
+    const hash = portableSha256.create();
+    return { update: (chunk) => void hash.update(chunk), digest: () => toDigest(hash.digest()) };
+  },
 };
-
-/** SHA-256 of data that arrives in chunks. */
-export function createSha256(): { update(chunk: Uint8Array): void; digest(): Digest } {
-  const hash = portableSha256.create();
-  return { update: (chunk) => void hash.update(chunk), digest: () => toDigest(hash.digest()) };
-}
 
 /** W-9: a domain's *tag* is this prefix (project name and format version) plus its type name. */
 export const DOMAIN_PREFIX = "touchmark/v1/";

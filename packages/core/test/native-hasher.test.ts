@@ -28,6 +28,18 @@ describe("the native hasher", () => {
     );
   });
 
+  test("W-9 hashing in chunks equals hashing the whole input, natively and portably", () => {
+    fc.assert(
+      fc.property(fc.array(fc.uint8Array({ maxLength: 200 })), (chunks) => {
+        for (const hasher of [nativeHasher, portableHasher]) {
+          const hash = hasher.createSha256();
+          for (const chunk of chunks) hash.update(chunk);
+          expect(hash.digest()).toEqual(portableHasher.sha256(Buffer.concat(chunks)));
+        }
+      }),
+    );
+  });
+
   test("W-9 returns each digest in a new 32-byte array", () => {
     for (const length of [0, 40, 100, 1_000]) {
       const first = nativeHasher.sha256(new Uint8Array(length));

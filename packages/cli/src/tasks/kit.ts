@@ -50,7 +50,7 @@ function addPublish(noun: Command, sessionOf: SessionOf): void {
     const { client } = task;
     const settings = await fileInput(flags.settings);
     const report = flags.report === undefined ? undefined : await fileInput(flags.report);
-    const [me, digest] = [await client.me(), await digestOfSource(settings.source)];
+    const [me, digest] = [await client.me(), await digestOfSource(settings.source, client.hasher)];
     const where = (it: Job) =>
       it.type === "test" &&
       it.status !== "ABORTED" &&

@@ -5,7 +5,7 @@ import type { CopiesResponse } from "../file-schemas.ts";
 import type { Api } from "../http.ts";
 import { Retries, type StoredFile, type TransferOptions } from "./transfer.ts";
 
-export interface WaitForCopiesOptions extends Omit<TransferOptions, "onProgress"> {
+export interface WaitForCopiesOptions extends Omit<TransferOptions, "onProgress" | "hasher"> {
   readonly onProgress?: ((progress: CopiesResponse) => void) | undefined;
   /** The default is a minute, plus a second for each 256 KiB. */
   readonly timeoutMs?: number | undefined;

@@ -1,4 +1,4 @@
-import { createSha256, equalBytes, idToText } from "@touchmark/core";
+import { equalBytes, idToText, portableHasher } from "@touchmark/core";
 import { ClientError, type ClientErrorCode } from "../errors.ts";
 import type { Api } from "../http.ts";
 import type { FileSource } from "./file-source.ts";
@@ -44,7 +44,7 @@ async function* verifiedChunks(
   file: StoredFile,
   options: DownloadOptions,
 ): AsyncGenerator<Uint8Array> {
-  const hash = createSha256();
+  const hash = (options.hasher ?? portableHasher).createSha256();
   let offset = 0;
   for await (const chunk of options.saved?.stream(0) ?? []) {
     hash.update(chunk);

@@ -1,4 +1,4 @@
-import { concatBytes, createSha256, type Digest } from "@touchmark/core";
+import { concatBytes, type Digest, portableHasher } from "@touchmark/core";
 
 /** Bytes that can be read repeatedly, from any offset, without holding them in memory. */
 export interface FileSource {
@@ -16,8 +16,8 @@ export function bytesSource(bytes: Uint8Array): FileSource {
 }
 
 /** The SHA-256 of all bytes. */
-export async function digestOfSource(source: FileSource): Promise<Digest> {
-  const hash = createSha256();
+export async function digestOfSource(source: FileSource, hasher = portableHasher): Promise<Digest> {
+  const hash = hasher.createSha256();
   for await (const chunk of source.stream(0)) hash.update(chunk);
   return hash.digest();
 }

@@ -1,5 +1,5 @@
 /** The types and the retry policy that uploads and downloads share. */
-import type { Digest, Id } from "@touchmark/core";
+import type { Digest, Id, StreamHasher } from "@touchmark/core";
 import { backoffMs, type RetryTimer, systemTimer } from "../backoff.ts";
 import { ApiError, ClientError } from "../errors.ts";
 
@@ -13,6 +13,8 @@ export interface StoredFile {
 export interface TransferOptions {
   /** Called with the number of bytes transferred so far, including those of an earlier attempt. */
   readonly onProgress?: ((bytes: number) => void) | undefined;
+  /** The default is portable. In Node, `NATIVE_CRYPTO.hasher` is about ten times as fast. */
+  readonly hasher?: StreamHasher | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly timer?: RetryTimer | undefined;
 }

@@ -49,7 +49,7 @@ export async function uploadFile(
   source: FileSource,
   options: UploadOptions,
 ): Promise<void> {
-  const { chainId, signer, signal, onProgress } = options;
+  const { chainId, signer, signal, onProgress, hasher = portableHasher } = options;
   const name = idToText("file", file.id);
   if (source.size !== file.size)
     throw new ClientError("FILE_CHANGED", name, `expected ${file.size} bytes, got ${source.size}`);
@@ -59,7 +59,7 @@ export async function uploadFile(
 
   async function send(offset: number, bytes: Uint8Array) {
     const chunk = { file: file.id, offset, bytes };
-    const signature = signer.sign(uploadChunkDigest({ hasher: portableHasher, chainId }, chunk));
+    const signature = signer.sign(uploadChunkDigest({ hasher, chainId }, chunk));
     const result = await api.uploadChunk({ ...chunk, key: signer.publicKey, signature }, { signal });
     if (result.received > furthest) retries.reset();
     furthest = Math.max(furthest, Math.min(result.received, file.size));

@@ -1,5 +1,14 @@
 /** N-240: everything that a workflow needs to act for one participant. */
-import { addNanos, type Duration, type Id, MILLISECOND, Nanos, type Signer } from "@touchmark/core";
+import {
+  addNanos,
+  type Duration,
+  type Id,
+  MILLISECOND,
+  Nanos,
+  portableHasher,
+  type Signer,
+  type StreamHasher,
+} from "@touchmark/core";
 import {
   currencies,
   type Entity,
@@ -71,7 +80,7 @@ export interface WorkflowOptions {
   /** From `trustGenesis`. */
   readonly trusted: TrustPoint;
   /** The default is portable. In Node, `NATIVE_CRYPTO` is much faster. */
-  readonly crypto?: LightCrypto | undefined;
+  readonly crypto?: (LightCrypto & { readonly hasher: StreamHasher }) | undefined;
   /** Not needed for reading. */
   readonly key?: Signer | LockedKey | undefined;
   /** The participant to act for, under a delegation. */
@@ -109,6 +118,7 @@ export class WorkflowClient {
   readonly proofs: ProofBuilder;
   readonly signal: AbortSignal;
   readonly spool: Spool;
+  readonly hasher: StreamHasher;
   private readonly store: WorkflowStore;
   private readonly submitter: Submitter;
   private readonly formats = new Map<string, CurrencyFormat>();
@@ -128,6 +138,7 @@ export class WorkflowClient {
     this.proofs = new ProofBuilder(trusted.chainId);
     this.signal = signal;
     this.spool = options.spool ?? memorySpool();
+    this.hasher = options.crypto?.hasher ?? portableHasher;
     this.store = store;
     this.submitter = new Submitter({ apis, trusted, light: options.crypto ?? {} });
   }

@@ -27,7 +27,7 @@ export async function issueCredential(
       `Act as a participant with one of these roles: ${CREDENTIAL_ISSUER_ROLES.join(", ")}.`,
       "ROLE_MISSING",
     );
-  const digest = await digestOfSource(document.source);
+  const digest = await digestOfSource(document.source, client.hasher);
   return await client.run("credential.issue", { ...input, digest }, async (run) => {
     const { id: file } = await storeFile(client, { ...document, digest, readers: [subject] }, run);
     const receipt = await run.submit("issue", () =>

@@ -36,7 +36,7 @@ export async function contestDesign(
   input: ContestDesignInput,
 ): Promise<OpenedContest> {
   const { version: id, evidence } = input;
-  const reason = await digestOfSource(evidence.source);
+  const reason = await digestOfSource(evidence.source, client.hasher);
   return await client.run("design.contest", [id, reason], async (run) => {
     const receipt = await run.submit("contest", async () => {
       const owner = await ownerOf(client, id);

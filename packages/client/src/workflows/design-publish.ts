@@ -82,7 +82,10 @@ async function withDigests<Input extends PublishDesignInput>(
   input: Input,
 ): Promise<Input> {
   client.progress({ message: `Reading ${input.file.name}` });
-  const hashed = async (it: FileInput) => ({ ...it, digest: it.digest ?? (await digestOfSource(it.source)) });
+  const hashed = async (it: FileInput) => ({
+    ...it,
+    digest: it.digest ?? (await digestOfSource(it.source, client.hasher)),
+  });
   return {
     ...input,
     file: await hashed(input.file),
@@ -244,7 +247,7 @@ export async function addDesignFile(
   { version: id, file }: AddDesignFileInput,
 ): Promise<{ readonly file: Id<"file"> }> {
   await readModel(file.name, file.source);
-  const digest = file.digest ?? (await digestOfSource(file.source));
+  const digest = file.digest ?? (await digestOfSource(file.source, client.hasher));
   return await client.run("design.addFile", [id, digest], async (run) => {
     const version = await client.require(designVersions, id);
     const upload = { ...file, digest, isPublic: version.policy === "open" };

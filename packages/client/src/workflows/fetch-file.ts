@@ -1,5 +1,5 @@
 /** N-198: downloads a file, decrypts it if necessary, and checks it against its record. */
-import { bytesToHex, createSha256, equalBytes, type Id } from "@touchmark/core";
+import { bytesToHex, equalBytes, type Id } from "@touchmark/core";
 import { contentDigestOf, type FileRecord, files } from "@touchmark/state";
 import { decryptStream } from "../custody/age.ts";
 import type { EncryptionKeyPair } from "../custody/encryption-keys.ts";
@@ -47,14 +47,14 @@ export async function fetchFile(
   const file = await liveFile(client, input.file);
   const { record } = file;
   if (record.plainDigest === undefined) {
-    await withStoredBytes(client, file, (stored) => input.save(checked(stored.stream(0), file)));
+    await withStoredBytes(client, file, (stored) => input.save(checked(client, stored.stream(0), file)));
     return { record };
   }
   const fetchWithin = async (within: Run) => {
     const request = await requestKey(client, within, file, input);
     const key = await recoverKey(client, file, request);
     await withStoredBytes(client, file, async (stored) => {
-      await input.saveCiphertext?.(checked(stored.stream(0), file));
+      await input.saveCiphertext?.(checked(client, stored.stream(0), file));
       await input.save(verifiedPlaintext(client, file, stored, key));
     });
     return { record, request: request.id, key };
@@ -81,13 +81,13 @@ async function withStoredBytes(
   { id, record: { digest, size } }: FileRef,
   use: (stored: FileSource) => Promise<void>,
 ): Promise<void> {
-  const { spool, signal } = client;
+  const { hasher, spool, signal } = client;
   const name = `download-${bytesToHex(digest)}`;
   const onProgress = (done: number) => client.progress({ message: "Downloading", done, total: size });
   const { apis } = client.options;
   for (let attempt = 1; ; attempt++) {
     const api = apis[(attempt - 1) % apis.length] ?? client.api;
-    const options = { saved: await spool.read(name), signal, onProgress };
+    const options = { saved: await spool.read(name), hasher, signal, onProgress };
     try {
       await spool.append(name, downloadFile(api, { id, digest, size }, options));
       break;
@@ -107,10 +107,11 @@ async function withStoredBytes(
 
 /** Checks the spooled bytes again, because another process that fetches the same file shares the entry. */
 async function* checked(
+  client: WorkflowClient,
   bytes: AsyncIterable<Uint8Array>,
   { id, record }: FileRef,
 ): AsyncGenerator<Uint8Array> {
-  const hash = createSha256();
+  const hash = client.hasher.createSha256();
   for await (const chunk of bytes) {
     hash.update(chunk);
     yield chunk;
@@ -128,7 +129,7 @@ async function* verifiedPlaintext(
 ): AsyncGenerator<Uint8Array> {
   const mismatch = (problem: string) =>
     new InputError(`${shortId("file", file.id)} ${problem}`, challengeAdvice(file), "FILE_MISMATCH");
-  const hash = createSha256();
+  const hash = client.hasher.createSha256();
   let done = 0;
   try {
     for await (const chunk of await decryptStream(stored.stream(0), key)) {
@@ -141,7 +142,7 @@ async function* verifiedPlaintext(
   } catch (error) {
     // The owner is at fault only if the bytes that failed to decrypt are the ones on record.
     client.checkAborted();
-    const isIntact = equalBytes(await digestOfSource(stored), file.record.digest);
+    const isIntact = equalBytes(await digestOfSource(stored, client.hasher), file.record.digest);
     throw isIntact ? mismatch("does not decrypt with the key that its owner shared") : error;
   }
   if (!equalBytes(hash.digest(), contentDigestOf(file.record)))

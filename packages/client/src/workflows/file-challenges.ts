@@ -25,7 +25,7 @@ export async function challengeFile(
   client: WorkflowClient,
   { file, statement }: { readonly file: Id<"file">; readonly statement: FileInput },
 ): Promise<ChallengeResult> {
-  const digest = await digestOfSource(statement.source);
+  const digest = await digestOfSource(statement.source, client.hasher);
   return await client.run("file.challenge", { file, digest }, async (run) => {
     const receipt = await run.submit("challenge", async () =>
       op("file.challenge", { request: await challengeableRequest(client, file), digest }),
@@ -72,7 +72,7 @@ export async function ruleOnFile(
   client: WorkflowClient,
   { request, isUpheld, statement }: RuleOnFileInput,
 ): Promise<{ readonly statement: Id<"file"> }> {
-  const digest = await digestOfSource(statement.source);
+  const digest = await digestOfSource(statement.source, client.hasher);
   return await client.run("file.rule", { request, isUpheld, digest }, async (run) => {
     const record = await client.require(fileRequests, request);
     const owner = await fileOwnerOf(client, (await liveFile(client, record.file)).record);

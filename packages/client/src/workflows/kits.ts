@@ -28,8 +28,11 @@ export interface PublishedKit {
 
 export async function publishKit(client: WorkflowClient, input: PublishKitInput): Promise<PublishedKit> {
   const { job, fee } = input;
-  const settings = { ...input.settings, digest: await digestOfSource(input.settings.source) };
-  const report = input.report && { ...input.report, digest: await digestOfSource(input.report.source) };
+  const settings = { ...input.settings, digest: await digestOfSource(input.settings.source, client.hasher) };
+  const report = input.report && {
+    ...input.report,
+    digest: await digestOfSource(input.report.source, client.hasher),
+  };
   return await client.run("kit.publish", [job, fee, settings.digest, report?.digest], async (run) => {
     // Publishing first means that a refusal leaves no stored files behind.
     const receipt = await run.submit("publish", async () => {

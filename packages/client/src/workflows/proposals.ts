@@ -166,7 +166,7 @@ export async function proposeSpending(
   { document, votingPeriod, ...payment }: SpendingInput,
 ): Promise<{ readonly proposal: ProposalId; readonly file: Id<"file"> }> {
   await requireVoter(client);
-  const digest = await digestOfSource(document.source);
+  const digest = await digestOfSource(document.source, client.hasher);
   const input = { action: { kind: "fund.spend", ...payment, digest }, votingPeriod } as const;
   return await client.run("proposal.open", input, async (run) => {
     // The proposal comes first, so that a cancelled or refused one publishes nothing.

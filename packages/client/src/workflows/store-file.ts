@@ -1,5 +1,5 @@
 /** N-197: registers a file, encrypted unless it is public, and uploads it. */
-import { bytesToHex, bytesToKey, createSha256, type Digest, equalBytes, type Id } from "@touchmark/core";
+import { bytesToHex, bytesToKey, type Digest, equalBytes, type Id } from "@touchmark/core";
 import {
   FILE_BYTES_MAX,
   FILE_CHARGE_BYTES_MIN,
@@ -63,7 +63,7 @@ export async function storeFile(
   const { source, name, isPublic = false, readers = [], mediaType = mediaTypeOf(name) } = input;
   checkSize(name, source.size);
   client.progress({ message: `Reading ${name}` });
-  const digest = input.digest ?? (await digestOfSource(source));
+  const digest = input.digest ?? (await digestOfSource(source, client.hasher));
   const upload = { ...input, digest, mediaType };
   const step = `store ${bytesToHex(digest)} ${mediaType} ${isPublic}`;
   const store = async (within: Run) => {
@@ -135,7 +135,7 @@ async function registration(client: WorkflowClient, upload: Upload): Promise<Op>
 /** Encryption is randomised, so an upload can only resume from a saved copy of the ciphertext. */
 async function encryptToSpool(client: WorkflowClient, upload: Upload, publicKey: Uint8Array) {
   const { name, source } = upload;
-  const [plain, encrypted] = [createSha256(), createSha256()];
+  const [plain, encrypted] = [client.hasher.createSha256(), client.hasher.createSha256()];
   let size = 0;
   const hashPlaintext = new TransformStream<Uint8Array, Uint8Array>({
     transform(chunk, controller) {
@@ -168,13 +168,13 @@ async function encryptToSpool(client: WorkflowClient, upload: Upload, publicKey:
 }
 
 async function transfer(client: WorkflowClient, id: Id<"file">, record: FileRecord, upload: Upload) {
-  const { api, chainId, signal, spool } = client;
+  const { api, chainId, hasher, signal, spool } = client;
   const { digest, size } = record;
   const { name } = upload;
   const file = { id, digest, size };
   const source = record.plainDigest === undefined ? upload.source : await spool.read(spoolName(digest));
   const onProgress = (done: number) => client.progress({ message: `Uploading ${name}`, done, total: size });
-  const options = { chainId, signer: await client.signer(), signal, onProgress };
+  const options = { chainId, hasher, signer: await client.signer(), signal, onProgress };
   await uploadFile(api, file, source ?? lostSource(id, size, name), options);
   await waitForCopies(api, file, {
     signal,
