@@ -144,5 +144,5 @@ test("N-226 a request that fails its checks stores no document", async () => {
   expect(await errorOf("standard publish X-1 --audit-max-age 0s --as bureau")).toContain(
     "invalid --audit-max-age",
   );
-  expect(await run("file list --as ben")).not.toContain("text/plain");
+  expect(await run("file list --of ben --as ben")).not.toContain("text/plain");
 });
