@@ -88,7 +88,7 @@ const SMOKE_COMMANDS: readonly (readonly [command: string, expected: string])[] 
   ["events --from 0.0 --limit 60", "currency.minted"],
   ["key list", "alice"],
   ["tx sign - --as alice", "not valid JSON"],
-  ["network list", "No networks yet"],
+  ["network list", "devnet-"],
   ["genesis show GENESIS", "Complete. Chain id: devnet-"],
   ["proof get EUR", '"chainId":"devnet-'],
   ["participant show bob", "VERIFIED"],
@@ -147,7 +147,9 @@ test("N-126 N-123 every listed entity can be shown with a proof, and a digital t
     const { out } = await inProcess(noun, "list", "--limit", "1", "--json");
     const { id } = JSON.parse(out.split("\n")[0] ?? "");
     const shown = await inProcess(noun, "show", id, "--json");
-    expect({ noun, ...JSON.parse(shown.out) }).toMatchObject({ noun, id, isProven: true });
+    // A design is shown as its newest version.
+    const subject = noun === "design" ? { design: id } : { id };
+    expect({ noun, ...JSON.parse(shown.out) }).toMatchObject({ noun, ...subject, isProven: true });
   }
   const listed = await inProcess("unit", "list", "--status", "LIVE", "--limit", "1", "--json");
   const { id } = JSON.parse(listed.out.split("\n")[0] ?? "");
@@ -185,18 +187,7 @@ test("RP-1 the demo's maker has one completed order, one passed inspection and n
 test("N-126 an installed part appears in the digital thread of its assembly, with its own events", async () => {
   const listed = await inProcess("unit", "list", "--status", "LIVE", "--json");
   const [part, assembly] = listed.out.split("\n").flatMap((it) => (it === "" ? [] : [JSON.parse(it).id]));
-  const built = await inProcess(
-    "unit",
-    "install",
-    "--as",
-    "cy",
-    "--unit",
-    part,
-    "--into",
-    assembly,
-    "--slot",
-    "arm",
-  );
+  const built = await inProcess("unit", "install", "--as", "cy", part, "--into", assembly, "--slot", "arm");
   expect(built).toMatchObject({ code: 0, err: "" });
   const { out } = await inProcess("unit", "thread", assembly);
   expect(out).toMatch(new RegExp(`└─ parts\n   └─ arm: .*${part}  INSTALLED`));

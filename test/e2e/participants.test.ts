@@ -170,5 +170,7 @@ test("N-233 N-243 a misleading name is not registered, and a name in another alp
     await ok(`participant request --name ${cyrillic} --country BG --key cyrillic`),
   );
   await ok(`participant approve ${file} --as registrar`);
-  expect((await run(`pay transfer ${cyrillic} 1 --as ada`)).err).toContain(`Transfer to ${cyrillic} (acct1`);
+  expect((await run(`pay transfer ${cyrillic} 1 EUR --as ada`)).err).toContain(
+    `Transfer to ${cyrillic} (acct1`,
+  );
 });

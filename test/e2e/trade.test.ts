@@ -1,5 +1,5 @@
 /** The trade commands on a devnet in members mode. The how-to pages cover the usual paths in public mode. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -115,7 +115,9 @@ test("N-222 N-223 a tampered seal stops the payment, and only the parties can re
   await make(order);
   const seal = /seal1\w+/.exec(await run(`seal attach --order ${order} --json --as mia`))?.[0];
   await run(`order ship ${order} --as mia`);
-  await run(`chip tamper ${join(home, "chips", `${seal}.json`)}`);
+  const { uid } = JSON.parse(await run(`seal show ${seal} --json --as mia`)).record;
+  const chips = readdirSync(join(home, "chips")).map((it) => join(home, "chips", it));
+  await run(`chip tamper ${chips.find((it) => readFileSync(it, "utf8").includes(uid))}`);
   expect(await failure(`order receive ${order} --as cy`)).toContain("NOT_GENUINE");
   await run(`order note ${order} --message The_loop_was_cut --as cy`);
   const { record, documents } = JSON.parse(await run(`order show ${order} --json --as arbiter`));

@@ -37,7 +37,7 @@ function familyOf(unit: string): Readonly<Record<string, number>> | undefined {
   return UNIT_FAMILIES.find((family) => Object.hasOwn(family, unit));
 }
 
-/** The power of ten that converts `from` to `to`, or undefined if they measure different things. */
+/** The power of ten that converts `from` to `to`, or undefined if they have different dimensions. */
 function exponentBetween(from: string, to: string): number | undefined {
   if (from === to) return 0;
   const family = familyOf(from);

@@ -38,12 +38,15 @@ const DEAL_AMOUNTS = {
   "Mia's earnings": 13_485,
   "Mia's balance": 1_043_485,
   "Cy's balance": CYS_BALANCE,
-  "Cy's starting balance": 30_000,
   "Ben's royalty": 699,
   "the price of Ben's design": DESIGN_PRICE,
   "Alice's payment": PAYMENT,
 };
-const RIVALS_AMOUNTS = { "Max's bid": 5_150, "the RFQ's price limit": 6_000 };
+const RIVALS_AMOUNTS = {
+  "the money that the demo gives to each trader": 30_000,
+  "Max's bid": 5_150,
+  "the RFQ's price limit": 6_000,
+};
 
 const directory = mkdtempSync(join(tmpdir(), "touchmark-e2e-"));
 const world = new World(join(directory, "net"));

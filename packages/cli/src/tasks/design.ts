@@ -120,7 +120,7 @@ function addShow(noun: Command, sessionOf: SessionOf): void {
     const { id } = await resolveVersion(task.client, name);
     const page = await readDesignPage(task.client, id);
     const { io, isJson } = task.session;
-    if (isJson) return task.out.record(pageJson(id, page));
+    if (isJson) return task.out.record({ ...pageJson(id, page), isProven: true });
     const lines = await pageLines(task.client, id, page);
     io.out(`${paint(io, "bold", printable(page.metadata?.title ?? shortId("vers", id)))}\n`);
     task.out.note(...lines);

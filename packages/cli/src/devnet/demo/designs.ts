@@ -31,7 +31,7 @@ const HINGE = {
   tags: ["demo"],
   remixBps: 3_333,
   steps: ["print"],
-  materials: [{ class: MATERIAL, unit: "mg", min: Quantity.of(4_000), max: Quantity.of(6_000) }],
+  materials: [{ class: MATERIAL, unit: "mg", min: Quantity.of(4_100), max: Quantity.of(5_900) }],
   tolerances: [{ code: "bore", nominal: 10_000, lower: 9_950, upper: 10_050, unit: "um" }],
 } as const;
 
