@@ -148,7 +148,7 @@ test("N-126 N-123 every listed entity can be shown with a proof, and a digital t
     const { id } = JSON.parse(out.split("\n")[0] ?? "");
     const shown = await inProcess(noun, "show", id, "--json");
     // A design is shown as its newest version.
-    const subject = noun === "design" ? { design: id } : { id };
+    const subject = noun === "design" ? { record: { design: id } } : { id };
     expect({ noun, ...JSON.parse(shown.out) }).toMatchObject({ noun, ...subject, isProven: true });
   }
   const listed = await inProcess("unit", "list", "--status", "LIVE", "--limit", "1", "--json");

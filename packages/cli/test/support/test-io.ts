@@ -7,6 +7,8 @@ import { stubApi } from "./stub-api.ts";
 
 export { EXIT } from "../../src/index.ts";
 
+const REAL_NODE = join(import.meta.dirname, "../../../node/src/main.ts");
+
 export interface RunResult {
   readonly code: number;
   readonly out: string;
@@ -88,11 +90,8 @@ export class TestUser {
         const reply = replies.shift();
         return reply === undefined ? undefined : reply === "y";
       },
-      nodeBinary: fileURLToPath(
-        hasRealNodes === true
-          ? new URL("../../../node/src/main.ts", import.meta.url)
-          : new URL("./stub-node.ts", import.meta.url),
-      ),
+      nodeBinary:
+        hasRealNodes === true ? REAL_NODE : fileURLToPath(new URL("./stub-node.ts", import.meta.url)),
       interrupted: AbortSignal.any([
         this.stopped.signal,
         ...(interrupted === undefined ? [] : [interrupted]),

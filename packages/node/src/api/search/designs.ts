@@ -34,8 +34,6 @@ export interface DesignQuery {
 export const DESIGN_CURSOR = /^([0-2])_(\d{1,15})_(\d{1,16})_([A-Z0-9.-]{1,12})$/;
 /** Bounds the cost of a query. */
 const TERMS_MAX = 32;
-/** Probing fills a page for words that are in more than about one design in this many. */
-const PROBES_PER_RESULT = 10;
 const SUMMARY_CHARACTERS = 200;
 
 /** One rank of results: the designs with all of `terms` but not all of `unless`, that meet the conditions. */
@@ -86,47 +84,33 @@ function ranksOf({ q = "", tags, designer, policy, licence, format, sort }: Desi
   ];
 }
 
-async function readRank(sql: Sql, query: DesignQuery, rank: Rank, after: Cursor | undefined, limit: number) {
+function readRank(sql: Sql, query: DesignQuery, rank: Rank, after: Cursor | undefined, limit: number) {
   const { sort, currency, maxPrice } = query;
   const hasText = rank.terms.length > 0;
   const number = hasText ? "design_terms.rowid" : "d.number";
-  const filters: Condition[] = [...rank.conditions];
-  if (currency !== undefined) filters.push(["d.currency = ?", currency]);
-  if (maxPrice !== undefined) filters.push(["d.price <= ?", maxPrice]);
+  const conditions: Condition[] = [...rank.conditions];
+  if (hasText)
+    conditions.push(["d.number = design_terms.rowid"], hasTerms(sql.dialect, rank.terms, rank.unless));
+  else conditions.push(["d.is_available = 1"]);
+  if (currency !== undefined) conditions.push(["d.currency = ?", currency]);
+  if (maxPrice !== undefined) conditions.push(["d.price <= ?", maxPrice]);
   const byPrice = sort === "price" || sort === "price-desc";
   const [direction, comparison] = sort === "price" ? ["ASC", ">"] : ["DESC", "<"];
   const columns = byPrice ? ["d.currency", "d.price", "d.number"] : [number];
   if (after !== undefined)
-    filters.push(
+    conditions.push(
       byPrice
         ? [`(${columns.join(", ")}) ${comparison} (?, ?, ?)`, after.currency, after.price, after.number]
         : [`${number} < ?`, after.number],
     );
-  const select = (source: string, conditions: readonly Condition[], count: number): Condition => {
-    const [where, ...parameters] = allOf(conditions);
-    const order = columns.map((it) => `${it} ${direction}`).join(", ");
-    return [
-      `SELECT d.number, d.price, d.currency FROM ${source} WHERE ${where} ORDER BY ${order} LIMIT ?`,
-      ...parameters,
-      count,
-    ];
-  };
-  const run = ([statement, ...parameters]: Condition) => sql.query(statement, parameters);
-  const available: readonly Condition[] = [...filters, ["d.is_available = 1"]];
-  if (!hasText) return await run(select("designs d", available, limit));
-  const text: readonly Condition[] = [
-    ["design_terms.rowid = d.number"],
-    hasTerms(sql.dialect, rank.terms, rank.unless),
-  ];
-  if (byPrice) {
-    // Sorting every match of a common word is slow, but the first designs in price order then fill a page.
-    const [first, ...firstParameters] = select("designs d", available, limit * PROBES_PER_RESULT);
-    const [statement, ...parameters] = select(`(${first}) d CROSS JOIN design_terms`, text, limit);
-    const rows = await sql.query(statement, [...firstParameters, ...parameters]);
-    if (rows.length === limit) return rows;
-  }
-  // CROSS JOIN makes SQLite start from its left table.
-  return await run(select("design_terms CROSS JOIN designs d", [...filters, ...text], limit));
+  const [where, ...parameters] = allOf(conditions);
+  // CROSS JOIN makes SQLite start from the terms.
+  return sql.query(
+    `SELECT d.number, d.price, d.currency FROM ${hasText ? "design_terms CROSS JOIN " : ""}designs d
+     WHERE ${where}
+     ORDER BY ${columns.map((it) => `${it} ${direction}`).join(", ")} LIMIT ?`,
+    [...parameters, limit],
+  );
 }
 
 export async function findDesigns(sql: Sql, query: DesignQuery): Promise<Page<FoundDesign>> {
