@@ -5,19 +5,19 @@ import {
   type DesignPage,
   designOffers,
   designVersions,
+  formatDeadline,
   formatRange,
   formatShare,
   formatSize,
   type Id,
   idToText,
-  type Nanos,
   participantName,
   shortId,
   standards,
   toJson,
   type WorkflowClient,
 } from "@touchmark/client";
-import { formatTime, type Row } from "../common/output.ts";
+import type { Row } from "../common/output.ts";
 
 type Section = readonly [label: string, lines: readonly (string | undefined)[]];
 
@@ -36,10 +36,6 @@ export function formatGeometry({ geometry }: DesignMetadata): string | undefined
   const solid =
     volume === undefined ? "" : `, ${Number((volume / CUBIC_MM_PER_CUBIC_CM).toPrecision(4))} cm³`;
   return `${size}${solid}, ${triangles} triangles`;
-}
-
-function formatDeadline(time: Nanos): string {
-  return formatTime(`${time}`).replace(/\.\d+Z$/, "Z");
 }
 
 export async function royaltyLines(client: WorkflowClient, page: DesignPage): Promise<readonly string[]> {
