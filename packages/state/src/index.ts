@@ -73,6 +73,7 @@ export { KEYSPACE_DEFINITIONS, MODULES, type Op, registry } from "./modules/all.
 export {
   type CertificateStatus,
   certificateStatus,
+  certificateStatusOf,
   isInGoodStanding,
 } from "./modules/certification/standing.ts";
 export { minContestBond } from "./modules/designs/contests.ts";
@@ -115,6 +116,11 @@ export {
 } from "./modules/seals/chip.ts";
 export { bindingDigest, deviceAttestationContext } from "./modules/seals/module.ts";
 export { challengeDigest, type ProofPurpose } from "./modules/seals/proofs.ts";
+export {
+  inspected as inspectedEvent,
+  THREAD_EVENTS,
+  threadEventSchema,
+} from "./modules/unit-lifecycle/events.ts";
 export { type Holders, holdersOf, sealsOf } from "./modules/unit-lifecycle/transitions.ts";
 export * from "./records/all.ts";
 export * from "./records/fields.ts";

@@ -7,13 +7,15 @@ import type { Id, Nanos } from "@touchmark/core";
 import { isSameId, requireActing } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import {
+  type Accreditation,
   accreditations,
+  type Certificate,
   certificates,
   type Programme,
   type Standard,
   standards,
 } from "../../records/certification.ts";
-import { participants } from "../../records/identity.ts";
+import { type Participant, participants } from "../../records/identity.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { requireRole } from "../identity/guards.ts";
 
@@ -42,8 +44,11 @@ export function programmeStatus({ status, lapsesAt, to }: Programme, now: Nanos)
 /** Whether audits and certificates issued under this accreditation still count. They do after it expires. */
 export function isInGoodStanding(state: StateView, id: Id<"accr">): boolean {
   const record = state.get(accreditations, id);
-  if (record === undefined || record.status === "REVOKED" || record.suspendedAt !== undefined) return false;
-  return state.get(participants, record.holder)?.status !== "SUSPENDED";
+  return record !== undefined && hasStanding(record, () => state.get(participants, record.holder));
+}
+
+function hasStanding({ status, suspendedAt }: Accreditation, holder: () => Participant | undefined): boolean {
+  return status !== "REVOKED" && suspendedAt === undefined && holder()?.status !== "SUSPENDED";
 }
 
 export type CertificateStatus = "VALID" | "FLAGGED" | "EXPIRED" | "REVOKED";
@@ -56,7 +61,20 @@ export function certificateStatus(
 ): CertificateStatus | undefined {
   const record = state.get(certificates, id);
   if (record === undefined) return undefined;
-  if (record.revokedBy !== undefined) return "REVOKED";
-  if (record.until !== undefined && now > record.until) return "EXPIRED";
-  return isInGoodStanding(state, record.accreditation) ? "VALID" : "FLAGGED";
+  return endOf(record, now) ?? (isInGoodStanding(state, record.accreditation) ? "VALID" : "FLAGGED");
+}
+
+/** Like `certificateStatus`, for a light client, which has the records but no view of the state. */
+export function certificateStatusOf(
+  record: Certificate,
+  accreditation: Accreditation,
+  issuer: Participant,
+  now: Nanos,
+): CertificateStatus {
+  return endOf(record, now) ?? (hasStanding(accreditation, () => issuer) ? "VALID" : "FLAGGED");
+}
+
+function endOf({ revokedBy, until }: Certificate, now: Nanos): "REVOKED" | "EXPIRED" | undefined {
+  if (revokedBy !== undefined) return "REVOKED";
+  return until !== undefined && now > until ? "EXPIRED" : undefined;
 }

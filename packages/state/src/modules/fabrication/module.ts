@@ -72,7 +72,6 @@ import {
   emitJobEvent,
   endJob,
   extendJobThread,
-  inspected,
   isJobOpen,
   JOB_OVERDUE,
   opened,
@@ -104,7 +103,7 @@ import { ORDER_HOOK_EVENTS } from "../orders/lifecycle.ts";
 import { addAmounts, HOLDING_CODES, multiplyAmount, takeHold } from "../payments/money.ts";
 import { recordVerdict } from "../reputation/counters.ts";
 import { addUnit, changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
-import { made as unitMade } from "../unit-lifecycle/events.ts";
+import { inspected, made as unitMade } from "../unit-lifecycle/events.ts";
 
 /** An order job takes its version, kit and licence from the order. */
 const purposeSchema = variant({
@@ -542,11 +541,11 @@ const inspect = operation({
     requireInspector(ctx, unit, standard);
     requireCalibrated(ctx, instrument);
     const { characteristics } = ctx.require(designVersions, unit.version);
-    const verdict = verdictOf(characteristics, values);
+    const { verdict, measured } = compareMeasurements(characteristics, values);
     changeUnit(ctx, id, { quality: verdict });
     const job = ctx.require(jobs, unit.job);
     changeJob(ctx, unit.job, verdict === "PASS" ? { passed: job.passed + 1 } : { failed: job.failed + 1 });
-    const eventFields = { job: unit.job, unit: id, inspector, instrument, verdict, digest };
+    const eventFields = { job: unit.job, unit: id, inspector, instrument, verdict, digest, values: measured };
     emitUnitEvent(ctx, inspected, eventFields);
     extendJobThread(ctx, inspected, eventFields);
     if (!equalBytes(inspector, unit.maker)) recordVerdict(ctx, unit.maker, inspector, verdict);
@@ -585,19 +584,21 @@ function requireCalibrated(ctx: Context, id: Id<"mach">): void {
   check(isUsable && calibratedUntil !== undefined && ctx.now <= calibratedUntil, "NOT_CALIBRATED");
 }
 
-function verdictOf(
+/** Returns the verdict, and the values in the order of the characteristics. */
+function compareMeasurements(
   characteristics: readonly Characteristic[],
   values: ValueOf<typeof measurements>,
-): "PASS" | "FAIL" {
+): { readonly verdict: "PASS" | "FAIL"; readonly measured: readonly number[] } {
   const byCode = new Map(values.map((it) => [it.code, it.value]));
   check(byCode.size === values.length && byCode.size === characteristics.length, "MEASUREMENTS_MISMATCH");
-  const isWithin = characteristics.map(({ code, lower, upper }) => {
-    const value = byCode.get(code);
-    return value === undefined
-      ? refuse("MEASUREMENTS_MISMATCH", { missing: code })
-      : lower <= value && value <= upper;
+  const results = characteristics.map(({ code, lower, upper }) => {
+    const value = byCode.get(code) ?? refuse("MEASUREMENTS_MISMATCH", { missing: code });
+    return { value, isWithin: lower <= value && value <= upper };
   });
-  return isWithin.every((it) => it) ? "PASS" : "FAIL";
+  return {
+    verdict: results.every((it) => it.isWithin) ? "PASS" : "FAIL",
+    measured: results.map((it) => it.value),
+  };
 }
 
 export const fabricationModule = {

@@ -13,7 +13,6 @@ import {
 } from "@touchmark/core";
 import { extendThread } from "../../engine/digital-thread.ts";
 import { type Context, type EventDefinition, event, type TimerName } from "../../engine/module.ts";
-import { verdict } from "../../records/certification.ts";
 import { versionId } from "../../records/designs.ts";
 import { JOB_TYPES, type Job, jobId, jobs, lotQuantities } from "../../records/fabrication.ts";
 import { choice, countSchema } from "../../records/fields.ts";
@@ -75,20 +74,6 @@ export const produced = event(
   703,
   { job: jobId, units: countSchema, scrap: countSchema, consumed: lotQuantities },
   readersOf(jobs, "job"),
-);
-/** `digest` identifies the full inspection report. The ledger computed `verdict` from the measurements. */
-export const inspected = event(
-  "job.inspected",
-  704,
-  {
-    job: jobId,
-    unit: idSchema("unit"),
-    inspector: acct,
-    instrument: idSchema("mach"),
-    verdict,
-    digest: digestSchema,
-  },
-  "public",
 );
 const ended = { job: jobId, made: countSchema, scrapped: countSchema } as const;
 const aborted = event("job.aborted", 705, ended, readersOf(jobs, "job"));

@@ -2,9 +2,21 @@
  * The events of seals and units. An event with a `unit` field must be emitted through `emitUnitEvent`, which
  * also adds the event to that unit's digital thread (U-1).
  */
-import { Amount, boolean, digestSchema, Height, idSchema, Nanos, optional, text } from "@touchmark/core";
-import { event } from "../../engine/module.ts";
-import { versionId } from "../../records/designs.ts";
+import {
+  Amount,
+  boolean,
+  digestSchema,
+  Height,
+  idSchema,
+  list,
+  Nanos,
+  optional,
+  text,
+} from "@touchmark/core";
+import { type EventDefinition, event } from "../../engine/module.ts";
+import { schemaOf } from "../../engine/registry.ts";
+import { verdict } from "../../records/certification.ts";
+import { CHARACTERISTICS_MAX, versionId } from "../../records/designs.ts";
 import { choice, countSchema, currencyCode, measureSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { priceSchema } from "../../records/materials.ts";
@@ -92,6 +104,24 @@ export const made = event(
     version: versionId,
     maker: acct,
     serial: serialText,
+  },
+  "public",
+);
+/**
+ * `values` are in the order of the version's characteristics, and the ledger computed `verdict` from them.
+ * `digest` identifies the full inspection report. The event also extends the job's digital thread (J-2).
+ */
+export const inspected = event(
+  "job.inspected",
+  704,
+  {
+    job: idSchema("job"),
+    unit: unitId,
+    inspector: acct,
+    instrument: idSchema("mach"),
+    verdict,
+    digest: digestSchema,
+    values: list(measureSchema, 0, CHARACTERISTICS_MAX),
   },
   "public",
 );
@@ -211,9 +241,20 @@ export const noted = event(
 export const certified = event(
   "unit.certified",
   820,
-  { unit: unitId, certificate: idSchema("cert"), verdict: choice(["PASS", "FAIL"]) },
+  { unit: unitId, certificate: idSchema("cert"), verdict },
   "public",
 );
+
+/** U-1: every event with a `unit` field. A light client needs only these, and not the whole registry. */
+export const THREAD_EVENTS: readonly EventDefinition[] = [
+  ...[made, inspected, reworked, conceded, certified, paid, scrapped, retired],
+  ...[offered, accepted, rescinded, offerLapsed, pledged, released, flagged],
+  ...[installed, partInstalled, removed, partRemoved, conditionReported, fingerprinted, noted],
+  ...[attached, activated, proven, tampered, suspected, cleared, suspended, resumed, sealRetired],
+];
+
+/** Encodes these events exactly as the registry does. */
+export const threadEventSchema = schemaOf(THREAD_EVENTS);
 
 /**
  * An operation must declare every event that it can emit. These lists hold the events of `offerCustody`,

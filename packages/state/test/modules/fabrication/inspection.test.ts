@@ -1,5 +1,6 @@
 import { DAY, must } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { THREAD_EVENTS } from "../../../src/index.ts";
 import { reputationOf } from "../../../src/modules/reputation/counters.ts";
 import { digestOf } from "../../support/parties.ts";
 import { eventsOfJob, headOf } from "../../support/threads.ts";
@@ -27,6 +28,19 @@ test("J-5 a value passes if it is within the design's inclusive bounds", () => {
     "PASS",
     "FAIL",
   ]);
+});
+
+test("J-5 the event of an inspection holds the measured values", () => {
+  const fixture = new FabricationFixture();
+  const { events } = fixture.send("Mia", fixture.inspectOp(fixture.liveUnit(), 103));
+  expect(events).toMatchObject([{ kind: "job.inspected", values: [103] }]);
+});
+
+test("U-1 THREAD_EVENTS lists exactly the events that name a unit", () => {
+  const namingAUnit = new FabricationFixture().ledger.registry.events.filter(
+    ({ fields }) => fields["unit"]?.shape.kind === "id",
+  );
+  expect(new Set(THREAD_EVENTS)).toEqual(new Set(namingAUnit));
 });
 
 test("J-5 only the named inspector can inspect an order's unit, with its own instrument", () => {
