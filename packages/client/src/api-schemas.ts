@@ -2,7 +2,7 @@
  * N-70, N-81: Request and response schemas of the HTTP API. The node uses them to encode JSON and to generate its
  * OpenAPI document. The client uses them to validate every response.
  */
-import { finalityCertificate, setChange, VALIDATORS_MAX, validatorKey } from "@touchmark/consensus";
+import { finalityCertificate, VALIDATORS_MAX, validatorKey } from "@touchmark/consensus";
 import {
   Amount,
   binary,
@@ -34,17 +34,12 @@ import {
   proposals,
   registry,
   reputations,
-  stateProof,
-  THREAD_LINK_FIELDS,
   validators,
 } from "@touchmark/state";
+import { nextCursor, PAGE_MAX } from "./light-schemas.ts";
 
 export const BATCH_MAX = 1_000;
-export const PAGE_MAX = 1_000;
 export const TRANSACTION_EVENTS_MAX = 1_000;
-export const SET_CHANGES_PAGE = 64;
-export const PROOF_KEY_MAX = 1_024;
-const PROOF_VALUE_MAX = 1_024 * 1_024;
 const MEMBERS_MAX = 64;
 const PEERS_MAX = 1_024;
 const BANS_MAX = 4_096;
@@ -52,7 +47,6 @@ const BANS_MAX = 4_096;
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const publicKey = binary(32);
 const transactionBytes = binary(1, 64 * 1_024);
-const nextCursor = optional(text(1, 1_024));
 const failureFields = { code: text(1, 64), title: text(0, 256) } as const;
 
 export interface Page<T> {
@@ -217,10 +211,6 @@ export const validatorsResponse = tuple({
 });
 export type ValidatorsResponse = ValueOf<typeof validatorsResponse>;
 
-/** N-86: The certificates that lead a light client from one validator set to the next. */
-export const setChangesResponse = tuple({ items: list(setChange, 0, SET_CHANGES_PAGE) });
-export type SetChangesResponse = ValueOf<typeof setChangesResponse>;
-
 const peer = tuple({
   key: publicKey,
   address: text(0, 512),
@@ -250,18 +240,6 @@ export const clocksResponse = tuple({
 });
 export type ClocksResponse = ValueOf<typeof clocksResponse>;
 
-/** A Merkle proof of one state entry, with the finality certificate that signs the state root. */
-export const proofResponse = tuple({
-  height: Height.schema,
-  stateRoot: digestSchema,
-  key: binary(3, PROOF_KEY_MAX),
-  /** Absent in a proof of non-existence. */
-  value: optional(binary(0, PROOF_VALUE_MAX)),
-  proof: stateProof,
-  finality: finalityCertificate,
-});
-export type ProofResponse = ValueOf<typeof proofResponse>;
-
 /** N-84: One event of the event feed. */
 export const feedEvent = tuple({
   /** Resuming from this cursor continues with the next event. */
@@ -274,24 +252,3 @@ export const feedEvent = tuple({
   event: registry.eventSchema,
 });
 export type FeedEvent = ValueOf<typeof feedEvent>;
-
-const threadEntryFields = {
-  ...THREAD_LINK_FIELDS,
-  /** Absent if the caller may not see the event's fields. */
-  disclosed: optional(tuple({ salt: digestSchema, event: registry.eventSchema })),
-} as const;
-
-/** N-160: the verifiable data of one event in a digital thread. */
-export const threadEntry = tuple(threadEntryFields);
-export type ThreadEntry = ValueOf<typeof threadEntry>;
-
-const threadItem = tuple({ cursor: text(3, 40), ...threadEntryFields });
-export type ThreadItem = ValueOf<typeof threadItem>;
-
-/** One page of a unit's digital thread. */
-export const threadResponse = tuple({
-  unit: idSchema("unit"),
-  items: list(threadItem, 0, PAGE_MAX),
-  next: nextCursor,
-});
-export type ThreadResponse = ValueOf<typeof threadResponse>;

@@ -9,7 +9,7 @@ import {
   receiptSummary,
   registry,
 } from "@touchmark/state";
-import { PAGE_MAX, proofResponse } from "./api-schemas.ts";
+import { PAGE_MAX, proofResponse } from "./light-schemas.ts";
 
 /** A page always has room for the largest block. */
 export const PAGE_TXIDS_MAX = 100_000;

@@ -173,6 +173,8 @@ export * from "./light/outcomes.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./light/proof-file.ts";
 export * from "./light/trusted-set.ts";
 export * from "./light/verified-events.ts";
+export { LightApi } from "./light-api.ts";
+export * from "./light-schemas.ts";
 export * from "./measurements.ts";
 export * from "./money.ts";
 export * from "./operation-text.ts";

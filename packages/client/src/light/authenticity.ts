@@ -68,6 +68,8 @@ export interface Authenticity {
   readonly result: AuthenticityResult;
   /** N-162: whether the result is genuine and the seal's chip answered the caller's own challenge. */
   readonly isPresent: boolean;
+  /** The caller's own challenge, if it made one. */
+  readonly challenge: ChipChallenge | undefined;
   /** Most serious first. Empty if and only if the result is genuine. */
   readonly reasons: readonly AuthenticityReason[];
   readonly checked: readonly string[];
@@ -178,6 +180,7 @@ class AuthenticityCheck {
     return {
       result,
       isPresent,
+      challenge,
       reasons,
       ...scope,
       unit,

@@ -17,19 +17,18 @@ import {
   eventDigest,
   type PublicUnit,
   publicUnits,
-  registry,
+  THREAD_EVENTS,
   type Thread,
+  threadEventSchema,
 } from "@touchmark/state";
-import type { ThreadEntry, ThreadItem, ThreadResponse } from "../api-schemas.ts";
 import { ClientError } from "../errors.ts";
+import type { ThreadEntry, ThreadItem, ThreadResponse } from "../light-schemas.ts";
 import type { LightClient } from "./light-client.ts";
 
 /** INCOMPLETE: there are fewer events than the unit has. ALTERED: the events do not match its hash. */
 export type ThreadMismatch = "INCOMPLETE" | "ALTERED";
 
-const PUBLIC_EVENTS = new Set(
-  registry.events.filter((it) => it.visibility === "public").map((it) => it.name),
-);
+const PUBLIC_EVENTS = new Set(THREAD_EVENTS.filter((it) => it.visibility === "public").map((it) => it.name));
 
 interface ChainContext {
   readonly chainId: string;
@@ -57,9 +56,9 @@ export function verifyThread(
 function matchesDigest(chain: Required<ChainContext>, { kind, digest, disclosed }: ThreadEntry): boolean {
   // N-160: otherwise a node could hide a failed inspection by calling it private.
   if (disclosed === undefined) return !PUBLIC_EVENTS.has(kind);
-  const event = validate(registry.eventSchema, disclosed.event);
+  const event = validate(threadEventSchema, disclosed.event);
   if (isRejection(event)) return false;
-  return equalBytes(eventDigest(chain, disclosed.salt, encode(registry.eventSchema, event)), digest);
+  return equalBytes(eventDigest(chain, disclosed.salt, encode(threadEventSchema, event)), digest);
 }
 
 /** The part of `Api` that `readThread` uses. */

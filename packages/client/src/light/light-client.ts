@@ -22,8 +22,8 @@ import {
   SINGLETON_KEY,
   storeKey,
 } from "@touchmark/state";
-import type { ProofResponse, SetChangesResponse } from "../api-schemas.ts";
 import { ClientError } from "../errors.ts";
+import type { ProofResponse, SetChangesResponse } from "../light-schemas.ts";
 import { type LightCrypto, TrustedSet, type TrustPoint } from "./trusted-set.ts";
 
 /** The part of `Api` that a light client uses. */

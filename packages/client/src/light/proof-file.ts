@@ -4,8 +4,8 @@
  */
 import { type SetChange, setChange } from "@touchmark/consensus";
 import { Epoch, fromJson, isRejection, type Json, list, text, toJson, tuple } from "@touchmark/core";
-import { proofResponse } from "../api-schemas.ts";
 import { ClientError } from "../errors.ts";
+import { proofResponse } from "../light-schemas.ts";
 import { describeEntry, type EntryDescription } from "../state-entries.ts";
 import { type LightSource, PORTABLE_CRYPTO } from "./light-client.ts";
 import { type LightCrypto, TrustedSet, type TrustPoint } from "./trusted-set.ts";

@@ -10,6 +10,7 @@
 import {
   Committee,
   type FinalityCertificate,
+  finalityCertificate,
   isValidatorSet,
   MessageVerifier,
   type SetChange,
@@ -20,6 +21,7 @@ import {
 } from "@touchmark/consensus";
 import {
   Epoch,
+  encode,
   equalBytes,
   type Hasher,
   type Height,
@@ -72,6 +74,8 @@ export interface EntryClaim {
 export class TrustedSet {
   private readonly crypto: LightCrypto;
   private point: TrustPoint;
+  /** The encoding of the last valid certificate. Consecutive proofs usually share one, and signatures are slow. */
+  private lastValid: Uint8Array | undefined;
 
   constructor(point: TrustPoint, crypto: LightCrypto) {
     this.point = point;
@@ -86,13 +90,17 @@ export class TrustedSet {
   verifyFinality(finality: FinalityCertificate): Result<true, LightCode> {
     const { chainId, epoch: since, validators } = this.point;
     if (finality.epoch < since) return reject("FINALITY_OLD", { epoch: finality.epoch, since });
+    const encoded = encode(finalityCertificate, finality);
+    if (this.lastValid !== undefined && equalBytes(this.lastValid, encoded)) return true;
     const { hasher, verifier } = this.crypto;
     const committeeOf = (epoch: Epoch) => new Committee(epoch, validators);
     const verified = new MessageVerifier({ chainId, hasher }, committeeOf, verifier).verify({
       kind: "finality",
       finality,
     });
-    return isRejection<VerifyCode>(verified) ? verified : true;
+    if (isRejection<VerifyCode>(verified)) return verified;
+    this.lastValid = encoded;
+    return true;
   }
 
   /** Advances to the next validator set. A rejected change has no effect. */
