@@ -6,7 +6,10 @@ export type AccessMode = "public" | "members";
 /** The identity behind a request. An operator is the holder of one of this node's API keys. */
 export type Caller =
   | { readonly kind: "anonymous" }
+  /** N-255: a page of another site. It reads only public data, in both modes. */
+  | { readonly kind: "unlistedOrigin" }
   | { readonly kind: "member"; readonly participant: Id<"acct"> }
   | { readonly kind: "operator" };
 
 export const ANONYMOUS: Caller = { kind: "anonymous" };
+export const UNLISTED_ORIGIN: Caller = { kind: "unlistedOrigin" };

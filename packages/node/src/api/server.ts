@@ -9,13 +9,14 @@ import type { Index } from "../indexer/indexer.ts";
 import { Metrics } from "../telemetry/metrics.ts";
 import { ASK_FOR_TOKEN } from "./authenticator.ts";
 import { addRawBodyParser, bodyLimitOf, checkBodyHeaders, decodeBody } from "./body.ts";
-import type { AccessMode } from "./caller.ts";
+import { type AccessMode, UNLISTED_ORIGIN } from "./caller.ts";
 import { EventFeed } from "./event-feed.ts";
 import { fileLedgerOf, fileNetworkOf } from "./file-ports.ts";
 import { FinalityTracker } from "./finality-tracker.ts";
 import { HttpServer, type HttpSettings, SECURITY_HEADERS, sendText } from "./http.ts";
 import { API_LIMITS, type ApiLimits } from "./limits.ts";
 import type { ListenAddress, NodeLink } from "./node-link.ts";
+import { allowUnlistedOrigin } from "./passport-cors.ts";
 import { createRateLimiter, type RateLimiter, routeClassOf } from "./rate-limit.ts";
 import { RequestSlots } from "./request-slots.ts";
 import { parameterTexts, type Route } from "./router.ts";
@@ -56,6 +57,8 @@ declare module "fastify" {
   interface FastifyRequest {
     /** Set while the request holds a slot. Releases the slot and records the duration. */
     release: (() => void) | undefined;
+    /** N-255: a page of an origin that is not in `api.cors-origins` sent the request. */
+    isUnlistedOrigin: boolean;
   }
 }
 
@@ -144,6 +147,7 @@ export class ApiServer {
     const { app } = this.http;
     addRawBodyParser(app);
     app.decorateRequest("release", undefined);
+    app.decorateRequest("isUnlistedOrigin", false);
     // Unlike onResponse, this hook also runs if the client has disconnected.
     app.addHook("onSend", (request, reply, _, done) => {
       this.finish(request, reply);
@@ -154,7 +158,10 @@ export class ApiServer {
         method: route.method,
         url: route.path.replaceAll(/\{(\w+)\}/g, ":$1"),
         ...(route.body && { bodyLimit: bodyLimitOf(route.body) }),
-        onRequest: (request, _, done) => this.admit(route, request, done),
+        onRequest: (request, reply, done) => {
+          request.isUnlistedOrigin = allowUnlistedOrigin(route, request, reply);
+          this.admit(route, request, done);
+        },
         handler: (request, reply) => this.handle(route, request, reply),
       });
     }
@@ -195,7 +202,9 @@ export class ApiServer {
     const client = {
       address: source,
       host,
-      caller: this.service.authenticator.authenticate(authorization),
+      caller: request.isUnlistedOrigin
+        ? UNLISTED_ORIGIN
+        : this.service.authenticator.authenticate(authorization),
       authorization,
       lastEventId: headers["last-event-id"]?.toString(),
       range: headers.range,

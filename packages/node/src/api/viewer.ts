@@ -38,14 +38,15 @@ interface Present {
 }
 
 export class Viewer {
-  /** True for the operator, and for every caller in public mode. */
+  /** True for the operator, and in public mode for every caller but the page of an unlisted origin. */
   readonly seesEverything: boolean;
   /** The signed-in participant, if any. */
   readonly participant: Id<"acct"> | undefined;
   private readonly present: Present;
 
   constructor(mode: AccessMode, caller: Caller, present: Present) {
-    this.seesEverything = mode === "public" || caller.kind === "operator";
+    this.seesEverything =
+      caller.kind === "operator" || (mode === "public" && caller.kind !== "unlistedOrigin");
     this.participant = caller.kind === "member" ? caller.participant : undefined;
     this.present = present;
   }

@@ -1,3 +1,5 @@
+import { bytesToHex } from "@touchmark/core";
+import { balances, participants, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { startNode } from "./node.ts";
 
@@ -37,4 +39,21 @@ test("N-129 * allows every origin, and the default sends no CORS headers", async
   const none = await startNode();
   expect((await fetchFrom(none.url, SHOP)).headers.has(ALLOWED)).toBe(false);
   expect((await preflight(none.url, SHOP)).status).toBe(405);
+});
+
+test("N-255 an unlisted origin reads public proofs, but no private proof even in public mode", async () => {
+  const { url, loop } = await startNode({ origins: [SHOP] });
+  await loop.commit();
+  const account = loop.builder.idOf("Ada");
+  const prove = async (key: Uint8Array, headers: Record<string, string>) => {
+    const response = await fetch(`${url}/v1/proofs/${bytesToHex(key)}`, { headers });
+    return [response.status, response.headers.get(ALLOWED)];
+  };
+  const balance = storeKey(balances, { account, currency: "EUR" });
+  expect(await prove(storeKey(participants, account), { origin: OTHER })).toEqual([200, "*"]);
+  expect(await prove(balance, { origin: OTHER })).toEqual([401, "*"]);
+  // A page that was opened from a file has this origin.
+  expect(await prove(balance, { origin: "null" })).toEqual([401, "*"]);
+  expect(await prove(balance, { origin: SHOP })).toEqual([200, SHOP]);
+  expect(await prove(balance, {})).toEqual([200, null]);
 });
