@@ -14,7 +14,6 @@ import {
   type Nanos,
   packList,
   portableHasher,
-  type Signer,
   type Txid,
   toId,
   toJson,
@@ -24,6 +23,7 @@ import * as schemas from "./api-schemas.ts";
 import { Authorizer, type TokenSource } from "./authorizer.ts";
 import * as blockProofs from "./block-proof-schemas.ts";
 import { type CopiesResponse, copiesResponse, type UploadResponse, uploadResponse } from "./file-schemas.ts";
+import type { AsyncSigner } from "./keys.ts";
 import {
   BYTES_TYPE,
   type CallOptions,
@@ -55,7 +55,7 @@ export interface ApiOptions extends LightApiOptions {
 
 export type Credentials =
   /** A participant's key, or a session key with the `read` scope. The client signs in when necessary. */
-  | { readonly signer: Signer }
+  | { readonly signer: AsyncSigner }
   /** An API key from this node's operator. */
   | { readonly apiKey: string }
   /** For callers that cache tokens or unlock their key on demand. See `Api.signIn`. */
@@ -110,10 +110,10 @@ export class Api extends LightApi {
   }
 
   /** N-165: obtains a token that is valid only on this node. With `credentials`, this happens automatically. */
-  async signIn(signer: Signer): Promise<TokenResponse> {
+  async signIn(signer: AsyncSigner): Promise<TokenResponse> {
     const issued = await this.json(challengeResponse, { path: "/v1/auth/challenge", isAnonymous: true });
     const host = new URL(this.url).hostname.replace(/^\[(.*)\]$/, "$1");
-    const signature = signer.sign(signInDigest(portableHasher, issued, host));
+    const signature = await signer.sign(signInDigest(portableHasher, issued, host));
     const request = toJson(tokenRequest, { challenge: issued.challenge, key: signer.publicKey, signature });
     const body = { type: JSON_TYPE, content: JSON.stringify(request) };
     return await this.json(tokenResponse, {

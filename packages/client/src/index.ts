@@ -158,7 +158,8 @@ export {
   type Wait,
 } from "./http.ts";
 export * from "./inbox.ts";
-export { keyFromSeed, newKey, newLedgerSecret, SEED_BYTES, signerOf } from "./keys.ts";
+export * from "./key-file.ts";
+export { type AsyncSigner, keyFromSeed, newKey, newLedgerSecret, SEED_BYTES, signerOf } from "./keys.ts";
 export * from "./light/authenticity.ts";
 export * from "./light/digital-thread.ts";
 export {
@@ -204,11 +205,13 @@ export * from "./transfer/download.ts";
 export * from "./transfer/file-source.ts";
 export type { StoredFile, TransferOptions } from "./transfer/transfer.ts";
 export * from "./transfer/upload.ts";
+export * from "./web-crypto-signer.ts";
 export * from "./workflows/bids.ts";
 export * from "./workflows/certificates.ts";
 export * from "./workflows/client.ts";
 export * from "./workflows/credentials.ts";
 export * from "./workflows/currencies.ts";
+export * from "./workflows/daily-session.ts";
 export * from "./workflows/delegations.ts";
 export * from "./workflows/design-contests.ts";
 export { type DesignOptions, REMIX_BPS_DEFAULT } from "./workflows/design-draft.ts";

@@ -1,8 +1,13 @@
 import { portableSigner, type SecretKey, type Signer, secretKeyFromSeed } from "@touchmark/core";
 import { LEDGER_SECRET_BYTES, type LedgerSecret, toLedgerSecret } from "@touchmark/state";
 
-/** N-82: client keys are Ed25519 (L-2). To keep a key elsewhere, such as in hardware, implement `Signer`. */
+/** N-82: client keys are Ed25519 (L-2). To keep a key elsewhere, such as in hardware, implement `AsyncSigner`. */
 export const SEED_BYTES = 32;
+
+/** A key that may sign asynchronously, such as one in WebCrypto. Every `Signer` is one. */
+export interface AsyncSigner<Signature = Uint8Array | Promise<Uint8Array>> extends Omit<Signer, "sign"> {
+  sign(message: Uint8Array): Signature;
+}
 
 export function keyFromSeed(seed: Uint8Array): SecretKey {
   return secretKeyFromSeed("ed25519", seed);

@@ -3,7 +3,7 @@
  * hash of data that is revealed later. Both include the chain id and the account, so no other party can reuse
  * them.
  */
-import { type Digest, type Id, portableHasher, type Signer } from "@touchmark/core";
+import { type Digest, type Id, portableHasher } from "@touchmark/core";
 import {
   type Applicant,
   bidCommitment,
@@ -12,9 +12,11 @@ import {
   possessionDigest,
   recoveryKeyBinding,
 } from "@touchmark/state";
+import type { AsyncSigner } from "./keys.ts";
 
 type Bid = Parameters<typeof bidCommitment>[1];
 
+/** A proof of possession is a promise if the signer is asynchronous. */
 export class ProofBuilder {
   private readonly chain: { readonly chainId: string; readonly hasher: typeof portableHasher };
 
@@ -23,32 +25,32 @@ export class ProofBuilder {
   }
 
   /** Proof of possession for `participant.register`. Omit the registrar for self-registration. */
-  firstKey(signer: Signer, applicant: Applicant, registrar?: Id<"acct">): Uint8Array {
+  firstKey<Proof>(signer: AsyncSigner<Proof>, applicant: Applicant, registrar?: Id<"acct">): Proof {
     return this.possession("participant", signer, firstKeyBinding(applicant, registrar));
   }
 
   /** Proof of possession for `participant.rotate` and `participant.recover`. */
-  participantKey(signer: Signer, participant: Id<"acct">): Uint8Array {
+  participantKey<Proof>(signer: AsyncSigner<Proof>, participant: Id<"acct">): Proof {
     return this.possession("participant", signer, participant);
   }
 
   /** Proof of possession for `participant.setRecoveryKey`. */
-  recoveryKey(signer: Signer, participant: Id<"acct">): Uint8Array {
+  recoveryKey<Proof>(signer: AsyncSigner<Proof>, participant: Id<"acct">): Proof {
     return this.possession("participant", signer, recoveryKeyBinding(participant));
   }
 
   /** Proof of possession for `machine.register` and `machine.rotate`. */
-  machineKey(signer: Signer, owner: Id<"acct">): Uint8Array {
+  machineKey<Proof>(signer: AsyncSigner<Proof>, owner: Id<"acct">): Proof {
     return this.possession("machine", signer, owner);
   }
 
   /** Proof of possession for `session.grant`. */
-  sessionKey(signer: Signer, grantor: Id<"acct">): Uint8Array {
+  sessionKey<Proof>(signer: AsyncSigner<Proof>, grantor: Id<"acct">): Proof {
     return this.possession("session", signer, grantor);
   }
 
   /** Proof of possession for `validator.rotate` and for a proposal that adds a validator. */
-  validatorKey(signer: Signer, participant: Id<"acct">): Uint8Array {
+  validatorKey<Proof>(signer: AsyncSigner<Proof>, participant: Id<"acct">): Proof {
     return this.possession("validator", signer, participant);
   }
 
@@ -62,11 +64,11 @@ export class ProofBuilder {
     return bidCommitment(this.chain, bid);
   }
 
-  private possession(
+  private possession<Proof>(
     keyKind: "participant" | "machine" | "session" | "validator",
-    signer: Signer,
+    signer: AsyncSigner<Proof>,
     binding: Uint8Array,
-  ): Uint8Array {
+  ): Proof {
     return signer.sign(possessionDigest(this.chain, keyKind, signer.publicKey, binding));
   }
 }

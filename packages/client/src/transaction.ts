@@ -20,17 +20,18 @@ import {
 } from "@touchmark/core";
 import {
   decodeTransaction,
+  draftTransaction,
   envelopeSchema,
   type Op,
   PARAMETERS,
   registry,
   signedItemOf,
-  signTransaction,
   TRANSACTION_BYTES_MAX,
   type Transaction,
   type TransactionCode,
 } from "@touchmark/state";
 import { ClientError } from "./errors.ts";
+import type { AsyncSigner } from "./keys.ts";
 
 const schema = envelopeSchema(registry);
 
@@ -60,9 +61,9 @@ export interface SignedTransaction {
   readonly validUntil: Nanos;
 }
 
-export interface BuilderOptions {
+export interface BuilderOptions<Key extends AsyncSigner = Signer> {
   readonly chainId: string;
-  readonly signer: Signer;
+  readonly signer: Key;
   /** The participant to act for, if it is not the signer's own (L-8). */
   readonly for?: Id<"acct"> | undefined;
   /** How long the transaction stays valid. The default is 30 seconds. */
@@ -101,20 +102,38 @@ export class TransactionBuilder {
   }
 
   build(...ops: readonly Op[]): SignedTransaction {
-    const { chainId, signer, validFor = DEFAULT_VALIDITY, now = systemTime } = this.options;
-    const at = nextAt(now());
-    const validUntil = addNanos(at, validFor);
-    const unsigned = { chainId, for: this.options.for, at, validUntil, ops };
-    const draft = { ...unsigned, sender: signer.publicKey, signature: new Uint8Array(SIGNATURE_BYTES) };
-    const validated = validate(schema, draft);
-    if (isRejection(validated)) throw invalid(ops, validated);
-    const bytes = signTransaction(schema, portableHasher, signer, unsigned);
+    const { digest, finish } = prepare(this.options, ops);
+    return finish(this.options.signer.sign(digest));
+  }
+}
+
+/** Like `TransactionBuilder.build`, for a key that may sign asynchronously. */
+export async function buildTransaction(
+  options: BuilderOptions<AsyncSigner>,
+  ops: readonly Op[],
+): Promise<SignedTransaction> {
+  const { digest, finish } = prepare(options, ops);
+  return finish(await options.signer.sign(digest));
+}
+
+function prepare(options: BuilderOptions<AsyncSigner>, ops: readonly Op[]) {
+  const { chainId, signer, validFor = DEFAULT_VALIDITY, now = systemTime } = options;
+  const at = nextAt(now());
+  const validUntil = addNanos(at, validFor);
+  const unsigned = { chainId, for: options.for, at, validUntil, ops };
+  const draft = { ...unsigned, sender: signer.publicKey, signature: new Uint8Array(SIGNATURE_BYTES) };
+  const validated = validate(schema, draft);
+  if (isRejection(validated)) throw invalid(ops, validated);
+  const { digest, withSignature } = draftTransaction(schema, portableHasher, signer, unsigned);
+  const finish = (signature: Uint8Array): SignedTransaction => {
+    const bytes = withSignature(signature);
     if (bytes.length > TRANSACTION_BYTES_MAX) {
       const detail = `the transaction is ${bytes.length} bytes and the limit is ${TRANSACTION_BYTES_MAX}; split it into several`;
       throw new ClientError("OPERATION_INVALID", kindsOf(ops), detail);
     }
     return { txid: toTxid(portableHasher.sha256(bytes)), bytes, chainId, at, validUntil };
-  }
+  };
+  return { digest, finish };
 }
 
 function kindsOf(ops: readonly Op[]): string {

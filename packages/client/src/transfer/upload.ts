@@ -5,13 +5,13 @@ import {
   type Id,
   idToText,
   portableHasher,
-  type Signer,
   u64ToBytes,
 } from "@touchmark/core";
 import { chainDigest } from "@touchmark/state";
 import { ApiError, ClientError } from "../errors.ts";
 import { UPLOAD_CHUNK_BYTES } from "../file-schemas.ts";
 import type { Api } from "../http.ts";
+import type { AsyncSigner } from "../keys.ts";
 import type { FileSource } from "./file-source.ts";
 import { Retries, type StoredFile, type TransferOptions } from "./transfer.ts";
 
@@ -33,7 +33,7 @@ export function uploadChunkDigest(
 export interface UploadOptions extends TransferOptions {
   readonly chainId: string;
   /** A key that acts for the file's owner: its own, or that of a session, machine or delegate. */
-  readonly signer: Signer;
+  readonly signer: AsyncSigner;
 }
 
 /** Bounds the work that a node can cause by repeatedly losing the upload or never finishing it. */
@@ -59,7 +59,7 @@ export async function uploadFile(
 
   async function send(offset: number, bytes: Uint8Array) {
     const chunk = { file: file.id, offset, bytes };
-    const signature = signer.sign(uploadChunkDigest({ hasher, chainId }, chunk));
+    const signature = await signer.sign(uploadChunkDigest({ hasher, chainId }, chunk));
     const result = await api.uploadChunk({ ...chunk, key: signer.publicKey, signature }, { signal });
     if (result.received > furthest) retries.reset();
     furthest = Math.max(furthest, Math.min(result.received, file.size));

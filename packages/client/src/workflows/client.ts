@@ -6,7 +6,6 @@ import {
   MILLISECOND,
   Nanos,
   portableHasher,
-  type Signer,
   type StreamHasher,
 } from "@touchmark/core";
 import {
@@ -16,6 +15,7 @@ import {
   type Keyspace,
   keys,
   machines,
+  type Op,
   PARAMETERS,
   type ParameterName,
   type ParameterValue,
@@ -25,14 +25,15 @@ import {
 import { systemTimer } from "../backoff.ts";
 import { ApiError, ClientError, InputError } from "../errors.ts";
 import type { Api } from "../http.ts";
+import type { AsyncSigner } from "../keys.ts";
 import { LightClient, type Proven, type ReadOptions } from "../light/light-client.ts";
 import type { LightCrypto, TrustPoint } from "../light/trusted-set.ts";
 import { type CurrencyFormat, formatMoney } from "../money.ts";
 import { ProofBuilder } from "../proof-builder.ts";
 import { failureDetails, TransactionError } from "../submission/failure.ts";
-import { Submitter } from "../submission/submit.ts";
+import { isSafeToSignAgain, Submitter } from "../submission/submit.ts";
 import { submitOnce } from "../submission/submit-once.ts";
-import { TransactionBuilder } from "../transaction.ts";
+import { buildTransaction, requireValidOps } from "../transaction.ts";
 import { keyText } from "./ids.ts";
 import { StepReceipt } from "./receipt.ts";
 import {
@@ -49,7 +50,7 @@ import { getOrCreate, memoryStore, type WorkflowStore } from "./store.ts";
 /** A key that is unlocked only if something must be signed. */
 export interface LockedKey {
   publicKey(): Promise<Uint8Array>;
-  signer(): Promise<Signer>;
+  signer(): Promise<AsyncSigner>;
 }
 
 /** N-242: what the user agrees to before money moves. */
@@ -67,6 +68,15 @@ export interface SummaryLine {
   readonly value: string;
 }
 
+/** N-260: a transaction that is about to be signed. */
+export interface StepToSign {
+  readonly ops: readonly Op[];
+  /** Set if the workflow has chosen the key, such as a machine's. The `review` hook cannot replace that key. */
+  readonly signer: AsyncSigner | undefined;
+  /** Why the ledger refused this step under the key that `review` returned before. */
+  readonly refusal: string | undefined;
+}
+
 export interface Progress {
   /** The current activity, for example "Uploading hub.stl". */
   readonly message: string;
@@ -82,7 +92,7 @@ export interface WorkflowOptions {
   /** The default is portable. In Node, `NATIVE_CRYPTO` is much faster. */
   readonly crypto?: (LightCrypto & { readonly hasher: StreamHasher }) | undefined;
   /** Not needed for reading. */
-  readonly key?: Signer | LockedKey | undefined;
+  readonly key?: AsyncSigner | LockedKey | undefined;
   /** The participant to act for, under a delegation. */
   readonly for?: Id<"acct"> | undefined;
   /** The default is in memory, so an interrupted process cannot resume and loses its bid salts. */
@@ -91,6 +101,11 @@ export interface WorkflowOptions {
   readonly spool?: Spool | undefined;
   /** Resolves to false to cancel. The default accepts everything. */
   readonly confirm?: ((summary: Summary) => Promise<boolean>) | undefined;
+  /**
+   * N-260: shows a step before it is signed, and throws to cancel it. It may return another key of the same
+   * participant, such as a session's. If the step exceeds that key's scope, it is reviewed once more.
+   */
+  readonly review?: ((step: StepToSign) => Promise<AsyncSigner | undefined>) | undefined;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** Receives problems that do not stop the workflow. */
   readonly onWarning?: ((message: string) => void) | undefined;
@@ -109,6 +124,13 @@ const RESUMED = "This request was started earlier. The steps that were signed th
 const STALE_RETRIES_MAX = 20;
 const STALE_RETRY_MS = 100;
 const BUSY_WAIT_MS_MAX = 2_000;
+/** L-8: the refusals that a session key can get for a step that the participant's key may sign. */
+const SCOPE_REFUSALS: readonly (string | undefined)[] = [
+  "SPENDING_LIMIT",
+  "OUT_OF_SCOPE",
+  "SESSION_OVER",
+  "NOT_PERMITTED",
+];
 
 export class WorkflowClient {
   readonly options: WorkflowOptions;
@@ -143,7 +165,7 @@ export class WorkflowClient {
     this.submitter = new Submitter({ apis, trusted, light: options.crypto ?? {} });
   }
 
-  async signer(): Promise<Signer> {
+  async signer(): Promise<AsyncSigner> {
     const key = this.requireKey();
     return "signer" in key ? await key.signer() : key;
   }
@@ -314,19 +336,28 @@ export class WorkflowClient {
     if (new TextDecoder().decode(first) !== request) throw new ClientError("IDEMPOTENCY_KEY_REUSED", key);
   }
 
-  private async submitStep({ outbox, key, build, signer }: StepRequest): Promise<StepReceipt> {
+  private async submitStep(step: StepRequest, refusal?: string): Promise<StepReceipt> {
     const { chainId, signal, submitter } = this;
-    const { for: actor, timeoutMs } = this.options;
+    const { for: actor, timeoutMs, review } = this.options;
+    const { outbox, key, signer } = step;
+    let chosen: AsyncSigner | undefined;
     const sign = async () => {
-      const ops = [await build()].flat();
-      const sender = signer === undefined ? { signer: await this.signer(), for: actor } : { signer };
+      const ops = [await step.build()].flat();
+      if (review !== undefined) requireValidOps(ops);
+      chosen = await review?.({ ops, signer, refusal });
+      const sender =
+        signer === undefined ? { signer: chosen ?? (await this.signer()), for: actor } : { signer };
       if (signal.aborted) throw new ClientError("ABORTED", "signing");
-      return new TransactionBuilder({ chainId, ...sender }).build(...ops);
+      await step.beforeSigning();
+      return await buildTransaction({ chainId, ...sender }, ops);
     };
     const limits = { signal, ...(timeoutMs === undefined ? {} : { timeoutMs }) };
     const outcome = await submitOnce({ outbox, submitter }, { key, ops: [], fingerprint: key, sign }, limits);
     if (outcome.isResent && !this.hasResumed) this.warn(RESUMED);
     this.hasResumed ||= outcome.isResent;
+    const mayTryOtherKey = chosen !== undefined && signer === undefined && refusal === undefined;
+    if (mayTryOtherKey && SCOPE_REFUSALS.includes(outcome.code) && isSafeToSignAgain(outcome))
+      return await this.submitStep(step, outcome.code);
     if (outcome.kind !== "ok") throw new TransactionError(outcome, await failureDetails(this.api, outcome));
     this.minHeight = Math.max(this.minHeight, outcome.height ?? 0);
     // Waits until the node that serves reads has the block.
@@ -334,7 +365,7 @@ export class WorkflowClient {
     return await StepReceipt.read(this.api, this.light, outcome.txid);
   }
 
-  private requireKey(): Signer | LockedKey {
+  private requireKey(): AsyncSigner | LockedKey {
     if (this.options.key !== undefined) return this.options.key;
     throw new InputError("this needs a key", "Create the client with the `key` option.");
   }

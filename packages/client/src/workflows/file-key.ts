@@ -1,5 +1,5 @@
 /** F-5, F-7: requests the key of an encrypted file, and recovers it from the custodians' shares. */
-import { DAY, Duration, equalBytes, type Id, type Signer } from "@touchmark/core";
+import { DAY, Duration, equalBytes, type Id } from "@touchmark/core";
 import {
   type AccessReason,
   balances,
@@ -17,6 +17,7 @@ import {
 } from "../custody/encryption-keys.ts";
 import { combineShares } from "../custody/shares.ts";
 import { InputError } from "../errors.ts";
+import type { AsyncSigner } from "../keys.ts";
 import { op } from "../transaction.ts";
 import type { WorkflowClient } from "./client.ts";
 import {
@@ -36,7 +37,7 @@ export interface KeyRequestOptions {
   /** The encryption keys of local machines, for a file that is restricted to certified machines. */
   readonly machineKeys?: readonly EncryptionKeyPair[] | undefined;
   /** A machine's key, which signs the request instead of the client's key. */
-  readonly machineSigner?: Signer | undefined;
+  readonly machineSigner?: AsyncSigner | undefined;
 }
 
 export interface KeyRequest {

@@ -1,14 +1,8 @@
 /** Factory machines and their keys. */
-import {
-  type Duration,
-  durationToText,
-  equalBytes,
-  type Id,
-  SIGNATURE_BYTES,
-  type Signer,
-} from "@touchmark/core";
+import { type Duration, durationToText, equalBytes, type Id, SIGNATURE_BYTES } from "@touchmark/core";
 import { keys, type Machine, machineSerials, machines, participants } from "@touchmark/state";
 import { InputError } from "../errors.ts";
+import type { AsyncSigner } from "../keys.ts";
 import { op, requireValidOps } from "../transaction.ts";
 import { requireActingAs } from "./checks.ts";
 import type { WorkflowClient } from "./client.ts";
@@ -18,9 +12,9 @@ import { accreditedStandard } from "./standards.ts";
 import type { FileInput } from "./store-file.ts";
 
 /** Returns an unregistered key that is already stored durably. It is called after the request is checked. */
-export type NewMachineKey = () => Promise<Signer>;
+export type NewMachineKey = () => Promise<AsyncSigner>;
 /** Unlocks the machine key that has this public key, if the caller holds it. */
-export type MachineKeys = (publicKey: Uint8Array) => Promise<Signer | undefined>;
+export type MachineKeys = (publicKey: Uint8Array) => Promise<AsyncSigner | undefined>;
 
 /** What makers are searched and matched by. A field that is left out keeps its value. */
 export interface MachineProfile {
@@ -46,7 +40,7 @@ function profileFields(profile: MachineProfile, current: Pick<Machine, "site" | 
 
 async function keyFields(client: WorkflowClient, newKey: NewMachineKey) {
   const signer = await newKey();
-  return { key: signer.publicKey, proof: client.proofs.machineKey(signer, await client.me()) };
+  return { key: signer.publicKey, proof: await client.proofs.machineKey(signer, await client.me()) };
 }
 
 export interface RegisterMachineInput extends MachineProfile {
@@ -209,7 +203,7 @@ export async function machineSigner(
   id: Id<"mach">,
   machineKeys: MachineKeys | undefined,
   command: string,
-): Promise<Signer> {
+): Promise<AsyncSigner> {
   const { key, serial } = await client.require(machines, id);
   const signer = equalBytes(key, await client.publicKey()) ? await client.signer() : await machineKeys?.(key);
   if (signer !== undefined) return signer;

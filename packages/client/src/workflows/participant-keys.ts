@@ -1,7 +1,8 @@
 /** N-234: replacing a participant's key (I-6, I-7). The caller stores a new key before passing it in. */
-import { bytesToHex, equalBytes, type Id, type Nanos, type Signer } from "@touchmark/core";
+import { bytesToHex, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import { participants } from "@touchmark/state";
 import { InputError } from "../errors.ts";
+import type { AsyncSigner } from "../keys.ts";
 import { op } from "../transaction.ts";
 import type { WorkflowClient } from "./client.ts";
 import { type KeyRequestOf, verifyKeyRequest } from "./key-requests.ts";
@@ -9,7 +10,7 @@ import { participantName } from "./names.ts";
 import { requireRegistrar, requireUnusedKey } from "./participants.ts";
 
 interface NewKeyInput {
-  readonly signer: Signer;
+  readonly signer: AsyncSigner;
 }
 
 /** When a pending change takes effect. Undefined if it is no longer pending. */
@@ -26,7 +27,7 @@ export async function rotateKey(client: WorkflowClient, { signer }: NewKeyInput)
     await requireUnusedKey(client, key);
     const title = `Replace the key of ${await participantName(client, me)}`;
     await client.confirm({ title, lines: [], notes: ["The old key stops working, and all sessions end."] });
-    return op("participant.rotate", { key, proof: client.proofs.participantKey(signer, me) });
+    return op("participant.rotate", { key, proof: await client.proofs.participantKey(signer, me) });
   });
 }
 
@@ -35,7 +36,7 @@ export async function setRecoveryKey(client: WorkflowClient, { signer }: NewKeyI
   const me = await client.me();
   await client.submit("participant.setRecoveryKey", { key }, async () => {
     await requireUnusedKey(client, key);
-    return op("participant.setRecoveryKey", { key, proof: client.proofs.recoveryKey(signer, me) });
+    return op("participant.setRecoveryKey", { key, proof: await client.proofs.recoveryKey(signer, me) });
   });
   return { due: (await client.require(participants, me)).pendingRecoveryKey?.due };
 }
@@ -46,7 +47,7 @@ export async function requestRecovery(
   { participant, signer }: NewKeyInput & { readonly participant: Id<"acct"> },
 ): Promise<KeyRequestOf<"recovery">> {
   await requireUnusedKey(client, signer.publicKey);
-  const proof = client.proofs.participantKey(signer, participant);
+  const proof = await client.proofs.participantKey(signer, participant);
   return { kind: "recovery", participant, chainId: client.chainId, key: signer.publicKey, proof };
 }
 

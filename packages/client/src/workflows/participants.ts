@@ -6,7 +6,6 @@ import {
   type Id,
   type Nanos,
   portableHasher,
-  type Signer,
   utf8ToBytes,
 } from "@touchmark/core";
 import {
@@ -19,6 +18,7 @@ import {
   TRADING_ROLES,
 } from "@touchmark/state";
 import { InputError } from "../errors.ts";
+import type { AsyncSigner } from "../keys.ts";
 import { op } from "../transaction.ts";
 import type { WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
@@ -47,7 +47,7 @@ export interface RegistrationInput {
   /** The default is the network's only registrar. */
   readonly registrar?: Id<"acct"> | undefined;
   /** Creates or unlocks the applicant's key. It is called only once the input is valid. */
-  readonly signer: () => Promise<Signer>;
+  readonly signer: () => Promise<AsyncSigner>;
 }
 
 /** Signs a request for a registrar. Nothing is sent. */
@@ -72,7 +72,7 @@ export async function requestRegistration(
   const signer = await input.signer();
   await requireUnusedKey(client, signer.publicKey);
   const applicant = { name, country, legalDigest };
-  const proof = client.proofs.firstKey(signer, applicant, registrar);
+  const proof = await client.proofs.firstKey(signer, applicant, registrar);
   return {
     kind: "registration",
     ...applicant,

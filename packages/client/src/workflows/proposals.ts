@@ -1,5 +1,5 @@
 /** N-235: opening governance proposals, voting on them and reading their tally (G-1 to G-3). */
-import { type Amount, Duration, equalBytes, type Id, idToText, type Signer } from "@touchmark/core";
+import { type Amount, Duration, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   ACTION_RULES,
   type Action,
@@ -14,6 +14,7 @@ import {
   validators,
 } from "@touchmark/state";
 import { InputError } from "../errors.ts";
+import type { AsyncSigner } from "../keys.ts";
 import { op } from "../transaction.ts";
 import { digestOfSource } from "../transfer/file-source.ts";
 import type { WorkflowClient } from "./client.ts";
@@ -247,9 +248,9 @@ export async function waitForProposal(client: WorkflowClient, id: ProposalId): P
 /** N-66: signs a request with a node's key, for an operator to propose. Nothing is sent. */
 export async function requestValidator(
   client: WorkflowClient,
-  { signer }: { readonly signer: Signer },
+  { signer }: { readonly signer: AsyncSigner },
 ): Promise<KeyRequestOf<"validator">> {
   const participant = await client.me();
-  const proof = client.proofs.validatorKey(signer, participant);
+  const proof = await client.proofs.validatorKey(signer, participant);
   return { kind: "validator", participant, chainId: client.chainId, key: signer.publicKey, proof };
 }

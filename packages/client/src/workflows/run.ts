@@ -1,6 +1,7 @@
 /** N-240: one execution of a workflow, which can be resumed. */
-import { bytesToHex, portableHasher, type Signer } from "@touchmark/core";
+import { bytesToHex, portableHasher } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
+import type { AsyncSigner } from "../keys.ts";
 import { TransactionError } from "../submission/failure.ts";
 import { isSafeToSignAgain } from "../submission/submit.ts";
 import type { Outbox } from "../submission/submit-once.ts";
@@ -12,13 +13,15 @@ export type BuildStep = () => Op | readonly Op[] | Promise<Op | readonly Op[]>;
 
 export interface StepOptions {
   /** Signs with another key than the client's, such as a machine's. */
-  readonly signer?: Signer | undefined;
+  readonly signer?: AsyncSigner | undefined;
 }
 
 export interface StepRequest extends StepOptions {
   readonly outbox: Outbox;
   readonly key: string;
   readonly build: BuildStep;
+  /** Records that the step may take effect. It is called once the user can no longer cancel the step. */
+  readonly beforeSigning: () => Promise<void>;
 }
 
 const NAME_DIGITS = 32;
@@ -80,15 +83,16 @@ export class Run {
     const key = keyOf(step);
     this.started.add(key);
     this.effective.add(key);
-    const buildAndList: BuildStep = async () => {
+    const buildAgain: BuildStep = () => {
       this.effective.delete(key);
-      const ops = await build();
+      return build();
+    };
+    const beforeSigning = async () => {
       await this.list(key);
       this.effective.add(key);
-      return ops;
     };
     try {
-      return await this.submitStep({ outbox: this.outbox, key, build: buildAndList, signer });
+      return await this.submitStep({ outbox: this.outbox, key, build: buildAgain, beforeSigning, signer });
     } catch (error) {
       if (error instanceof TransactionError && isSafeToSignAgain(error.outcome)) this.effective.delete(key);
       throw error;

@@ -1,7 +1,8 @@
 /** N-234: temporary keys that act within a scope (I-8). */
-import type { Id, Nanos, Signer } from "@touchmark/core";
+import type { Id, Nanos } from "@touchmark/core";
 import { sessions } from "@touchmark/state";
 import { InputError } from "../errors.ts";
+import type { AsyncSigner } from "../keys.ts";
 import { op } from "../transaction.ts";
 import type { WorkflowClient } from "./client.ts";
 import { requireUnusedKey } from "./participants.ts";
@@ -9,7 +10,7 @@ import { buildScope, describeScope, type ScopeInput } from "./scopes.ts";
 
 export interface SessionInput extends ScopeInput {
   /** The session's key, which the caller has stored. */
-  readonly signer: Signer;
+  readonly signer: AsyncSigner;
   readonly mayRead: boolean;
 }
 
@@ -29,7 +30,7 @@ export async function grantSession(
     const scope = await buildScope(client, input, "session");
     const notes = mayRead ? ["The key can read everything that you can read."] : [];
     await client.confirm({ title: "Grant a session", lines: await describeScope(client, scope), notes });
-    const proof = client.proofs.sessionKey(signer, await client.me());
+    const proof = await client.proofs.sessionKey(signer, await client.me());
     return op("session.grant", { key, ...scope, read: mayRead, proof });
   });
   const session = receipt.id("sess", "session.granted", "session");

@@ -158,15 +158,34 @@ export function signedItemOf(hasher: Hasher, transaction: Transaction, bytes: Ui
 
 export type Unsigned<Op extends Named = Named> = Omit<Envelope<Op>, "sender" | "signature">;
 
+/** A transaction that lacks only its signature. */
+export interface TransactionDraft {
+  /** The message to sign. */
+  readonly digest: Uint8Array;
+  withSignature(signature: Uint8Array): Uint8Array;
+}
+
+export function draftTransaction(
+  schema: Schema<Envelope>,
+  hasher: Hasher,
+  signer: Omit<Signer, "sign">,
+  unsigned: Unsigned,
+): TransactionDraft {
+  assert(signer.algorithm === "ed25519", "transactions must be signed with Ed25519");
+  const draft = { ...unsigned, sender: signer.publicKey, signature: new Uint8Array(SIGNATURE_BYTES) };
+  const bytes = encode(schema, draft);
+  return {
+    digest: signedDigest(hasher, unsigned.chainId, bytes),
+    withSignature: (signature) => concatBytes(bytes.subarray(0, bytes.length - SIGNATURE_BYTES), signature),
+  };
+}
+
 export function signTransaction(
   schema: Schema<Envelope>,
   hasher: Hasher,
   signer: Signer,
   unsigned: Unsigned,
 ): Uint8Array {
-  assert(signer.algorithm === "ed25519", "transactions must be signed with Ed25519");
-  const draft = { ...unsigned, sender: signer.publicKey, signature: new Uint8Array(SIGNATURE_BYTES) };
-  const bytes = encode(schema, draft);
-  const signature = signer.sign(signedDigest(hasher, unsigned.chainId, bytes));
-  return concatBytes(bytes.subarray(0, bytes.length - SIGNATURE_BYTES), signature);
+  const draft = draftTransaction(schema, hasher, signer, unsigned);
+  return draft.withSignature(signer.sign(draft.digest));
 }

@@ -209,7 +209,8 @@ export const machineSerials = keyspace(
   "members",
 );
 
-const SCOPE_OPS_MAX = 32;
+/** Enough for a browser session, which covers the daily work of every trading role. */
+const SCOPE_OPS_MAX = 128;
 const SCOPE_OBJECTS_MAX = 32;
 const SCOPE_LIMITS_MAX = 16;
 const operationNumber = integer(1, 65_535);

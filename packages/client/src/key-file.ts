@@ -1,0 +1,174 @@
+/**
+ * N-80: the key file format, which the CLI and the web app share. A key file is JSON with a readable algorithm
+ * and public key. The secret is encrypted with AES-256-GCM under a key derived from a passphrase with scrypt,
+ * and the other fields are authenticated.
+ */
+import { scryptAsync } from "@noble/hashes/scrypt.js";
+import {
+  bytesToHex,
+  hexToBytes,
+  isSecretKey,
+  portableSigner,
+  type SecretKey,
+  type Signer,
+  toSecretKey,
+  utf8ToBytes,
+} from "@touchmark/core";
+
+interface EncryptedSecret {
+  readonly scheme: typeof ENCRYPTED;
+  readonly cost: number;
+  readonly salt: string;
+  readonly nonce: string;
+  readonly box: string;
+}
+
+interface PlainSecret {
+  readonly scheme: typeof PLAIN;
+  readonly box: string;
+}
+
+export interface KeyFile {
+  readonly touchmarkKey: typeof VERSION;
+  readonly algorithm: "ed25519";
+  readonly publicKey: string;
+  readonly secret: EncryptedSecret | PlainSecret;
+}
+
+/** The slow parts, for which Node has faster implementations. */
+export interface KeyFileCrypto {
+  scrypt(passphrase: string, salt: Uint8Array, options: ScryptOptions): Promise<Uint8Array>;
+  signerOf(secret: SecretKey): Signer;
+}
+
+interface ScryptOptions {
+  readonly N: number;
+  readonly r: number;
+  readonly p: number;
+  readonly dkLen: number;
+  readonly maxmem: number;
+}
+
+export const KEY_FILE_BYTES_MAX = 4_096;
+
+const VERSION = 1;
+const ENCRYPTED = "scrypt-aes-256-gcm";
+const PLAIN = "plain";
+const CIPHER = "AES-GCM";
+
+/** The scrypt cost: 128 MiB and about a third of a second per guess. */
+const COST = 131_072;
+const COST_MAX = 1_048_576;
+const COST_MIN = 16_384;
+const BLOCK_SIZE = 8;
+const SALT_BYTES = 32;
+const NONCE_BYTES = 12;
+const TAG_BYTES = 16;
+const CIPHER_KEY_BYTES = 32;
+
+const PORTABLE: KeyFileCrypto = { scrypt: scryptAsync, signerOf: portableSigner };
+
+/** The arguments for AES-GCM. */
+async function cipherOf(
+  { scrypt }: KeyFileCrypto,
+  passphrase: string,
+  publicKey: string,
+  { cost, salt, nonce }: Omit<EncryptedSecret, "box">,
+) {
+  const options = { N: cost, r: BLOCK_SIZE, p: 1, dkLen: CIPHER_KEY_BYTES, maxmem: 256 * BLOCK_SIZE * cost };
+  // Normalise, because the same passphrase can be typed as different code points.
+  const derived = Uint8Array.from(await scrypt(passphrase.normalize("NFKC"), bytesOf(salt), options));
+  const key = await crypto.subtle.importKey("raw", derived, CIPHER, false, ["encrypt", "decrypt"]);
+  const header = utf8ToBytes(`touchmark key ${VERSION} ed25519 ${publicKey} ${ENCRYPTED} ${cost} ${salt}`);
+  return { key, algorithm: { name: CIPHER, iv: bytesOf(nonce), additionalData: Uint8Array.from(header) } };
+}
+
+/** For fields that `parseKeyFile` has checked. */
+function bytesOf(hex: string): Uint8Array<ArrayBuffer> {
+  return Uint8Array.from(hexToBytes(hex) ?? []);
+}
+
+function randomHex(bytes: number): string {
+  return bytesToHex(crypto.getRandomValues(new Uint8Array(bytes)));
+}
+
+/** Without a passphrase the key is stored unencrypted. */
+export async function encryptKeyFile(
+  secret: SecretKey,
+  passphrase: string | undefined,
+  using = PORTABLE,
+): Promise<KeyFile> {
+  const publicKey = bytesToHex(using.signerOf(secret).publicKey);
+  const header = { touchmarkKey: VERSION, algorithm: "ed25519", publicKey } as const;
+  if (passphrase === undefined)
+    return { ...header, secret: { scheme: PLAIN, box: bytesToHex(secret.bytes) } };
+  const [salt, nonce] = [randomHex(SALT_BYTES), randomHex(NONCE_BYTES)];
+  const settings = { scheme: ENCRYPTED, cost: COST, salt, nonce } as const;
+  const { key, algorithm } = await cipherOf(using, passphrase, publicKey, settings);
+  const box = await crypto.subtle.encrypt(algorithm, key, Uint8Array.from(secret.bytes));
+  return { ...header, secret: { ...settings, box: bytesToHex(new Uint8Array(box)) } };
+}
+
+export function isKeyFileEncrypted({ secret }: KeyFile): boolean {
+  return secret.scheme === ENCRYPTED;
+}
+
+export function publicKeyOfFile({ publicKey }: KeyFile): Uint8Array {
+  return bytesOf(publicKey);
+}
+
+/** Returns the key or an error code. A modified file cannot be told apart from a wrong passphrase. */
+export async function decryptKeyFile(
+  { secret, publicKey }: KeyFile,
+  passphrase: string,
+  using = PORTABLE,
+): Promise<SecretKey | "KEY_PASSPHRASE" | "KEY_FILE_FORMAT"> {
+  let bytes = bytesOf(secret.box);
+  if (secret.scheme === ENCRYPTED) {
+    const { key, algorithm } = await cipherOf(using, passphrase, publicKey, secret);
+    const plain = await crypto.subtle.decrypt(algorithm, key, bytes).catch(() => undefined);
+    if (plain === undefined) return "KEY_PASSPHRASE";
+    bytes = new Uint8Array(plain);
+  }
+  if (!isSecretKey("ed25519", bytes)) return "KEY_FILE_FORMAT";
+  const key = toSecretKey("ed25519", bytes);
+  // Detect a file whose public key does not belong to its secret.
+  return bytesToHex(using.signerOf(key).publicKey) === publicKey ? key : "KEY_FILE_FORMAT";
+}
+
+function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** The number of bytes in a hex string, or -1 for any other value. */
+function hexLength(value: unknown): number {
+  return (typeof value === "string" ? hexToBytes(value)?.length : undefined) ?? -1;
+}
+
+function isSecret(secret: unknown): secret is KeyFile["secret"] {
+  if (!isRecord(secret)) return false;
+  const { scheme, cost, salt, nonce, box } = secret;
+  const fields = Object.keys(secret).length;
+  if (scheme === PLAIN) return fields === 2 && hexLength(box) >= 0;
+  const isValidCost =
+    typeof cost === "number" && cost >= COST_MIN && cost <= COST_MAX && Number.isInteger(Math.log2(cost));
+  const hasValidBytes =
+    hexLength(salt) >= 0 && hexLength(nonce) === NONCE_BYTES && hexLength(box) > TAG_BYTES;
+  return scheme === ENCRYPTED && fields === 5 && isValidCost && hasValidBytes;
+}
+
+function isKeyFile(value: unknown): value is KeyFile {
+  if (!isRecord(value) || Object.keys(value).length !== 4) return false;
+  const { touchmarkKey, algorithm, publicKey, secret } = value;
+  return touchmarkKey === VERSION && algorithm === "ed25519" && hexLength(publicKey) >= 0 && isSecret(secret);
+}
+
+/** Undefined unless the text is a valid key file. */
+export function parseKeyFile(text: string): KeyFile | undefined {
+  try {
+    const parsed: unknown = JSON.parse(text);
+    return isKeyFile(parsed) ? parsed : undefined;
+  } catch {
+    return undefined;
+  }
+}

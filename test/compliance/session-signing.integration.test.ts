@@ -1,0 +1,117 @@
+import {
+  Amount,
+  type AsyncSigner,
+  DAY,
+  Duration,
+  dailyOperationNames,
+  grantSession,
+  memoryStore,
+  newWebCryptoKey,
+  op,
+  revokeSession,
+  type StepToSign,
+  sessionCovers,
+  sessionState,
+  sessions,
+  WorkflowClient,
+  type WorkflowOptions,
+  webCryptoSigner,
+} from "@touchmark/client";
+import { expect, test } from "vitest";
+import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
+import { ProvableNode, TRUSTED } from "../support/provable-node.ts";
+
+const LIMIT = 100;
+const CANCELLED = new Error("cancelled");
+
+async function start() {
+  const node = await ProvableNode.start();
+  const store = memoryStore();
+  const connect = (options: Partial<WorkflowOptions> = {}) =>
+    new WorkflowClient({ apis: [node.api], trusted: TRUSTED, key: signerOf("Ada"), store, ...options });
+  const newSession = async () => {
+    const key = await newWebCryptoKey();
+    const signer = webCryptoSigner(key);
+    const { session } = await grantSession(connect(), {
+      signer,
+      operations: dailyOperationNames(),
+      limits: [{ currency: "EUR", amount: Amount.of(LIMIT) }],
+      validFor: Duration.of(DAY),
+      mayRead: true,
+    });
+    const state = async () =>
+      await sessionState(connect(), session, await connect().require(sessions, session));
+    return { key, signer, session, state };
+  };
+  const pay = (amount: number, options: Partial<WorkflowOptions>) =>
+    connect(options).submit("pay", { amount }, () => node.transfer(amount));
+  return { node, connect, newSession, pay };
+}
+
+/** Signs with the session's key, and with the participant's key after a refusal. */
+function preferring(signer: AsyncSigner, seen: StepToSign[] = []): Partial<WorkflowOptions> {
+  const review = (step: StepToSign) => {
+    seen.push(step);
+    return Promise.resolve(step.refusal === undefined ? signer : undefined);
+  };
+  return { review };
+}
+
+test("N-260 N-261 a non-extractable session key signs within its limit, and a larger payment is reviewed again", async () => {
+  const { node, newSession, pay } = await start();
+  const { key, signer, state } = await newSession();
+  await expect(crypto.subtle.exportKey("pkcs8", key.privateKey)).rejects.toThrow();
+  const before = node.balance;
+  const seen: StepToSign[] = [];
+  await pay(60, preferring(signer, seen));
+  await pay(60, preferring(signer, seen));
+  expect(seen.map((it) => it.refusal)).toEqual([undefined, undefined, "SPENDING_LIMIT"]);
+  expect(seen[0]?.ops).toEqual([node.transfer(60)]);
+  expect(node.balance).toBe(before + 120);
+  expect((await state()).record.limits).toEqual([{ currency: "EUR", left: LIMIT - 60 }]);
+  await expect(pay(60, { review: () => Promise.resolve(signer) })).rejects.toMatchObject({
+    code: "SPENDING_LIMIT",
+  });
+});
+
+test("N-260 a step that is cancelled in review is not signed and leaves no unfinished run", async () => {
+  const { node, pay } = await start();
+  const before = node.balance;
+  await expect(pay(5, { review: () => Promise.reject(CANCELLED) })).rejects.toBe(CANCELLED);
+  expect(node.balance).toBe(before);
+  // An unfinished run would make this fail with OUTCOME_PENDING.
+  await pay(5, { idempotencyKey: "invoice" });
+});
+
+test("N-240 N-260 a run that is resumed under a new session repeats no step", async () => {
+  const { node, connect, newSession } = await start();
+  const before = node.balance;
+  const payTwice = (signer: AsyncSigner, second: () => Promise<number>) =>
+    connect(preferring(signer)).run("pay twice", {}, async (run) => {
+      await run.submit("first", () => node.transfer(1));
+      await run.submit("second", async () => node.transfer(await second()));
+    });
+  const old = await newSession();
+  await expect(payTwice(old.signer, () => Promise.reject(CANCELLED))).rejects.toBe(CANCELLED);
+  await revokeSession(connect(), { session: old.session });
+  await payTwice((await newSession()).signer, () => Promise.resolve(10));
+  expect(node.balance).toBe(before + 11);
+});
+
+test("N-262 the daily scope covers no step that needs the participant's key, and nothing once it is revoked", async () => {
+  const { node, connect, newSession } = await start();
+  const { session, state } = await newSession();
+  expect(sessionCovers(await state(), [node.transfer(1)])).toBe(true);
+  expect(sessionCovers(await state(), [node.transfer(1), op("participant.close", {})])).toBe(false);
+  for (const name of [
+    "design.assign",
+    "unit.offer",
+    "order.rule",
+    "order.approve",
+    "file.remove",
+    "pay.redeem",
+  ])
+    expect(dailyOperationNames()).not.toContain(name);
+  await revokeSession(connect(), { session });
+  expect(sessionCovers(await state(), [node.transfer(1)])).toBe(false);
+});
