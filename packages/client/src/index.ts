@@ -117,6 +117,7 @@ export {
   type Role,
   type Ruling,
   rfqs,
+  seals,
   sealUids,
   sessions,
   standards,
@@ -185,6 +186,7 @@ export * from "./search.ts";
 export * from "./search-schemas.ts";
 export * from "./share-schemas.ts";
 export * from "./sign-in.ts";
+export * from "./software-chip.ts";
 export { SseError, SseParser } from "./sse.ts";
 export {
   describeEntry,
@@ -244,6 +246,7 @@ export * from "./workflows/order-delivery.ts";
 export * from "./workflows/order-disputes.ts";
 export { type HashedFile, hashFile } from "./workflows/order-documents.ts";
 export * from "./workflows/order-page.ts";
+export * from "./workflows/order-production.ts";
 export * from "./workflows/order-summary.ts";
 export {
   type Charge,

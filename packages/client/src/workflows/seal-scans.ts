@@ -43,7 +43,7 @@ export interface UnitSeal {
 
 /** The seals that are attached to these units. */
 export async function sealsOnUnits(
-  client: WorkflowClient,
+  client: Pick<WorkflowClient, "get">,
   units: readonly Id<"unit">[],
 ): Promise<readonly UnitSeal[]> {
   const found: UnitSeal[] = [];
