@@ -234,9 +234,20 @@ export type PeersResponse = ValueOf<typeof peersResponse>;
 
 /** N-23: Offsets are in nanoseconds, and negative when a validator's clock is behind this node's. */
 const clockOffset = integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
+const validatorClock = tuple({
+  key: publicKey,
+  offset: clockOffset,
+  measuredAt: Nanos.schema,
+  /** The round trip of the ping that measured the offset. */
+  roundTrip: Duration.schema,
+  /** How far the validator's final height was below this node's when its latest ping arrived. */
+  blocksBehind: optional(count),
+});
 export const clocksResponse = tuple({
   uncertainty: optional(Duration.schema),
-  items: list(tuple({ key: publicKey, offset: clockOffset, measuredAt: Nanos.schema }), 0, VALIDATORS_MAX),
+  /** This node's time. It gives the age of each measurement. */
+  time: Nanos.schema,
+  items: list(validatorClock, 0, VALIDATORS_MAX),
 });
 export type ClocksResponse = ValueOf<typeof clocksResponse>;
 

@@ -277,7 +277,11 @@ export class Api extends LightApi {
   txidsProof({
     signal,
     ...query
-  }: CallOptions & { from?: number; since?: Nanos }): Promise<blockProofs.TxidsProofResponse> {
+  }: CallOptions & {
+    from?: number;
+    since?: Nanos;
+    limit?: number;
+  }): Promise<blockProofs.TxidsProofResponse> {
     return this.json(blockProofs.txidsProofResponse, {
       path: "/v1/proofs/txids",
       query,

@@ -146,6 +146,11 @@ export {
   InputError,
 } from "./errors.ts";
 export { type FeedOptions, parseCursor, readEvents } from "./events.ts";
+export * from "./explorer/block-details.ts";
+export * from "./explorer/lookup.ts";
+export * from "./explorer/record-details.ts";
+export * from "./explorer/transaction-details.ts";
+export * from "./explorer-schemas.ts";
 export * from "./file-schemas.ts";
 export * from "./file-text.ts";
 export * from "./genesis-builder.ts";
@@ -181,6 +186,7 @@ export * from "./measurements.ts";
 export * from "./money.ts";
 export * from "./operation-text.ts";
 export { ProofBuilder } from "./proof-builder.ts";
+export * from "./record-fields.ts";
 export * from "./seals.ts";
 export * from "./search.ts";
 export * from "./search-schemas.ts";

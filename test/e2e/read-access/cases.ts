@@ -161,6 +161,8 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
   const cy = world.account("cy");
   const { bytes, txid } = must(world.payment, "a payment");
   const payment = { party: "bob", evidence: `"amount":${PAYMENT}` };
+  const paid = await world.get(OPERATOR, `/v1/transactions/${bytesToHex(txid)}`);
+  const paymentHeight = (paid.json as { height: number }).height;
   const heights = Array.from({ length: world.height }, (_, at) => at + 1);
   const [design] = await world.list("designs", "ben");
   const [unit] = await world.list("units", "cy");
@@ -174,6 +176,7 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
       ANYONE,
       "/v1/auth/challenge",
       "/v1/status",
+      "/v1/activity",
       "/v1/blocks",
       "/v1/validators",
       "/v1/validators/changes",
@@ -185,6 +188,14 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
     ["POST /v1/auth/token", caseOf([400, 400, 400, 400], "/v1/auth/token", post(Uint8Array.of(1)))],
     ["POST /v1/transactions", caseOf(ANYONE, "/v1/transactions", post(bytes))],
     ["POST /v1/transactions/batch", caseOf(ANYONE, "/v1/transactions/batch", post(packList([bytes])))],
+    [
+      "GET /v1/transactions",
+      caseOf(FILTERED, `/v1/transactions?height=${paymentHeight}`, {
+        party: "bob",
+        evidence: '"pay.transfer"',
+        more: heights.map((it) => `/v1/transactions?height=${it}`),
+      }),
+    ],
     [
       "GET /v1/transactions/{txid}",
       caseOf(FILTERED, `/v1/transactions/${bytesToHex(txid)}`, {

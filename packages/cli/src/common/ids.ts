@@ -1,25 +1,11 @@
 /** N-243: names and id prefixes for the generated commands, which know only the kind of an id. */
-import {
-  ENTITIES,
-  type Entity,
-  type Id,
-  type IdKind,
-  InputError,
-  idFromText,
-  idToText,
-  isRejection,
-  resolve,
-} from "@touchmark/client";
+import { entityOfKind, InputError, idFromText, idToText, isRejection, resolve } from "@touchmark/client";
 import { usageError } from "./errors.ts";
 import type { Session } from "./session.ts";
 import { withTask } from "./task.ts";
 
 /** What a bare name can refer to when any kind of id is accepted, in order of preference. */
 const NAMED_KINDS = ["acct", "vers", "mach", "unit", "lot", "stnd"] as const;
-
-export function entityOfKind(kind: string): Entity<Id<IdKind>> | undefined {
-  return ENTITIES.find((it): it is Entity<Id<IdKind>> => it.idKind === kind);
-}
 
 /** Returns the full id. A full id needs no node and no genesis. */
 export async function fullId(session: Session, kind: string, text: string): Promise<string> {

@@ -1,9 +1,10 @@
 /** N-245: rewrites a record's JSON form for reading, with names, decimal money and units. */
 import {
   Amount,
-  ApiError,
+  entityOfKind,
   formatMeasurement,
   idFromText,
+  isAccessError,
   isNamedKind,
   isRejection,
   isTitledKind,
@@ -14,17 +15,12 @@ import {
   type Shape,
   shortId,
   toId,
+  type Units,
+  unitsOf,
   type WorkflowClient,
 } from "@touchmark/client";
 import { CliError } from "./errors.ts";
-import { entityOfKind } from "./ids.ts";
-import { formatTime, isObject, type JsonObject, objectOf } from "./output.ts";
-
-/** The currency and the unit of measure that apply to the numbers in a value. */
-interface Units {
-  readonly currency?: string | undefined;
-  readonly unit?: string | undefined;
-}
+import { formatTime, isObject, type JsonObject } from "./output.ts";
 
 export class RecordFormatter {
   private readonly client: WorkflowClient;
@@ -95,11 +91,7 @@ export class RecordFormatter {
     json: JsonObject,
     outer: Units,
   ): Promise<Json> {
-    const { currency = objectOf(json["terms"] ?? json["agreement"])["currency"], unit } = json;
-    const units = {
-      currency: typeof currency === "string" ? currency : outer.currency,
-      unit: typeof unit === "string" && shapes["unit"]?.kind === "text" ? unit : outer.unit,
-    };
+    const units = unitsOf(shapes, json, outer);
     const formatted: Record<string, Json> = {};
     for (const [name, value] of Object.entries(json)) {
       const shape = shapes[name];
@@ -111,6 +103,5 @@ export class RecordFormatter {
 
 /** Whether the node refuses to show a record to this caller. */
 export function isDenial(error: unknown): boolean {
-  if (error instanceof ApiError) return error.status === 401 || error.status === 403;
-  return error instanceof CliError && error.code === "SIGN_IN_REQUIRED";
+  return isAccessError(error) || (error instanceof CliError && error.code === "SIGN_IN_REQUIRED");
 }

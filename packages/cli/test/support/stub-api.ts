@@ -178,7 +178,11 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
     case "peers":
       return { items: [PEER], bans: [{ target: "192.0.2.7", reason: "HANDSHAKE", until: HORIZON }] };
     case "clocks":
-      return { uncertainty: "900ns", items: [{ key: ZERO, offset: -42, measuredAt: HORIZON }] };
+      return {
+        uncertainty: "900ns",
+        time: HORIZON,
+        items: [{ key: ZERO, offset: -42, measuredAt: HORIZON, roundTrip: "2ms" }],
+      };
     case "events":
       return [1, 2, 3].map((index) => sse(`7.${index}`)).join("");
     default:

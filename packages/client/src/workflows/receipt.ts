@@ -14,12 +14,31 @@ import {
   toJson,
 } from "@touchmark/core";
 import { eventDigest, type Named, registry } from "@touchmark/state";
+import type { ReceiptProofResponse } from "../block-proof-schemas.ts";
 import { ClientError } from "../errors.ts";
 import type { Api } from "../http.ts";
 import type { LightClient } from "../light/light-client.ts";
 import { proveReceiptSummary } from "../light/outcomes.ts";
 
 export type LedgerEvent = Named & Readonly<Record<string, unknown>>;
+
+/** The events of a proven receipt that the caller may see, each checked against its digest. */
+export async function provenEvents(
+  api: Pick<Api, "eventsProof">,
+  light: LightClient,
+  { receipt, index, header: { height } }: ReceiptProofResponse,
+): Promise<readonly LedgerEvent[]> {
+  const page =
+    receipt.events.length === 0 ? undefined : await api.eventsProof({ from: height, receipt: index });
+  return receipt.events.flatMap((digest, at) => {
+    const item = page?.events[at];
+    if (item?.kind === "withheld") return [];
+    const actual = item && eventDigest(light.chain, item.salt, encode(registry.eventSchema, item.event));
+    if (item === undefined || actual === undefined || !equalBytes(actual, digest))
+      throw light.unproven("an event does not match the transaction's receipt");
+    return [{ ...item.event }];
+  });
+}
 
 export class StepReceipt {
   readonly txid: Txid;
@@ -45,19 +64,8 @@ export class StepReceipt {
   static async read(api: Api, light: LightClient, txid: Txid): Promise<StepReceipt> {
     const proven = await proveReceiptSummary(api, light, txid);
     if (proven === undefined) throw light.unproven("the node has no receipt for a final transaction");
-    const { receipt, index, header } = proven;
-    const { height } = header;
-    const page =
-      receipt.events.length === 0 ? undefined : await api.eventsProof({ from: height, receipt: index });
-    const events = receipt.events.flatMap((digest, at) => {
-      const item = page?.events[at];
-      if (item?.kind === "withheld") return [];
-      const actual = item && eventDigest(light.chain, item.salt, encode(registry.eventSchema, item.event));
-      if (item === undefined || actual === undefined || !equalBytes(actual, digest))
-        throw light.unproven("an event does not match the transaction's receipt");
-      return [{ ...item.event }];
-    });
-    return new StepReceipt({ txid, height, time: receipt.time, events });
+    const events = await provenEvents(api, light, proven);
+    return new StepReceipt({ txid, height: proven.header.height, time: proven.receipt.time, events });
   }
 
   /** The ids in one field of all events of one kind, for example `ids("unit", "unit.made", "unit")`. */

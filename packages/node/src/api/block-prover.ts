@@ -78,10 +78,10 @@ export class BlockProver {
     return low;
   }
 
-  txids(from: number): TxidsProofResponse {
+  txids(from: number, limit: number): TxidsProofResponse {
     const blocks: TxidsProofResponse["blocks"][number][] = [];
     const txids: Txid[] = [];
-    for (const header of this.headersFrom(from)) {
+    for (const header of this.headersFrom(from, limit)) {
       const { transactions } = stored(this.chain.block(header.height), header.height);
       if (blocks.length > 0 && txids.length + transactions.length > PAGE_TXIDS) break;
       blocks.push({ header, txidCount: transactions.length });
@@ -126,8 +126,8 @@ export class BlockProver {
     return receipts.length - before;
   }
 
-  private *headersFrom(from: number): Iterable<LedgerHeader> {
-    const last = Math.min(this.head.height, from + PAGE_MAX - 1);
+  private *headersFrom(from: number, limit = PAGE_MAX): Iterable<LedgerHeader> {
+    const last = Math.min(this.head.height, from + limit - 1);
     for (let height = from; height <= last; height++) yield this.headAt(height).header;
   }
 

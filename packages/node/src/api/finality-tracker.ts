@@ -3,6 +3,7 @@ import { byteAt, bytesToKey, type Duration, Height, Nanos, type Txid } from "@to
 import type { Receipt, Transaction } from "@touchmark/state";
 import type { ChainReader } from "../execution/chain-reader.ts";
 import type { BlockRecord } from "../execution/tables.ts";
+import { ActivityLog } from "./activity-log.ts";
 
 /** Tracks the final height for the API and wakes the requests that wait for a transaction or a height. */
 
@@ -98,6 +99,7 @@ export class FinalityTracker {
   private readonly certificates = new Map<number, FinalityCertificate>();
   private readonly listeners = new Set<() => void>();
   private readonly txids = new FinalTxidFilter(VALIDITY_MAX);
+  readonly activity = new ActivityLog(() => Date.now());
   finalHeight: Height;
   private cachedHorizon: { readonly height: Height; readonly horizon: Nanos | undefined } | undefined;
   /** The earliest `validUntil` of any waiter. */
@@ -177,6 +179,7 @@ export class FinalityTracker {
       const block = this.chain.block(Height.of(at));
       if (block === undefined) continue;
       this.txids.add(block);
+      this.activity.add(block);
       if (this.waiting > 0) this.resolveFinal(block);
     }
     this.resolveExpired();

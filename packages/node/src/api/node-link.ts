@@ -3,7 +3,7 @@
 import type { MessagePort } from "node:worker_threads";
 import type { PeerKey } from "@touchmark/consensus";
 import { copyBytes, type Epoch, type Height, packList, type Txid } from "@touchmark/core";
-import type { ClockReport } from "../clock/clock-monitor.ts";
+import type { ClockReport, LaneClock } from "../clock/clock-monitor.ts";
 import type { EntryProof } from "../execution/executor-thread.ts";
 import type { FileAdminRequest } from "../files/file-admin.ts";
 import type { SubmitResult } from "../mempool/ports.ts";
@@ -30,6 +30,11 @@ export interface NodeStatus {
   readonly halted: string | undefined;
 }
 
+/** N-23: the other validators' clocks, and how far each validator is behind this node. */
+export interface ValidatorClocks extends ClockReport {
+  readonly lanes: readonly (LaneClock & { readonly blocksBehind: number | undefined })[];
+}
+
 /** The calls that the API makes to the consensus thread. */
 export interface NodeLink {
   /** N-61: Returns one result per transaction, in the same order. */
@@ -38,7 +43,7 @@ export interface NodeLink {
   pendingTransaction(txid: Txid): Promise<Uint8Array | undefined>;
   status(): Promise<NodeStatus>;
   peers(): Promise<PeerReport>;
-  clocks(): Promise<ClockReport>;
+  clocks(): Promise<ValidatorClocks>;
   metrics(): Promise<string>;
   /** T-7: Returns a Merkle proof of the key's value, or of its absence, in the latest executed state. */
   prove(key: Uint8Array): Promise<EntryProof>;

@@ -24,7 +24,7 @@ import { Problem } from "./problems.ts";
 const EVENT_VISIBILITY = new Map(registry.events.map((it) => [it.name, it.visibility]));
 const KEYSPACES_BY_NUMBER = new Map(KEYSPACE_DEFINITIONS.map((it) => [it.number, it]));
 
-function holderOfKey(state: StateView, key: Uint8Array): Id<"acct"> | undefined {
+export function holderOfKey(state: StateView, key: Uint8Array): Id<"acct"> | undefined {
   const holder = state.get(keys, key);
   if (holder?.kind === "machine") return state.get(machines, holder.id)?.owner;
   if (holder?.kind === "session") return state.get(sessions, holder.id)?.grantor;

@@ -14,7 +14,7 @@ import { Admin, startAdminServer } from "../admin/admin-server.ts";
 import { ApiKeyStore } from "../admin/api-keys.ts";
 import { watchLedgerVersion } from "../admin/version-watch.ts";
 import { ApiThread } from "../api/api-thread.ts";
-import { API_REQUESTS, type NodeStatus } from "../api/node-link.ts";
+import { API_REQUESTS, type NodeStatus, type ValidatorClocks } from "../api/node-link.ts";
 import { NodeClock } from "../clock/clock.ts";
 import { ClockMonitor, queryChrony } from "../clock/clock-monitor.ts";
 import { splitList } from "../config/config.ts";
@@ -358,7 +358,6 @@ export class TouchmarkNode {
     apiKeys: ApiKeyStore,
   ): Promise<ApiThread> {
     const peerManager = must(this.peerManager, "the peer manager");
-    const clocks = must(this.clocks, "the clock monitor");
     return ApiThread.start({
       path: paths.chain,
       finalHeight: this.finalHeights.latest,
@@ -382,7 +381,7 @@ export class TouchmarkNode {
         pendingTransaction: (txid) => Promise.resolve(mempool.bodyOf(txid)),
         status: () => Promise.resolve(this.status()),
         peers: () => Promise.resolve(peerManager.report),
-        clocks: () => Promise.resolve(clocks.report),
+        clocks: () => Promise.resolve(this.validatorClocks()),
         metrics: () => this.renderMetrics(),
         prove: (key) => this.executor.prove(key),
         requestPeer: peerRequester(must(this.transport, "the transport")),
@@ -391,6 +390,15 @@ export class TouchmarkNode {
       onInternalError: (stack) => this.log.error("internal error in an API request", { stack }),
       onFailure: (error) => this.fail(error),
     });
+  }
+
+  private validatorClocks(): ValidatorClocks {
+    const { uncertainty, lanes } = must(this.clocks, "the clock monitor").report;
+    const { peerHeights } = must(this.loop, "the consensus loop");
+    return {
+      uncertainty,
+      lanes: lanes.map((it) => ({ ...it, blocksBehind: peerHeights.blocksBehind(it.key) })),
+    };
   }
 
   private renderMetrics(): Promise<string> {

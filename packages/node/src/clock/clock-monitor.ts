@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import type { Committee, PeerKey } from "@touchmark/consensus";
-import { bytesToHex, bytesToKey, type Duration, must, type Nanos } from "@touchmark/core";
+import { bytesToHex, bytesToKey, Duration, must, type Nanos } from "@touchmark/core";
 import type { Log, LogFields } from "../telemetry/log.ts";
 
 /** The state of the system clock according to chrony. */
@@ -40,6 +40,7 @@ export interface LaneClock {
   /** Nanoseconds by which the validator's clock is ahead of this node's. Negative if it is behind. */
   readonly offset: number;
   readonly measuredAt: Nanos;
+  readonly roundTrip: Duration;
 }
 
 export interface ClockReport {
@@ -94,7 +95,12 @@ export class ClockMonitor {
     const offset = Number(time + roundTrip / 2n - now);
     // Clamp the offset, because a Byzantine validator can report any time.
     const bounded = Math.max(Number.MIN_SAFE_INTEGER, Math.min(Number.MAX_SAFE_INTEGER, offset));
-    this.clocks.set(bytesToKey(key), { key, offset: bounded, measuredAt: now });
+    this.clocks.set(bytesToKey(key), {
+      key,
+      offset: bounded,
+      measuredAt: now,
+      roundTrip: Duration.of(roundTrip),
+    });
   }
 
   get report(): ClockReport {

@@ -60,10 +60,20 @@ export function equalKeyLists(a: readonly ValidatorKey[], b: readonly ValidatorK
 /** N-74: the final heights that other validators report. They show whether this node is behind. */
 export class PeerHeights {
   private readonly reported = new Map<string, Height>();
+  private readonly lags = new Map<string, number>();
+  /** This node's latest final height. */
+  ownHeight = 0;
 
   /** Records the height in a validator's ping. */
   record(from: PeerKey, height: Height): void {
     this.reported.set(bytesToKey(from), height);
+    // Compared on arrival, because this node finalises more blocks before the next ping.
+    this.lags.set(bytesToKey(from), Math.max(0, this.ownHeight - height));
+  }
+
+  /** N-23: how far a validator was behind this node at its latest ping. */
+  blocksBehind(key: PeerKey): number | undefined {
+    return this.lags.get(bytesToKey(key));
   }
 
   /** The highest height that f + 1 validators report, so at least one honest validator has reached it. */

@@ -234,6 +234,7 @@ export class ConsensusLoop {
         this.deliver(effect.block);
         break;
       case "final":
+        this.peerHeights.ownHeight = effect.height;
         wal.whenDurable(() => {
           executor.final(effect.height, effect.finality);
           listener.final(effect.height, effect.finality);

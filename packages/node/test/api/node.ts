@@ -19,9 +19,8 @@ import type { AccessMode } from "../../src/api/caller.ts";
 import type { HttpSettings } from "../../src/api/http.ts";
 import { API_LIMITS, type ApiLimits } from "../../src/api/limits.ts";
 import { startMetricsServer } from "../../src/api/metrics-server.ts";
-import type { NodeLink, NodeStatus } from "../../src/api/node-link.ts";
+import type { NodeLink, NodeStatus, ValidatorClocks } from "../../src/api/node-link.ts";
 import { ApiServer } from "../../src/api/server.ts";
-import type { ClockReport } from "../../src/clock/clock-monitor.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
 import type { EntryProof } from "../../src/execution/executor-thread.ts";
 import type { FileSettings } from "../../src/files/file-settings.ts";
@@ -115,11 +114,19 @@ export class TestLoop implements NodeLink {
     });
   }
 
-  clocks(): Promise<ClockReport> {
+  clocks(): Promise<ValidatorClocks> {
     const key = must(this.builder.start.genesis.validators[1], "a validator");
     return this.respond({
       uncertainty: 1_200_000,
-      lanes: [{ key, offset: -35_000, measuredAt: Nanos.of(1_790_000_000_000_000_000n) }],
+      lanes: [
+        {
+          key,
+          offset: -35_000,
+          measuredAt: Nanos.of(1_790_000_000_000_000_000n),
+          roundTrip: Duration.of(2_000_000n),
+          blocksBehind: 3,
+        },
+      ],
     });
   }
 

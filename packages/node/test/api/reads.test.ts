@@ -164,3 +164,30 @@ test("N-70 a proof waits for its height to be certified, and times out with PROO
   await loop.final(block.block.height, block);
   expect(await waiting).toMatchObject({ status: 200, body: { height: block.block.height } });
 });
+
+test("N-285 the transaction list pages through final blocks, newest first, and returns each transaction once", async () => {
+  const { loop, url } = await startNode();
+  const blocks = [[1, 2, 3], [], [4], [5, 900_000_000]].map((amounts) =>
+    amounts.map((it) => payment(loop, it)),
+  );
+  for (const bodies of blocks) await loop.commit(bodies);
+  await loop.execute(loop.builder.block([payment(loop)]));
+  const list = async (query: string) =>
+    (await call(url, `/v1/transactions?${query}`)).body as { items: { txid: string }[]; next?: string };
+  const all = (await list("limit=100")).items;
+  expect(all.slice(0, 6).map((it) => it.txid)).toEqual(blocks.flat().map(hexTxid).reverse());
+  const participant = idToText("acct", loop.builder.idOf("Ada"));
+  expect(all[0]).toMatchObject({ height: 5, status: "failed", participant, operations: ["pay.transfer"] });
+  for (const [filter, expected] of [
+    ["limit=2", all],
+    ["limit=2&height=2", all.slice(3, 6)],
+  ] as const) {
+    let page = await list(filter);
+    const paged = [...page.items];
+    while (page.next !== undefined) {
+      page = await list(`${filter}&after=${page.next}`);
+      paged.push(...page.items);
+    }
+    expect(paged).toEqual(expected);
+  }
+});

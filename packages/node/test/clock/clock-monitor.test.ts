@@ -44,6 +44,7 @@ test("N-23 offsets are measured from signed pongs and reported for current valid
   rig.pong(3, -4n);
   rig.pong(9, 5n);
   expect(offsetsOf(rig)).toEqual([-4_000_000, 3_000_000]);
+  expect(rig.monitor.report.lanes.map((it) => it.roundTrip)).toEqual([2n * MS, 2n * MS]);
   // A pong that is too slow, or has a nonce in the future, is ignored.
   rig.monitor.recordPong(keyOf(4), { nonce: Nanos.of(rig.now - 3_000n * MS), time: Nanos.of(rig.now) });
   rig.monitor.recordPong(keyOf(4), { nonce: Nanos.of(rig.now + MS), time: Nanos.of(rig.now) });

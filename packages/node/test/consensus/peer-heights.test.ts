@@ -29,3 +29,12 @@ test("N-74, E-2 a sole validator needs no reports, and its followers use its rep
   report(heights, keyOf(1), 30);
   expect(heights.networkHeight(committeeOf(1))).toBe(30);
 });
+
+test("N-23 a validator's lag is measured when its ping arrives, and does not grow until the next ping", () => {
+  const heights = new PeerHeights();
+  heights.ownHeight = 20;
+  report(heights, keyOf(1), 17);
+  report(heights, keyOf(2), 21);
+  heights.ownHeight = 90;
+  expect([1, 2, 3].map((it) => heights.blocksBehind(keyOf(it)))).toEqual([3, 0, undefined]);
+});

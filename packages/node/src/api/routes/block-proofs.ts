@@ -1,4 +1,4 @@
-import { eventsProofResponse, receiptProofResponse, txidsProofResponse } from "@touchmark/client";
+import { eventsProofResponse, PAGE_MAX, receiptProofResponse, txidsProofResponse } from "@touchmark/client";
 import { Nanos } from "@touchmark/core";
 import { ledgerHead, SINGLETON_KEY, storeKey } from "@touchmark/state";
 import { isBlocksPruned } from "../../runtime/errors.ts";
@@ -52,13 +52,18 @@ export const BLOCK_PROOF_ROUTES: readonly Route[] = [
         "A time in Unix nanoseconds. Replaces `from` with the last height before it.",
         /^\d{1,19}$/,
       ),
+      limit: integerParameter("Maximum number of blocks to return, from 1 to 1000.", {
+        min: 1,
+        max: PAGE_MAX,
+        defaultValue: PAGE_MAX,
+      }),
     },
     responses: { 200: json("A page of blocks.", txidsProofResponse) },
     problems: PROBLEMS,
     async handle(service, { query }) {
       const since = query.since === undefined ? undefined : Nanos.of(BigInt(query.since));
       const page = await prove(service, (it) =>
-        it.txids(since === undefined ? query.from : it.heightBefore(since)),
+        it.txids(since === undefined ? query.from : it.heightBefore(since), query.limit),
       );
       return reply(txidsProofResponse, page);
     },

@@ -1,4 +1,6 @@
 import {
+  ACTIVITY_PERIODS,
+  activityResponse,
   clocksResponse,
   PROOF_KEY_MAX,
   peersResponse,
@@ -11,7 +13,7 @@ import {
 import { bytesToHex, Duration, Epoch, MILLISECOND, must, Nanos, toDigest } from "@touchmark/core";
 import { hasFastPeriods, SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
 import { certifiedProof } from "../certified-proof.ts";
-import { hexParameter, integerParameter } from "../parameters.ts";
+import { choiceParameter, hexParameter, integerParameter } from "../parameters.ts";
 import { Problem } from "../problems.ts";
 import { json, type Route, reply, route } from "../router.ts";
 
@@ -50,6 +52,16 @@ export const NODE_ROUTES: readonly Route[] = [
         halted: tracker.halted,
       });
     },
+  }),
+  route({
+    method: "GET",
+    path: "/v1/activity",
+    visibility: "public",
+    description:
+      "Returns the recent numbers of final blocks and transactions per interval, and the latency from consensus timestamp to finality on this node. The figures start when the node starts.",
+    query: { period: choiceParameter("How far back to go.", ACTIVITY_PERIODS, "1h") },
+    responses: { 200: json("The intervals, oldest first.", activityResponse) },
+    handle: ({ finality }, { query }) => reply(activityResponse, finality.activity.report(query.period)),
   }),
   route({
     method: "GET",
@@ -105,13 +117,13 @@ export const NODE_ROUTES: readonly Route[] = [
     path: "/v1/clocks",
     visibility: "operator",
     description:
-      "Returns how many nanoseconds each validator's clock is ahead of this node's, measured from signed ping responses. Includes the uncertainty of the local clock if chrony reports it.",
+      "Returns how many nanoseconds each validator's clock is ahead of this node's, measured from signed ping responses, with the round trip and the number of blocks that the validator is behind. Includes the uncertainty of the local clock if chrony reports it.",
     responses: { 200: json("The clock offsets.", clocksResponse) },
     problems: ["NODE_UNRESPONSIVE"],
     async handle({ link }) {
       const { uncertainty, lanes } = await link.clocks();
       const duration = uncertainty === undefined ? undefined : Duration.of(BigInt(uncertainty));
-      return reply(clocksResponse, { uncertainty: duration, items: lanes });
+      return reply(clocksResponse, { uncertainty: duration, time: nanosOf(Date.now()), items: lanes });
     },
   }),
   route({

@@ -5,8 +5,10 @@ import {
   submitRequest,
   submitResponse,
   TRANSACTION_EVENTS_MAX,
+  TRANSACTIONS_PAGE_MAX,
   type TransactionResponse,
   transactionResponse,
+  transactionsResponse,
 } from "@touchmark/client";
 import {
   bytesToHex,
@@ -21,9 +23,17 @@ import {
 } from "@touchmark/core";
 import { type RefusalRecord, TRANSACTION_BYTES_MAX, type Transaction } from "@touchmark/state";
 import type { FoundTransaction } from "../../execution/chain-reader.ts";
+import { CURSOR_PATTERN, cursorFromText } from "../event-feed.ts";
 import { API_LIMITS, jsonBytesMax } from "../limits.ts";
-import { choiceParameter, txidParameter } from "../parameters.ts";
+import {
+  choiceParameter,
+  integerParameter,
+  optionalHeight,
+  textParameter,
+  txidParameter,
+} from "../parameters.ts";
 import { busy, detailOf, Problem, SubmitRejection } from "../problems.ts";
+import { recentTransactions } from "../recent-transactions.ts";
 import { json, type Route, reply, route } from "../router.ts";
 import { type Service, titleOf } from "../service.ts";
 import type { Viewer } from "../viewer.ts";
@@ -41,6 +51,7 @@ function parseBody<T>(schema: Schema<T>, body: unknown): T {
 }
 
 const LENGTH_BYTES = 4;
+const TRANSACTIONS_PAGE_DEFAULT = 25;
 
 /** Counts items without allocating, because a small body can hold a huge number of empty items. */
 function countItems(packed: Uint8Array): number {
@@ -200,6 +211,29 @@ function redacted(response: TransactionResponse, viewer: Viewer): TransactionRes
 }
 
 export const TRANSACTION_ROUTES: readonly Route[] = [
+  route({
+    method: "GET",
+    path: "/v1/transactions",
+    visibility: "filtered",
+    description:
+      "Lists the transactions of final blocks, newest first. A page can be short or empty and still have a `next` cursor. In members mode, only the sender gets the participant and the operations.",
+    query: {
+      height: optionalHeight("Only return the transactions of this block."),
+      after: textParameter("The `next` value of the previous page.", CURSOR_PATTERN),
+      limit: integerParameter("Maximum number of items to return, from 1 to 100.", {
+        min: 1,
+        max: TRANSACTIONS_PAGE_MAX,
+        defaultValue: TRANSACTIONS_PAGE_DEFAULT,
+      }),
+    },
+    responses: { 200: json("A page of transactions.", transactionsResponse) },
+    handle(service, { query: { after, ...range }, viewer }) {
+      const before = after === undefined ? undefined : cursorFromText(after);
+      if (after !== undefined && before === undefined)
+        throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
+      return reply(transactionsResponse, recentTransactions(service, viewer, { ...range, before }));
+    },
+  }),
   route({
     method: "GET",
     path: "/v1/transactions/{txid}",
