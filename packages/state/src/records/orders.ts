@@ -215,6 +215,31 @@ export const orderDocuments = keyspace(
   orderReaders,
 );
 
+const cancellationReason = choice(["declined", "withdrawn", "unanswered", "agreed", "left", "defaulted"]);
+export type CancellationReason = ValueOf<typeof cancellationReason>;
+
+const orderOutcome = variant({
+  /** `units` is the number that the buyer paid for. The amounts are those of the `order.settled` event. */
+  settled: [
+    1,
+    {
+      at: Nanos.schema,
+      units: countSchema,
+      fund: Amount.schema,
+      kitFee: Amount.schema,
+      penalty: Amount.schema,
+      earned: Amount.schema,
+      forfeited: Amount.schema,
+      feeOnBuyerBps: bps,
+    },
+  ],
+  cancelled: [2, { at: Nanos.schema, reason: cancellationReason }],
+});
+export type OrderOutcome = ValueOf<typeof orderOutcome>;
+
+/** A-12: how an order ended. Unlike the events, this can be proven after the blocks have been pruned. */
+export const orderOutcomes = keyspace("orderOutcomes", 107, orderId, orderOutcome, orderReaders);
+
 /** The arbiter that must rule on the order's dispute. */
 export function currentArbiter({ dispute, terms: agreed }: Order): Id<"acct"> {
   return dispute?.isBackup === true ? agreed.backupArbiter : agreed.arbiter;
@@ -250,7 +275,7 @@ export const offers = entity(keyspace("offers", 100, offerId, offer, "members"),
 
 export const ordersManifest = {
   name: "orders",
-  keyspaces: [orders, offers, orderDocuments, orderProposals],
+  keyspaces: [orders, offers, orderDocuments, orderProposals, orderOutcomes],
   commands: { offer: "Publish manufacturing offers", order: "Manage orders from escrow to settlement" },
   refusals: {
     PRICE_TOO_LOW: [600, "Price does not cover royalties and fees", "Raise the unit price."],

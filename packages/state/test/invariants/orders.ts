@@ -3,7 +3,7 @@
 import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
 import { isOrderEnded } from "../../src/modules/orders/lifecycle.ts";
 import { jobs } from "../../src/records/fabrication.ts";
-import { type Order, offers, orders } from "../../src/records/orders.ts";
+import { type Order, offers, orderOutcomes, orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
 import { units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
@@ -24,6 +24,7 @@ export function orderViolations(reader: Reader): readonly string[] {
       ...moneyFaults(view, order, holdCount),
       ...unitFaults(view, id, order),
       ...statusFaults(order),
+      ...outcomeFaults(view, id, order),
     ];
     violations.push(...faults.map((it) => `order ${bytesToHex(id)}: ${it}`));
   }
@@ -92,4 +93,11 @@ function* statusFaults(order: Order): Iterable<string> {
   if (status === "RULED" && ruling === undefined) yield "RULED without a ruling";
   if (isOrderEnded(order) && (quota > 0 || open.length > 0)) yield "ended but still has jobs or quota";
   if (licence === undefined && quota > 0) yield "has quota but no licence";
+}
+
+/** A-12: an order has an outcome exactly if it has ended, and the outcome matches its status. */
+function* outcomeFaults(view: StateView, id: Id<"ordr">, order: Order): Iterable<string> {
+  const kind = view.get(orderOutcomes, id)?.kind;
+  if (kind?.toUpperCase() !== (isOrderEnded(order) ? order.status : undefined))
+    yield `status ${order.status} with the outcome ${kind}`;
 }

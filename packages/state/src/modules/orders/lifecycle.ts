@@ -24,12 +24,14 @@ import { jobs } from "../../records/fabrication.ts";
 import { choice, countSchema, currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import {
+  type CancellationReason,
   ORDER_STATUSES,
   type Order,
   type OrderDocument,
   offerId,
   orderDocuments,
   orderId,
+  orderOutcomes,
   orderProposals,
   orders,
   PARTY_DOCUMENTS_MAX,
@@ -155,6 +157,12 @@ export function endOrder(ctx: Context, id: Id<"ordr">, status: "SETTLED" | "CANC
   closeObject(ctx, terms.buyer);
   releaseParties(ctx, terms);
   return before;
+}
+
+/** A-12: like `endOrder`, and records why the order was cancelled. */
+export function cancelOrder(ctx: Context, id: Id<"ordr">, reason: CancellationReason): Order {
+  ctx.put(orderOutcomes, id, { kind: "cancelled", at: ctx.now, reason });
+  return endOrder(ctx, id, "CANCELLED");
 }
 
 /** Records a document of the acting party. The limit is per party, so no party can displace another's evidence. */

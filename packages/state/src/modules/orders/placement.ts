@@ -24,6 +24,7 @@ import { kitId, kits } from "../../records/kits.ts";
 import { licenceId } from "../../records/licences.ts";
 import {
   agreementSchema,
+  type CancellationReason,
   type Offer,
   ORDER_UNITS_MAX,
   type Order,
@@ -48,8 +49,8 @@ import { HOLDING_CODES } from "../payments/money.ts";
 import {
   addOrder,
   CANCELLATION_EVENTS,
+  cancelOrder,
   changeOrder,
-  endOrder,
   holdForOrder,
   offerClosed,
   placed,
@@ -317,8 +318,8 @@ export const useLicence = operation({
   },
 });
 
-function cancelUnaccepted(ctx: Context, id: Id<"ordr">): void {
-  const { escrow, reserve } = endOrder(ctx, id, "CANCELLED");
+function cancelUnaccepted(ctx: Context, id: Id<"ordr">, reason: CancellationReason): void {
+  const { escrow, reserve } = cancelOrder(ctx, id, reason);
   refundHold(ctx, escrow);
   refundHold(ctx, reserve);
 }
@@ -336,7 +337,7 @@ export const decline = operation({
   run(ctx, { order: id }) {
     const { terms } = requireOrder(ctx, id, "PLACED");
     requireActing(ctx, terms.maker);
-    cancelUnaccepted(ctx, id);
+    cancelUnaccepted(ctx, id, "declined");
   },
 });
 
@@ -353,7 +354,7 @@ export const withdraw = operation({
   run(ctx, { order: id }) {
     const { terms } = requireOrder(ctx, id, "PLACED");
     requireActing(ctx, terms.buyer);
-    cancelUnaccepted(ctx, id);
+    cancelUnaccepted(ctx, id, "withdrawn");
   },
 });
 
@@ -363,7 +364,7 @@ export const acceptanceEnds = timer({
   description: "Cancel an order that the maker has not accepted. The buyer is refunded in full.",
   events: CANCELLATION_EVENTS,
   run(ctx, { order: id }) {
-    cancelUnaccepted(ctx, id);
+    cancelUnaccepted(ctx, id, "unanswered");
   },
 });
 

@@ -28,7 +28,7 @@ import {
   addDocument,
   amended,
   CANCELLATION_EVENTS,
-  endOrder,
+  cancelOrder,
   holdBalance,
   holdForOrder,
   noted,
@@ -180,7 +180,7 @@ function applyProposal(ctx: Context, id: Id<"ordr">, order: Order, proposal: Ord
       settle(ctx, id, proposal.ruling);
       return;
     case "cancel": {
-      const { escrow, reserve, bond } = endOrder(ctx, id, "CANCELLED");
+      const { escrow, reserve, bond } = cancelOrder(ctx, id, "agreed");
       for (const hold of [escrow, reserve, bond]) refundHold(ctx, hold);
       return;
     }

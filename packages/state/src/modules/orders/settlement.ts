@@ -33,6 +33,7 @@ import {
   currentArbiter,
   type Order,
   orderId,
+  orderOutcomes,
   orders,
   type Ruling,
   ruling as rulingSchema,
@@ -60,6 +61,7 @@ import {
 import {
   addDocument,
   CANCELLATION_EVENTS,
+  cancelOrder,
   changeOrder,
   disputed,
   endOrder,
@@ -115,7 +117,7 @@ export function settlementOf(
 export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
   const order = endOrder(ctx, id, "SETTLED");
   const { terms } = order;
-  const { voidUnits } = ruling;
+  const { voidUnits, feeOnBuyerBps } = ruling;
   const { payable, tenderedAt, division } = settlementOf(order, ruling, ctx.now);
   payEscrow(ctx, order, division, payable.length);
   const forfeited = settleArbiterFeeAndBond(ctx, id, order, ruling);
@@ -132,6 +134,9 @@ export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
     disputed: order.dispute !== undefined,
     ruledAgainst: loserOf(order),
   });
+  const { fund, kitFee, penalty, earned } = division;
+  const amounts = { fund, kitFee, penalty, earned, forfeited, feeOnBuyerBps };
+  ctx.put(orderOutcomes, id, { kind: "settled", at: ctx.now, units: payable.length, ...amounts });
   const counts = { units: payable.length, voided: voidUnits.length };
   ctx.emit(settled, { order: id, buyer, maker, currency, ...counts, ...division, forfeited });
 }
@@ -348,14 +353,14 @@ export const leave = operation({
     const order = requireOrder(ctx, id, "ACCEPTED");
     requireActing(ctx, order.terms.maker);
     check(releasesMaker(ctx, order, ctx.require(fileRequests, request)), "NO_RULING");
-    const { escrow, reserve, bond } = endOrder(ctx, id, "CANCELLED");
+    const { escrow, reserve, bond } = cancelOrder(ctx, id, "left");
     for (const hold of [escrow, reserve, bond]) refundHold(ctx, hold);
   },
 });
 
 /** the maker forfeits its bond. It keeps the units it made, with their royalties still due. */
 function cancelForDefault(ctx: Context, id: Id<"ordr">): void {
-  const { terms, escrow, reserve, bond } = endOrder(ctx, id, "CANCELLED");
+  const { terms, escrow, reserve, bond } = cancelOrder(ctx, id, "defaulted");
   refundHold(ctx, escrow);
   refundHold(ctx, reserve);
   payFromHold(ctx, bond, terms.buyer, holdBalance(ctx, bond));
