@@ -1,6 +1,5 @@
-import { INBOX_ACTIONS, idToText, toId } from "@touchmark/client";
+import { INBOX_ACTIONS, idToText, inboxCommands, toId } from "@touchmark/client";
 import { expect, test } from "vitest";
-import { inboxCommands } from "../src/tasks/inbox.ts";
 import { parser } from "./support/parser.ts";
 
 test("N-212 every command that the inbox prints parses, and names the record by a short id", async () => {

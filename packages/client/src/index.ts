@@ -60,6 +60,7 @@ export {
   ENTITIES,
   type Entity,
   encryptionKeys,
+  escrowTotal,
   FILE_BYTES_MAX,
   type FileCustody,
   type FileRecord,
@@ -96,10 +97,13 @@ export {
   OFFICES,
   OPS_MAX,
   type Op,
+  ORDER_PROPOSAL_STATUSES,
   ORDER_UNITS_MAX,
   type Order,
   offers,
+  orderOutcomes,
   orders,
+  PARTY_DOCUMENTS_MAX,
   type Participant,
   type Programme,
   type Proposal,
@@ -235,6 +239,7 @@ export { fileOwnerOf } from "./workflows/file-access.ts";
 export * from "./workflows/file-challenges.ts";
 export * from "./workflows/file-names.ts";
 export * from "./workflows/ids.ts";
+export * from "./workflows/inbox-text.ts";
 export * from "./workflows/inspections.ts";
 export * from "./workflows/job-plans.ts";
 export * from "./workflows/jobs.ts";
@@ -276,6 +281,7 @@ export * from "./workflows/receipt.ts";
 export * from "./workflows/receipt.ts";
 export * from "./workflows/record-names.ts";
 export * from "./workflows/related.ts";
+export * from "./workflows/rfq-page.ts";
 export * from "./workflows/rfqs.ts";
 export { type BuildStep, isStepKey, RUN_REQUEST_KEY, type Run, type StepOptions } from "./workflows/run.ts";
 export * from "./workflows/sales.ts";

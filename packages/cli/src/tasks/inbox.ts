@@ -1,102 +1,15 @@
 /** N-212: shows what waits for a participant, with the commands that deal with each item. */
-import { type InboxAction, type InboxItem, readInbox, shortIdText, timeToText } from "@touchmark/client";
+import { type InboxItem, inboxCommands, inboxSummary, readInbox, timeToText } from "@touchmark/client";
 import type { Command } from "commander";
 import { printable } from "../common/output.ts";
 import type { SessionOf } from "../common/session.ts";
 import { defineTask, onRead, shellQuote, type Task } from "../common/task.ts";
 import { paint } from "../common/terminal.ts";
 
-/** `ID` stands for the record's id. Other words in capitals are values that the user supplies. */
-const ACTIONS: Readonly<Record<InboxAction, readonly [task: string, ...commands: string[]]>> = {
-  "order.accept": ["Accept or decline an order", "order accept ID", "order decline ID"],
-  "order.make": ["Make the units of an order", "job start ID"],
-  "order.leave": ["Leave an order whose file was ruled unusable", "order leave ID"],
-  "order.inspect": ["Inspect the units of an order", "unit inspect --order ID --measure NAME=VALUE"],
-  "order.attachSeals": ["Attach seals to the units of an order", "seal attach --order ID"],
-  "order.activateSeals": ["Activate the seals of an order", "seal activate --order ID"],
-  "order.unblock": ["Get the certificates or working seals that an order needs to ship", "order show ID"],
-  "order.ship": ["Ship an order", "order ship ID"],
-  "order.deliver": ["Deliver an order", "order deliver ID"],
-  "order.receive": ["Receive an order", "order receive ID"],
-  "order.confirm": [
-    "Confirm or dispute a delivered order",
-    "order receive ID",
-    "order dispute ID --reason TEXT",
-  ],
-  "order.approveProposal": ["Consider a proposal about an order", "order approve ID"],
-  "order.giveEvidence": ["Give evidence in a disputed order", "order note ID --message TEXT"],
-  "order.rule": [
-    "Rule on a disputed order",
-    "order show ID",
-    "order rule ID --winner buyer --reason TEXT",
-    "order rule ID --winner maker --reason TEXT",
-  ],
-  "order.approveRuling": [
-    "Read a ruling, and approve it to settle at once",
-    "order show ID",
-    "order approve ID",
-  ],
-  "rfq.bid": ["Bid on an RFQ", "rfq bid ID --price PRICE"],
-  "rfq.reveal": ["Reveal your sealed bid once bidding closes", "rfq reveal ID --wait"],
-  "rfq.choose": ["Choose the winner of an RFQ", "rfq show ID", "rfq choose ID --maker MAKER"],
-  "hold.post": ["Release or return money on hold", "pay release ID", "pay void ID"],
-  "hold.honour": ["Pay out a redemption, then confirm it", "pay show ID", "currency honour ID"],
-  "job.start": ["Start a job", "job start ID"],
-  "job.finish": ["Finish a job", "job finish ID"],
-  "unit.accept": ["Accept a unit", "unit accept ID"],
-  "unit.replace": ["Scrap a unit that failed inspection, to make another", "unit scrap ID"],
-  "seal.rule": [
-    "Rule on a suspect seal",
-    "seal rule ID --finding genuine",
-    "seal rule ID --finding counterfeit",
-  ],
-  "lot.accept": ["Accept a lot", "lot accept ID"],
-  "machine.accept": ["Accept a machine", "machine accept ID"],
-  "programme.audit": [
-    "Audit a programme",
-    "audit record ID --verdict pass",
-    "audit record ID --verdict fail",
-  ],
-  "programme.certify": ["Certify an audited programme", "programme certify ID"],
-  "design.accept": ["Accept or decline a design", "design accept ID", "design rescind ID"],
-  "contest.answer": ["Review a contest of your design", "design show ID"],
-  "contest.resolve": [
-    "Decide a contest",
-    "design show ID",
-    "design resolve ID --uphold --reasons FILE",
-    "design resolve ID --dismiss --reasons FILE",
-  ],
-  "file.check": ["Challenge a file that you paid for, if it is unusable", "file challenge ID --reason TEXT"],
-  "file.rule": [
-    "Rule on a challenged file",
-    "file rule ID --uphold --reason TEXT",
-    "file rule ID --dismiss --reason TEXT",
-  ],
-  "file.rekey": ["Share a file's key with the current validators", "file rekey ID"],
-  "delegation.accept": ["Accept a delegation", "delegation accept ID"],
-  "participant.verify": ["Verify a participant that registered itself", "participant verify ID"],
-  "participant.object": ["Object to a change of your keys, unless you asked for it", "participant object"],
-  "proposal.vote": ["Vote on a proposal", "proposal show ID", "proposal vote ID yes", "proposal vote ID no"],
-  "proposal.memberVote": [
-    "Vote on a proposal as a member",
-    "proposal show ID",
-    "proposal vote ID yes",
-    "proposal vote ID no",
-  ],
-};
-
-/** The commands for an item, without "touchmark". */
-export function inboxCommands({ action, record }: Pick<InboxItem, "action" | "record">): readonly string[] {
-  const [, ...commands] = ACTIONS[action];
-  // In members mode, an arbiter can read only the public part of a seal, and cannot search seals by prefix.
-  const id = action === "seal.rule" ? record : shortIdText(record);
-  return commands.map((it) => it.replace(/\bID\b/, id));
-}
-
 function print(task: Task, item: InboxItem, key: string | undefined): void {
   const { io, isJson } = task.session;
   const { action, record, name, otherwise } = item;
-  const [summary] = ACTIONS[action];
+  const summary = inboxSummary(action);
   const deadline = item.deadline === undefined ? undefined : timeToText(item.deadline);
   const commands = inboxCommands(item).map(
     (it) => `touchmark ${it}${key === undefined ? "" : ` --as ${shellQuote(key)}`}`,

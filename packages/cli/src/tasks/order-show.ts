@@ -1,17 +1,24 @@
 import {
+  describeDueDate,
   describeGoods,
-  equalBytes,
+  escrowTotal,
   formatDeadline,
   type Id,
   InputError,
   idToText,
   type ListedDocument,
+  moneyLine,
   type Order,
   type OrderPage,
+  orderOutcomes,
   orders,
   participantName,
+  partyIn,
+  payoutLines,
+  payoutTotal,
   readOrderPage,
   resolve,
+  type Summary,
   shortId,
   toJson,
 } from "@touchmark/client";
@@ -34,6 +41,7 @@ export function addOrderShowTask(program: Command, sessionOf: SessionOf): void {
       id: idToText("ordr", id),
       isProven: true,
       record: toJson(orders.value, page.order),
+      outcome: page.outcome && toJson(orderOutcomes.value, page.outcome),
       documents: page.documents.map(documentJson),
       next: page.next,
     });
@@ -43,11 +51,7 @@ export function addOrderShowTask(program: Command, sessionOf: SessionOf): void {
 /** A title means the reader's own order, if the reader is known, and an open order before one that has ended. */
 async function findAnyOrder(task: Task, name: string): Promise<Id<"ordr">> {
   const me = task.hasKey ? await task.client.holderOf(await task.client.publicKey()) : undefined;
-  const isMine = ({ terms }: Order) =>
-    me === undefined ||
-    [terms.buyer, terms.maker, terms.inspector, terms.carrier, terms.arbiter, terms.backupArbiter].some(
-      (it) => it !== undefined && equalBytes(it, me),
-    );
+  const isMine = (order: Order) => me === undefined || partyIn(order, me) !== undefined;
   for (const where of [(it: Order) => isMine(it) && it.until !== undefined, isMine]) {
     try {
       return (await resolve(task.client, orders, name, { where })).id;
@@ -74,11 +78,23 @@ export async function printDocuments(task: Task, documents: readonly ListedDocum
   task.out.note("");
 }
 
-async function printOrder(
-  task: Task,
-  id: Id<"ordr">,
-  { order, units, sections, documents, next }: OrderPage,
-) {
+/** An order that has ended shows what it paid. An open one shows what it is agreed to pay. */
+async function moneySections({ client }: Task, page: OrderPage): Promise<readonly Summary[]> {
+  const { order, outcome, payouts, payoutNotes, termNotes } = page;
+  const { terms } = order;
+  const agreed = await moneyLine(client, "Agreed total", escrowTotal(terms), terms.currency);
+  const lines = await payoutLines(client, payouts, terms.currency);
+  const notes = [describeDueDate(terms), ...termNotes];
+  if (outcome === undefined) return [{ title: "Terms", lines: [agreed, ...lines], notes }];
+  const paid = await moneyLine(client, "Paid out", payoutTotal(payouts), terms.currency);
+  return [
+    { title: `Ended ${formatDeadline(outcome.at)}`, lines: [paid, ...lines], notes: payoutNotes },
+    { title: "Terms", lines: [agreed], notes },
+  ];
+}
+
+async function printOrder(task: Task, id: Id<"ordr">, page: OrderPage) {
+  const { order, units, ruling, proposal, documents, next } = page;
   const { client } = task;
   const { terms, status, until, received } = order;
   const party = next && terms[next.by];
@@ -94,7 +110,8 @@ async function printOrder(
     deadline: until && next && `${formatDeadline(until)}, after which ${next.otherwise}`,
   });
   task.out.note("");
-  for (const section of sections) task.print(section);
+  for (const section of [...(await moneySections(task, page)), ruling, proposal])
+    if (section !== undefined) task.print(section);
   await printDocuments(task, documents);
   task.out.verification(true);
 }

@@ -1,23 +1,17 @@
 import {
-  awardedOrder,
   type Bid,
-  BPS,
   bids,
   describeGoods,
-  describeTerms,
-  type Eligibility,
   findRfq,
   formatDeadline,
-  formatPercent,
   type Id,
   idToText,
   participantName,
   type Rfq,
-  readBids,
+  type RfqPage,
+  readRfqPage,
   rfqs,
   shortId,
-  standards,
-  termDocuments,
   toJson,
 } from "@touchmark/client";
 import type { Command } from "commander";
@@ -34,10 +28,10 @@ export function addRfqShowTask(program: Command, sessionOf: SessionOf): void {
   }).argument("<rfq>", RFQ_ARGUMENT);
   onRead(command, sessionOf, async (task, name: string, _: object) => {
     const { client } = task;
-    const { id, record: rfq } = await findRfq(client, name, (it) => it.until !== undefined);
-    const placed = await readBids(client, rfq);
-    const order = rfq.status === "AWARDED" ? await awardedOrder(client, id) : undefined;
-    const documents = await termDocuments(client, rfq.agreement, [rfq.buyer]);
+    const found = await findRfq(client, name, (it) => it.until !== undefined);
+    const { id } = found;
+    const page = await readRfqPage(client, found);
+    const { rfq, bids: placed, order, documents } = page;
     if (task.session.isJson)
       return task.out.record({
         id: idToText("rfq", id),
@@ -47,7 +41,7 @@ export function addRfqShowTask(program: Command, sessionOf: SessionOf): void {
         documents: documents.map(documentJson),
         order: order && idToText("ordr", order),
       });
-    await printRfq(task, id, rfq, order);
+    await printRfq(task, id, page);
     const rows = await Promise.all(placed.map((it) => bidRow(task, it.record, rfq.agreement.currency)));
     task.out.list(["maker", "price", "due", "status"], rows, "No bids to show.");
     task.out.note("");
@@ -66,26 +60,11 @@ async function bidRow({ client }: Task, { bidder, quote, status }: Bid, currency
   };
 }
 
-async function criteriaOf({ client }: Task, criteria: Eligibility): Promise<string> {
-  const { role, tags, model, regions, invited, minCompleted, maxDisputedBps } = criteria;
-  const names = await Promise.all(invited.map((it) => participantName(client, it)));
-  const codes = await Promise.all(
-    criteria.standards.map(async (it) => (await client.require(standards, it)).code),
-  );
-  const parts = [
-    names.length > 0 && `only ${names.join(" or ")}`,
-    role !== undefined && `role ${role}`,
-    ...tags,
-    model !== undefined && `model ${model}`,
-    regions.length > 0 && `region ${regions.join(" or ")}`,
-    ...codes.map((it) => `certified to ${it}`),
-    minCompleted > 0 && `completed orders for ${minCompleted} buyers`,
-    maxDisputedBps < BPS && `at most ${formatPercent(maxDisputedBps)} disputed`,
-  ];
-  return parts.filter((it) => it !== false).join(", ") || "every maker";
-}
-
-async function printRfq(task: Task, id: Id<"rfq">, rfq: Rfq, order: Id<"ordr"> | undefined): Promise<void> {
+async function printRfq(
+  task: Task,
+  id: Id<"rfq">,
+  { rfq, order, openTo, termNotes }: RfqPage,
+): Promise<void> {
   const { client } = task;
   const { agreement, bidding, status, until } = rfq;
   const short = shortId("rfq", id);
@@ -101,11 +80,11 @@ async function printRfq(task: Task, id: Id<"rfq">, rfq: Rfq, order: Id<"ordr"> |
     buyer: await participantName(client, rfq.buyer),
     due: formatDeadline(rfq.dueAt),
     bidding: `${bidding.kind}; ${rfq.chooseBy === undefined ? "the lowest price wins" : "the buyer chooses"}`,
-    "open to": await criteriaOf(task, rfq.eligibility),
+    "open to": openTo,
     bids: rfq.bids.length,
     order: order && idToText("ordr", order),
     next: next[status],
   });
   task.out.note("");
-  task.print({ title: "Terms", lines: [], notes: await describeTerms(client, agreement) });
+  task.print({ title: "Terms", lines: [], notes: termNotes });
 }

@@ -5,8 +5,10 @@ import {
   type Division,
   designVersions,
   dividePayment,
+  escrowTotal,
   kits,
   type Order,
+  type OrderOutcome,
   PAY_IN_FULL,
   type Ruling,
   type StateView,
@@ -52,25 +54,49 @@ export function settlementPayouts(
   const { terms } = order;
   const { payable, division } = settlementOf(order, ruling, now);
   const paid = unitPayouts(state, terms, payable.length, division);
-  const unpaidFees = [
-    ...(order.isInspectionPaid ? [] : [inspectionPayout(terms)]),
-    ...terms.lines.filter(
-      ({ when }) => (when === "shipped" ? order.shippedAt : order.deliveredAt) === undefined,
-    ),
-  ];
-  const refund = terms.qty * terms.unitPrice + totalOf(unpaidFees) - totalOf(paid);
-  const arbiterFee = order.ruling === undefined ? Amount.of(0) : terms.arbiterFee;
-  const makersPart = arbiterFee - bpsOf(arbiterFee, ruling.feeOnBuyerBps);
+  const makersPart = arbiterFeeOf(order) - bpsOf(arbiterFeeOf(order), ruling.feeOnBuyerBps);
   const forfeited = bpsOf(Amount.of(terms.bond - makersPart), ruling.bondBps);
-  const others: readonly OrderPayout[] = [
-    { payee: terms.buyer, purpose: "refund", amount: refund },
-    { payee: terms.buyer, purpose: "forfeited bond", amount: forfeited },
-    { payee: order.ruling?.by, purpose: "arbiter's fee", amount: arbiterFee },
-  ];
-  return [...paid, ...others].filter((it) => it.amount > 0);
+  return [...paid, ...closingPayouts(order, paid, forfeited)].filter((it) => it.amount > 0);
 }
 
-function totalOf(items: readonly { readonly amount: number }[]): number {
+/** everything that an order paid until it ended, without the bond and reserve that were returned. */
+export function actualPayouts(state: StateView, order: Order, outcome: OrderOutcome): readonly OrderPayout[] {
+  const { terms } = order;
+  const isSettled = outcome.kind === "settled";
+  const paid = isSettled ? unitPayouts(state, terms, outcome.units, outcome) : [];
+  const forfeited = isSettled ? outcome.forfeited : outcome.reason === "defaulted" ? terms.bond : 0;
+  return [...paid, ...paidFees(order), ...closingPayouts(order, paid, forfeited)].filter(
+    (it) => it.amount > 0,
+  );
+}
+
+function arbiterFeeOf({ ruling, terms }: Order): Amount {
+  return ruling === undefined ? Amount.of(0) : terms.arbiterFee;
+}
+
+/** The payments to third parties that have already left the escrow. */
+function paidFees({ terms, isInspectionPaid, shippedAt, deliveredAt }: Order): readonly OrderPayout[] {
+  const lines = terms.lines.filter(
+    ({ when }) => (when === "shipped" ? shippedAt : deliveredAt) !== undefined,
+  );
+  return [...(isInspectionPaid ? [inspectionPayout(terms)] : []), ...lines.map(linePayout)];
+}
+
+function closingPayouts(
+  order: Order,
+  forUnits: readonly OrderPayout[],
+  forfeited: number,
+): readonly OrderPayout[] {
+  const { terms, ruling } = order;
+  const refund = escrowTotal(terms) - payoutTotal(paidFees(order)) - payoutTotal(forUnits);
+  return [
+    { payee: terms.buyer, purpose: "refund", amount: refund },
+    { payee: terms.buyer, purpose: "forfeited bond", amount: forfeited },
+    { payee: ruling?.by, purpose: "arbiter's fee", amount: arbiterFeeOf(order) },
+  ];
+}
+
+export function payoutTotal(items: readonly OrderPayout[]): number {
   return items.reduce((sum, it) => sum + it.amount, 0);
 }
 
@@ -78,7 +104,7 @@ function unitPayouts(
   state: StateView,
   terms: Terms,
   units: number,
-  division: Division,
+  division: Pick<Division, "earned" | "kitFee" | "fund">,
 ): readonly OrderPayout[] {
   const royalties = terms.table.flatMap(({ version: id, amount }) => {
     const version = state.get(designVersions, id);

@@ -275,7 +275,7 @@ export async function revealBid(
   if (sealed === undefined || isRejection(sealed))
     throw new InputError(
       "the price and salt of your sealed bid are not stored here",
-      "Reveal it with the same --home that you bid with, or restore that directory from a backup.",
+      "Reveal it from the browser or the --home directory that you bid with.",
       "NOT_FOUND",
     );
   const receipt = await client.submit("rfq.reveal", id, async () => {

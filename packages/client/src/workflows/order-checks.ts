@@ -17,7 +17,7 @@ export interface OrderAction {
   readonly in: readonly Order["status"][];
 }
 
-const EVERY_PARTY = ["buyer", "maker", "inspector", "carrier", "arbiter", "backupArbiter"] as const;
+export const ORDER_PARTIES = ["buyer", "maker", "inspector", "carrier", "arbiter", "backupArbiter"] as const;
 const OPEN = ["PLACED", "ACCEPTED", "MAKING", "READY", "SHIPPED", "DELIVERED", "DISPUTED", "RULED"] as const;
 const RUNNING = ["ACCEPTED", "MAKING", "READY", "SHIPPED", "DELIVERED", "DISPUTED", "RULED"] as const;
 
@@ -34,8 +34,13 @@ export const ORDER_ACTIONS = {
   rule: { by: ["arbiter", "backupArbiter"], in: ["DISPUTED"] },
   propose: { by: ["buyer", "maker"], in: RUNNING },
   approve: { by: ["buyer", "maker"], in: RUNNING },
-  note: { by: EVERY_PARTY, in: OPEN },
+  note: { by: ORDER_PARTIES, in: OPEN },
 } as const satisfies Readonly<Record<string, OrderAction>>;
+
+/** The part that a participant has in an order. The parties are distinct (A-2). */
+export function partyIn(order: Order, id: Id<"acct"> | undefined): OrderParty | undefined {
+  return id && ORDER_PARTIES.find((it) => isParty(order, id, [it]));
+}
 
 function isParty({ terms }: Order, id: Id<"acct">, parties: readonly OrderParty[]): boolean {
   return parties.some((name) => terms[name] !== undefined && equalBytes(terms[name], id));
@@ -60,7 +65,7 @@ export async function findOrder(
     }
   }
   const that =
-    action.by.length === EVERY_PARTY.length ? "of yours" : `with you as its ${partyText(action.by)}`;
+    action.by.length === ORDER_PARTIES.length ? "of yours" : `with you as its ${partyText(action.by)}`;
   return await resolve(client, orders, text, { where: isMine, that });
 }
 

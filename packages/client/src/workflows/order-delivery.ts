@@ -28,16 +28,16 @@ interface OrderRef {
   readonly order: Id<"ordr">;
 }
 
-export interface OrderOutcome {
+export interface OrderProgress {
   readonly status: Order["status"];
 }
 
-async function outcomeOf(client: WorkflowClient, id: Id<"ordr">): Promise<OrderOutcome> {
+async function outcomeOf(client: WorkflowClient, id: Id<"ordr">): Promise<OrderProgress> {
   return { status: (await client.require(orders, id)).status };
 }
 
 /** Offers custody of the units to the carrier or, without one, to the buyer. */
-export async function shipOrder(client: WorkflowClient, { order: id }: OrderRef): Promise<OrderOutcome> {
+export async function shipOrder(client: WorkflowClient, { order: id }: OrderRef): Promise<OrderProgress> {
   await client.submit("order.ship", id, async () => {
     const order = await requireOrderFor(client, id, ORDER_ACTIONS.ship);
     for (const unit of order.units) await checkShippable(client, id, order.terms, unit);
@@ -124,7 +124,7 @@ function isOfferedTo({ offer }: Unit, party: Id<"acct">): boolean {
 }
 
 /** The carrier takes the units if it has not yet, offers them to the buyer and reports the delivery. */
-export function deliverOrder(client: WorkflowClient, { order: id }: OrderRef): Promise<OrderOutcome> {
+export function deliverOrder(client: WorkflowClient, { order: id }: OrderRef): Promise<OrderProgress> {
   return client.run("order.deliver", id, async (run) => {
     if (!(await run.isSigned("deliver"))) {
       const order = await requireOrderFor(client, id, ORDER_ACTIONS.deliver);
@@ -165,7 +165,7 @@ export interface ReceiveInput extends OrderRef {
 export function receiveOrder(
   client: WorkflowClient,
   { order: id, chips, isCustodyOnly = false }: ReceiveInput,
-): Promise<OrderOutcome> {
+): Promise<OrderProgress> {
   return client.run("order.receive", { id, isCustodyOnly }, async (run) => {
     const { status } = await requireOwnOrder(client, id, ["buyer"]);
     if (status === "SETTLED" && (await run.hasEffects())) return { status };
@@ -254,7 +254,7 @@ async function confirmRelease(
 }
 
 /** The buyer releases the payment for a delivered order without scanning its seals. */
-export async function confirmOrder(client: WorkflowClient, { order: id }: OrderRef): Promise<OrderOutcome> {
+export async function confirmOrder(client: WorkflowClient, { order: id }: OrderRef): Promise<OrderProgress> {
   await client.submit("order.confirm", id, async () => {
     await confirmRelease(client, await requireOrderFor(client, id, ORDER_ACTIONS.confirm));
     return op("order.confirm", { order: id });

@@ -23,7 +23,7 @@ import {
   type Ruling,
 } from "@touchmark/state";
 import { InputError } from "../errors.ts";
-import { type OrderPayout, settlementPayouts } from "../trade/payouts.ts";
+import { type OrderPayout, payoutTotal, settlementPayouts } from "../trade/payouts.ts";
 import { op } from "../transaction.ts";
 import type { Summary, WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
@@ -159,13 +159,12 @@ export async function describeSettlement(
   ruling: Ruling,
   alsoPaid: readonly OrderPayout[] = [],
 ): Promise<Omit<Summary, "title">> {
-  const { currency, arbiterFee } = order.terms;
+  const { currency } = order.terms;
   const now = client.now();
   const payouts = [
     ...(await withProvenState(client, (state) => settlementPayouts(state, order, ruling, now))),
     ...alsoPaid,
   ];
-  const total = payouts.reduce((sum, it) => sum + it.amount, 0);
   const notes: string[] = [];
   if (ruling.voidUnits.length > 0) {
     const serials = await Promise.all(
@@ -173,22 +172,29 @@ export async function describeSettlement(
     );
     notes.push(`The buyer does not pay for: ${serials.join(", ")}.`);
   }
-  if (order.ruling !== undefined) {
-    const part = bpsOf(arbiterFee, ruling.feeOnBuyerBps);
-    const [buyer, maker] = [
-      await client.money(part, currency),
-      await client.money(arbiterFee - part, currency),
-    ];
-    notes.push(`Of the arbiter's fee, the buyer pays ${buyer} and the maker ${maker}.`);
-  }
+  if (order.ruling !== undefined)
+    notes.push(await describeArbiterFee(client, order.terms, ruling.feeOnBuyerBps));
   notes.push("The rest of the maker's bond and the buyer's arbiter reserve is returned.");
   return {
     lines: [
-      await moneyLine(client, "Paid out", total, currency),
+      await moneyLine(client, "Paid out", payoutTotal(payouts), currency),
       ...(await payoutLines(client, payouts, currency)),
     ],
     notes,
   };
+}
+
+export async function describeArbiterFee(
+  client: WorkflowClient,
+  { arbiterFee, currency }: Order["terms"],
+  feeOnBuyerBps: number,
+): Promise<string> {
+  const part = bpsOf(arbiterFee, feeOnBuyerBps);
+  const [buyer, maker] = [
+    await client.money(part, currency),
+    await client.money(arbiterFee - part, currency),
+  ];
+  return `Of the arbiter's fee, the buyer pays ${buyer} and the maker ${maker}.`;
 }
 
 /** An absent term of an amendment keeps its value. */

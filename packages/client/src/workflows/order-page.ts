@@ -1,21 +1,27 @@
 /** Everything that a party needs to know about one order. All of it is proven. */
 import { equalBytes, type Id, ZERO_DIGEST } from "@touchmark/core";
 import {
-  escrowTotal,
+  type CancellationReason,
   fileDigests,
   type Order,
   type OrderDocument,
+  type OrderOutcome,
   orderDocuments,
+  orderOutcomes,
   orderProposals,
   orders,
   publicUnits,
 } from "@touchmark/state";
+import { actualPayouts, type OrderPayout, plannedPayouts } from "../trade/payouts.ts";
 import type { Summary, WorkflowClient } from "./client.ts";
+import { shortId } from "./ids.ts";
 import { getIfReadable } from "./ledger-reads.ts";
 import { participantName } from "./names.ts";
 import { nextOrderStep, type OrderStep } from "./order-checks.ts";
-import { describeProposal, describeSettlement } from "./order-disputes.ts";
-import { describeDueDate, describeTerms, moneyLine, plannedLines } from "./order-summary.ts";
+import { describeArbiterFee, describeProposal, describeSettlement } from "./order-disputes.ts";
+import { describeTerms } from "./order-summary.ts";
+import { withProvenState } from "./proven-state.ts";
+import { sealsOnUnits } from "./seal-scans.ts";
 
 export interface ListedDocument {
   readonly purpose: OrderDocument["purpose"] | "contract" | "configuration";
@@ -27,49 +33,130 @@ export interface ListedDocument {
 export interface OrderPage {
   readonly order: Order;
   readonly units: readonly { readonly id: Id<"unit">; readonly serial: string; readonly quality: string }[];
-  /** The agreed terms, then the ruling and the pending proposal if there are any. */
-  readonly sections: readonly Summary[];
+  /** Present once the order has ended. */
+  readonly outcome: OrderOutcome | undefined;
+  /** What the order paid or, while it is open, what it pays if every unit is delivered on time. */
+  readonly payouts: readonly OrderPayout[];
+  /** Explains why an order that has ended did not pay the agreed amounts. */
+  readonly payoutNotes: readonly string[];
+  /** One sentence for each term. */
+  readonly termNotes: readonly string[];
+  /** A ruling that has not taken effect yet. */
+  readonly ruling: Summary | undefined;
+  readonly proposal: Summary | undefined;
   readonly documents: readonly ListedDocument[];
   readonly next: OrderStep | undefined;
 }
 
+export const CANCELLATION_TEXTS: Readonly<Record<CancellationReason, string>> = {
+  declined: "The maker declined the order.",
+  withdrawn: "The buyer withdrew the order.",
+  unanswered: "The maker did not accept the order in time.",
+  agreed: "The buyer and the maker agreed to cancel the order.",
+  left: "The maker left the order, because an arbiter ruled that its file was unusable.",
+  defaulted: "The maker did not ship in time, and lost its bond.",
+};
+
 export async function readOrderPage(client: WorkflowClient, id: Id<"ordr">): Promise<OrderPage> {
   const order = await client.require(orders, id);
-  const { terms, ruling, proposal, status } = order;
+  const { terms } = order;
+  const outcome = order.until === undefined ? await client.get(orderOutcomes, id) : undefined;
+  const [units, payouts, payoutNotes, termNotes, ruling, proposal, documents] = await Promise.all([
+    unitsOf(client, order),
+    withProvenState(client, (state) =>
+      outcome === undefined ? plannedPayouts(state, terms) : actualPayouts(state, order, outcome),
+    ),
+    outcome === undefined ? [] : describeOutcome(client, order, outcome),
+    describeTerms(client, terms),
+    pendingRuling(client, order),
+    pendingProposal(client, id, order),
+    documentsOf(client, id, order),
+  ]);
+  const next = (await inspectorStep(client, id, order, units)) ?? nextOrderStep(id, order);
+  return { order, units, outcome, payouts, payoutNotes, termNotes, ruling, proposal, documents, next };
+}
+
+async function unitsOf(client: WorkflowClient, order: Order): Promise<OrderPage["units"]> {
   const units: OrderPage["units"][number][] = [];
-  for (const unit of order.units) {
-    const { serial = "", quality = "NONE" } = (await client.get(publicUnits, unit)) ?? {};
-    units.push({ id: unit, serial, quality });
+  for (const id of order.units) {
+    const { serial = "", quality = "NONE" } = (await client.get(publicUnits, id)) ?? {};
+    units.push({ id, serial, quality });
   }
-  const total = await moneyLine(client, "Agreed total", escrowTotal(terms), terms.currency);
-  const sections: Summary[] = [
-    {
-      title: "Terms",
-      lines: [total, ...(await plannedLines(client, terms))],
-      notes: [describeDueDate(terms), ...(await describeTerms(client, terms))],
-    },
-  ];
-  // A settled order does not record whether the ruling or a later agreement was applied.
-  if (ruling !== undefined && status === "RULED")
-    sections.push({
-      title: `Ruling by ${await participantName(client, ruling.by)}`,
-      ...(await describeSettlement(client, order, ruling.ruling)),
-    });
-  const change = proposal && (await client.get(orderProposals, id));
-  if (proposal !== undefined && change !== undefined)
-    sections.push({
-      title: `Proposal by ${await participantName(client, proposal.by)} to ${change.kind} the order`,
-      ...(await describeProposal(client, order, change)),
-    });
-  const recorded = (await client.get(orderDocuments, id)) ?? [];
+  return units;
+}
+
+/** The order's record does not show that its units wait for the inspector. */
+async function inspectorStep(
+  client: WorkflowClient,
+  id: Id<"ordr">,
+  { status, terms }: Order,
+  units: OrderPage["units"],
+): Promise<OrderStep | undefined> {
+  if (status !== "READY" || terms.inspector === undefined) return undefined;
+  const step = (command: string): OrderStep => ({
+    by: "inspector",
+    command: `${command} --order ${shortId("ordr", id)}`,
+    otherwise: "the order goes to the arbiter",
+  });
+  if (terms.releaseInspection && units.some((it) => it.quality === "NONE")) return step("unit inspect");
+  if (terms.activation !== "inspector") return undefined;
+  const seals = await sealsOnUnits(
+    client,
+    units.map((it) => it.id),
+  );
+  return seals.some(({ record }) => record.status === "BOUND") ? step("seal activate") : undefined;
+}
+
+async function describeOutcome(
+  client: WorkflowClient,
+  order: Order,
+  outcome: OrderOutcome,
+): Promise<readonly string[]> {
+  if (outcome.kind === "cancelled") return [CANCELLATION_TEXTS[outcome.reason]];
+  const { qty, currency } = order.terms;
+  const { units, penalty } = outcome;
+  return [
+    units < qty && `The buyer paid for ${units} of ${qty} ${qty === 1 ? "unit" : "units"}.`,
+    penalty > 0 && `The refund includes a late penalty of ${await client.money(penalty, currency)}.`,
+    order.ruling !== undefined && (await describeArbiterFee(client, order.terms, outcome.feeOnBuyerBps)),
+  ].filter((it) => it !== false);
+}
+
+async function pendingRuling(client: WorkflowClient, order: Order): Promise<Summary | undefined> {
+  const { ruling, status } = order;
+  if (ruling === undefined || status !== "RULED") return undefined;
+  return {
+    title: `Ruling by ${await participantName(client, ruling.by)}`,
+    ...(await describeSettlement(client, order, ruling.ruling)),
+  };
+}
+
+async function pendingProposal(
+  client: WorkflowClient,
+  id: Id<"ordr">,
+  order: Order,
+): Promise<Summary | undefined> {
+  const change = order.proposal && (await client.get(orderProposals, id));
+  if (order.proposal === undefined || change === undefined) return undefined;
+  return {
+    title: `Proposal by ${await participantName(client, order.proposal.by)} to ${change.kind} the order`,
+    ...(await describeProposal(client, order, change)),
+  };
+}
+
+async function documentsOf(
+  client: WorkflowClient,
+  id: Id<"ordr">,
+  { terms }: Order,
+): Promise<readonly ListedDocument[]> {
   const documents = [...(await termDocuments(client, terms, [terms.buyer, terms.maker]))];
-  for (const { by, purpose, digest } of recorded)
+  for (const { by, purpose, digest } of (await client.get(orderDocuments, id)) ?? [])
     documents.push({
       by,
       purpose,
       file: await getIfReadable(client, fileDigests, { registrant: by, digest }),
     });
-  return { order, units, sections, documents, next: nextOrderStep(id, order) };
+  return documents;
 }
 
 /** The contract and the configuration, which one of `authors` stored. */

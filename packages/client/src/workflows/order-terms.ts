@@ -426,7 +426,7 @@ export async function requireSameDues(
   if (isSamePrice && (kit === undefined || (await client.require(kits, kit)).feeSeq === feeSeq)) return;
   throw new InputError(
     `the ${isSamePrice ? "kit's fee" : "design's royalty"} changed after the summary was shown`,
-    "Nothing was signed. Repeat the command to see the new amounts.",
+    "Nothing was signed. Try again to see the new amounts.",
     "TERMS_CHANGED",
   );
 }

@@ -19,6 +19,7 @@ import {
   type Terms,
 } from "@touchmark/state";
 import { InputError } from "../errors.ts";
+import { type OrderPayout, plannedPayouts } from "../trade/payouts.ts";
 import { op } from "../transaction.ts";
 import type { WorkflowClient } from "./client.ts";
 import { versionTitle } from "./design-metadata.ts";
@@ -37,6 +38,7 @@ import {
 } from "./order-summary.ts";
 import { checkPrice, completeTerms, currentDues, type OrderTerms, requireSameDues } from "./order-terms.ts";
 import { requireFunds } from "./payments.ts";
+import { withProvenState } from "./proven-state.ts";
 import { findRelated } from "./related.ts";
 import type { Run } from "./run.ts";
 
@@ -89,7 +91,7 @@ export function documentReaders({ buyer, maker, arbiter, backupArbiter }: Terms)
   return [buyer, maker, arbiter, backupArbiter];
 }
 
-async function buildOrder(client: WorkflowClient, input: OrderInput) {
+async function draftOrder(client: WorkflowClient, input: OrderInput) {
   const { version, maker, qty, currency } = input;
   const { unitPrice, id, offer } = await priceOf(client, input);
   const kit = input.kit ?? offer?.kit;
@@ -106,10 +108,41 @@ async function buildOrder(client: WorkflowClient, input: OrderInput) {
   const answerBy = client.after(acceptancePeriod(input, dueIn));
   const acceptBy = isTaken ? (offer.until < dueAt ? offer.until : dueAt) : answerBy;
   const terms = { ...agreement, ...dues, ...deal, acceptBy, dueAt };
-  await confirmPlacement(client, terms, isTaken && offer.firm);
+  const operation =
+    isTaken && id !== undefined
+      ? op("offer.take", { offer: id, qty, configDigest })
+      : op("order.place", { maker, agreement, kit, unitPrice, acceptBy, dueAt });
+  return { terms, operation, isFirm: isTaken && offer.firm };
+}
+
+async function buildOrder(client: WorkflowClient, input: OrderInput) {
+  const { terms, operation, isFirm } = await draftOrder(client, input);
+  await confirmPlacement(client, terms, isFirm);
   await requireSameDues(client, terms);
-  if (isTaken && id !== undefined) return op("offer.take", { offer: id, qty, configDigest });
-  return op("order.place", { maker, agreement, kit, unitPrice, acceptBy, dueAt });
+  return operation;
+}
+
+export interface OrderPreview {
+  readonly terms: Terms;
+  readonly payouts: readonly OrderPayout[];
+  /** The order would be accepted at once. */
+  readonly isFirm: boolean;
+}
+
+/** N-275: the terms and payouts that `placeOrder` would ask the buyer to confirm. It signs nothing. */
+export async function previewOrder(client: WorkflowClient, input: OrderInput): Promise<OrderPreview> {
+  const { terms, isFirm } = await draftOrder(client, input);
+  return { terms, isFirm, payouts: await withProvenState(client, (state) => plannedPayouts(state, terms)) };
+}
+
+/** Whether the maker cannot start until the design's owner grants a licence. Unreadable licences do not count. */
+export async function needsLicenceGrant(
+  client: WorkflowClient,
+  deal: Pick<Terms, "maker" | "version" | "qty">,
+  order?: Id<"ordr">,
+): Promise<boolean> {
+  const { policy } = await client.require(designVersions, deal.version);
+  return policy === "private" && (await usableLicence(client, order, deal, deal.qty)) === undefined;
 }
 
 /** Any change makes the order a new request, which the maker may decline even if its offer is firm. */
@@ -248,14 +281,14 @@ export async function licenceNotes(client: WorkflowClient, id: Id<"vers">): Prom
   if (policy !== "private") return [];
   const owner = await participantName(client, (await client.require(designs, design)).owner);
   return [
-    `${await versionTitle(client, id)} is private. You cannot start until ${owner} runs \`touchmark licence grant\`.`,
+    `${await versionTitle(client, id)} is private. You cannot start until ${owner} grants you a licence.`,
   ];
 }
 
 async function usableLicence(
   client: WorkflowClient,
-  order: Id<"ordr">,
-  { maker, version }: Terms,
+  order: Id<"ordr"> | undefined,
+  { maker, version }: Pick<Terms, "maker" | "version">,
   units: number,
 ): Promise<Id<"licn"> | undefined> {
   if ((await client.require(designVersions, version)).policy === "open") return undefined;
@@ -310,6 +343,21 @@ export async function licenseOrder(
   return licence;
 }
 
+/** F-7: the maker's request for a file of the order whose challenge an arbiter upheld after the commitment. */
+export async function findUpheldChallenge(
+  client: WorkflowClient,
+  { terms, placedAt, committedAt = placedAt }: Order,
+): Promise<Id<"freq"> | undefined> {
+  const isUpheld = (it: FileRequest) =>
+    it.status === "REFUNDED" && equalBytes(it.requester, terms.maker) && it.statusAt > committedAt;
+  const maker = idToText("acct", terms.maker);
+  for (const { id, record } of await findRelated(client, fileRequests, maker, isUpheld)) {
+    const subject = (await client.require(files, record.file)).attachedTo?.id;
+    if ([terms.version, terms.kit].some((it) => it && subject && equalBytes(it, subject))) return id;
+  }
+  return undefined;
+}
+
 /** F-7: the maker cancels without penalty, because an arbiter upheld its challenge of the design's or kit's file. */
 export async function leaveOrder(
   client: WorkflowClient,
@@ -317,40 +365,22 @@ export async function leaveOrder(
 ): Promise<void> {
   await client.submit("order.leave", id, async () => {
     const order = await requireOrderFor(client, id, ORDER_ACTIONS.leave);
-    const { terms, committedAt = order.placedAt } = order;
-    const isUpheld = (it: FileRequest) =>
-      it.status === "REFUNDED" && equalBytes(it.requester, terms.maker) && it.statusAt > committedAt;
-    for (const { id: request, record } of await findRelated(
-      client,
-      fileRequests,
-      idToText("acct", terms.maker),
-      isUpheld,
-    )) {
-      const subject = (await client.require(files, record.file)).attachedTo?.id;
-      if (
-        subject === undefined ||
-        ![terms.version, terms.kit].some((it) => it !== undefined && equalBytes(it, subject))
-      )
-        continue;
-      await client.confirm({
-        title: `Leave the order for ${await describeGoods(client, terms)}`,
-        lines: [
-          await moneyLine(
-            client,
-            "Refund to the buyer",
-            escrowTotal(terms) + terms.arbiterFee,
-            terms.currency,
-          ),
-          await moneyLine(client, "Your bond, returned", terms.bond, terms.currency),
-        ],
-      });
-      return op("order.leave", { order: id, request });
-    }
-    throw new InputError(
-      "no arbiter has upheld a challenge of this order's files since you accepted it",
-      `If a file is missing or wrong, run \`touchmark file challenge\`. Otherwise run \`touchmark order propose ${shortId("ordr", id)} --cancel\`.`,
-      "NO_RULING",
-    );
+    const { terms } = order;
+    const request = await findUpheldChallenge(client, order);
+    if (request === undefined)
+      throw new InputError(
+        "no arbiter has upheld a challenge of this order's files since you accepted it",
+        `If a file is missing or wrong, run \`touchmark file challenge\`. Otherwise run \`touchmark order propose ${shortId("ordr", id)} --cancel\`.`,
+        "NO_RULING",
+      );
+    await client.confirm({
+      title: `Leave the order for ${await describeGoods(client, terms)}`,
+      lines: [
+        await moneyLine(client, "Refund to the buyer", escrowTotal(terms) + terms.arbiterFee, terms.currency),
+        await moneyLine(client, "Your bond, returned", terms.bond, terms.currency),
+      ],
+    });
+    return op("order.leave", { order: id, request });
   });
 }
 

@@ -25,7 +25,7 @@ export async function requireFunds(client: WorkflowClient, amount: number, curre
   const issuer = await participantName(client, (await client.require(currencies, currency)).issuer);
   throw new InputError(
     `this needs ${await client.money(amount, currency)}, but you have ${await client.money(free, currency)} free`,
-    `Ask the currency's issuer, ${issuer}, for more. \`touchmark pay balance\` also shows the money on hold.`,
+    `Ask the currency's issuer, ${issuer}, for more. Money on hold cannot be spent.`,
     "INSUFFICIENT_FUNDS",
   );
 }
