@@ -2,6 +2,7 @@ import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config
 
 const LONG = "**/*.long.test.ts";
 const INTEGRATION = ["test/e2e/**/*.test.ts", "{packages,test}/**/*.integration.test.ts"];
+const WEB = "test/e2e/web/**/*.test.ts";
 const SIM = ["packages/simulator/test/**/*.test.ts", "test/sim/**/*.test.ts"];
 const UNIT = ["packages/*/test/**/*.test.ts", "test/{compliance,gates,vectors}/**/*.test.ts"];
 
@@ -12,11 +13,13 @@ interface ProjectOptions {
   readonly timeoutMs: number;
   /** Without isolation, a worker loads each module once instead of once per test file. */
   readonly isolate: boolean;
+  /** Starts something that all files use. They then run one after another. */
+  readonly sharedSetup?: string;
   readonly env?: Readonly<Record<string, string>>;
 }
 
 function project(name: string, options: ProjectOptions): TestProjectInlineConfiguration {
-  const { include, exclude, timeoutMs, isolate, env = {} } = options;
+  const { include, exclude, timeoutMs, isolate, sharedSetup, env = {} } = options;
   return {
     extends: true,
     test: {
@@ -27,6 +30,7 @@ function project(name: string, options: ProjectOptions): TestProjectInlineConfig
       hookTimeout: timeoutMs,
       isolate,
       env,
+      ...(sharedSetup === undefined ? {} : { globalSetup: sharedSetup, fileParallelism: false }),
     },
   };
 }
@@ -51,9 +55,16 @@ export default defineConfig({
       project("sim", { include: SIM, exclude: [...INTEGRATION, LONG], timeoutMs: 120_000, isolate: false }),
       project("integration", {
         include: INTEGRATION,
-        exclude: [LONG],
+        exclude: [LONG, WEB],
         timeoutMs: 900_000,
         isolate: true,
+      }),
+      project("web", {
+        include: [WEB],
+        exclude: [LONG],
+        timeoutMs: 300_000,
+        isolate: false,
+        sharedSetup: "test/e2e/web/support/setup.ts",
       }),
       // The unit tests again, with the full sample sizes (test/support/sample-size.ts).
       project("full", {

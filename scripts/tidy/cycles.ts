@@ -34,7 +34,7 @@ function siblingsOf(importer: string, imported: string): Pick<Edge, "from" | "to
 
 function edgesOf({ path, text }: TreeFile): readonly Edge[] {
   if (!isPackageSource(path) || !isTypeScript(path) || ENTRY_POINT.test(path)) return [];
-  const code = tokensOf(text).filter((token) => token.kind !== "comment");
+  const code = tokensOf(text, path).filter((token) => token.kind !== "comment");
   return importsOf(code).flatMap(({ specifier, line }) => {
     if (specifier?.startsWith(".") !== true) return [];
     const siblings = siblingsOf(path, posix.join(posix.dirname(path), specifier));

@@ -213,7 +213,7 @@ function checkImport(
 }
 
 function checkSource(tree: Tree, { path, text }: TreeFile, from: Importer): readonly Problem[] {
-  const tokens = tokensOf(text);
+  const tokens = tokensOf(text, path);
   const code = tokens.filter((token) => token.kind !== "comment");
   const imports = [...importsOf(code), ...urlsOf(code)].map((found) => ({
     line: found.line,

@@ -1,5 +1,6 @@
 import { SyntaxKind } from "typescript/unstable/ast";
 import { createScanner, type Scanner } from "typescript/unstable/ast/scanner";
+import { withoutJsx } from "./jsx.ts";
 
 /**
  * Tokenizes TypeScript with the compiler's scanner. Without a parser, the scanner cannot distinguish division
@@ -143,6 +144,7 @@ function isMember(before: Token | undefined): boolean {
   return before?.kind === "mark" && (before.value === "." || before.value === "?.");
 }
 
-export function tokensOf(text: string): readonly Token[] {
-  return new Tokenizer(text).run();
+/** The path decides whether the text may contain JSX. */
+export function tokensOf(text: string, path = ""): readonly Token[] {
+  return new Tokenizer(path.endsWith(".tsx") ? withoutJsx(text) : text).run();
 }

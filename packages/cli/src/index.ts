@@ -1,3 +1,5 @@
 export { EXIT, type ExitCode } from "./common/errors.ts";
 export type { Io } from "./common/io.ts";
+export { Actors } from "./devnet/actors.ts";
+export { existingDevnet } from "./devnet/devnet-home.ts";
 export { run } from "./program.ts";

@@ -14,6 +14,7 @@ export {
   encode,
   equalBytes,
   fromBech32m,
+  fromJson,
   Height,
   HOUR,
   hexToBytes,
@@ -217,6 +218,7 @@ export * from "./transfer/download.ts";
 export * from "./transfer/file-source.ts";
 export type { StoredFile, TransferOptions } from "./transfer/transfer.ts";
 export * from "./transfer/upload.ts";
+export * from "./web/config.ts";
 export * from "./web-crypto-signer.ts";
 export * from "./workflows/bids.ts";
 export * from "./workflows/certificates.ts";

@@ -19,6 +19,7 @@ import {
 import { giveMoney } from "../devnet/faucet.ts";
 import { NodeProcesses } from "../devnet/node-processes.ts";
 import { withOperatorApis } from "../devnet/operator-apis.ts";
+import { DevnetService } from "../devnet/service.ts";
 import { setUp } from "../devnet/setup.ts";
 import { printWelcome, saveNetwork } from "../devnet/welcome.ts";
 import { runNodeBinary } from "./node.ts";
@@ -128,11 +129,13 @@ async function runDevnet(
   out.note(`  Chain id:   ${devnet.chainId}`, `  Directory:  ${directory}`);
   const nodes = new NodeProcesses(io, devnet);
   const signal = AbortSignal.any([io.interrupted, nodes.failed]);
+  const actors = new Actors(devnet, signal);
+  const service = new DevnetService(actors);
   try {
     await nodes.waitUntilHealthy(signal);
+    await service.listen();
     out.note(...nodes.apis.map(({ url }, index) => `  Node ${index} API: ${url}`));
     const selection = saveNetwork(session, devnet);
-    const actors = new Actors(devnet, signal);
     if (!signal.aborted) await setUp(actors);
     if (demo !== undefined && !signal.aborted)
       await withOperatorApis(devnet, nodes.apis, async (apis) => {
@@ -150,6 +153,8 @@ async function runDevnet(
     nodes.failed.throwIfAborted();
     if (io.interrupted.aborted) return out.note("", STOPPED);
     throw error;
+  } finally {
+    service.close();
   }
   await nodes.stop();
   out.note("", STOPPED);

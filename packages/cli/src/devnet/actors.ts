@@ -7,6 +7,7 @@ import {
   type Id,
   memoryStore,
   newKey,
+  type SecretKey,
   type Signer,
   signerOf,
   type TrustPoint,
@@ -42,9 +43,13 @@ export class Actors {
 
   /** The key with this name, which is created if necessary. */
   async signer(name: string): Promise<Signer> {
+    return signerOf(await this.secret(name));
+  }
+
+  async secret(name: string): Promise<SecretKey> {
     const path = join(this.devnet.directory, "keys", `${name}.json`);
     if (!existsSync(path)) await writeKeyFile(path, newKey(), undefined);
-    return signerOf(await readKeyFile(path, () => Promise.resolve("")));
+    return await readKeyFile(path, () => Promise.resolve(""));
   }
 
   /** A participant's client. It reads from the given node, and submits there first. */

@@ -107,6 +107,11 @@ export function apiUrl({ portBase }: Pick<Devnet, "portBase">, index: number): s
   return `http://127.0.0.1:${portBase + PORT_STRIDE * index + 2}`;
 }
 
+/** The port is the last one in the first node's range. */
+export function serviceUrl({ portBase }: Pick<Devnet, "portBase">): string {
+  return `http://127.0.0.1:${portBase + PORT_STRIDE - 1}`;
+}
+
 export function metricsUrl({ portBase }: Pick<Devnet, "portBase">, index: number): string {
   return `http://127.0.0.1:${portBase + PORT_STRIDE * index + 3}/metrics`;
 }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { Api, type StatusResponse } from "@touchmark/client";
 import { CliError, EXIT } from "../common/errors.ts";
 import { type Io, stopSignal } from "../common/io.ts";
-import { apiUrl, type Devnet, devnetEnv, nodeHome } from "./devnet-home.ts";
+import { apiUrl, type Devnet, devnetEnv, nodeHome, serviceUrl } from "./devnet-home.ts";
 
 /** Long, because startup is slow on a busy host. A crash is reported without waiting for this timeout. */
 const STARTUP_TIMEOUT_MS = 300_000;
@@ -47,6 +47,7 @@ export class NodeProcesses {
     const log = join(this.devnet.directory, "logs", `node-${at}.log`);
     const logFile = openSync(log, "a", 0o600);
     const args = [this.io.nodeBinary, "start", "--home", nodeHome(this.devnet, at)];
+    args.push("--web-devnet-service", serviceUrl(this.devnet));
     const child = spawn(process.execPath, args, {
       stdio: ["ignore", logFile, logFile],
       env: devnetEnv(this.io, this.devnet.directory),

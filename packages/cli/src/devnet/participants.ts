@@ -33,3 +33,16 @@ export const PARTICIPANTS: Readonly<Record<string, DevnetParticipant>> = {
   carol: { roles: [] },
   dave: { roles: [] },
 };
+
+/** The participants that a user can act as. */
+export function listedParticipants(validators: number): readonly { name: string; about: string }[] {
+  return [
+    ...Object.entries(PARTICIPANTS).flatMap(([name, { about }]) =>
+      about === undefined ? [] : [{ name, about }],
+    ),
+    ...Array.from({ length: validators }, (_, index) => ({
+      name: `operator-${index}`,
+      about: "runs a validator and votes",
+    })),
+  ];
+}

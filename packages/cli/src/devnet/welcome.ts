@@ -4,7 +4,7 @@ import { Networks } from "../common/networks.ts";
 import { objectOf } from "../common/output.ts";
 import type { Session } from "../common/session.ts";
 import { apiUrl, type Devnet } from "./devnet-home.ts";
-import { PARTICIPANTS } from "./participants.ts";
+import { listedParticipants } from "./participants.ts";
 
 const NETWORK = "devnet";
 
@@ -26,17 +26,14 @@ export function saveNetwork({ root, networks }: Session, devnet: Devnet): string
 
 /** Lists the participants and the first commands to try. */
 export function printWelcome({ out }: Session, devnet: Devnet, selection: string | undefined): void {
-  const operators = devnet.validators === 1 ? "" : ` (also operator-1 to operator-${devnet.validators - 1})`;
-  const rows = [
-    ...Object.entries(PARTICIPANTS).flatMap(([name, { about }]) =>
-      about === undefined ? [] : [[name, about]],
-    ),
-    ["operator-0", `runs a validator and votes${operators}`],
-  ];
   out.note(
     "",
     "Participants. Act as one of them with --as NAME:",
-    ...rows.map(([name = "", about]) => `  ${name.padEnd(12)}${about}`),
+    ...listedParticipants(devnet.validators).map(({ name, about }) => `  ${name.padEnd(12)}${about}`),
+    "",
+    "In a browser, open:",
+    `  Marketplace  ${apiUrl(devnet, 0)}/`,
+    `  Explorer     ${apiUrl(devnet, 0)}/explorer`,
     "",
     "In another terminal, try:",
     ...(selection === undefined ? [] : [`  ${selection}`]),

@@ -26,6 +26,8 @@ export interface HttpSettings {
 
 interface HttpServerOptions extends HttpSettings {
   readonly limits: ApiLimits;
+  /** May answer a request that has no route. Returns undefined to leave it to the 404 response. */
+  readonly fallback?: (request: FastifyRequest, reply: FastifyReply) => Promise<void> | undefined;
   /** Called with unexpected errors. The client only receives INTERNAL. */
   readonly onFailure: (error: unknown) => void;
 }
@@ -104,10 +106,12 @@ export class HttpServer {
         strictPreflight: false,
       });
     }
-    server.app.addHook("onRequest", (request, _, done) => {
+    server.app.addHook("onRequest", (request, reply, done) => {
       request.origin = server.originOf(request);
-      if (request.is404) throw server.routingProblem(request);
-      done();
+      if (!request.is404) return done();
+      const answered = options.fallback?.(request, reply);
+      if (answered === undefined) throw server.routingProblem(request);
+      answered.catch(done);
     });
     return server;
   }

@@ -21,6 +21,11 @@ type Advice = readonly [title: string, advice: string];
 const API_PROBLEMS = {
   REQUEST_MALFORMED: [400, "Malformed HTTP request", "Check the request line and headers."],
   ROUTE_NOT_FOUND: [404, "Route not found", "See /v1/openapi.json for the available routes."],
+  WEB_APP_MISSING: [
+    503,
+    "The web app has not been built",
+    "Run `pnpm build` in the clone that runs this node.",
+  ],
   METHOD_NOT_ALLOWED: [405, "Method not allowed for this path", "Use a method listed in the Allow header."],
   PARAMETER_UNKNOWN: [400, "Unknown parameter", "Check the spelling against /v1/openapi.json."],
   PARAMETER_REPEATED: [400, "Parameter given more than once", "Pass each parameter once."],

@@ -22,6 +22,7 @@ import { RequestSlots } from "./request-slots.ts";
 import { parameterTexts, type Route } from "./router.ts";
 import { ROUTES } from "./routes/table.ts";
 import { Service } from "./service.ts";
+import { WebApp, type WebSettings, webFileOf } from "./web-app.ts";
 
 export interface ApiSettings extends HttpSettings {
   /** The final height at startup. */
@@ -32,6 +33,8 @@ export interface ApiSettings extends HttpSettings {
   /** N-191: The keys with which this node acts as a custodian. */
   readonly encryptionKeys?: readonly EncryptionKeyPair[];
   readonly files: FileSettings;
+  /** N-246: Undefined serves no web app. */
+  readonly web?: WebSettings | undefined;
   readonly limits?: ApiLimits;
   /** N-100: Reads per second for each client address. 0 disables rate limiting. */
   readonly readsPerSecond?: number;
@@ -70,6 +73,7 @@ export class ApiServer {
   private readonly http: HttpServer;
   private readonly slots: RequestSlots;
   private readonly rateLimiter: RateLimiter | undefined;
+  private readonly web: WebApp | undefined;
   private readonly responses;
   private readonly duration;
 
@@ -77,6 +81,7 @@ export class ApiServer {
     const { access, chain, link, index, finalHeight, hasher, limits = API_LIMITS, onFailure } = options;
     this.http = http;
     this.rateLimiter = rateLimiter;
+    this.web = options.web && new WebApp(options.web);
     this.slots = new RequestSlots(limits);
     this.finality = new FinalityTracker(chain, finalHeight);
     const feed = new EventFeed({ chain, finality: this.finality, limits, onFailure });
@@ -118,12 +123,13 @@ export class ApiServer {
   }
 
   static async start(options: ApiServerOptions): Promise<ApiServer> {
-    const http = await HttpServer.create({ ...options, limits: options.limits ?? API_LIMITS });
-    const server = new ApiServer(
-      options,
-      http,
-      await createRateLimiter(http.app, options.readsPerSecond ?? 0),
-    );
+    const http = await HttpServer.create({
+      ...options,
+      limits: options.limits ?? API_LIMITS,
+      fallback: (request, reply) => server.serveWebApp(request, reply),
+    });
+    const rateLimiter = await createRateLimiter(http.app, options.readsPerSecond ?? 0);
+    const server: ApiServer = new ApiServer(options, http, rateLimiter);
     server.addRoutes();
     await http.listen(options.listen);
     return server;
@@ -165,6 +171,14 @@ export class ApiServer {
         handler: (request, reply) => this.handle(route, request, reply),
       });
     }
+  }
+
+  private serveWebApp(request: FastifyRequest, reply: FastifyReply): Promise<void> | undefined {
+    const { web, rateLimiter } = this;
+    const path = webFileOf(request);
+    if (web === undefined || path === undefined) return undefined;
+    const admitted = request.origin.isLocal ? undefined : rateLimiter?.(request, "read", 1);
+    return Promise.resolve(admitted).then(() => web.send(path, request, reply));
   }
 
   /** Runs before the body is read. It is not async, because the promises would slow down every request. */

@@ -15,6 +15,7 @@ import { ApiKeyStore } from "../admin/api-keys.ts";
 import { watchLedgerVersion } from "../admin/version-watch.ts";
 import { ApiThread } from "../api/api-thread.ts";
 import { API_REQUESTS, type NodeStatus, type ValidatorClocks } from "../api/node-link.ts";
+import { webSettingsOf } from "../api/web-app.ts";
 import { NodeClock } from "../clock/clock.ts";
 import { ClockMonitor, queryChrony } from "../clock/clock-monitor.ts";
 import { splitList } from "../config/config.ts";
@@ -371,6 +372,7 @@ export class TouchmarkNode {
       ledger: { chainId: genesis.chainId, secret },
       encryptionKeys,
       files: fileSettingsOf({ paths, config, genesis }, process.env),
+      web: webSettingsOf({ config, genesis }),
       readsPerSecond: config["api.reads-per-second"],
       tls,
       hosts: splitList(config["api.hosts"]),

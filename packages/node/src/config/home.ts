@@ -204,6 +204,8 @@ export function readJsonFile(path: string, code: NodeErrorCode, detail?: string)
 interface GenesisFile extends Pick<GenesisBody, "name" | "secretDigest"> {
   readonly chainId: string;
   readonly bytes: Uint8Array;
+  /** The validators' public keys in ascending order. */
+  readonly validators: readonly Uint8Array[];
 }
 
 /** L-20: Reads and validates a genesis file in its JSON form (W-12). */
@@ -215,8 +217,8 @@ export function readGenesis(path: string): GenesisFile {
   const ports = { hasher: nativeHasher, verifier: nativeVerifier, isRegistrableKey: nativeIsRegistrableKey };
   const initial = initialStateOf(ports, bytes);
   if (isRejection(initial)) throw new NodeError("GENESIS_REFUSED", { at: path, detail: `${initial}` });
-  const { chainId, name, secretDigest } = initial;
-  return { chainId, name, secretDigest, bytes };
+  const { chainId, name, secretDigest, validators } = initial;
+  return { chainId, name, secretDigest, bytes, validators };
 }
 
 export interface OpenedHome {

@@ -114,6 +114,18 @@ export const SETTINGS = {
     defaultValue: "",
     description: "Comma-separated origins that may call the API from a browser, or * for all",
   },
+  "web.enabled": {
+    kind: "switch",
+    defaultValue: true,
+    description: "Serve the web app and product passports on the API port",
+  },
+  "web.devnet-service": {
+    kind: "text",
+    pattern: /^(?:http:\/\/127\.0\.0\.1:\d{1,5})?$/,
+    expected: "a loopback origin such as http://127.0.0.1:7709",
+    defaultValue: "",
+    description: "Set by touchmark devnet: the service that gives the web app the devnet's test keys",
+  },
   "metrics.host": {
     ...host,
     defaultValue: "127.0.0.1",

@@ -1,0 +1,79 @@
+import { once } from "node:events";
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { Amount, bytesToHex } from "@touchmark/client";
+import { CliError, EXIT } from "../common/errors.ts";
+import { parseId } from "../common/flags.ts";
+import type { Actors } from "./actors.ts";
+import { serviceUrl } from "./devnet-home.ts";
+import { giveMoney } from "./faucet.ts";
+import { listedParticipants } from "./participants.ts";
+
+/** 1,000 EUR. */
+const GIFT = Amount.of(100_000);
+const LOOPBACK_ORIGIN = /^http:\/\/(?:127\.0\.0\.1|localhost):\d+$/;
+
+/** Returns the JSON of the response. */
+type Handler = (actors: Actors, query: URLSearchParams) => Promise<unknown>;
+
+const ROUTES: Readonly<Record<string, Handler>> = {
+  "GET /participants": (actors) =>
+    Promise.all(
+      listedParticipants(actors.devnet.validators).map(async ({ name, about }) => ({
+        name,
+        about,
+        seed: bytesToHex((await actors.secret(name)).bytes),
+      })),
+    ),
+  "POST /fund": async (actors, query) => {
+    await giveMoney(actors, [parseId("acct", query.get("account") ?? "")], GIFT);
+    return {};
+  },
+};
+
+/**
+ * N-249: gives the web app a devnet's test keys and test money. It runs in the devnet command, so that a node
+ * has no code that serves keys.
+ */
+export class DevnetService {
+  private readonly actors: Actors;
+  private readonly url: URL;
+  private readonly server: Server;
+
+  constructor(actors: Actors) {
+    this.actors = actors;
+    this.url = new URL(serviceUrl(actors.devnet));
+    this.server = createServer((request, response) => void this.respond(request, response));
+  }
+
+  async listen(): Promise<void> {
+    const { hostname, port } = this.url;
+    await once(this.server.listen(Number(port), hostname), "listening").catch((error: unknown) => {
+      const advice = "Stop the program that uses the port, or create a devnet with another --port-base.";
+      throw new CliError("DEVNET_PORT", EXIT.network, `cannot listen on port ${port}: ${error}`, advice);
+    });
+  }
+
+  close(): void {
+    this.server.close().closeAllConnections();
+  }
+
+  private async respond({ method, url = "", headers }: IncomingMessage, response: ServerResponse) {
+    const send = (status: number, json: unknown): void => {
+      response.writeHead(status, { "content-type": "application/json", "cache-control": "no-store" });
+      response.end(JSON.stringify(json));
+    };
+    // Every website can send requests to a loopback port, directly or by DNS rebinding.
+    const { origin = "", host } = headers;
+    if (host !== this.url.host || !LOOPBACK_ORIGIN.test(origin))
+      return send(403, { error: "Only pages on this computer may use the devnet service." });
+    response.setHeader("access-control-allow-origin", origin);
+    try {
+      const { pathname, searchParams } = new URL(url, this.url);
+      const handler = ROUTES[`${method} ${pathname}`];
+      if (handler === undefined) return send(404, { error: "The devnet service has no such route." });
+      send(200, await handler(this.actors, searchParams));
+    } catch (error) {
+      send(400, { error: error instanceof Error ? error.message : String(error) });
+    }
+  }
+}

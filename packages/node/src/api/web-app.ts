@@ -1,0 +1,136 @@
+/** N-246: Serves the files of the web app. */
+import { readdir, readFile } from "node:fs/promises";
+import { dirname, extname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { gzip } from "node:zlib";
+import { WEB_CONFIG_PATH, type WebConfig, webConfig } from "@touchmark/client";
+import { isValidatorKey } from "@touchmark/consensus";
+import { Epoch, toJson } from "@touchmark/core";
+import type { FastifyReply, FastifyRequest } from "fastify";
+import type { OpenedHome } from "../config/home.ts";
+import { Problem } from "./problems.ts";
+
+/** The web package is next to the node package, in a clone and in an installation. */
+const BUILT_APP = join(dirname(fileURLToPath(new URL("./web-app.ts", import.meta.url))), "../../../web/dist");
+
+const ASSETS = "/assets/";
+const APP_PAGE = "/index.html";
+const PASSPORT_PAGE = "/passport.html";
+
+const MEDIA_TYPES: Readonly<Record<string, string>> = {
+  ".css": "text/css; charset=utf-8",
+  ".html": "text/html; charset=utf-8",
+  ".js": "text/javascript; charset=utf-8",
+  ".json": "application/json",
+  ".svg": "image/svg+xml",
+  ".woff2": "font/woff2",
+};
+
+/** The name of an asset contains the hash of its content. */
+const ASSET_CACHING = "public, max-age=31536000, immutable";
+
+interface WebFile {
+  readonly bytes: Buffer;
+  /** Compressed on first use. */
+  gzipped?: Promise<Buffer>;
+}
+
+export interface WebSettings {
+  readonly config: WebConfig;
+  /** The default is the build of the web package. */
+  readonly directory?: string;
+}
+
+/** Undefined if the web app is disabled. */
+export function webSettingsOf({
+  config,
+  genesis,
+}: Pick<OpenedHome, "config" | "genesis">): WebSettings | undefined {
+  if (!config["web.enabled"]) return undefined;
+  const validators = genesis.validators.filter(isValidatorKey);
+  const trusted = { chainId: genesis.chainId, epoch: Epoch.of(0), validators };
+  const devnetService = config["web.devnet-service"] || undefined;
+  return { config: { trusted, access: config["api.access"], devnetService } };
+}
+
+/** N-248: Only the app's own files may run, and a page may connect only to the node that served it. */
+function contentSecurityPolicy({ devnetService }: WebConfig): string {
+  return [
+    "default-src 'none'",
+    "script-src 'self'",
+    "style-src 'self'",
+    "font-src 'self'",
+    "img-src 'self' blob: data:",
+    devnetService === undefined ? "connect-src 'self'" : `connect-src 'self' ${devnetService}`,
+    "base-uri 'none'",
+    "form-action 'none'",
+    "frame-ancestors 'none'",
+    "require-trusted-types-for 'script'",
+    "trusted-types 'none'",
+  ].join("; ");
+}
+
+/** The file that answers a request, or undefined if the request is not for the web app. */
+export function webFileOf({ method, url, headers }: FastifyRequest): string | undefined {
+  const [path = ""] = url.split("?");
+  if (method !== "GET" || path === "/v1" || path.startsWith("/v1/")) return undefined;
+  if (path === WEB_CONFIG_PATH || path.startsWith(ASSETS)) return path;
+  if (path.startsWith("/p/")) return PASSPORT_PAGE;
+  // The app routes its own paths. An API client with a wrong path still gets a problem document.
+  return path === "/" || headers.accept?.includes("text/html") === true ? APP_PAGE : undefined;
+}
+
+export class WebApp {
+  private readonly settings: WebSettings;
+  private readonly headers: Readonly<Record<string, string>>;
+  private files: Promise<ReadonlyMap<string, WebFile>> | undefined;
+
+  constructor(settings: WebSettings) {
+    this.settings = settings;
+    this.headers = {
+      "content-security-policy": contentSecurityPolicy(settings.config),
+      "cross-origin-opener-policy": "same-origin",
+      "cross-origin-resource-policy": "same-origin",
+      "referrer-policy": "no-referrer",
+      "x-content-type-options": "nosniff",
+      vary: "accept, accept-encoding",
+    };
+  }
+
+  /** `path` comes from `webFileOf`. It is only a key into the loaded files, so it cannot reach another file. */
+  async send(path: string, request: FastifyRequest, reply: FastifyReply): Promise<void> {
+    const file = (await this.load()).get(path);
+    if (file === undefined) throw new Problem("ROUTE_NOT_FOUND", path);
+    let { bytes } = file;
+    if (/\bgzip\b/.test(request.headers["accept-encoding"] ?? "")) {
+      file.gzipped ??= promisify(gzip)(bytes, { level: 9 });
+      bytes = await file.gzipped;
+      reply.header("content-encoding", "gzip");
+    }
+    reply
+      .headers(this.headers)
+      .header("cache-control", path.startsWith(ASSETS) ? ASSET_CACHING : "no-cache")
+      .type(MEDIA_TYPES[extname(path)] ?? "application/octet-stream")
+      .send(bytes);
+  }
+
+  /** All files are read together, so that a later build cannot mix two versions of the app. */
+  private load(): Promise<ReadonlyMap<string, WebFile>> {
+    this.files ??= this.readFiles().catch((cause: unknown) => {
+      this.files = undefined;
+      const isMissing = cause instanceof Error && "code" in cause && cause.code === "ENOENT";
+      throw isMissing ? new Problem("WEB_APP_MISSING") : cause;
+    });
+    return this.files;
+  }
+
+  private async readFiles(): Promise<ReadonlyMap<string, WebFile>> {
+    const { config, directory = BUILT_APP } = this.settings;
+    const assets = (await readdir(join(directory, ASSETS))).map((name) => ASSETS + name);
+    const files = new Map<string, WebFile>();
+    for (const path of [APP_PAGE, PASSPORT_PAGE, ...assets])
+      files.set(path, { bytes: await readFile(join(directory, path)) });
+    return files.set(WEB_CONFIG_PATH, { bytes: Buffer.from(JSON.stringify(toJson(webConfig, config))) });
+  }
+}

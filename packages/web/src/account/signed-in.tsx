@@ -1,0 +1,34 @@
+import { KeyRound } from "lucide-preact";
+import type { ComponentChildren } from "preact";
+import { ButtonLink } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Empty } from "../ui/states.tsx";
+import { type Me, useMe } from "./account.ts";
+
+interface SignedInProps {
+  /** Completes "Sign in to", for example "see your orders". */
+  readonly to: string;
+  /** It must not call hooks. Render a component instead. */
+  readonly children: (me: Me) => ComponentChildren;
+}
+
+/** Renders its content for a participant, and asks a visitor to sign in. */
+export function SignedIn({ to, children }: SignedInProps) {
+  const me = useMe();
+  if (me !== undefined) return <>{children(me)}</>;
+  const actions = (
+    <>
+      <ButtonLink variant="primary" href="/join">
+        Join the network
+      </ButtonLink>
+      <ButtonLink href="/sign-in">Sign in</ButtonLink>
+    </>
+  );
+  return (
+    <Card>
+      <Empty icon={KeyRound} title={`Sign in to ${to}`} actions={actions}>
+        Your key stays in this browser.
+      </Empty>
+    </Card>
+  );
+}

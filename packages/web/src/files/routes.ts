@@ -1,0 +1,3 @@
+import type { PageRoute } from "../ui/route.ts";
+
+export const FILES_ROUTES: readonly PageRoute[] = [];

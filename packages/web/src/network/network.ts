@@ -1,0 +1,28 @@
+import {
+  fromJson,
+  InputError,
+  isRejection,
+  WEB_CONFIG_PATH,
+  type WebConfig,
+  webConfig,
+} from "@touchmark/client";
+
+let loaded: WebConfig | undefined;
+
+/** N-247: reads the configuration of the node that served the page. Call it before rendering. */
+export async function loadNetwork(): Promise<void> {
+  const response = await fetch(WEB_CONFIG_PATH).catch(() => undefined);
+  const config = response?.ok === true ? fromJson(webConfig, await response.json()) : undefined;
+  if (config === undefined || isRejection(config))
+    throw new InputError(
+      "the node did not send its configuration",
+      "Reload the page in a moment.",
+      "NO_CONFIG",
+    );
+  loaded = config;
+}
+
+export function network(): WebConfig {
+  if (loaded === undefined) throw new Error("loadNetwork has not finished");
+  return loaded;
+}

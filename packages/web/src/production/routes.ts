@@ -1,0 +1,3 @@
+import type { PageRoute } from "../ui/route.ts";
+
+export const PRODUCTION_ROUTES: readonly PageRoute[] = [];

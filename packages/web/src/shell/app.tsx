@@ -1,0 +1,75 @@
+import { Menu, X } from "lucide-preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { LocationProvider, useLocation } from "preact-iso";
+import { AccountMenu } from "../account/account-menu.tsx";
+import { ActionDialog } from "../account/action.tsx";
+import { isConnected } from "../network/updates.ts";
+import { Notice } from "../ui/notice.tsx";
+import { ThemeButton } from "../ui/theme.tsx";
+import { Toasts } from "../ui/toasts.tsx";
+import { Navigation } from "./navigation.tsx";
+import { Pages } from "./pages.tsx";
+import "./shell.css";
+
+/** The passport and the API are separate documents, so the browser must load their links. */
+const APP_PATHS = /^\/(?!p\/|v1\/)/;
+
+function Shell() {
+  const { path } = useLocation();
+  const [isMenuOpen, setMenuOpen] = useState(false);
+  const main = useRef<HTMLElement>(null);
+  const previousPath = useRef(path);
+  // A screen reader starts at the new page, as it would after a full page load.
+  useEffect(() => {
+    if (previousPath.current !== path) main.current?.focus({ preventScroll: true });
+    previousPath.current = path;
+    setMenuOpen(false);
+  }, [path]);
+  return (
+    <div class="shell">
+      <header class="top-bar">
+        <button type="button" class="button skip-link" onClick={() => main.current?.focus()}>
+          Skip to content
+        </button>
+        <button
+          type="button"
+          class="button button-quiet menu-button"
+          aria-label="Menu"
+          aria-controls="navigation"
+          aria-expanded={isMenuOpen}
+          onClick={() => setMenuOpen(!isMenuOpen)}
+        >
+          {isMenuOpen ? <X size={20} /> : <Menu size={20} />}
+        </button>
+        <a class="brand" href="/">
+          <span>Touchmark</span>
+        </a>
+        <ThemeButton />
+        <AccountMenu />
+      </header>
+      <Navigation isOpen={isMenuOpen} />
+      <main ref={main} tabIndex={-1} inert={isMenuOpen}>
+        <div class="content stack">
+          {!isConnected.value && (
+            <Notice tone="warning" title="The node is not answering">
+              This page may be out of date. It updates when the node is back.
+            </Notice>
+          )}
+          <div>
+            <Pages />
+          </div>
+        </div>
+      </main>
+      <ActionDialog />
+      <Toasts />
+    </div>
+  );
+}
+
+export function App() {
+  return (
+    <LocationProvider scope={APP_PATHS}>
+      <Shell />
+    </LocationProvider>
+  );
+}

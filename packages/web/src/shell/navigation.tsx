@@ -1,0 +1,86 @@
+import type { Role } from "@touchmark/client";
+import {
+  Blocks,
+  Box,
+  ClipboardList,
+  Factory,
+  Files,
+  Inbox,
+  Landmark,
+  type LucideIcon,
+  MessageSquareQuote,
+  Package,
+  PencilRuler,
+  TrendingUp,
+  UserCheck,
+  Wallet,
+  Wrench,
+} from "lucide-preact";
+import type { ComponentType } from "preact";
+import { useLocation } from "preact-iso";
+import { useMe } from "../account/account.ts";
+
+interface Item {
+  readonly href: string;
+  readonly label: string;
+  readonly icon: LucideIcon;
+  /** Another path under which the item is the current one. */
+  readonly alsoAt?: string;
+  /** Shows the item only to participants with this role. */
+  readonly role?: Role;
+  readonly badge?: ComponentType;
+}
+
+const MARKETPLACE: readonly Item[] = [
+  { href: "/", alsoAt: "/designs", label: "Designs", icon: Box },
+  { href: "/makers", alsoAt: "/participants", label: "Makers", icon: Factory },
+  { href: "/rfqs", label: "Requests for quotes", icon: MessageSquareQuote },
+];
+const WORKSPACE: readonly Item[] = [
+  { href: "/inbox", label: "Inbox", icon: Inbox },
+  { href: "/orders", label: "Orders", icon: ClipboardList },
+  { href: "/units", label: "My products", icon: Package },
+  { href: "/my/designs", alsoAt: "/publish", label: "My designs", icon: PencilRuler, role: "designer" },
+  { href: "/workshop", label: "Workshop", icon: Wrench, role: "maker" },
+  { href: "/registrar", label: "Applications", icon: UserCheck, role: "registrar" },
+  { href: "/balances", label: "Balances", icon: Wallet },
+  { href: "/earnings", label: "Earnings", icon: TrendingUp },
+  { href: "/files", label: "Files", icon: Files },
+];
+const NETWORK: readonly Item[] = [
+  { href: "/governance", label: "Governance", icon: Landmark },
+  { href: "/explorer", label: "Explorer", icon: Blocks },
+];
+
+function Group({ title, items }: { readonly title: string; readonly items: readonly Item[] }) {
+  const { path } = useLocation();
+  const isAt = (prefix: string | undefined) => path === prefix || path.startsWith(`${prefix}/`);
+  return (
+    <div>
+      <p>{title}</p>
+      <ul aria-label={title}>
+        {items.map(({ href, alsoAt, label, icon: Icon, badge: Count }) => (
+          <li key={href}>
+            <a href={href} aria-current={isAt(href) || isAt(alsoAt) ? "page" : undefined}>
+              <Icon size={17} />
+              {label}
+              {Count && <Count />}
+            </a>
+          </li>
+        ))}
+      </ul>
+    </div>
+  );
+}
+
+export function Navigation({ isOpen }: { readonly isOpen: boolean }) {
+  const me = useMe();
+  const workspace = WORKSPACE.filter(({ role }) => role === undefined || me?.roles.includes(role));
+  return (
+    <nav id="navigation" class={isOpen ? "sidebar is-open" : "sidebar"} aria-label="Main">
+      <Group title="Marketplace" items={MARKETPLACE} />
+      {me && <Group title="Workspace" items={workspace} />}
+      <Group title="Network" items={NETWORK} />
+    </nav>
+  );
+}

@@ -1,0 +1,65 @@
+import { Compass } from "lucide-preact";
+import { useErrorBoundary } from "preact/hooks";
+import { Route, Router, useRoute } from "preact-iso";
+import { useMe } from "../account/account.ts";
+import { EXPLORER_ROUTES } from "../explorer/routes.ts";
+import { FILES_ROUTES } from "../files/routes.ts";
+import { FINANCE_ROUTES } from "../finance/routes.ts";
+import { GOVERNANCE_ROUTES } from "../governance/routes.ts";
+import { MARKET_ROUTES } from "../market/routes.ts";
+import { MEMBERSHIP_ROUTES } from "../membership/routes.ts";
+import { useLoad } from "../network/use-load.ts";
+import { PRODUCTION_ROUTES } from "../production/routes.ts";
+import { TRADE_ROUTES } from "../trade/routes.ts";
+import { ButtonLink } from "../ui/button.tsx";
+import { Page } from "../ui/page.tsx";
+import type { PageRoute } from "../ui/route.ts";
+import { Empty, ErrorNotice, Loaded } from "../ui/states.tsx";
+
+const ROUTES: readonly PageRoute[] = [
+  ...MARKET_ROUTES,
+  ...TRADE_ROUTES,
+  ...PRODUCTION_ROUTES,
+  ...MEMBERSHIP_ROUTES,
+  ...FINANCE_ROUTES,
+  ...FILES_ROUTES,
+  ...GOVERNANCE_ROUTES,
+  ...EXPLORER_ROUTES,
+];
+
+function LoadedPage({ load }: Pick<PageRoute, "load">) {
+  const page = useLoad(load, [load]);
+  const [error, retry] = useErrorBoundary();
+  if (error !== undefined) return <ErrorNotice error={error} onRetry={retry} />;
+  return <Loaded load={page}>{(Component) => <Component />}</Loaded>;
+}
+
+/** The key gives each record and each participant a new page, so that no form keeps another one's input. */
+function KeyedPage({ load }: Pick<PageRoute, "load">) {
+  return <LoadedPage key={`${useRoute().path} ${useMe()?.idText}`} load={load} />;
+}
+
+function NotFoundPage() {
+  return (
+    <Page title="Page not found">
+      <Empty
+        icon={Compass}
+        title="There is no page at this address"
+        actions={<ButtonLink href="/">Browse designs</ButtonLink>}
+      >
+        Check that you copied the whole link.
+      </Empty>
+    </Page>
+  );
+}
+
+export function Pages() {
+  return (
+    <Router>
+      {ROUTES.map(({ path, load }) => (
+        <Route path={path} component={KeyedPage} load={load} />
+      ))}
+      <Route default component={NotFoundPage} />
+    </Router>
+  );
+}

@@ -1,0 +1,42 @@
+import type { ComponentChildren } from "preact";
+
+interface CardProps {
+  readonly title?: string;
+  readonly description?: ComponentChildren;
+  readonly actions?: ComponentChildren;
+  readonly children?: ComponentChildren;
+}
+
+export function Card({ title, description, actions, children }: CardProps) {
+  return (
+    <section class="card">
+      {title !== undefined && (
+        <div class="row-between">
+          <div>
+            <h2>{title}</h2>
+            {description && <p class="muted small">{description}</p>}
+          </div>
+          {actions && <div class="row">{actions}</div>}
+        </div>
+      )}
+      {children}
+    </section>
+  );
+}
+
+interface StatProps {
+  readonly label: string;
+  readonly value: ComponentChildren;
+  readonly note?: ComponentChildren;
+}
+
+/** One key figure. */
+export function Stat({ label, value, note }: StatProps) {
+  return (
+    <div class="card stat">
+      <p class="muted small">{label}</p>
+      <p class="stat-value">{value}</p>
+      {note && <p class="muted small">{note}</p>}
+    </div>
+  );
+}

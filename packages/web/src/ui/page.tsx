@@ -1,0 +1,43 @@
+import { ArrowLeft } from "lucide-preact";
+import type { ComponentChildren } from "preact";
+import { useEffect } from "preact/hooks";
+
+interface PageProps {
+  readonly title: string;
+  /** Shown next to the title, for example a status badge. */
+  readonly badge?: ComponentChildren;
+  readonly description?: ComponentChildren;
+  readonly actions?: ComponentChildren;
+  readonly back?: { readonly href: string; readonly label: string };
+  /** For a page that is one form. */
+  readonly narrow?: boolean;
+  readonly children?: ComponentChildren;
+}
+
+/** The frame of every page. It renders the only h1 and sets the document's title. */
+export function Page({ title, badge, description, actions, back, narrow, children }: PageProps) {
+  useEffect(() => {
+    document.title = `${title} · Touchmark`;
+  }, [title]);
+  return (
+    <div class={narrow ? "page page-narrow" : "page"}>
+      <div class="page-header">
+        <div class="stack-tight">
+          {back && (
+            <a class="page-back" href={back.href}>
+              <ArrowLeft size={14} />
+              {back.label}
+            </a>
+          )}
+          <div class="row">
+            <h1>{title}</h1>
+            {badge}
+          </div>
+          {description && <p class="muted">{description}</p>}
+        </div>
+        {actions && <div class="row">{actions}</div>}
+      </div>
+      {children}
+    </div>
+  );
+}

@@ -1,0 +1,98 @@
+/** The loading, empty and error states. */
+import { LoaderCircle, type LucideIcon } from "lucide-preact";
+import type { ComponentChildren } from "preact";
+import type { Load } from "../network/use-load.ts";
+import { Button, ButtonLink } from "./button.tsx";
+import { Notice } from "./notice.tsx";
+import { capitalize } from "./text.ts";
+
+export function Spinner() {
+  return <LoaderCircle class="spinner" size={18} />;
+}
+
+export function Loading({ lines = 4 }: { readonly lines?: number }) {
+  return (
+    <div class="stack" role="status" aria-busy="true">
+      <span class="visually-hidden">Loading</span>
+      {Array.from({ length: lines }, () => (
+        <div class="skeleton" />
+      ))}
+    </div>
+  );
+}
+
+/** Stands in for a word or two. */
+export function LoadingText() {
+  return <span class="skeleton skeleton-inline" role="img" aria-label="Loading" aria-busy="true" />;
+}
+
+interface EmptyProps {
+  readonly icon: LucideIcon;
+  readonly title: string;
+  readonly children?: ComponentChildren;
+  readonly actions?: ComponentChildren;
+}
+
+export function Empty({ icon: Icon, title, children, actions }: EmptyProps) {
+  return (
+    <div class="empty">
+      <Icon size={22} />
+      <strong>{title}</strong>
+      {children && <p class="muted small">{children}</p>}
+      {actions && <div class="row">{actions}</div>}
+    </div>
+  );
+}
+
+const UNAUTHORIZED = 401;
+
+function fieldOf(error: unknown, name: string): unknown {
+  return error instanceof Error ? Reflect.get(error, name) : undefined;
+}
+
+/** Shows an error with the SDK's advice. */
+export function ErrorNotice({ error, onRetry }: { readonly error: unknown; readonly onRetry?: () => void }) {
+  if (fieldOf(error, "status") === UNAUTHORIZED)
+    return (
+      <Notice title="Only members can see this">
+        <ButtonLink small href="/sign-in">
+          Sign in
+        </ButtonLink>
+      </Notice>
+    );
+  const advice = String(fieldOf(error, "advice") ?? "");
+  const details = Object.entries(fieldOf(error, "details") ?? {});
+  return (
+    <Notice tone="danger" title={capitalize(error instanceof Error ? error.message : String(error))}>
+      <div class="stack-tight">
+        {details.length > 0 && <p>{details.map(([name, value]) => `${name}: ${value}`).join(", ")}</p>}
+        {advice !== "" && (
+          <p class="prose">
+            {advice.split("`").map((part, index) => (index % 2 === 0 ? part : <code>{part}</code>))}
+          </p>
+        )}
+        {onRetry && (
+          <div>
+            <Button small onClick={onRetry}>
+              Try again
+            </Button>
+          </div>
+        )}
+      </div>
+    </Notice>
+  );
+}
+
+interface LoadedProps<T> {
+  readonly load: Load<T>;
+  /** Replaces the default loading state. */
+  readonly loading?: ComponentChildren;
+  /** It must not call hooks. Render a component instead. */
+  readonly children: (value: T) => ComponentChildren;
+}
+
+/** Renders the value of `useLoad`, or its loading or error state. */
+export function Loaded<T>({ load, loading = <Loading />, children }: LoadedProps<T>) {
+  if (load.status === "failed") return <ErrorNotice error={load.error} onRetry={load.reload} />;
+  return <>{load.status === "done" ? children(load.value) : loading}</>;
+}

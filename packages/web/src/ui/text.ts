@@ -1,0 +1,19 @@
+/** Capitalises the first letter. The SDK's messages start in lowercase. */
+export function capitalize(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+/** Turns an identifier such as `IN_PRODUCTION` or `sealIssuer` into "In production" or "Seal issuer". */
+export function humanize(identifier: string): string {
+  return capitalize(
+    identifier
+      .replaceAll(/([a-z])([A-Z])/g, "$1 $2")
+      .replaceAll(/[_.-]/g, " ")
+      .toLowerCase(),
+  );
+}
+
+/** For example "1 unit" or "1,200 units". */
+export function countOf(count: number, singular: string, plural = `${singular}s`): string {
+  return `${count.toLocaleString("en-GB")} ${count === 1 ? singular : plural}`;
+}

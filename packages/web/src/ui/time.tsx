@@ -1,0 +1,33 @@
+import type { Nanos } from "@touchmark/client";
+
+const NANOS_PER_MS = 1_000_000n;
+const ABSOLUTE = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeStyle: "short" });
+const RELATIVE = new Intl.RelativeTimeFormat("en-GB");
+/** A unit is used once the distance is twice its length. */
+const UNIT_SECONDS = [
+  ["year", 31_557_600],
+  ["month", 2_629_800],
+  ["day", 86_400],
+  ["hour", 3_600],
+  ["minute", 60],
+] as const;
+
+export function dateOf(time: Nanos): Date {
+  return new Date(Number(time / NANOS_PER_MS));
+}
+
+function relativeText(date: Date): string {
+  const seconds = (date.getTime() - Date.now()) / 1_000;
+  const [unit, length] = UNIT_SECONDS.find(([, it]) => Math.abs(seconds) >= 2 * it) ?? ["second", 1];
+  return RELATIVE.format(Math.round(seconds / length), unit);
+}
+
+/** A time in the reader's time zone or, with `relative`, as "in 3 days". */
+export function Time({ value, relative }: { readonly value: Nanos; readonly relative?: boolean }) {
+  const date = dateOf(value);
+  return (
+    <time dateTime={date.toISOString()} title={date.toUTCString()}>
+      {relative ? relativeText(date) : ABSOLUTE.format(date)}
+    </time>
+  );
+}

@@ -1,0 +1,116 @@
+/** Drives the web app in Chromium. */
+import { execFileSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { extname, join } from "node:path";
+import { type Browser, type BrowserContext, chromium, type Locator, type Page } from "playwright-core";
+import { afterAll, expect, inject, onTestFinished } from "vitest";
+
+/** Set CHROMIUM if the browser is not on the PATH. */
+const { CHROMIUM = "chromium", TOUCHMARK_WEB_DEVNET } = process.env;
+const BUILT_APP = join(import.meta.dirname, "../../../../packages/web/dist");
+/** Only catches a page that hangs, so it leaves room for a slow host. */
+const TIMEOUT_MS = 60_000;
+
+export const DESKTOP = { width: 1_280, height: 860 };
+export const PHONE = { width: 390, height: 844 };
+
+export interface OpenOptions {
+  /** The devnet participant to act as. The default is a visitor. */
+  readonly as?: string;
+  /** The default is the first node of the shared devnet. */
+  readonly origin?: string;
+}
+
+/** Call it once at the top of a test file. Each page that it opens has its own storage. */
+export function useBrowser(): (path: string, options?: OpenOptions) => Promise<Page> {
+  let launched: Promise<Browser> | undefined;
+  afterAll(async () => await (await launched)?.close());
+  return async (path, { as, origin = inject("devnet").url } = {}) => {
+    launched ??= launch();
+    const context = await (await launched).newContext({
+      baseURL: origin,
+      viewport: DESKTOP,
+      timezoneId: "UTC",
+    });
+    context.setDefaultTimeout(TIMEOUT_MS);
+    if (TOUCHMARK_WEB_DEVNET !== undefined) await useLatestBuild(context);
+    const problems = watchForProblems(context);
+    onTestFinished(async () => {
+      await context.close();
+      expect(problems).toEqual([]);
+    });
+    const page = await context.newPage();
+    await page.goto(as === undefined ? path : "/");
+    if (as === undefined) return page;
+    await actAs(page, as);
+    await page.goto(path);
+    return page;
+  };
+}
+
+function launch(): Promise<Browser> {
+  const executablePath = execFileSync("sh", ["-c", 'command -v "$0"', CHROMIUM], { encoding: "utf8" }).trim();
+  return chromium.launch({ executablePath });
+}
+
+/** N-248: every test fails on an uncaught exception, a blocked script, a script's alert or a request to another host. */
+function watchForProblems(context: BrowserContext): readonly string[] {
+  const problems: string[] = [];
+  context.on("weberror", (it) => problems.push(`uncaught: ${it.error().stack}`));
+  context.on("console", (it) => {
+    if (/Content Security Policy|Trusted ?(?:Type|HTML|Script)/.test(it.text())) problems.push(it.text());
+  });
+  context.on("dialog", (it) => {
+    problems.push(`${it.type()}: ${it.message()}`);
+    void it.dismiss();
+  });
+  context.on("request", (it) => {
+    const { protocol, hostname } = new URL(it.url());
+    if (protocol.startsWith("http") && hostname !== "127.0.0.1") problems.push(`request to ${it.url()}`);
+  });
+  return problems;
+}
+
+/** A running node keeps serving the build that it first read. This keeps its headers and replaces the files. */
+async function useLatestBuild(context: BrowserContext): Promise<void> {
+  await context.route(
+    (url) => url.protocol === "http:" && !url.pathname.startsWith("/v1/"),
+    async (route, request) => {
+      const { pathname } = new URL(request.url());
+      const asset = join(BUILT_APP, pathname);
+      if (extname(pathname) !== "" && existsSync(asset)) return await route.fulfill({ path: asset });
+      if (!request.isNavigationRequest()) return await route.continue();
+      const policy = (await fetch(new URL("/", request.url()))).headers.get("content-security-policy") ?? "";
+      const path = join(BUILT_APP, pathname.startsWith("/p/") ? "passport.html" : "index.html");
+      await route.fulfill({ path, headers: { "content-security-policy": policy } });
+    },
+  );
+}
+
+/** Uses the devnet's switcher. */
+export async function actAs(page: Page, name: string): Promise<void> {
+  await page.getByLabel("Act as").selectOption(name);
+  await page.getByRole("link", { name: "Inbox" }).waitFor();
+}
+
+/** Waits until the page has rendered and nothing on it is loading. */
+export async function settled(page: Page): Promise<void> {
+  await page.locator("h1, [role=alert]").first().waitFor();
+  await page.waitForFunction("document.querySelector('[aria-busy=true]') === null");
+}
+
+/** Clicks a button that starts an action, and signs until the action has finished. Throws the action's error. */
+export async function perform(button: Locator): Promise<void> {
+  const page = button.page();
+  const dialog = page.locator(".action-dialog");
+  const sign = dialog.getByRole("button", { name: "Sign", exact: true });
+  const error = dialog.getByRole("alert");
+  await button.click();
+  await dialog.waitFor();
+  for (;;) {
+    await sign.or(error).or(page.locator("body:not(:has(.action-dialog))")).first().waitFor();
+    if (await error.isVisible()) throw new Error(await error.innerText());
+    if (await sign.isVisible()) await sign.click();
+    else if (!(await dialog.isVisible())) return;
+  }
+}

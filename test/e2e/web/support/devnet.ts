@@ -1,0 +1,21 @@
+/** Prepares records on the shared devnet without the browser. */
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { Actors, existingDevnet } from "@touchmark/cli";
+import type { WorkflowClient } from "@touchmark/client";
+import { inject } from "vitest";
+
+const TOUCHMARK = join(import.meta.dirname, "../../../../packages/cli/src/main.ts");
+
+/** Runs a command with --json, and returns the last JSON value that it printed. Pass --yes to confirm. */
+export async function touchmark<T = Record<string, string>>(...args: readonly string[]): Promise<T> {
+  const all = [TOUCHMARK, "--home", inject("devnet").home, "--json", ...args];
+  const { stdout } = await promisify(execFile)(process.execPath, all);
+  return JSON.parse(stdout.trim().split("\n").at(-1) ?? "");
+}
+
+/** A client that runs workflows as a devnet participant. It is much faster than the CLI. */
+export function clientOf(name: string): Promise<WorkflowClient> {
+  return new Actors(existingDevnet(inject("devnet").home), new AbortController().signal).as(name);
+}
