@@ -1,6 +1,7 @@
 import {
   Amount,
   type AsyncSigner,
+  activeSessions,
   DAY,
   Duration,
   dailyOperationNames,
@@ -11,12 +12,12 @@ import {
   revokeSession,
   type StepToSign,
   sessionCovers,
-  sessionState,
-  sessions,
+  sessionOfKey,
   WorkflowClient,
   type WorkflowOptions,
   webCryptoSigner,
 } from "@touchmark/client";
+import { must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
 import { ProvableNode, TRUSTED } from "../support/provable-node.ts";
@@ -39,8 +40,7 @@ async function start() {
       validFor: Duration.of(DAY),
       mayRead: true,
     });
-    const state = async () =>
-      await sessionState(connect(), session, await connect().require(sessions, session));
+    const state = async () => must(await sessionOfKey(connect(), key.publicKey), "the session");
     return { key, signer, session, state };
   };
   const pay = (amount: number, options: Partial<WorkflowOptions>) =>
@@ -112,6 +112,8 @@ test("N-262 the daily scope covers no step that needs the participant's key, and
     "pay.redeem",
   ])
     expect(dailyOperationNames()).not.toContain(name);
+  expect((await activeSessions(connect())).map((it) => it.id)).toEqual([session]);
   await revokeSession(connect(), { session });
+  expect(await activeSessions(connect())).toEqual([]);
   expect(sessionCovers(await state(), [node.transfer(1)])).toBe(false);
 });

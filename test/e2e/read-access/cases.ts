@@ -42,6 +42,7 @@ export interface Case {
 const PARTIES = {
   lots: "mia",
   licences: "mia",
+  sessions: "cy",
   orders: "ivo",
   rfqs: "cy",
   bids: "max",

@@ -4,8 +4,10 @@ import { join } from "node:path";
 import {
   Amount,
   Api,
+  newKey,
   type Op,
   op,
+  ProofBuilder,
   type SignedTransaction,
   Submitter,
   signerOf,
@@ -167,7 +169,7 @@ export class World {
     this.encrypted = await run("get", file, "--out", join(this.user.directory, "copy"));
   }
 
-  /** The demos leave no offer, design offer, proposal or refused transaction. */
+  /** The demos leave no offer, design offer, session, proposal or refused transaction. */
   private async addMissingRecords(api: Api): Promise<void> {
     const send = async (name: string, operation: Op, expected = "ok") => {
       const builder = new TransactionBuilder({ chainId: this.chainId, signer: await this.signerOf(name) });
@@ -202,6 +204,10 @@ export class World {
         until,
       }),
     );
+    const reader = signerOf(newKey());
+    const proof = new ProofBuilder(this.chainId).sessionKey(reader, cy);
+    const scope = { ops: [], objects: undefined, limits: [], until, read: true };
+    await send("cy", op("session.grant", { key: reader.publicKey, proof, ...scope }));
     await send("operator-0", op("proposal.open", { action: { kind: "fundBps", bps: 100 }, closesAt: until }));
     await send(
       "cy",

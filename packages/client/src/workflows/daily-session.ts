@@ -1,7 +1,8 @@
 /** N-262: the session that a browser uses for daily work, and the steps that it may sign. */
-import { type Id, MINUTE } from "@touchmark/core";
-import { type Op, participants, type Session } from "@touchmark/state";
+import { equalBytes, type Id, idToText, MINUTE } from "@touchmark/core";
+import { keys, type Op, participants, type Session, sessions } from "@touchmark/state";
 import type { WorkflowClient } from "./client.ts";
+import { findRelated } from "./related.ts";
 import { operationNamed } from "./scopes.ts";
 
 /**
@@ -41,7 +42,8 @@ export function dailyOperationNames(): readonly string[] {
 /** A transaction must reach a block before the session ends, because nodes reject the key after that. */
 const SIGNING_MARGIN_MINUTES = 2n;
 
-export type SessionStatus = "active" | "expired" | "revoked";
+/** An ending session is still valid on the ledger, but is too close to its expiry to sign with. */
+type SessionStatus = "active" | "ending" | "ended";
 
 export interface SessionState {
   readonly id: Id<"sess">;
@@ -50,15 +52,31 @@ export interface SessionState {
 }
 
 /** I-8: a key rotation or a suspension revokes a session without changing its record. */
-export async function sessionState(
-  client: WorkflowClient,
-  id: Id<"sess">,
-  record: Session,
-): Promise<SessionState> {
-  if (client.now() + SIGNING_MARGIN_MINUTES * MINUTE > record.until) return { id, record, status: "expired" };
+async function sessionState(client: WorkflowClient, id: Id<"sess">, record: Session): Promise<SessionState> {
   const { sessionGeneration } = await client.require(participants, record.grantor);
-  const isCurrent = !record.revoked && record.generation === sessionGeneration;
-  return { id, record, status: isCurrent ? "active" : "revoked" };
+  const left = record.until - client.now();
+  if (record.revoked || record.generation !== sessionGeneration || left < 0n)
+    return { id, record, status: "ended" };
+  return { id, record, status: left < SIGNING_MARGIN_MINUTES * MINUTE ? "ending" : "active" };
+}
+
+/** The proven state of the session that has this key. */
+export async function sessionOfKey(
+  client: WorkflowClient,
+  key: Uint8Array,
+): Promise<SessionState | undefined> {
+  const holder = await client.get(keys, key);
+  if (holder?.kind !== "session") return undefined;
+  return await sessionState(client, holder.id, await client.require(sessions, holder.id));
+}
+
+/** The caller's sessions that have not ended, each proven. A node can still omit some. */
+export async function activeSessions(client: WorkflowClient): Promise<readonly SessionState[]> {
+  const me = await client.me();
+  const isOpen = (it: Session) => equalBytes(it.grantor, me) && !it.revoked;
+  const found = await findRelated(client, sessions, idToText("acct", me), isOpen);
+  const states = await Promise.all(found.map(({ id, record }) => sessionState(client, id, record)));
+  return states.filter((it) => it.status === "active" || it.status === "ending");
 }
 
 /** Whether the scope lists every operation. The ledger alone knows what they spend (N-260). */

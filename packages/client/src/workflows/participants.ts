@@ -90,13 +90,19 @@ function requireLength(label: string, value: string, max: number): void {
     throw new InputError(`the ${label} has ${length} bytes`, `Use 1 to ${max} bytes.`);
 }
 
-async function onlyRegistrar(client: WorkflowClient): Promise<Id<"acct">> {
+/** The registrars that a node lists. `requestRegistration` proves the role of the chosen one. */
+export async function listRegistrars(client: WorkflowClient) {
   const { items, next } = await client.api.list(participants, { limit: REGISTRAR_SEARCH_MAX });
   const registrars = items.filter(
     ({ record }) => record.status === "VERIFIED" && hasRole(record, "registrar", client.now()),
   );
+  return { registrars, isComplete: next === undefined };
+}
+
+async function onlyRegistrar(client: WorkflowClient): Promise<Id<"acct">> {
+  const { registrars, isComplete } = await listRegistrars(client);
   const [only] = registrars;
-  if (only !== undefined && registrars.length === 1 && next === undefined) return only.id;
+  if (only !== undefined && registrars.length === 1 && isComplete) return only.id;
   const names = await Promise.all(registrars.map((it) => participantName(client, it.id)));
   throw new InputError("no registrar given", `Choose one with --registrar: ${names.join(", ")}.`);
 }
@@ -192,7 +198,13 @@ function requireClearName(name: string): void {
     );
 }
 
-async function checkApproval(client: WorkflowClient, input: ApprovalInput): Promise<void> {
+/** I-14: whether a verified participant has, or has had, this name. */
+export async function isNameTaken(client: WorkflowClient, name: string): Promise<boolean> {
+  return (await client.get(participantNames, nameKey(client.light.chain, name))) !== undefined;
+}
+
+/** Throws the error that `approveRegistration` would throw before it signs. */
+export async function checkApproval(client: WorkflowClient, input: ApprovalInput): Promise<void> {
   const { request } = input;
   const { name, country, legalId, registrar } = request;
   verifyKeyRequest(client, request);
@@ -214,8 +226,7 @@ async function checkApproval(client: WorkflowClient, input: ApprovalInput): Prom
       "DIGEST_MISMATCH",
     );
   await requireUnusedKey(client, request.key);
-  const isTaken = (await client.get(participantNames, nameKey(client.light.chain, name))) !== undefined;
-  if (isTaken && input.allowsSameName !== true)
+  if (input.allowsSameName !== true && (await isNameTaken(client, name)))
     throw new InputError(
       `a participant named ${JSON.stringify(name)} already exists`,
       "Ask for a request with another name. With --allow-same-name, neither participant can be found by name again.",

@@ -38,6 +38,7 @@ const ENTITIES = {
   versions: "vers",
   kits: "kit",
   licences: "licn",
+  sessions: "sess",
   files: "file",
   requests: "freq",
   offers: "offr",

@@ -248,6 +248,8 @@ export const sessions = entity(
   ),
   {
     noun: "session",
+    columns: ["grantor", "until", "revoked"],
+    linkIndex: 21,
   },
 );
 
