@@ -171,6 +171,7 @@ export {
 export * from "./inbox.ts";
 export * from "./key-file.ts";
 export { type AsyncSigner, keyFromSeed, newKey, newLedgerSecret, SEED_BYTES, signerOf } from "./keys.ts";
+export * from "./light/attachments.ts";
 export * from "./light/authenticity.ts";
 export * from "./light/digital-thread.ts";
 export {
@@ -182,6 +183,10 @@ export {
   trustGenesis,
 } from "./light/light-client.ts";
 export * from "./light/outcomes.ts";
+export * from "./light/passport.ts";
+export type * from "./light/passport-product.ts";
+export * from "./light/passport-proof.ts";
+export * from "./light/passport-source.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./light/proof-file.ts";
 export * from "./light/trusted-set.ts";
 export * from "./light/verified-events.ts";
@@ -218,6 +223,7 @@ export * from "./transfer/download.ts";
 export * from "./transfer/file-source.ts";
 export type { StoredFile, TransferOptions } from "./transfer/transfer.ts";
 export * from "./transfer/upload.ts";
+export * from "./unit-label.ts";
 export * from "./web/config.ts";
 export * from "./web-crypto-signer.ts";
 export * from "./workflows/bids.ts";

@@ -117,6 +117,7 @@ export {
 export { bindingDigest, deviceAttestationContext } from "./modules/seals/module.ts";
 export { challengeDigest, type ProofPurpose } from "./modules/seals/proofs.ts";
 export {
+  certified as certifiedEvent,
   inspected as inspectedEvent,
   THREAD_EVENTS,
   threadEventSchema,

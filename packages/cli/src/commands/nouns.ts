@@ -12,6 +12,7 @@ import {
   MANIFESTS,
   pageOf,
   parseEntryKey,
+  parseSubject,
   projectionKeyOf,
   publicSeals,
   publicUnits,
@@ -23,7 +24,7 @@ import {
   verifyAuthenticity,
 } from "@touchmark/client";
 import type { Command } from "commander";
-import { authenticityJson, authenticityLines, parseSubject } from "../common/authenticity-output.ts";
+import { authenticityJson, authenticityLines } from "../common/authenticity-output.ts";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { parseId, parseInteger, subcommand, withExample } from "../common/flags.ts";
 import { fullId, fullIdOfAnyKind } from "../common/ids.ts";

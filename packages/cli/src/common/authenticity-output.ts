@@ -2,11 +2,8 @@
 import {
   ApiError,
   type Authenticity,
-  type AuthenticitySubject,
   ClientError,
-  idFromText,
   idToText,
-  isRejection,
   participantName,
   shortId,
   versionTitle,
@@ -15,13 +12,6 @@ import {
 import { CliError, EXIT } from "./errors.ts";
 import { formatTime, type Row } from "./output.ts";
 import type { Session } from "./session.ts";
-
-/** Undefined unless the text is the id of a unit or a seal. */
-export function parseSubject(text: string): AuthenticitySubject | undefined {
-  const [unit, seal] = [idFromText("unit", text), idFromText("seal", text)];
-  if (!isRejection(unit)) return { unit };
-  return isRejection(seal) ? undefined : { seal };
-}
 
 export function authenticityJson(authenticity: Authenticity): Row {
   const { result, isPresent, reasons, checked, notChecked, unit, height, time } = authenticity;

@@ -5,6 +5,7 @@ import {
   type Id,
   idToText,
   type PublicUnit,
+  parseSubject,
   participantName,
   publicUnits,
   resolveSeal,
@@ -17,12 +18,7 @@ import {
   versionTitle,
 } from "@touchmark/client";
 import type { Command } from "commander";
-import {
-  authenticityJson,
-  authenticityLines,
-  parseSubject,
-  printAuthenticity,
-} from "../common/authenticity-output.ts";
+import { authenticityJson, authenticityLines, printAuthenticity } from "../common/authenticity-output.ts";
 import { CliError } from "../common/errors.ts";
 import { subcommand } from "../common/flags.ts";
 import { formatTime, type Row } from "../common/output.ts";

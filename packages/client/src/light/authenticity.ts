@@ -2,7 +2,7 @@
  * N-161: decides whether a unit is genuine. It reads only public, proven state entries (U-21), so it needs no
  * key and no trust in the node. See docs/spec/authenticity.md.
  */
-import { type Id, idToText, type Nanos } from "@touchmark/core";
+import { type Id, idFromText, idToText, isRejection, type Nanos } from "@touchmark/core";
 import {
   type Keyspace,
   type PublicSeal,
@@ -13,7 +13,7 @@ import {
   publicUnits,
   sealSlots,
 } from "@touchmark/state";
-import { type RetryTimer, systemTimer } from "../backoff.ts";
+import { BusyRetries, type RetryTimer, systemTimer } from "../backoff.ts";
 import { ApiError, ClientError } from "../errors.ts";
 import type { LightClient } from "./light-client.ts";
 
@@ -95,6 +95,17 @@ export type AuthenticitySubject =
   | { readonly unit: Id<"unit"> }
   | { readonly seal: Id<"seal">; readonly challenge?: ChipChallenge };
 
+/** Undefined unless the text is the id of a unit or a seal. */
+export function parseSubject(id: string): AuthenticitySubject | undefined {
+  const [unit, seal] = [idFromText("unit", id), idFromText("seal", id)];
+  if (!isRejection(unit)) return { unit };
+  return isRejection(seal) ? undefined : { seal };
+}
+
+export function subjectToText(subject: AuthenticitySubject): string {
+  return "unit" in subject ? idToText("unit", subject.unit) : idToText("seal", subject.seal);
+}
+
 export interface AuthenticityOptions {
   /** The maximum number of state entries to read. */
   readonly maxEntries?: number;
@@ -104,9 +115,7 @@ export interface AuthenticityOptions {
 export type ProvenReader = Pick<LightClient, "read">;
 
 const ENTRIES_MAX = 1_000;
-/** The total time to wait for a busy node. At the default rate limit, ENTRIES_MAX proofs take 20 seconds. */
-const WAIT_MS_MAX = 30_000;
-const WAIT_MS_MIN = 100;
+const ENDED_EARLY = "The remaining records: the check ended early";
 
 /**
  * Checks a unit, or the unit that a seal is bound to. A node that fails or lies gives the result "unverified",
@@ -120,6 +129,26 @@ export async function verifyAuthenticity(
   const check = new AuthenticityCheck(light, subject, { maxEntries, timer });
   await check.run();
   return check.report();
+}
+
+/** The result after a further record of the unit failed verification. A more serious result remains. */
+export function withUnprovenRecord(before: Authenticity, subject: string, detail: string): Authenticity {
+  const reasons = [
+    ...before.reasons.filter((it) => it.code !== "NOT_PROVEN"),
+    reasonOf("NOT_PROVEN", subject, detail),
+  ];
+  const result = before.result === "genuine" ? "unverified" : before.result;
+  return { ...before, result, isPresent: false, reasons, checked: [], notChecked: [ENDED_EARLY] };
+}
+
+function reasonOf(code: AuthenticityCode, subject: string, detail?: string): AuthenticityReason {
+  const [result, explanation] = REASONS[code];
+  return {
+    code,
+    result,
+    subject,
+    message: detail === undefined ? explanation : `${explanation} (${detail})`,
+  };
 }
 
 /** Ends the check early. The reason has already been recorded. */
@@ -138,7 +167,7 @@ class AuthenticityCheck {
   private oldest: { readonly height: number; readonly time: Nanos } | undefined;
   private unitRecord: PublicUnit | undefined;
   private sealRecord: PublicSeal | undefined;
-  private waitedMs = 0;
+  private readonly retries: BusyRetries;
   private isComplete = false;
 
   constructor(
@@ -150,6 +179,7 @@ class AuthenticityCheck {
     this.subject = subject;
     this.challenge = "seal" in subject ? subject.challenge : undefined;
     this.options = options;
+    this.retries = new BusyRetries(options.timer);
   }
 
   async run(): Promise<void> {
@@ -208,7 +238,7 @@ class AuthenticityCheck {
     const { unsealedParts, sealsWithoutCounter } = this.counts;
     const presence = "Presence: only a chip challenge shows that an item is the one in this record";
     return [
-      ...(this.isComplete ? [] : ["The remaining records: the check ended early"]),
+      ...(this.isComplete ? [] : [ENDED_EARLY]),
       ...(this.challenge === undefined ? [presence] : []),
       ...(unsealedParts > 0 ? [`Identity of the parts without a seal: ${unsealedParts}`] : []),
       ...(sealsWithoutCounter > 0
@@ -304,35 +334,17 @@ class AuthenticityCheck {
       this.stop("TOO_MANY_RECORDS", this.subjectId, `Limit: ${maxEntries} records`);
     // N-162: a proof that reveals a clone also succeeds. Only the state after it shows the difference.
     const minHeight = challenge?.kind === "executed" ? challenge.height : undefined;
-    const { value, height, time } = await this.whenAvailable(() => light.read(space, key, { minHeight }));
+    const { value, height, time } = await this.retries.run(() => light.read(space, key, { minHeight }));
     this.oldest ??= { height, time };
     return value;
   }
 
-  /** A large assembly needs more proofs than a node's rate limit allows at once. */
-  private async whenAvailable<T>(request: () => Promise<T>): Promise<T> {
-    for (;;) {
-      try {
-        return await request();
-      } catch (error) {
-        if (!(error instanceof ApiError) || error.retryAfterMs === undefined) throw error;
-        const waitMs = Math.max(error.retryAfterMs, WAIT_MS_MIN);
-        this.waitedMs += waitMs;
-        if (this.waitedMs > WAIT_MS_MAX) throw error;
-        await this.options.timer.sleep(waitMs, new AbortController().signal);
-      }
-    }
-  }
-
   private get subjectId(): string {
-    const { subject } = this;
-    return "unit" in subject ? idToText("unit", subject.unit) : idToText("seal", subject.seal);
+    return subjectToText(this.subject);
   }
 
   private add(code: AuthenticityCode, subject: string, detail?: string): void {
-    const [result, explanation] = REASONS[code];
-    const message = detail === undefined ? explanation : `${explanation} (${detail})`;
-    this.reasons.push({ code, result, subject, message });
+    this.reasons.push(reasonOf(code, subject, detail));
   }
 
   private stop(code: AuthenticityCode, subject: string, detail?: string): never {

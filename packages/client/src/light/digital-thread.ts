@@ -30,6 +30,11 @@ export type ThreadMismatch = "INCOMPLETE" | "ALTERED";
 
 const PUBLIC_EVENTS = new Set(THREAD_EVENTS.filter((it) => it.visibility === "public").map((it) => it.name));
 
+/** Whether every node must disclose the fields of events of this kind (N-160). */
+export function isPublicEvent(kind: string): boolean {
+  return PUBLIC_EVENTS.has(kind);
+}
+
 interface ChainContext {
   readonly chainId: string;
   readonly hasher?: Hasher;
@@ -55,7 +60,7 @@ export function verifyThread(
 /** The digest covers the event's number, so a matching event also has the kind that the thread commits to. */
 function matchesDigest(chain: Required<ChainContext>, { kind, digest, disclosed }: ThreadEntry): boolean {
   // N-160: otherwise a node could hide a failed inspection by calling it private.
-  if (disclosed === undefined) return !PUBLIC_EVENTS.has(kind);
+  if (disclosed === undefined) return !isPublicEvent(kind);
   const event = validate(threadEventSchema, disclosed.event);
   if (isRejection(event)) return false;
   return equalBytes(eventDigest(chain, disclosed.salt, encode(threadEventSchema, event)), digest);
@@ -91,7 +96,7 @@ const EVENTS_MAX = 1_000_000;
  */
 export async function readThread(
   source: ThreadSource,
-  light: LightClient,
+  light: Pick<LightClient, "chain" | "read">,
   unit: Id<"unit">,
 ): Promise<ProvenThread> {
   const unproven = (detail: string) => new ClientError("UNPROVEN", source.url, detail);

@@ -191,7 +191,8 @@ export class LightClient {
     if (isRejection(verified)) throw this.unproven(`${verified}`);
   }
 
-  private decode<K, V>(space: Keyspace<K, V>, bytes: Uint8Array): V {
+  /** Decodes a value from `readEntry`. */
+  decode<K, V>(space: Keyspace<K, V>, bytes: Uint8Array): V {
     const value = decode(space.value, bytes);
     if (!isRejection(value)) return value;
     throw this.unproven(

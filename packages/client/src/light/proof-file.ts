@@ -2,21 +2,19 @@
  * N-122: proof files. A proof file holds a state entry, its Merkle proof and every validator set change since
  * genesis, so it can be verified offline with only the genesis file.
  */
-import { type SetChange, setChange } from "@touchmark/consensus";
-import { Epoch, fromJson, isRejection, type Json, list, text, toJson, tuple } from "@touchmark/core";
+import { setChange } from "@touchmark/consensus";
+import { fromJson, isRejection, type Json, list, text, toJson, tuple } from "@touchmark/core";
 import { ClientError } from "../errors.ts";
 import { proofResponse } from "../light-schemas.ts";
 import { describeEntry, type EntryDescription } from "../state-entries.ts";
 import { type LightSource, PORTABLE_CRYPTO } from "./light-client.ts";
+import { FILE_CHANGES_MAX, fetchSetChanges, followSetChanges } from "./set-changes.ts";
 import { type LightCrypto, TrustedSet, type TrustPoint } from "./trusted-set.ts";
-
-/** Bounds the file at a few hundred megabytes. */
-const CHANGES_MAX = 10_000;
 
 const proofFile = tuple({
   chainId: text(1, 64),
   /** Validator set changes, oldest first. Each is signed by the set that it replaces. */
-  changes: list(setChange, 0, CHANGES_MAX),
+  changes: list(setChange, 0, FILE_CHANGES_MAX),
   entry: proofResponse,
 });
 
@@ -28,16 +26,7 @@ export interface ProvenEntry extends EntryDescription {
 /** Builds a proof file from a node's responses, without verifying it. */
 export async function fetchProof(source: LightSource, chainId: string, key: Uint8Array): Promise<Json> {
   const entry = await source.proof(key);
-  const changes: SetChange[] = [];
-  for (let from = Epoch.of(0); changes.length < CHANGES_MAX; ) {
-    const { items } = await source.setChanges(from);
-    const last = items.at(-1);
-    // Only the changes that lead up to the epoch of the entry's finality certificate are needed.
-    const earlier = items.filter((it) => it.finality.epoch < entry.finality.epoch);
-    changes.push(...earlier);
-    if (last === undefined || earlier.length < items.length) break;
-    from = Epoch.of(last.finality.epoch + 1);
-  }
+  const changes = await fetchSetChanges(source, entry.finality.epoch);
   return toJson(proofFile, { chainId, changes, entry });
 }
 
@@ -53,12 +42,8 @@ export function verifyProofFile(
   const { chainId, changes, entry } = file;
   if (chainId !== trusted.chainId) throw unproven(`it is for chain ${chainId}, expected ${trusted.chainId}`);
   const set = new TrustedSet(trusted, crypto);
-  for (const change of changes) {
-    // A trust point later than genesis already includes the earlier changes.
-    if (change.finality.epoch < set.trusted.epoch) continue;
-    const followed = set.follow(change);
-    if (isRejection(followed)) throw unproven(`${followed}`);
-  }
+  const followed = followSetChanges(set, changes);
+  if (isRejection(followed)) throw unproven(`${followed}`);
   const verified = set.verifyEntry(entry);
   if (isRejection(verified)) throw unproven(`${verified}`);
   return { ...describeEntry(entry.key, entry.value), chainId, height: entry.height };

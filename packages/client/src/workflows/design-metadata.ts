@@ -1,42 +1,17 @@
 /** N-215: reads a version's catalogue files and checks them against the proven digests. No sign-in is needed. */
-import { concatBytes, equalBytes, type Id, idToText, isRejection, portableHasher } from "@touchmark/core";
+import { type Id, isRejection } from "@touchmark/core";
 import { type Attachment, attachments } from "@touchmark/state";
 import { type DesignMetadata, METADATA_BYTES_MAX, parseMetadata } from "../catalogue/metadata.ts";
-import { ApiError, ClientError } from "../errors.ts";
+import { ApiError } from "../errors.ts";
+import { readAttachment } from "../light/attachments.ts";
 import type { WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
 
 type CatalogueReader = Pick<WorkflowClient, "api" | "get" | "signal">;
 
-const DOWNLOAD_TIMEOUT_MS = 30_000;
-
 /** The files that are attached to a version. */
 export async function versionFiles(client: CatalogueReader, id: Id<"vers">): Promise<readonly Attachment[]> {
   return (await client.get(attachments, { kind: "version", id })) ?? [];
-}
-
-/** Downloads an attached file that is not encrypted. Returns undefined if it is larger than `bytesMax`. */
-export async function readAttachment(
-  { api, signal }: CatalogueReader,
-  { file, digest }: Attachment,
-  bytesMax: number,
-): Promise<Uint8Array | undefined> {
-  const chunks: Uint8Array[] = [];
-  let size = 0;
-  const limited = AbortSignal.any([signal, AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS)]);
-  try {
-    for await (const chunk of await api.fileContent(file, 0, limited)) {
-      size += chunk.length;
-      if (size > bytesMax) return undefined;
-      chunks.push(chunk);
-    }
-  } catch (cause) {
-    const isKnown = cause instanceof ApiError || cause instanceof ClientError;
-    throw isKnown ? cause : new ClientError("NODE_UNREACHABLE", api.url, undefined, { cause });
-  }
-  const bytes = concatBytes(...chunks);
-  if (equalBytes(portableHasher.sha256(bytes), digest)) return bytes;
-  throw new ClientError("FILE_CORRUPT", idToText("file", file), `downloaded from ${api.url}`);
 }
 
 /**

@@ -1,18 +1,7 @@
-import { type Id, type IdKind, idToText, toJson } from "@touchmark/core";
+import { toJson } from "@touchmark/core";
 import type { Keyspace } from "@touchmark/state";
 
-/** 40 bits, which is very probably unique among a million records of one kind. */
-const SHORT_ID_CHARACTERS = 8;
-
-/** A prefix of an id, such as `ordr1k3v9x2mq`. Commands accept it wherever they accept the id. */
-export function shortId<Kind extends IdKind>(kind: Kind, id: Id<Kind>): string {
-  return shortIdText(idToText(kind, id));
-}
-
-/** Like `shortId`, for an id in its text form. */
-export function shortIdText(id: string): string {
-  return id.slice(0, id.lastIndexOf("1") + 1 + SHORT_ID_CHARACTERS);
-}
+export { shortId, shortIdText } from "../short-id.ts";
 
 /** A record's id or code as text. */
 export function keyText<K>(space: Pick<Keyspace<K, unknown>, "key">, key: K): string {

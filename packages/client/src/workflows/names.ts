@@ -4,7 +4,6 @@ import {
   type Id,
   type IdKind,
   idFromText,
-  idToText,
   isRejection,
   MILLISECOND,
   toId,
@@ -18,6 +17,7 @@ import {
   participants,
 } from "@touchmark/state";
 import { ApiError, InputError } from "../errors.ts";
+import { provenName } from "../light/participant-names.ts";
 import { formatMeasurement } from "../measurements.ts";
 import { NAME_CHARACTERS_MAX } from "../search-schemas.ts";
 import type { WorkflowClient } from "./client.ts";
@@ -38,8 +38,6 @@ export interface Preference<Kind extends IdKind, V> {
 
 /** Shorter prefixes match too many ids for a node's claim of uniqueness to mean anything. */
 const PREFIX_CHARACTERS_MIN = 4;
-/** Words of printable ASCII characters, with single spaces between them. */
-const PLAIN_NAME = /^[!-~]+(?: [!-~]+)*$/;
 const CHOICES_SHOWN_MAX = 10;
 
 /** Finds the record that a full id, a unique id prefix or a name refers to. */
@@ -104,12 +102,8 @@ export async function resolveParticipant(client: WorkflowClient, text: string): 
 }
 
 /** A participant's name for display. The short id follows a name that is shared, or that could imitate another. */
-export async function participantName(client: WorkflowClient, id: Id<"acct">): Promise<string> {
-  const record = await client.get(participants, id);
-  if (record?.name === undefined) return shortId("acct", id);
-  const holders = await client.get(participantNames, nameKey(client.light.chain, record.name));
-  const isUnique = holders?.count === 1 && idToText("acct", holders.first) === idToText("acct", id);
-  return isUnique && PLAIN_NAME.test(record.name) ? record.name : `${record.name} (${shortId("acct", id)})`;
+export function participantName(client: WorkflowClient, id: Id<"acct">): Promise<string> {
+  return provenName(client.light.chain, (space, key) => client.get(space, key), id);
 }
 
 function kindOf<Kind extends IdKind, V>(entity: Entity<Id<Kind>, V>): Kind;

@@ -1,0 +1,19 @@
+import { equalBytes, type Hasher, type Id } from "@touchmark/core";
+import { type Keyspace, nameKey, participantNames, participants } from "@touchmark/state";
+import { shortId } from "../short-id.ts";
+
+/** Words of printable ASCII characters, with single spaces between them. */
+const PLAIN_NAME = /^[!-~]+(?: [!-~]+)*$/;
+
+/** I-14: a participant's name for display. The short id follows a name that is shared, or that could imitate another. */
+export async function provenName(
+  chain: { readonly hasher: Hasher },
+  get: <K, V>(space: Keyspace<K, V>, key: K) => Promise<V | undefined>,
+  id: Id<"acct">,
+): Promise<string> {
+  const record = await get(participants, id);
+  if (record?.name === undefined) return shortId("acct", id);
+  const holders = await get(participantNames, nameKey(chain, record.name));
+  const isUnique = holders?.count === 1 && equalBytes(holders.first, id);
+  return isUnique && PLAIN_NAME.test(record.name) ? record.name : `${record.name} (${shortId("acct", id)})`;
+}

@@ -1,0 +1,372 @@
+/** N-251: assembles the product of a passport from public, proven records. Independent reads run in parallel. */
+import {
+  assert,
+  bytesToHex,
+  equalBytes,
+  type Fields,
+  type Id,
+  idFromText,
+  isRejection,
+  must,
+  type Nanos,
+  toJson,
+  tuple,
+  validate,
+} from "@touchmark/core";
+import {
+  type Attachment,
+  accreditations,
+  attachments,
+  type Certificate,
+  type CertificateStatus,
+  type Characteristic,
+  certificateStatusOf,
+  certificates,
+  certifiedEvent,
+  designVersions,
+  type EventDefinition,
+  inspectedEvent,
+  type Keyspace,
+  type PublicLot,
+  type PublicSeal,
+  type PublicUnit,
+  participants,
+  publicJobs,
+  publicLots,
+  publicMachines,
+  publicSeals,
+  publicUnits,
+  sealSlots,
+  standards,
+  threadEventSchema,
+  type Version,
+} from "@touchmark/state";
+import {
+  type DesignImage,
+  type DesignMetadata,
+  METADATA_BYTES_MAX,
+  parseMetadata,
+} from "../catalogue/metadata.ts";
+import { ClientError } from "../errors.ts";
+import type { ThreadEntry } from "../light-schemas.ts";
+import type { ProvenThread } from "./digital-thread.ts";
+import { provenName } from "./participant-names.ts";
+import type { PassportSource } from "./passport-source.ts";
+
+export interface PassportParty {
+  readonly id: Id<"acct">;
+  /** Followed by a short id unless the ledger proves that no other participant has this name (I-14). */
+  readonly name: string;
+  readonly country: string;
+  readonly isSuspended: boolean;
+}
+
+export interface PassportDesign {
+  readonly id: Id<"vers">;
+  readonly record: Version;
+  /** Undefined if the designer or the node did not supply a valid metadata file. */
+  readonly metadata: DesignMetadata | undefined;
+  readonly designers: readonly PassportParty[];
+  /** The first image. Its bytes are not read with the passport. */
+  readonly image: (Attachment & DesignImage) | undefined;
+  /** The design file, if the design is open. */
+  readonly model: Attachment | undefined;
+}
+
+export interface PassportMachine {
+  readonly model: string;
+  readonly serial: string;
+}
+
+export interface PassportLot {
+  readonly id: Id<"lot">;
+  readonly record: PublicLot;
+  readonly supplier: PassportParty | undefined;
+}
+
+export interface PassportMaterial extends PassportLot {
+  /** The lots that this lot was split or merged from, nearest first. */
+  readonly origins: readonly PassportLot[];
+}
+
+export interface PassportCertificate {
+  readonly id: Id<"cert">;
+  readonly record: Certificate;
+  readonly standard: string;
+  readonly issuer: PassportParty;
+  readonly status: CertificateStatus;
+}
+
+export interface PassportInspection {
+  readonly time: Nanos;
+  readonly verdict: "PASS" | "FAIL";
+  readonly inspector: PassportParty;
+  readonly instrument: PassportMachine;
+  readonly results: readonly (Characteristic & { readonly value: number; readonly isWithin: boolean })[];
+}
+
+export interface PassportSeal {
+  readonly id: Id<"seal">;
+  readonly record: PublicSeal;
+  readonly issuer: PassportParty;
+}
+
+export interface RelatedUnit {
+  readonly id: Id<"unit">;
+  readonly record: PublicUnit;
+  readonly title: string | undefined;
+}
+
+export interface PassportEvent extends Pick<ThreadEntry, "kind" | "time" | "height"> {
+  /** The simple fields as text, with names for participants. Undefined if the fields are private (N-160). */
+  readonly fields: Readonly<Record<string, string>> | undefined;
+}
+
+export interface Product {
+  readonly id: Id<"unit">;
+  readonly unit: PublicUnit;
+  readonly madeAt: Nanos | undefined;
+  readonly design: PassportDesign;
+  /** The versions that the design is a remix of, nearest first. */
+  readonly lineage: readonly PassportDesign[];
+  readonly maker: PassportParty;
+  readonly machine: PassportMachine;
+  readonly materials: readonly PassportMaterial[];
+  /** Of the unit and of its lots, including failed and revoked ones. */
+  readonly certificates: readonly PassportCertificate[];
+  /** Newest first. */
+  readonly inspections: readonly PassportInspection[];
+  readonly seals: readonly PassportSeal[];
+  readonly parts: readonly RelatedUnit[];
+  readonly assembly: RelatedUnit | undefined;
+  /** Oldest first. */
+  readonly timeline: readonly PassportEvent[];
+  /** The lists that were cut at their limit, such as "certificates". */
+  readonly truncated: readonly string[];
+}
+
+/** These limits bound the number of proofs for a unit with a long history. */
+const LIMITS = { "source lots": 32, certificates: 48, inspections: 8, events: 200, "remixed designs": 32 };
+const PARTY_FIELDS = ["by", "from", "to", "maker", "inspector"];
+
+export function readProduct(source: PassportSource, id: Id<"unit">, thread: ProvenThread): Promise<Product> {
+  return new ProductReader(source, thread).read(id);
+}
+
+function distinct<T extends Uint8Array>(ids: readonly T[]): readonly T[] {
+  return [...new Map(ids.map((it) => [bytesToHex(it), it])).values()];
+}
+
+class ProductReader {
+  private readonly source: PassportSource;
+  private readonly unit: PublicUnit;
+  private readonly items: readonly ThreadEntry[];
+  private readonly truncated = new Set<string>();
+
+  constructor(source: PassportSource, { unit, items }: ProvenThread) {
+    this.source = source;
+    this.unit = unit;
+    this.items = items;
+  }
+
+  async read(id: Id<"unit">): Promise<Product> {
+    const { unit, items } = this;
+    const job = await this.require(publicJobs, unit.job);
+    const events = this.limit("events", items.toReversed()).toReversed();
+    const [
+      design,
+      lineage,
+      maker,
+      machine,
+      [materials, certified],
+      inspections,
+      seals,
+      parts,
+      assembly,
+      timeline,
+    ] = await Promise.all([
+      this.design(unit.version),
+      this.lineage(),
+      this.party(unit.maker),
+      this.require(publicMachines, job.machine),
+      this.materialsAndCertificates(job.lots),
+      this.inspections(),
+      this.seals(id),
+      Promise.all(unit.children.map((it) => this.relatedUnit(it.unit))),
+      unit.parent && this.relatedUnit(unit.parent),
+      Promise.all(events.map((it) => this.event(it))),
+    ]);
+    const origin = { madeAt: items[0]?.time, design, lineage, maker, machine, materials };
+    const quality = { certificates: certified, inspections, seals };
+    return {
+      id,
+      unit,
+      ...origin,
+      ...quality,
+      parts,
+      assembly,
+      timeline,
+      truncated: Object.keys(LIMITS).filter((it) => this.truncated.has(it)),
+    };
+  }
+
+  private async design(id: Id<"vers">): Promise<PassportDesign> {
+    const [record, { files, metadata }] = await Promise.all([
+      this.require(designVersions, id),
+      this.catalogue(id),
+    ]);
+    const designers = await Promise.all(record.authors.map((it) => this.party(it.payee)));
+    const [first] = metadata?.images ?? [];
+    const attached = first && files.find((it) => it.role === "image" && equalBytes(it.digest, first.digest));
+    const image = first && attached && { ...attached, ...first };
+    const model = record.policy === "open" ? files.find((it) => it.role === "content") : undefined;
+    return { id, record, metadata, designers, image, model };
+  }
+
+  private async catalogue(id: Id<"vers">) {
+    const files = (await this.source.read(attachments, { kind: "version", id })).value ?? [];
+    // The ledger attaches a file in this role only if it has the version's `metaDigest`.
+    const attached = files.find((it) => it.role === "metadata");
+    const bytes = attached && (await this.source.file(attached, METADATA_BYTES_MAX));
+    const metadata = bytes && parseMetadata(bytes);
+    return { files, metadata: isRejection(metadata) ? undefined : metadata };
+  }
+
+  private async lineage(): Promise<readonly PassportDesign[]> {
+    const ids = await this.ancestors("remixed designs", this.unit.version, async (id) =>
+      (await this.require(designVersions, id)).parents.map((it) => it.version),
+    );
+    return await Promise.all(ids.map((id) => this.design(id)));
+  }
+
+  /** Reads one generation at a time, so that a node and a proof file are asked for the same entries. */
+  private async ancestors<T extends Uint8Array>(
+    list: keyof typeof LIMITS,
+    start: T,
+    parentsOf: (id: T) => Promise<readonly T[]>,
+  ): Promise<readonly T[]> {
+    let found: readonly T[] = [];
+    for (let generation: readonly T[] = [start]; generation.length > 0; ) {
+      const parents = (await Promise.all(generation.map(parentsOf))).flat();
+      const known = found.length;
+      found = this.limit(list, distinct([...found, ...parents]));
+      generation = found.slice(known);
+    }
+    return found;
+  }
+
+  private async materialsAndCertificates(lots: readonly Id<"lot">[]) {
+    const materials = await Promise.all(lots.map((id) => this.material(id)));
+    const records = materials.flatMap((it) => [it, ...it.origins]).map((it) => it.record);
+    const own = this.eventsOf(certifiedEvent).map((it) => it.certificate);
+    // Failed certificates come before passed ones, so that the limit does not hide them.
+    const ofLots = [...records.flatMap((it) => it.findings), ...records.flatMap((it) => it.certificates)];
+    const ids = this.limit("certificates", distinct([...own, ...ofLots]));
+    return [materials, await Promise.all(ids.map((id) => this.certificate(id)))] as const;
+  }
+
+  private async material(id: Id<"lot">): Promise<PassportMaterial> {
+    const parentsOf = async (child: Id<"lot">) => (await this.require(publicLots, child)).parents;
+    const [lot, origins] = await Promise.all([this.lot(id), this.ancestors("source lots", id, parentsOf)]);
+    return { ...lot, origins: await Promise.all(origins.map((it) => this.lot(it))) };
+  }
+
+  private async lot(id: Id<"lot">): Promise<PassportLot> {
+    const record = await this.require(publicLots, id);
+    return { id, record, supplier: record.supplier && (await this.party(record.supplier)) };
+  }
+
+  private async certificate(id: Id<"cert">): Promise<PassportCertificate> {
+    const record = await this.require(certificates, id);
+    const [{ code, version }, accreditation, holder, issuer, { time }] = await Promise.all([
+      this.require(standards, record.standard),
+      this.require(accreditations, record.accreditation),
+      this.require(participants, record.issuer),
+      this.party(record.issuer),
+      this.source.read(certificates, id),
+    ]);
+    const status = certificateStatusOf(record, accreditation, holder, time);
+    return { id, record, standard: `${code}:${version}`, issuer, status };
+  }
+
+  private async inspections(): Promise<readonly PassportInspection[]> {
+    const { characteristics } = await this.require(designVersions, this.unit.version);
+    const events = this.limit("inspections", this.eventsOf(inspectedEvent));
+    return await Promise.all(
+      events.map(async ({ time, verdict, values, ...event }) => {
+        const [inspector, instrument] = await Promise.all([
+          this.party(event.inspector),
+          this.require(publicMachines, event.instrument),
+        ]);
+        const results = characteristics.flatMap((it, at) => {
+          const value = values[at];
+          return value === undefined
+            ? []
+            : [{ ...it, value, isWithin: it.lower <= value && value <= it.upper }];
+        });
+        return { time, verdict, inspector, instrument, results };
+      }),
+    );
+  }
+
+  private async seals(unit: Id<"unit">): Promise<readonly PassportSeal[]> {
+    const slots = (await this.source.read(sealSlots, unit)).value ?? [];
+    return await Promise.all(
+      slots.map(async ({ seal: id }) => {
+        const record = await this.require(publicSeals, id);
+        return { id, record, issuer: await this.party(record.issuer) };
+      }),
+    );
+  }
+
+  private async relatedUnit(id: Id<"unit">): Promise<RelatedUnit> {
+    const record = await this.require(publicUnits, id);
+    return { id, record, title: (await this.catalogue(record.version)).metadata?.title };
+  }
+
+  private async event({ kind, time, height, disclosed }: ThreadEntry): Promise<PassportEvent> {
+    if (disclosed === undefined) return { kind, time, height, fields: undefined };
+    const simple = Object.entries(toJson(threadEventSchema, disclosed.event) ?? {}).filter(
+      ([, value]) => typeof value !== "object",
+    );
+    const named = simple.map(async ([name, value]) => {
+      const account = PARTY_FIELDS.includes(name) ? idFromText("acct", `${value}`) : undefined;
+      const isParty = account !== undefined && !isRejection(account);
+      return [name, isParty ? (await this.party(account)).name : `${value}`] as const;
+    });
+    return { kind, time, height, fields: Object.fromEntries(await Promise.all(named)) };
+  }
+
+  /** The public events of one kind with typed fields, newest first. */
+  private eventsOf<F extends Fields>({ name, fields }: EventDefinition<F>) {
+    return this.items.toReversed().flatMap(({ kind, time, disclosed }) => {
+      if (kind !== name) return [];
+      const { kind: _, ...untyped } = must(disclosed, "the fields of a public event").event;
+      const typed = validate(tuple(fields), untyped);
+      assert(!isRejection(typed), "a verified event must match its schema");
+      return [{ ...typed, time }];
+    });
+  }
+
+  private async party(id: Id<"acct">): Promise<PassportParty> {
+    const { source } = this;
+    const { country, status } = await this.require(participants, id);
+    const name = await provenName(
+      source.chain,
+      async (space, key) => (await source.read(space, key)).value,
+      id,
+    );
+    return { id, name, country, isSuspended: status === "SUSPENDED" };
+  }
+
+  private limit<T>(list: keyof typeof LIMITS, items: readonly T[]): readonly T[] {
+    if (items.length > LIMITS[list]) this.truncated.add(list);
+    return items.slice(0, LIMITS[list]);
+  }
+
+  private async require<K, V>(space: Keyspace<K, V>, key: K): Promise<V> {
+    const { value } = await this.source.read(space, key);
+    if (value !== undefined) return value;
+    throw new ClientError("UNPROVEN", space.name, "a record that the unit refers to does not exist");
+  }
+}

@@ -1,0 +1,215 @@
+/**
+ * N-253: a passport proof is one file with everything that a passport shows: state entries with their Merkle
+ * proofs, the digital thread, catalogue files, and the validator set changes since genesis.
+ */
+import { setChange } from "@touchmark/consensus";
+import {
+  binary,
+  bytesToHex,
+  decode,
+  durationBetween,
+  equalBytes,
+  fromJson,
+  type Id,
+  isRejection,
+  type Json,
+  MINUTE,
+  type Schema,
+  text,
+  toJson,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
+import {
+  type Attachment,
+  type Keyspace,
+  type LedgerHeader,
+  ledgerHead,
+  publicUnits,
+  SINGLETON_KEY,
+  storeKey,
+} from "@touchmark/state";
+import { ClientError } from "../errors.ts";
+import { type ProofResponse, proofResponse, type ThreadEntry, threadEntry } from "../light-schemas.ts";
+import { type AuthenticitySubject, parseSubject, subjectToText } from "./authenticity.ts";
+import { isPublicEvent, type ProvenThread, verifyThread } from "./digital-thread.ts";
+import { LightClient, type LightOptions, PORTABLE_CRYPTO, type Proven } from "./light-client.ts";
+import { readPassport } from "./passport.ts";
+import { NodePassportSource, type PassportApi, type PassportSource } from "./passport-source.ts";
+import { fetchSetChanges, followSetChanges } from "./set-changes.ts";
+import { type LightCrypto, TrustedSet, type TrustPoint } from "./trusted-set.ts";
+
+const FORMAT = "touchmark.passport/1";
+/** A larger picture is left out of the file. */
+const FILE_BYTES_MAX = 2 * 2 ** 20;
+/** Limits how far apart the states of two entries can be, so that a forger cannot combine convenient moments. */
+const SPAN_MAX = 5n * MINUTE;
+const ITEMS_MAX = 100_000;
+const HEAD_KEY = storeKey(ledgerHead, SINGLETON_KEY);
+
+const header = tuple({
+  format: text(1, 64),
+  chainId: text(1, 64),
+  /** The id of the unit or the seal. */
+  subject: text(1, 128),
+  /** The ledger head before the first entry was read, and after the last. */
+  first: proofResponse,
+  last: proofResponse,
+});
+
+/** Each item is parsed separately, because the codec limits the size that one schema can describe (W-1). */
+interface ProofContents extends ValueOf<typeof header> {
+  readonly changes: readonly ValueOf<typeof setChange>[];
+  readonly entries: readonly ProofResponse[];
+  readonly thread: readonly ThreadEntry[];
+  readonly files: readonly Uint8Array[];
+}
+const fileBytes = binary(0, FILE_BYTES_MAX);
+
+/** Reads a passport anew and returns its proof. Throws if the node does not prove it. */
+export async function exportPassport(
+  api: PassportApi,
+  trusted: TrustPoint,
+  subject: AuthenticitySubject,
+  options: LightOptions = {},
+): Promise<Json> {
+  const heads: ProofResponse[] = [];
+  const entries = new Map<string, ProofResponse>();
+  const proof = async (key: Uint8Array) => {
+    const response = await api.proof(key);
+    if (equalBytes(key, HEAD_KEY)) heads.push(response);
+    else entries.set(bytesToHex(key), response);
+    return response;
+  };
+  const light = new LightClient(
+    { url: api.url, setChanges: (it) => api.setChanges(it), proof },
+    trusted,
+    options,
+  );
+  const source = new RecordingSource(api, light);
+  const { product, failure } = await readPassport(source, subject);
+  if (failure !== undefined) throw failure;
+  if (product?.design.image !== undefined) await source.file(product.design.image, FILE_BYTES_MAX);
+  await source.retry(() => light.readHead());
+  const [first, last] = [heads[0], heads.at(-1)];
+  if (first === undefined || last === undefined) throw light.unproven("the state has no ledger head");
+  const changes = await fetchSetChanges(api, last.finality.epoch);
+  const fields = { format: FORMAT, chainId: trusted.chainId, subject: subjectToText(subject), first, last };
+  // A node in public mode also discloses owners and prices, which do not belong in a file that is passed on.
+  const thread = source.items.map((it) => (isPublicEvent(it.kind) ? it : { ...it, disclosed: undefined }));
+  return {
+    header: toJson(header, fields),
+    changes: changes.map((it) => toJson(setChange, it)),
+    entries: [...entries.values()].map((it) => toJson(proofResponse, it)),
+    thread: thread.map((it) => toJson(threadEntry, it)),
+    files: [...source.downloads].map(bytesToHex),
+  };
+}
+
+class RecordingSource extends NodePassportSource {
+  items: readonly ThreadEntry[] = [];
+  readonly downloads = new Set<Uint8Array>();
+
+  override async thread(unit: Id<"unit">): Promise<ProvenThread> {
+    const thread = await super.thread(unit);
+    this.items = thread.items;
+    return thread;
+  }
+
+  override async file(attachment: Attachment, bytesMax: number): Promise<Uint8Array | undefined> {
+    const bytes = await super.file(attachment, bytesMax);
+    if (bytes !== undefined) this.downloads.add(bytes);
+    return bytes;
+  }
+}
+
+function unproven(detail: string): ClientError {
+  return new ClientError("UNPROVEN", "proof file", detail);
+}
+
+function parseContents(json: unknown): ProofContents {
+  const fields = new Map(typeof json === "object" && json !== null ? Object.entries(json) : []);
+  const parse = <T>(schema: Schema<T>, value: unknown): T => {
+    const parsed = fromJson(schema, value);
+    if (isRejection(parsed)) throw unproven(`it is not a passport proof (${parsed})`);
+    return parsed;
+  };
+  const listOf = <T>(name: string, schema: Schema<T>): readonly T[] => {
+    const items: unknown = fields.get(name);
+    if (!Array.isArray(items) || items.length > ITEMS_MAX) throw unproven(`it has no valid list of ${name}`);
+    return items.map((it) => parse(schema, it));
+  };
+  return {
+    ...parse(header, fields.get("header")),
+    changes: listOf("changes", setChange),
+    entries: listOf("entries", proofResponse),
+    thread: listOf("thread", threadEntry),
+    files: listOf("files", fileBytes),
+  };
+}
+
+/** A verified passport proof. It describes the ledger at `time`, however long ago that is. */
+export class PassportProof implements PassportSource {
+  readonly chain: PassportSource["chain"];
+  readonly subject: AuthenticitySubject;
+  private readonly head: LedgerHeader;
+  private readonly entries: ReadonlyMap<string, ProofResponse>;
+  private readonly items: readonly ThreadEntry[];
+  private readonly files: ReadonlyMap<string, Uint8Array>;
+
+  /** Takes the parsed JSON of a proof file. Throws UNPROVEN unless every entry in it verifies. */
+  constructor(trusted: TrustPoint, json: unknown, crypto: LightCrypto = PORTABLE_CRYPTO) {
+    const { format, chainId, subject, first, last, changes, entries, thread, files } = parseContents(json);
+    const parsed = parseSubject(subject);
+    if (format !== FORMAT || parsed === undefined) throw unproven(`its format is not ${FORMAT}`);
+    if (chainId !== trusted.chainId)
+      throw unproven(`it is for chain ${chainId}, expected ${trusted.chainId}`);
+    const set = new TrustedSet(trusted, crypto);
+    for (const entry of [first, ...entries.toSorted((a, b) => a.height - b.height), last]) {
+      const followed = followSetChanges(set, changes, entry.finality.epoch);
+      const verified = isRejection(followed) ? followed : set.verifyEntry(entry);
+      if (isRejection(verified)) throw unproven(`${verified}`);
+      if (entry.height < first.height || entry.height > last.height)
+        throw unproven(`an entry of height ${entry.height} is outside ${first.height} to ${last.height}`);
+    }
+    this.head = headerOf(first);
+    if (durationBetween(this.head.time, headerOf(last).time) > SPAN_MAX)
+      throw unproven("its entries are from different times");
+    this.chain = { chainId, hasher: crypto.hasher };
+    this.subject = parsed;
+    this.entries = new Map(entries.map((it) => [bytesToHex(it.key), it]));
+    this.items = thread;
+    this.files = new Map(files.map((it) => [bytesToHex(crypto.hasher.sha256(it)), it]));
+  }
+
+  read<K, V>(space: Keyspace<K, V>, key: K): Promise<Proven<V>> {
+    const entry = this.entries.get(bytesToHex(storeKey(space, key)));
+    const value = entry?.value && decode(space.value, entry.value);
+    if (entry === undefined || isRejection(value))
+      return Promise.reject(unproven(`it lacks an entry of ${space.name}`));
+    return Promise.resolve({ value, height: entry.height, time: this.head.time });
+  }
+
+  async thread(id: Id<"unit">): Promise<ProvenThread> {
+    const { items } = this;
+    const { value: unit, height } = await this.read(publicUnits, id);
+    if (
+      unit === undefined ||
+      items.length !== unit.seq ||
+      verifyThread(this.chain, unit, items) !== undefined
+    )
+      throw unproven("the events do not match the unit's hash");
+    return { unit, height, items };
+  }
+
+  file({ digest }: Attachment, bytesMax: number): Promise<Uint8Array | undefined> {
+    const bytes = this.files.get(bytesToHex(digest));
+    return Promise.resolve(bytes !== undefined && bytes.length <= bytesMax ? bytes : undefined);
+  }
+}
+
+function headerOf({ key, value }: ProofResponse): LedgerHeader {
+  const head = value && equalBytes(key, HEAD_KEY) ? decode(ledgerHead.value, value) : undefined;
+  if (head === undefined || isRejection(head)) throw unproven("it has no ledger head");
+  return head.header;
+}

@@ -1,0 +1,116 @@
+/** N-251: reads a unit's passport. Either everything in it is proven, or it shows no product at all. */
+import { durationBetween, type Id, MINUTE } from "@touchmark/core";
+import { type Keyspace, publicJobs, publicSeals, sealSlots } from "@touchmark/state";
+import { ApiError, ClientError } from "../errors.ts";
+import {
+  type Authenticity,
+  type AuthenticitySubject,
+  type ProvenReader,
+  subjectToText,
+  verifyAuthenticity,
+  withUnprovenRecord,
+} from "./authenticity.ts";
+import type { ProvenThread } from "./digital-thread.ts";
+import type { ReadOptions } from "./light-client.ts";
+import { type Product, readProduct } from "./passport-product.ts";
+import type { PassportSource } from "./passport-source.ts";
+
+export type NodeFailure = ClientError | ApiError;
+
+export interface Passport {
+  readonly authenticity: Authenticity;
+  /** Undefined if there is no such unit, or if anything failed verification. */
+  readonly product: Product | undefined;
+  /** Why verification failed, if it did. */
+  readonly failure: NodeFailure | undefined;
+}
+
+export interface PassportOptions {
+  /**
+   * Receives the result once the digital thread and the authenticity are verified, before the product's details
+   * are read. A detail that fails verification still makes the final result "unverified".
+   */
+  readonly onResult?: (authenticity: Authenticity) => void;
+}
+
+/** N-252: an older chip challenge no longer shows that the item is present. */
+const PRESENCE_AGE_MAX = 5n * MINUTE;
+
+/** A node that fails or lies gives a passport with a `failure`, not an exception. */
+export async function readPassport(
+  source: PassportSource,
+  subject: AuthenticitySubject,
+  { onResult }: PassportOptions = {},
+): Promise<Passport> {
+  let failure: NodeFailure | undefined;
+  const record = (error: unknown): undefined => {
+    if (!(error instanceof ClientError || error instanceof ApiError)) throw error;
+    failure ??= error;
+  };
+  const history = await readHistory(source, subject).catch(record);
+  // The check also runs after a failure, because a proven clone is worse than an unproven record.
+  const read: ProvenReader["read"] = (space, key, options) =>
+    readSince(source, space, key, options).catch((error: unknown) => {
+      record(error);
+      throw error;
+    });
+  const authenticity = await verifyAuthenticity({ read }, history?.subject ?? withoutPresence(subject));
+  // A node has no digital thread for a unit that is proven not to exist.
+  if (authenticity.unitRecord === undefined && authenticity.reasons.some((it) => it.code === "NOT_FOUND"))
+    return { authenticity, product: undefined, failure: undefined };
+  let product: Product | undefined;
+  if (failure === undefined && history?.thread !== undefined && authenticity.unit !== undefined) {
+    onResult?.(authenticity);
+    product = await readProduct(source, authenticity.unit, history.thread).catch(record);
+  }
+  if (failure === undefined) return { authenticity, product, failure };
+  const id = subjectToText(subject);
+  return { authenticity: withUnprovenRecord(authenticity, id, failure.message), product: undefined, failure };
+}
+
+/** N-162: a seal's entry from before the challenge would hide the clone that the challenge revealed. */
+async function readSince<K, V>(
+  source: PassportSource,
+  space: Keyspace<K, V>,
+  key: K,
+  { minHeight = 0 }: ReadOptions = {},
+) {
+  const proven = await source.read(space, key);
+  if (proven.height >= minHeight) return proven;
+  throw new ClientError("STALE", space.name, `got height ${proven.height}, expected at least ${minHeight}`);
+}
+
+/** Verifies the digital thread. The returned subject keeps a successful challenge only if the thread confirms it. */
+async function readHistory(source: PassportSource, subject: AuthenticitySubject) {
+  const unit = await unitOf(source, subject);
+  if (unit === undefined) return { subject: withoutPresence(subject), thread: undefined };
+  const thread = await source.thread(unit);
+  // The authenticity check reads one entry at a time, and will find these two in the cache.
+  const [{ time }] = await Promise.all([
+    source.read(sealSlots, unit),
+    source.read(publicJobs, thread.unit.job),
+  ]);
+  if (!("seal" in subject) || subject.challenge?.kind !== "executed") return { subject, thread };
+  const event = findChallenge(thread, subject.challenge.height);
+  if (event === undefined) {
+    const detail = "the unit's digital thread does not have the challenge";
+    return { subject: { seal: subject.seal, challenge: { kind: "failed", detail } } as const, thread };
+  }
+  const isRecent = event.time >= time || durationBetween(event.time, time) <= PRESENCE_AGE_MAX;
+  return { subject: isRecent ? subject : withoutPresence(subject), thread };
+}
+
+async function unitOf(source: PassportSource, subject: AuthenticitySubject): Promise<Id<"unit"> | undefined> {
+  return "unit" in subject ? subject.unit : (await source.read(publicSeals, subject.seal)).value?.unit;
+}
+
+/** The kind and height of an event are proven even if its fields are private. */
+function findChallenge({ items }: ProvenThread, height: number) {
+  const outcomes = ["seal.proven", "seal.suspected", "seal.tampered"];
+  return items.find((it) => it.height === height && outcomes.includes(it.kind));
+}
+
+/** Keeps a failed challenge, which always counts against the item. */
+function withoutPresence(subject: AuthenticitySubject): AuthenticitySubject {
+  return "seal" in subject && subject.challenge?.kind === "executed" ? { seal: subject.seal } : subject;
+}

@@ -1,0 +1,73 @@
+/** N-256: a unit's printable label. The passport and `touchmark unit label` both make it here. */
+import { type Id, idToText } from "@touchmark/core";
+import { encode } from "uqr";
+
+export interface UnitLabel {
+  /** The address in the QR code. See `passportUrl`. */
+  readonly url: string;
+  readonly title: string;
+  readonly serial: string;
+  readonly maker: string;
+}
+
+/** In tenths of a millimetre, so that the label prints at 70 × 36 mm. */
+const [WIDTH, HEIGHT] = [700, 360];
+const TEXT_X = HEIGHT;
+const TEXT_WIDTH = WIDTH - TEXT_X - 24;
+/** The blank margin that a QR scanner needs, in modules. */
+const QUIET_ZONE = 4;
+/** A generous estimate of a character's width, as a fraction of the font size. */
+const CHARACTER_WIDTH = 0.6;
+const SERIAL_SIZE = 26;
+
+/** `base` is a node's URL, or the URL of a static passport, which ends in `.html`. */
+export function passportUrl(base: string, unit: Id<"unit">): string {
+  const id = idToText("unit", unit);
+  return base.endsWith(".html") ? `${base}#${id}` : `${base.replace(/\/$/, "")}/p/${id}`;
+}
+
+/** The dark modules of a QR code as an SVG path, in a square of `size` units that includes the quiet zone. */
+function qrPath(text: string): { readonly path: string; readonly size: number } {
+  const { data, size } = encode(text, { ecc: "M", border: QUIET_ZONE });
+  const modules = data.flatMap((row, y) => row.map((isDark, x) => (isDark ? `M${x} ${y}h1v1h-1z` : "")));
+  return { path: modules.join(""), size };
+}
+
+/** Participants choose the texts. XML cannot hold control characters, and format characters could reorder them. */
+function escapeXml(text: string): string {
+  return text
+    .replace(/[\p{Cc}\p{Cf}\p{Cs}\ufffe\uffff]/gu, "")
+    .replace(/[<>&"']/g, (it) => `&#${it.charCodeAt(0)};`);
+}
+
+/** Breaks at spaces where possible, and ends with an ellipsis if the text needs more lines. */
+function wrap(text: string, size: number, linesMax: number): readonly string[] {
+  const length = Math.floor(TEXT_WIDTH / (size * CHARACTER_WIDTH));
+  const lines = text.match(new RegExp(`\\S.{0,${length - 1}}(?=\\s|$)|\\S{${length}}`, "gu")) ?? [];
+  return lines
+    .slice(0, linesMax)
+    .map((it, at) => (at === linesMax - 1 && lines.length > linesMax ? `${it}…` : it));
+}
+
+function textLines(lines: readonly string[], y: number, size: number, attributes = ""): string {
+  const line = (text: string, at: number) =>
+    `<text x="${TEXT_X}" y="${y + at * (size + 4)}" font-size="${size}"${attributes}>${escapeXml(text)}</text>`;
+  return lines.map(line).join("\n");
+}
+
+export function labelSvg({ url, title, serial, maker }: UnitLabel): string {
+  const { path, size } = qrPath(url);
+  // A serial number is never cut, so a long one gets a smaller font.
+  const serialSize = [...serial].length > 20 ? SERIAL_SIZE / 2 : SERIAL_SIZE;
+  return `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH / 10}mm" height="${HEIGHT / 10}mm" viewBox="0 0 ${WIDTH} ${HEIGHT}" font-family="Helvetica, Arial, sans-serif">
+<title>${escapeXml(`${title}, serial number ${serial}`)}</title>
+<rect width="${WIDTH}" height="${HEIGHT}" fill="#fff"/>
+<path transform="scale(${HEIGHT / size})" shape-rendering="crispEdges" d="${path}"/>
+${textLines(wrap(title, 30, 2), 62, 30, ' font-weight="bold"')}
+${textLines(wrap(serial, serialSize, 3), 146, serialSize, ' font-family="monospace"')}
+${textLines(wrap(`Made by ${maker}`, 22, 2), 204, 22)}
+${textLines(["Scan for the product passport."], 298, 21, ' font-weight="bold"')}
+${textLines(["A code alone does not prove the item."], 324, 18)}
+</svg>
+`;
+}

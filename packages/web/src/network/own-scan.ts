@@ -1,0 +1,30 @@
+/**
+ * N-252: hands the outcome of a chip challenge from the app to the passport. It travels in this tab's session
+ * storage and not in the URL, so a link or QR code cannot claim that a chip answered.
+ */
+import { type Authenticity, type ChipChallenge, type Id, idToText } from "@touchmark/client";
+
+const FAILED = "failed";
+
+function keyOf(seal: Id<"seal">): string {
+  return `touchmark.scan.${idToText("seal", seal)}`;
+}
+
+/** Takes the result of `checkSeal`. */
+export function openPassportAfterScan(
+  seal: Id<"seal">,
+  { challenge }: Pick<Authenticity, "challenge">,
+): void {
+  if (challenge !== undefined)
+    sessionStorage.setItem(keyOf(seal), challenge.kind === "executed" ? `${challenge.height}` : FAILED);
+  location.assign(`/p/${idToText("seal", seal)}`);
+}
+
+/** Returns the challenge only once, because the next visit may be for another item with a copied code. */
+export function takeOwnScan(seal: Id<"seal">): ChipChallenge | undefined {
+  const stored = sessionStorage.getItem(keyOf(seal));
+  if (stored === null) return undefined;
+  sessionStorage.removeItem(keyOf(seal));
+  if (stored === FAILED) return { kind: "failed", detail: "the chip is not the one in this seal" };
+  return { kind: "executed", height: Number(stored) };
+}

@@ -1,0 +1,152 @@
+/** A passport's contents, on records that the real ledger rules produced. */
+import {
+  type AuthenticitySubject,
+  ClientError,
+  isPublicEvent,
+  type PassportSource,
+  readPassport,
+} from "@touchmark/client";
+import { DAY, encode, type Id, MINUTE, must, toId } from "@touchmark/core";
+import {
+  certificates,
+  designVersions,
+  eventDigest,
+  eventSalt,
+  type Keyspace,
+  publicSeals,
+  publicUnits,
+  threadEventSchema,
+} from "@touchmark/state";
+import { expect, test } from "vitest";
+import { idIn, quantity, REASON } from "../../packages/state/test/modules/certification/world.ts";
+import { eventsOfUnit } from "../../packages/state/test/support/threads.ts";
+import { PassportFixture } from "../support/passport-fixture.ts";
+
+const fixture = new PassportFixture();
+
+/** What a node in members mode shows to a visitor. `fixture.read` throws for an entry that is not public. */
+const source: PassportSource = {
+  chain: fixture.ledger.chain,
+  read: fixture.read,
+  file: () => Promise.resolve(undefined),
+  async thread(id) {
+    const { chain, blocks } = fixture.ledger;
+    const { value: unit, height } = await fixture.read(publicUnits, id);
+    if (unit === undefined) throw new ClientError("UNPROVEN", "node");
+    const items = eventsOfUnit(blocks, id).map(({ event, ...link }) => {
+      const bytes = encode(threadEventSchema, event);
+      const salt = eventSalt(chain, link.cause, bytes);
+      const disclosed = isPublicEvent(event.kind) ? { salt, event } : undefined;
+      return { ...link, kind: event.kind, digest: eventDigest(chain, salt, bytes), disclosed };
+    });
+    return { unit, height, items };
+  },
+};
+
+async function productOf(unit: Id<"unit">) {
+  return must((await readPassport(source, { unit })).product, "a product");
+}
+
+function failingOn(failing: Keyspace<unknown, unknown>): PassportSource {
+  const read: PassportSource["read"] = (space, key) =>
+    space.name === failing.name
+      ? Promise.reject(new ClientError("UNPROVEN", "node"))
+      : source.read(space, key);
+  return { ...source, read };
+}
+
+function challenged(seal: Id<"seal">): AuthenticitySubject {
+  return { seal, challenge: { kind: "executed", height: fixture.ledger.engine.height } };
+}
+
+test("N-251 a passport has every inspection with its tolerances, its parts, and no private field", async () => {
+  const [{ unit }, screw] = [fixture.sealed(), fixture.liveUnit()];
+  fixture.install(screw, unit);
+  fixture.mustSend("Mia", fixture.inspectOp(unit, 106));
+  fixture.mustSend("Mia", { kind: "unit.rework", unit, digest: REASON });
+  fixture.mustSend("Mia", fixture.inspectOp(unit, 105));
+  fixture.sell(unit, "Mia", "Cy");
+  const { inspections, parts, timeline } = await productOf(unit);
+  expect(inspections).toMatchObject([
+    { verdict: "PASS", results: [{ code: "D1", upper: 105, value: 105, isWithin: true }] },
+    { verdict: "FAIL", results: [{ value: 106, isWithin: false }] },
+  ]);
+  expect(parts).toMatchObject([{ id: screw }]);
+  expect((await productOf(screw)).assembly).toMatchObject({ id: unit });
+  expect(timeline[0]).toMatchObject({ kind: "unit.made", fields: { maker: "Mia" } });
+  expect(timeline.at(-1)).toMatchObject({ kind: "unit.accepted", fields: undefined });
+});
+
+test("N-251 a passport follows a lot to its supplier, and shows failed and revoked certificates", async () => {
+  const barrel = fixture.register(100);
+  const split = fixture.send("Sue", { kind: "lot.split", lot: barrel, quantities: [quantity(50)] });
+  const lot = idIn(split, "lot.split", "lot", "part");
+  const [revoked, failed] = [fixture.issue(lot), fixture.issue(barrel, "FAIL", "Cert")];
+  fixture.mustSend("Std", { kind: "certificate.revoke", certificate: revoked, reason: REASON });
+  const terms = { lot, price: undefined };
+  const to = fixture.ledger.id("Mia");
+  fixture.mustSend("Sue", { kind: "lot.offer", ...terms, to, until: fixture.after(DAY) });
+  fixture.mustSend("Mia", { kind: "lot.accept", ...terms, quantity: quantity(50) });
+  const unit = must(fixture.produce(fixture.running(fixture.stock(), { lot }), 1)[0], "a unit");
+  const own = fixture.mustSend("Cert", {
+    ...fixture.certificateOp(lot),
+    subject: { kind: "unit", id: unit },
+  });
+  expect(await productOf(unit)).toMatchObject({
+    materials: [{ id: lot, supplier: undefined, origins: [{ id: barrel, supplier: { name: "Sue" } }] }],
+    certificates: [
+      { id: idIn(own, "certificate.issued", "cert", "certificate"), status: "VALID" },
+      { id: failed, record: { verdict: "FAIL" } },
+      { id: revoked, status: "REVOKED" },
+    ],
+  });
+  expect((await readPassport(failingOn(certificates), { unit })).product).toBeUndefined();
+});
+
+test("N-251 one unproven detail makes a genuine unit unverified, but does not hide a clone", async () => {
+  const sealed = fixture.sealed();
+  const resultOf = async () => {
+    const early: string[] = [];
+    const onResult = ({ result }: { readonly result: string }) => early.push(result);
+    const { authenticity, product } = await readPassport(failingOn(designVersions), sealed, { onResult });
+    return [...early, authenticity.result, product];
+  };
+  expect(await resultOf()).toEqual(["genuine", "unverified", undefined]);
+  fixture.clone(sealed);
+  expect(await resultOf()).toEqual(["suspected clone", "suspected clone", undefined]);
+});
+
+test("N-251 an unknown id is not found, which is no fault of the node", async () => {
+  expect(await readPassport(source, { unit: toId("unit", new Uint8Array(20)) })).toMatchObject({
+    authenticity: { reasons: [{ code: "NOT_FOUND" }] },
+    failure: undefined,
+  });
+});
+
+test("N-252 only a recent challenge that is in the digital thread shows presence", async () => {
+  const sealed = fixture.sealed();
+  const outcome = async (of: AuthenticitySubject, from = source) => {
+    const { result, isPresent } = (await readPassport(from, of)).authenticity;
+    return [result, isPresent];
+  };
+  expect(await outcome(challenged(sealed.seal))).toEqual(["unverified", false]);
+  fixture.prove(sealed);
+  const subject = challenged(sealed.seal);
+  expect(await outcome(subject)).toEqual(["genuine", true]);
+  expect(await outcome({ seal: sealed.seal })).toEqual(["genuine", false]);
+  const time = fixture.after(6n * MINUTE);
+  const read: PassportSource["read"] = async (space, key) => ({ ...(await source.read(space, key)), time });
+  expect(await outcome(subject, { ...source, read })).toEqual(["genuine", false]);
+});
+
+test("N-252 a seal's entry from before the challenge cannot hide the clone that it revealed", async () => {
+  const sealed = fixture.sealed();
+  const before = await source.read(publicSeals, sealed.seal);
+  fixture.clone(sealed);
+  const read: PassportSource["read"] = async (space, key) => {
+    const proven = await source.read(space, key);
+    return space.name === publicSeals.name ? Object.assign(proven, before) : proven;
+  };
+  const { authenticity, failure } = await readPassport({ ...source, read }, challenged(sealed.seal));
+  expect([authenticity.result, failure?.code]).toEqual(["unverified", "STALE"]);
+});
