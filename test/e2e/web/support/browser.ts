@@ -73,6 +73,8 @@ function watchForProblems(context: BrowserContext): readonly string[] {
 
 /** A running node keeps serving the build that it first read. This keeps its headers and replaces the files. */
 async function useLatestBuild(context: BrowserContext): Promise<void> {
+  // Chromium treats a replaced page as a public website.
+  await context.grantPermissions(["local-network-access"]);
   await context.route(
     (url) => url.protocol === "http:" && !url.pathname.startsWith("/v1/"),
     async (route, request) => {
