@@ -61,7 +61,7 @@ export const INBOX_ACTIONS = [
 export type InboxAction = (typeof INBOX_ACTIONS)[number];
 
 /** Ids end up in commands that people paste into a shell, so a node must not be able to send other text. */
-function idText() {
+export function idText() {
   return where(text(1, 90), (it) => /^[a-z]+1[a-z0-9]+$/.test(it));
 }
 

@@ -211,6 +211,7 @@ export {
   projectionKeyOf,
   shapeOfEntry,
 } from "./state-entries.ts";
+export * from "./statement.ts";
 export * from "./submission/failure.ts";
 export * from "./submission/submit.ts";
 export * from "./submission/submit-once.ts";
@@ -226,6 +227,7 @@ export * from "./transfer/upload.ts";
 export * from "./unit-label.ts";
 export * from "./web/config.ts";
 export * from "./web-crypto-signer.ts";
+export * from "./workflows/balances.ts";
 export * from "./workflows/bids.ts";
 export * from "./workflows/certificates.ts";
 export * from "./workflows/client.ts";

@@ -17,6 +17,7 @@ import {
 } from "./indexing-suite.ts";
 import { productionSuite } from "./production-suite.ts";
 import { newSqlite } from "./sqlite-database.ts";
+import { statementSuite } from "./statement-suite.ts";
 import { eventCountsIn, stateRowsIn } from "./stories.ts";
 
 const KILLED_WRITER = fileURLToPath(new URL("./killed-writer.ts", import.meta.url));
@@ -65,6 +66,7 @@ describe("PostgreSQL", () => {
   indexingSuite(newPostgres);
   catalogueSuite(newPostgres);
   productionSuite(newPostgres);
+  statementSuite(newPostgres);
 
   test("N-203 a second node cannot write to the database", async () => {
     const settings = await newPostgres();

@@ -118,8 +118,8 @@ export function indexingSuite(database: NewDatabase): void {
     while (!first.hasReached(0)) await first.step(0);
     const second = await IndexWriter.open(opened.writer, chain, settings.chainId);
     await first.step(chain.height);
-    // Without stored events, no primary key can catch the repetition.
-    await opened.writer.query("DELETE FROM events");
+    // Without these rows, no primary key can catch the repetition.
+    for (const table of ["events", "movement_blocks"]) await opened.writer.query(`DELETE FROM ${table}`);
     await expect(second.step(chain.height)).rejects.toThrow("another process has written");
     expect(await eventCountsIn(opened.reader)).toEqual(story().eventCounts);
   });

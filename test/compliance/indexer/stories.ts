@@ -66,6 +66,7 @@ const STATE_TABLES = [
     "lot_parents",
     "job_lots",
     "units",
+    "holds",
   ].map((it) => `SELECT * FROM ${it}`),
 ];
 

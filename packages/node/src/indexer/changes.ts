@@ -13,6 +13,7 @@ import {
   rowsOf,
   toMilliseconds,
 } from "./rows.ts";
+import { timeOfReceipt } from "./statement-rows.ts";
 import { nameKey } from "./terms.ts";
 
 /** Transfers change no indexed record and can be most of a chain's events, so they are only counted. */
@@ -121,10 +122,9 @@ export class Changes {
       for (const it of idsIn(schema.shape, event[name])) this.mention(it, height, position);
     }
     if (event.kind === "design.accepted") this.withNewOwner.add(String(data["design"]));
-    const isTimer = receipt.kind === "timer";
     const cause = {
-      time: toMilliseconds(isTimer ? receipt.due : receipt.time),
-      txid: isTimer ? undefined : bytesToHex(receipt.txid),
+      time: toMilliseconds(timeOfReceipt(receipt)),
+      txid: receipt.kind === "timer" ? undefined : bytesToHex(receipt.txid),
     };
     this.events.push({ height, position, ...cause, kind: event.kind, data: JSON.stringify(data) });
   }

@@ -7,7 +7,15 @@ import { type MetadataResult, storeMetadata } from "./catalogue.ts";
 import { Changes } from "./changes.ts";
 import { insert, numberIn, type Row, type Sql, textIn } from "./database.ts";
 import { INDEXED_ENTITIES } from "./ids.ts";
-import { clearTables, createTables, dropTables, hasSchema, SCHEMA_VERSION } from "./schema.ts";
+import {
+  clearTables,
+  createTables,
+  dropTables,
+  hasSchema,
+  SCHEMA_VERSION,
+  type TableName,
+} from "./schema.ts";
+import { StatementRows } from "./statement-rows.ts";
 
 /** The part of the chain database that the indexer reads. */
 export type IndexedChain = Pick<
@@ -22,6 +30,9 @@ export type IndexedChain = Pick<
 const GROUP_ROWS_MAX = 10_000;
 const GROUP_RECEIPTS_MAX = 10_000;
 const GROUP_BLOCKS_MAX = 10_000;
+
+/** The index keeps these rows for as long as the node keeps their blocks. */
+const HISTORY_TABLES: readonly TableName[] = ["events", "movement_blocks", "earnings"];
 
 interface ScanPosition {
   /** The kinds that are not complete yet. */
@@ -164,10 +175,15 @@ export class IndexWriter {
   private async applyBlocks(from: number, finalHeight: number): Promise<void> {
     const { chain, sql } = this;
     const changes = new Changes();
+    const statements = new StatementRows();
     const last = Math.min(finalHeight, from + GROUP_BLOCKS_MAX);
     let height = Height.of(from);
     let receipts = 0;
-    while (height < last && changes.size < GROUP_ROWS_MAX && receipts < GROUP_RECEIPTS_MAX) {
+    while (
+      height < last &&
+      changes.size + statements.size < GROUP_ROWS_MAX &&
+      receipts < GROUP_RECEIPTS_MAX
+    ) {
       const next = Height.of(height + 1);
       const outcome = chain.outcome(next);
       // The block was pruned a moment ago. The next step finds the gap.
@@ -175,11 +191,14 @@ export class IndexWriter {
       if (outcome === undefined) throw new Error(`the chain database lacks the final block ${next}`);
       height = next;
       receipts += outcome.receipts;
-      changes.addBlock(height, chain.receipts(height));
+      const block = [...chain.receipts(height)];
+      changes.addBlock(height, block);
+      statements.addBlock(height, block, chain.view);
     }
     await changes.write(sql, chain.view);
-    // The index keeps events for as long as the node keeps blocks.
-    await sql.query("DELETE FROM events WHERE height < ?", [chain.first]);
+    await statements.write(sql);
+    for (const table of HISTORY_TABLES)
+      await sql.query(`DELETE FROM ${table} WHERE height < ?`, [chain.first]);
     await this.moveCursor(height);
   }
 

@@ -1,4 +1,5 @@
 /** N-201: the rows that the index holds for a record. They depend only on the ledger state. */
+import type { HoldPurpose } from "@touchmark/client";
 import {
   bytesToHex,
   type Id,
@@ -20,6 +21,7 @@ import {
   designs,
   designVersions,
   fileOwner,
+  fileRequests,
   files,
   holds,
   jobs,
@@ -35,6 +37,7 @@ import {
   reputationOf,
   rfqs,
   type StateView,
+  sealCases,
   seals,
   standards,
   subjectOwner,
@@ -59,6 +62,7 @@ export const DETAIL_TABLES = [
   ["lot_parents", "lot"],
   ["job_lots", "job"],
   ["units", "id"],
+  ["holds", "record"],
 ] as const satisfies readonly (readonly [TableName, string])[];
 
 type Details = { readonly [Table in (typeof DETAIL_TABLES)[number][0]]?: readonly NewRow[] };
@@ -76,6 +80,8 @@ interface Specifics {
   readonly version?: Id<"vers"> | undefined;
   /** Parties that the record does not name itself, by role. */
   readonly parties?: Readonly<Record<string, Id<"acct"> | undefined>>;
+  /** The holds that the record manages. Emptied ones may be included. */
+  readonly held?: { readonly [Purpose in HoldPurpose]?: Id<"hold"> | undefined };
   readonly details?: Details;
   /** Records whose rows may have changed with this one, even if no event names them. */
   readonly related?: readonly Reference[];
@@ -168,6 +174,7 @@ const SPECIFICS = new Map([
         contester: contest?.contester,
         arbiter: contest?.arbiter,
       },
+      held: { contestBond: contest?.bond, withheldRoyalties: contest?.royalties },
       details: { versions: [{ ...row, is_available: Number(isAvailable) }] },
       // An upheld contest gives the version's files to the rightful author.
       related: [
@@ -182,17 +189,25 @@ const SPECIFICS = new Map([
   specificsOf("kit", kits, ({ version }) => ({ version })),
   specificsOf("licn", licences, ({ version }) => ({ version })),
   specificsOf("offr", offers, ({ agreement }) => ({ version: agreement.version })),
-  specificsOf("rfq", rfqs, ({ agreement }) => ({ version: agreement.version })),
-  specificsOf("bid", bids, ({ rfq }, { state }) => ({ version: state.get(rfqs, rfq)?.agreement.version })),
-  specificsOf("ordr", orders, ({ terms, placedAt, status }, { text }) => {
+  specificsOf("rfq", rfqs, ({ agreement, budget, deposit }) => ({
+    version: agreement.version,
+    held: { rfqBudget: budget, rfqDeposit: deposit },
+  })),
+  specificsOf("bid", bids, ({ rfq, deposit }, { state }) => ({
+    version: state.get(rfqs, rfq)?.agreement.version,
+    held: { bidDeposit: deposit },
+  })),
+  specificsOf("ordr", orders, ({ terms, placedAt, status, escrow, reserve, bond }, { text }) => {
     const { version, qty, currency, unitPrice } = terms;
     const parties = { buyer: accountText(terms.buyer), maker: accountText(terms.maker) };
     const times = { placed_at: toMilliseconds(placedAt), due_at: toMilliseconds(terms.dueAt) };
     const goods = { version: idToText("vers", version), qty, currency, unit_price: unitPrice };
-    return { version, details: { orders: [{ id: text, ...parties, ...goods, ...times, status }] } };
+    const held = { escrow, arbiterReserve: reserve, makerBond: bond };
+    return { version, held, details: { orders: [{ id: text, ...parties, ...goods, ...times, status }] } };
   }),
-  specificsOf("job", jobs, ({ version, order, lots: used }, { state, text }) => ({
+  specificsOf("job", jobs, ({ version, order, lots: used, royaltyHold }, { state, text }) => ({
     version,
+    held: { jobRoyalties: royaltyHold },
     parties: orderParties(state, order),
     details: { job_lots: used.map(({ lot }) => ({ job: text, lot: idToText("lot", lot) })) },
   })),
@@ -206,8 +221,24 @@ const SPECIFICS = new Map([
     const version = subject?.kind === "kit" ? state.get(kits, subject.id)?.version : subject?.id;
     return { version, parties: { owner: fileOwner(state, file) } };
   }),
-  specificsOf("seal", seals, ({ uid }) => ({ name: bytesToHex(uid) })),
+  specificsOf("freq", fileRequests, ({ hold }) => ({ held: { accessFee: hold } })),
+  specificsOf("seal", seals, ({ uid }, { state, id }) => ({
+    name: bytesToHex(uid),
+    held: { reportBond: state.get(sealCases, id)?.bond },
+  })),
+  specificsOf("hold", holds, ({ owner }, { id }) => ({
+    held: owner.kind === "redemption" ? { redemption: id } : { payment: id },
+  })),
 ]);
+
+function holdRows(state: StateView, record: string, held: NonNullable<Specifics["held"]>): readonly NewRow[] {
+  return Object.entries(held).flatMap(([purpose, id]) => {
+    const hold = id && state.get(holds, id);
+    return id && hold
+      ? [{ record, purpose, hold: idToText("hold", id), payer: accountText(hold.payer) }]
+      : [];
+  });
+}
 
 function fieldOf(value: unknown, name: string): unknown {
   return typeof value === "object" && value !== null ? Reflect.get(value, name) : undefined;
@@ -231,7 +262,7 @@ export function rowsOf(state: StateView, { kind, id }: Reference, text: string):
   const isManagedHold = kind === "hold" && state.get(holds, toId("hold", id))?.owner.kind === "object";
   if (record === undefined || isManagedHold) return undefined;
   const specifics = SPECIFICS.get(kind)?.(state, id, text) ?? {};
-  const { name, version, details, related = [] } = specifics;
+  const { name, version, held, details, related = [] } = specifics;
   const parties = [
     ...partiesIn(entity.value.shape, record),
     ...Object.entries(specifics.parties ?? {}),
@@ -241,7 +272,7 @@ export function rowsOf(state: StateView, { kind, id }: Reference, text: string):
     status: typeof status === "string" ? status : undefined,
     name,
     version: version && idToText("vers", version),
-    details: { ...details, parties },
+    details: { ...details, ...(held && { holds: holdRows(state, text, held) }), parties },
     related,
   };
 }

@@ -2,7 +2,7 @@
 import type { Dialect, Sql } from "./database.ts";
 
 /** Increase this with any change to the tables or to their contents. Nodes then rebuild their index. */
-export const SCHEMA_VERSION = 1;
+export const SCHEMA_VERSION = 2;
 
 const TABLES = {
   index_state: `chain_id TEXT NOT NULL, schema_version INTEGER NOT NULL, height INTEGER NOT NULL,
@@ -33,6 +33,11 @@ const TABLES = {
   lot_parents: "lot TEXT NOT NULL, parent TEXT NOT NULL, PRIMARY KEY (lot, parent)",
   job_lots: "job TEXT NOT NULL, lot TEXT NOT NULL, PRIMARY KEY (job, lot)",
   units: "id TEXT PRIMARY KEY, job TEXT NOT NULL, maker TEXT NOT NULL, serial TEXT NOT NULL",
+  holds:
+    "record TEXT NOT NULL, purpose TEXT NOT NULL, hold TEXT NOT NULL, payer TEXT NOT NULL, PRIMARY KEY (record, purpose)",
+  movement_blocks: "height INTEGER NOT NULL, participant TEXT NOT NULL, PRIMARY KEY (height, participant)",
+  earnings: `payee TEXT NOT NULL, height INTEGER NOT NULL, time INTEGER NOT NULL, source TEXT NOT NULL,
+    version TEXT, currency TEXT NOT NULL, amount INTEGER NOT NULL`,
 } as const;
 
 export type TableName = keyof typeof TABLES;
@@ -53,6 +58,10 @@ const INDEXES = {
   lots_by_parent: "lot_parents (parent)",
   jobs_by_lot: "job_lots (lot)",
   units_by_job: "units (job)",
+  holds_by_payer: "holds (payer)",
+  movements_by_participant: "movement_blocks (participant, height)",
+  earnings_by_payee: "earnings (payee, time)",
+  earnings_by_height: "earnings (height)",
 } as const;
 
 /** The only table that differs: an inverted index of each design's terms (see terms.ts). */

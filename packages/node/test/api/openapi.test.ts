@@ -154,6 +154,9 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
     get("/v1/names", "/v1/names?kind=person&q=ada", 400),
     get("/v1/search/designs", "/v1/search/designs?q=hub&sort=price"),
     get("/v1/search/designs", "/v1/search/designs?maxPrice=1", 400),
+    ...["holds", "movements", "earnings"].map((it) =>
+      get(`/v1/balances/{id}/${it}`, `/v1/balances/${ada}/${it}`),
+    ),
     get("/v1/inbox", `/v1/inbox?participant=${ada}`),
     get("/v1/search/makers", "/v1/search/makers?process=fdm&region=EU"),
     get("/v1/rfqs/{id}/makers", `/v1/rfqs/${idToText("rfq", toId("rfq", new Uint8Array(20)))}/makers`, 404),

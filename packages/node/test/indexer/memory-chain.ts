@@ -1,7 +1,9 @@
 import { compareBytes, type Digest, encode, Height, Nanos, toDigest, toTxid } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import {
+  decodeStored,
   type Keyspace,
+  keyOf,
   MemoryStore,
   type Named,
   numberOfKey,
@@ -69,6 +71,14 @@ export class MemoryChain implements IndexedChain {
 
   receipts(height: Height): readonly Receipt[] {
     return this.blocks[height - 1] ?? [];
+  }
+
+  /** Every entry of a keyspace. */
+  all<K, V>(space: Keyspace<K, V>): readonly { readonly key: K; readonly value: V }[] {
+    return [...this.store.entries(space.number)].map((it) => ({
+      key: keyOf(space, it.key),
+      value: decodeStored(space.value, it.value, space.name),
+    }));
   }
 
   entries({ prefix, after, limit }: Parameters<IndexedChain["entries"]>[0]) {

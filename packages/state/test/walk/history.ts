@@ -1,5 +1,5 @@
 import { bytesToHex, type Nanos } from "@touchmark/core";
-import type { BlockInput } from "../../src/engine/engine.ts";
+import type { AppliedBlock, BlockInput } from "../../src/engine/engine.ts";
 import type { Chain } from "../../src/engine/module.ts";
 import { SECRET } from "../support/genesis.ts";
 import { cachedInitialState, PORTS } from "./ledger.ts";
@@ -12,6 +12,7 @@ export const CHAIN: Chain = { ...PORTS, chainId: START.chainId, secret: SECRET }
 
 export interface History {
   readonly blocks: readonly BlockInput[];
+  readonly applied: readonly AppliedBlock[];
   /** The state root after each block, computed on an in-memory store. */
   readonly roots: readonly string[];
   /** The kind and result ("ok" or a refusal code) of every receipt. */
@@ -26,6 +27,7 @@ export interface History {
  */
 export function makeHistory(seed: number, length: number, maxStep?: Nanos): History {
   const blocks: BlockInput[] = [];
+  const applied: AppliedBlock[] = [];
   const roots: string[] = [];
   const outcomes: string[] = [];
   const events = new Set<string>();
@@ -33,12 +35,14 @@ export function makeHistory(seed: number, length: number, maxStep?: Nanos): Hist
     genesis: GENESIS,
     blocks: length,
     maxStep,
-    onBlock(block, { receipts, stateRoot }) {
+    onBlock(block, result) {
+      const { receipts, stateRoot } = result;
+      applied.push(result);
       blocks.push(block);
       roots.push(bytesToHex(stateRoot));
       outcomes.push(...receipts.map((it) => `${it.kind} ${it.refusal?.code ?? "ok"}`));
       for (const { kind } of receipts.flatMap((it) => it.events)) events.add(kind);
     },
   });
-  return { blocks, roots, outcomes, events };
+  return { blocks, applied, roots, outcomes, events };
 }

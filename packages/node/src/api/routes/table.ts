@@ -12,6 +12,7 @@ import { LEDGER_ROUTES } from "./ledger.ts";
 import { NODE_ROUTES } from "./node.ts";
 import { SEARCH_ROUTES } from "./search.ts";
 import { SHARE_ROUTES } from "./shares.ts";
+import { STATEMENT_ROUTES } from "./statement.ts";
 import { TRADE_ROUTES } from "./trade.ts";
 import { SUBMIT_ROUTES, TRANSACTION_ROUTES } from "./transactions.ts";
 
@@ -27,6 +28,7 @@ export const ROUTES: readonly Route[] = [
   ...TRADE_ROUTES,
   ...SHARE_ROUTES,
   ...SEARCH_ROUTES,
+  ...STATEMENT_ROUTES,
   ...NODE_ROUTES,
   ...BLOCK_PROOF_ROUTES,
   ...EVENT_ROUTES,

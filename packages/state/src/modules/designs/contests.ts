@@ -52,7 +52,7 @@ import {
   releaseHold,
   takeHold,
 } from "../payments/money.ts";
-import { splitAmongAuthors } from "./royalty-split.ts";
+import { payAuthors, royaltiesPaid } from "./royalty-split.ts";
 import { adjustAvailableVersions } from "./versions.ts";
 
 const contested = event(
@@ -89,6 +89,7 @@ const contestDismissed = event(
   {
     version: versionId,
     by: acct,
+    contester: acct,
     currency: currencyCode,
     bond: Amount.schema,
     reason: digestSchema,
@@ -125,7 +126,7 @@ export const contestLapses = timer({
   fields: { version: versionId },
   description:
     "Pass a contest that its arbiter did not decide in time (the `contestTerm` parameter) to a second arbiter. If there is none, or it does not decide in time either, end the contest: the authors receive the withheld royalties and the contester gets the bond back.",
-  events: [contestReassigned, contestLapsed],
+  events: [contestReassigned, contestLapsed, royaltiesPaid],
   run(ctx, { version: id }) {
     const record = ctx.require(contests, id);
     const arbiter = record.isReassigned
@@ -214,7 +215,7 @@ export const resolve = operation({
   who: "The contest's arbiter",
   description:
     "Decide a contest before its deadline. If it is upheld, the version is retired and the contester receives its authorship, the withheld royalties and the bond.",
-  events: [contestUpheld, contestDismissed],
+  events: [contestUpheld, contestDismissed, royaltiesPaid],
   objects: (fields) => [fields.version],
   since: 1,
   run(ctx, { version: id, upheld, reason }) {
@@ -238,11 +239,11 @@ function uphold(ctx: Context, id: Id<"vers">, record: Contest, reason: Digest): 
   const { contester, bond, royalties, wasLive } = record;
   const version = ctx.require(designVersions, id);
   const refunded = releaseHold(ctx, bond);
-  const earned = royalties === undefined ? 0 : releaseHold(ctx, royalties);
   addDependent(ctx, contester);
   for (const { payee } of version.authors) removeDependent(ctx, payee);
   const authors = [{ payee: contester, bps: BPS }];
   ctx.put(designVersions, id, { ...version, authors, wrongful: true, status: "RETIRED" });
+  const earned = payWithheldRoyalties(ctx, id, royalties);
   if (wasLive) adjustAvailableVersions(ctx, version.design, -1);
   endContest(ctx, id, record);
   const amount = addAmounts(refunded, earned);
@@ -254,7 +255,8 @@ function dismiss(ctx: Context, id: Id<"vers">, record: Contest, reason: Digest):
   postHold(ctx, record.bond, fundAccount(ctx), bond);
   const version = ctx.require(designVersions, id);
   restore(ctx, id, record, { ...version, dismissals: version.dismissals + 1 });
-  ctx.emit(contestDismissed, { version: id, by: record.arbiter, currency, bond, reason });
+  const { arbiter: by, contester } = record;
+  ctx.emit(contestDismissed, { version: id, by, contester, currency, bond, reason });
 }
 
 function lapse(ctx: Context, id: Id<"vers">, record: Contest): void {
@@ -268,12 +270,16 @@ function lapse(ctx: Context, id: Id<"vers">, record: Contest): void {
 
 /** Ends a contest that was not upheld. The version gets its previous status back. */
 function restore(ctx: Context, id: Id<"vers">, record: Contest, version: Version): void {
-  if (record.royalties !== undefined) payWithheldRoyalties(ctx, record.royalties, version);
+  payWithheldRoyalties(ctx, id, record.royalties);
   ctx.put(designVersions, id, { ...version, status: record.wasLive ? "LIVE" : "RETIRED" });
   endContest(ctx, id, record);
 }
 
-function payWithheldRoyalties(ctx: Context, royalties: Id<"hold">, version: Version): void {
-  const { left } = ctx.require(holds, royalties);
-  for (const { payee, amount } of splitAmongAuthors(version, left)) postHold(ctx, royalties, payee, amount);
+/** Pays the version's current authors, and returns the amount. */
+function payWithheldRoyalties(ctx: Context, id: Id<"vers">, royalties: Id<"hold"> | undefined): number {
+  if (royalties === undefined) return 0;
+  const { left: amount, currency } = ctx.require(holds, royalties);
+  const { authors } = ctx.require(designVersions, id);
+  payAuthors(ctx, royalties, { version: id, authors, currency, amount });
+  return amount;
 }

@@ -144,14 +144,25 @@ export function postRoyalties(ctx: Context, from: Id<"hold">, table: readonly Pa
 function payVersion(ctx: Context, from: Id<"hold">, id: Id<"vers">, amount: Amount): void {
   const version = ctx.require(designVersions, id);
   const { currency } = ctx.require(holds, from);
-  if (version.status === "CONTESTED") {
-    const into = withhold(ctx, from, id, amount);
-    ctx.emit(royaltiesWithheld, { version: id, hold: from, currency, amount, into });
+  if (version.status !== "CONTESTED") {
+    payAuthors(ctx, from, { version: id, authors: version.authors, currency, amount });
     return;
   }
-  const payees = splitAmongAuthors(version, amount);
+  const into = withhold(ctx, from, id, amount);
+  ctx.emit(royaltiesWithheld, { version: id, hold: from, currency, amount, into });
+}
+
+interface Royalties extends Pick<Version, "authors" | "currency"> {
+  readonly version: Id<"vers">;
+  readonly amount: Amount;
+}
+
+/** Every royalty that reaches an author passes through here, so `royaltiesPaid` accounts for all of them. */
+export function payAuthors(ctx: Context, from: Id<"hold">, royalties: Royalties): void {
+  const { version, currency, amount } = royalties;
+  const payees = splitAmongAuthors(royalties, amount);
   for (const { payee, amount: share } of payees) postHold(ctx, from, payee, share);
-  ctx.emit(royaltiesPaid, { version: id, hold: from, currency, payees });
+  ctx.emit(royaltiesPaid, { version, hold: from, currency, payees });
 }
 
 /** Moves a contested version's royalties to a hold in the contester's name until the contest ends. */

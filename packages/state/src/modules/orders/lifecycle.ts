@@ -241,7 +241,7 @@ export function payThirdParty(ctx: Context, id: Id<"ordr">, { payee, amount, wha
   if (amount === 0) return order;
   const { escrow, terms } = order;
   payFromHold(ctx, escrow, payee, amount);
-  ctx.emit(paid, { order: id, payee, currency: terms.currency, amount, what });
+  ctx.emit(paid, { order: id, payee, currency: terms.currency, amount, what, fromBond: Amount.of(0) });
   return holdBalance(ctx, escrow) > 0 ? order : changeOrder(ctx, id, { escrow: undefined });
 }
 
@@ -292,7 +292,7 @@ export const statusChanged = event(
   { ...parties, status: choice(ORDER_STATUSES), until: optional(Nanos.schema) },
   readersOf(orders, "order"),
 );
-/** A payment to a third party from the escrow, reserve or bond. */
+/** A payment to a third party, or of a defaulting maker's bond to the buyer. */
 export const paid = event(
   "order.paid",
   612,
@@ -301,7 +301,9 @@ export const paid = event(
     payee: acct,
     currency: currencyCode,
     amount: Amount.schema,
-    what: choice(["inspection", "line", "arbiter"]),
+    what: choice(["inspection", "line", "arbiter", "default"]),
+    /** The part of `amount` that the maker's bond pays. The buyer's escrow or reserve pays the rest. */
+    fromBond: Amount.schema,
   },
   either(named("payee"), readersOf(orders, "order")),
 );

@@ -163,8 +163,10 @@ function settleArbiterFeeAndBond(
     const { arbiterFee: amount, currency } = terms;
     const buyerPart = bpsOf(amount, feeOnBuyerBps);
     payFromHold(ctx, reserve, ruling.by, buyerPart);
-    payFromHold(ctx, bond, ruling.by, Amount.of(amount - buyerPart));
-    if (amount > 0) ctx.emit(paid, { order: id, payee: ruling.by, currency, amount, what: "arbiter" });
+    const fromBond = Amount.of(amount - buyerPart);
+    payFromHold(ctx, bond, ruling.by, fromBond);
+    if (amount > 0)
+      ctx.emit(paid, { order: id, payee: ruling.by, currency, amount, what: "arbiter", fromBond });
   }
   const forfeited = bpsOf(holdBalance(ctx, bond), bondBps);
   payFromHold(ctx, bond, terms.buyer, forfeited);
@@ -292,7 +294,7 @@ export const productionEnds = timer({
   number: 611,
   description:
     "Cancel an order that has not shipped by `dueAt` plus the grace period `lateMax`. The buyer receives a refund and the maker's bond. If the order is in transit, a third party blocked shipping, or the design's owner may have withheld the licence or the file, open a dispute instead.",
-  events: [...CANCELLATION_EVENTS, disputed],
+  events: [...CANCELLATION_EVENTS, disputed, paid],
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
     const isBlocked = order.status === "READY" && isBlockedByThirdParty(shippingObstacles(ctx, order));
@@ -363,8 +365,11 @@ function cancelForDefault(ctx: Context, id: Id<"ordr">): void {
   const { terms, escrow, reserve, bond } = cancelOrder(ctx, id, "defaulted");
   refundHold(ctx, escrow);
   refundHold(ctx, reserve);
-  payFromHold(ctx, bond, terms.buyer, holdBalance(ctx, bond));
-  const { maker, buyer, qty, unitPrice } = terms;
+  const { maker, buyer, qty, unitPrice, currency } = terms;
+  const amount = holdBalance(ctx, bond);
+  payFromHold(ctx, bond, buyer, amount);
+  if (amount > 0)
+    ctx.emit(paid, { order: id, payee: buyer, currency, amount, what: "default", fromBond: amount });
   const value = qty * unitPrice;
   recordOrderOutcome(ctx, { maker, buyer, value, isSettled: false, onTime: false, disputed: false });
 }

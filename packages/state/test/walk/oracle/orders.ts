@@ -150,7 +150,7 @@ export function followOrder(execution: Execution, event: Named): void {
   if (event.kind === "order.placed") place(execution, event, id, order);
   if (event.kind === "order.amended") amend(execution, event, id, order);
   if (event.kind === "order.settled") settle(execution, event, id, order);
-  if (event.kind === "order.paid" && event["what"] !== "arbiter")
+  if (event.kind === "order.paid" && (event["what"] === "inspection" || event["what"] === "line"))
     payOut(ctx, stakeOf(id, order, "escrow"), show(event["payee"]), BigInt(String(event["amount"])));
   if (event.kind !== "order.statusChanged") return;
   if (event["status"] === "ACCEPTED") stake(ctx, stakeOf(id, order, "bond"), BigInt(order.terms.bond));

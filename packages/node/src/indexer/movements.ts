@@ -1,0 +1,253 @@
+/**
+ * N-291: turns events into the movements of each account. A movement changes an account's available and held
+ * money together, so putting money on hold or releasing it is not one.
+ *
+ * The state may be later than the event. This file therefore reads only fields that never change.
+ */
+import type { Movement, MovementReason } from "@touchmark/client";
+import { assert, equalBytes, type Id, type IdKind, idToText, toId } from "@touchmark/core";
+import {
+  chainSpace,
+  currencies,
+  files,
+  type Job,
+  jobs,
+  kits,
+  type Named,
+  orders,
+  rfqs,
+  royaltyPerUnit,
+  SINGLETON_KEY,
+  type StateView,
+  units,
+} from "@touchmark/state";
+
+export interface AccountMovement extends Omit<Movement, "height" | "time" | "txid"> {
+  readonly account: Id<"acct">;
+  /** The design version that earned the money, if the movement is an earning. */
+  readonly version?: Id<"vers"> | undefined;
+}
+
+/** Typed access to the fields of an event, or of a tuple in it. */
+class Fields {
+  private readonly values: Readonly<Record<string, unknown>>;
+
+  constructor(values: unknown) {
+    this.values = Object(values);
+  }
+
+  id<Kind extends IdKind>(kind: Kind, name: string): Id<Kind> {
+    const value = this.values[name];
+    assert(value instanceof Uint8Array, "the field of the event must be an id");
+    return toId(kind, value);
+  }
+
+  account(name: string): Id<"acct"> {
+    return this.id("acct", name);
+  }
+
+  /** The id in text form. */
+  record(kind: IdKind, name: string): string {
+    return idToText(kind, this.id(kind, name));
+  }
+
+  number(name: string): number {
+    return Number(this.values[name]);
+  }
+
+  text(name: string): string {
+    return String(this.values[name]);
+  }
+
+  money(name = "amount"): Money {
+    return { currency: this.text("currency"), amount: this.number(name) };
+  }
+
+  /** The items of a list, or the value of an optional field. */
+  each(name: string): readonly Fields[] {
+    return [this.values[name] ?? []].flat().map((it) => new Fields(it));
+  }
+}
+
+interface Money {
+  readonly currency: string;
+  readonly amount: number;
+}
+
+interface Payment extends Money {
+  /** A side is absent if money is created or destroyed, or if another event accounts for that side. */
+  readonly from?: Id<"acct"> | undefined;
+  readonly to?: Id<"acct"> | undefined;
+  readonly reason: MovementReason;
+  readonly record?: string;
+  readonly version?: Id<"vers"> | undefined;
+  /** Set if the payee may be unable to read the record that names the payer (L-37). */
+  readonly isPayerHidden?: boolean;
+}
+
+type PaymentsOf = (event: Fields, state: StateView) => readonly Payment[];
+
+function fundOf(state: StateView): Id<"acct"> | undefined {
+  return state.get(chainSpace, SINGLETON_KEY)?.fund;
+}
+
+const settlement: PaymentsOf = (it, state) => {
+  const [buyer, maker] = [it.account("buyer"), it.account("maker")];
+  const order = { currency: it.text("currency"), record: it.record("ordr", "order") };
+  const earned = it.number("earned");
+  const price = earned + it.number("fund") + it.number("royalties") + it.number("kitFee");
+  return [
+    { ...order, reason: "order", from: buyer, amount: price },
+    { ...order, reason: "order", to: maker, amount: earned },
+    { ...order, reason: "fund", to: fundOf(state), amount: it.number("fund") },
+    { ...order, reason: "bond", from: maker, to: buyer, amount: it.number("forfeited") },
+  ];
+};
+
+const orderPayment: PaymentsOf = (it, state) => {
+  const terms = state.get(orders, it.id("ordr", "order"))?.terms;
+  const reason =
+    (["inspection", "line", "arbiter"] as const).find((name) => name === it.text("what")) ?? "bond";
+  const { currency, amount } = it.money();
+  const fromBond = it.number("fromBond");
+  const record = it.record("ordr", "order");
+  const common = {
+    currency,
+    reason,
+    record,
+    to: it.account("payee"),
+    isPayerHidden: reason === "line",
+  } as const;
+  return [
+    { ...common, from: terms?.buyer, amount: amount - fromBond },
+    { ...common, from: terms?.maker, amount: fromBond },
+  ];
+};
+
+/** The royalties and the kit fee that a maker pays for units that no order pays for. */
+function dues(id: Id<"job">, { maker, currency, table, fee }: Job, count: number): Payment {
+  const amount = (royaltyPerUnit(table) + fee) * count;
+  return { reason: "production", from: maker, currency, amount, record: idToText("job", id) };
+}
+
+const stockDues: PaymentsOf = (it, state) => {
+  const id = it.id("job", "job");
+  const job = state.get(jobs, id);
+  return job?.type === "stock" ? [dues(id, job, it.number("units"))] : [];
+};
+
+/** The event also follows a settlement. It then names the buyer, who is never the maker. */
+const unitDues: PaymentsOf = (it, state) => {
+  const unit = state.get(units, it.id("unit", "unit"));
+  const job = unit && state.get(jobs, unit.job);
+  if (unit === undefined || job === undefined || !equalBytes(unit.maker, it.account("owner"))) return [];
+  return [dues(unit.job, job, 1)];
+};
+
+const royalties: PaymentsOf = (it) => {
+  const version = it.id("vers", "version");
+  const common = { currency: it.text("currency"), version, record: idToText("vers", version) };
+  return it
+    .each("payees")
+    .map((share) => ({
+      ...common,
+      reason: "royalty",
+      to: share.account("payee"),
+      amount: share.number("amount"),
+    }));
+};
+
+const kitFee: PaymentsOf = (it, state) => {
+  const version = state.get(kits, it.id("kit", "kit"))?.version;
+  return [
+    { ...it.money(), reason: "kitFee", to: it.account("payee"), version, record: it.record("kit", "kit") },
+  ];
+};
+
+const accessFee: PaymentsOf = (it, state) => {
+  const subject = state.get(files, it.id("file", "file"))?.attachedTo;
+  const version = subject?.kind === "kit" ? state.get(kits, subject.id)?.version : subject?.id;
+  const parties = { from: it.account("requester"), to: it.account("payee") };
+  const record = it.record("file", "file");
+  return it.each("fee").map((fee) => ({ ...fee.money(), ...parties, reason: "accessFee", version, record }));
+};
+
+const forfeitedDeposit: PaymentsOf = (it, state) => {
+  const agreement = state.get(rfqs, it.id("rfq", "rfq"))?.agreement;
+  if (it.text("status") !== "FORFEITED" || agreement === undefined) return [];
+  const parties = { from: it.account("bidder"), to: fundOf(state), isPayerHidden: true };
+  const { currency, bond: amount } = agreement;
+  return [{ ...parties, reason: "bond", currency, amount, record: it.record("rfq", "rfq") }];
+};
+
+const compensation: PaymentsOf = (it, state) => {
+  const parties = { from: state.get(rfqs, it.id("rfq", "rfq"))?.buyer, to: it.account("bidder") };
+  return [{ ...it.money(), ...parties, reason: "compensation", record: it.record("rfq", "rfq") }];
+};
+
+const contestBond: PaymentsOf = (it, state) => {
+  const parties = { from: it.account("contester"), to: fundOf(state) };
+  return [{ ...it.money("bond"), ...parties, reason: "bond", record: it.record("vers", "version") }];
+};
+
+/** A reporter that gets its bond back is its own payee. */
+const reportBond: PaymentsOf = (it) => {
+  const [from, to] = [it.account("by"), it.account("payee")];
+  if (equalBytes(from, to)) return [];
+  return [{ ...it.money(), from, to, reason: "bond", record: it.record("seal", "seal") }];
+};
+
+/** For an event with `currency` and `amount`. `from` and `to` are the names of its fields. */
+function between(reason: MovementReason, { from, to }: { from?: string; to?: string }): PaymentsOf {
+  return (it) => [
+    {
+      ...it.money(),
+      reason,
+      from: from === undefined ? undefined : it.account(from),
+      to: to === undefined ? undefined : it.account(to),
+    },
+  ];
+}
+
+const PAYMENTS_BY_EVENT: ReadonlyMap<string, PaymentsOf> = new Map<string, PaymentsOf>([
+  ["pay.transferred", between("transfer", { from: "from", to: "to" })],
+  ["pay.posted", between("hold", { from: "payer", to: "payee" })],
+  ["currency.minted", between("mint", { to: "to" })],
+  ["currency.honoured", between("redemption", { from: "holder" })],
+  [
+    "currency.burned",
+    (it, state) => [
+      { ...it.money(), reason: "burn", from: state.get(currencies, it.text("currency"))?.issuer },
+    ],
+  ],
+  [
+    "fund.spent",
+    (it, state) => [{ ...it.money(), reason: "fund", from: fundOf(state), to: it.account("to") }],
+  ],
+  ["order.settled", settlement],
+  ["order.paid", orderPayment],
+  ["job.produced", stockDues],
+  ["unit.paid", unitDues],
+  ["design.royaltiesPaid", royalties],
+  ["kit.feePaid", kitFee],
+  ["file.accessConfirmed", accessFee],
+  ["rfq.bidEnded", forfeitedDeposit],
+  ["rfq.compensated", compensation],
+  ["design.contestDismissed", contestBond],
+  ["seal.caseEnded", reportBond],
+]);
+
+/** Royalties that a contest withholds leave the payer at once, and reach an author when the contest ends. */
+export function movementsOf(event: Named, state: StateView): readonly AccountMovement[] {
+  const movements: AccountMovement[] = [];
+  for (const payment of PAYMENTS_BY_EVENT.get(event.kind)?.(new Fields(event), state) ?? []) {
+    const { from, to, amount, reason, currency, record, version, isPayerHidden } = payment;
+    if (amount === 0) continue;
+    if (from !== undefined)
+      movements.push({ account: from, amount: -amount, counterparty: to, reason, currency, record });
+    const counterparty = isPayerHidden === true ? undefined : from;
+    if (to !== undefined)
+      movements.push({ account: to, amount, counterparty, reason, currency, record, version });
+  }
+  return movements;
+}
