@@ -103,7 +103,7 @@ const SMOKE_COMMANDS: readonly (readonly [command: string, expected: string])[] 
   ["licence list", "ACTIVE"],
   ["currency show EUR", "decimals"],
   ["op pay transfer --as alice --to BOB --currency EUR --amount 5 --once lunch", "ok"],
-  ["offer list", "No offers found"],
+  ["offer list", "OPEN"],
   ["order list --status SETTLED", "ordr1"],
   ["rfq list", "AWARDED"],
   ["bid list", "RETURNED"],
@@ -157,7 +157,7 @@ test("N-126 N-123 every listed entity can be shown with a proof, and a digital t
   expect(thread).toMatchObject({ code: 0, err: "" });
   expect(thread.out).toMatch(/├─ origin\n│ {2}├─ made by mia/);
   expect(thread.out).toContain("unit.paid  owner cy");
-  expect(JSON.parse((await inProcess("unit", "thread", id, "--json")).out).events).toHaveLength(9);
+  expect(JSON.parse((await inProcess("unit", "thread", id, "--json")).out).events).toHaveLength(10);
 });
 
 test("N-163 a node cannot list a genuine unit under another serial number", async () => {

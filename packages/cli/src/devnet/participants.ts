@@ -10,6 +10,7 @@ interface DevnetParticipant {
 export const PARTICIPANTS: Readonly<Record<string, DevnetParticipant>> = {
   ada: { roles: ["designer"], about: "designer" },
   ben: { roles: ["designer"], about: "designer" },
+  noor: { roles: ["designer"], about: "designer" },
   mia: { roles: ["maker"], about: "maker in Germany, with an FDM printer, PLA and blank seals" },
   max: { roles: ["maker"], about: "maker, with an FDM printer in the Netherlands and PLA" },
   ivo: { roles: [], about: "inspector, with a calibrated gauge" },

@@ -2,6 +2,7 @@
 import { concatBytes } from "@touchmark/core";
 import type { FileSource } from "../transfer/file-source.ts";
 import { BoundingBox, geometryOf, type Point, Surface } from "./geometry.ts";
+import type { MeshBuilder } from "./mesh.ts";
 import type { Geometry } from "./metadata.ts";
 import { decimalOf, ModelDefect, quote } from "./model-defect.ts";
 import { readRange } from "./read-range.ts";
@@ -12,12 +13,12 @@ const TRIANGLE_BYTES = 50;
 const POINT_BYTES = 12;
 const LINE_LENGTH_MAX = 4_096;
 
-export async function readStl(source: FileSource): Promise<Geometry> {
+export async function readStl(source: FileSource, preview?: MeshBuilder): Promise<Geometry> {
   const head = await readRange(source, 0, HEADER_BYTES);
   const count =
     head.length < HEADER_BYTES ? 0 : new DataView(head.buffer, head.byteOffset).getUint32(COUNT_OFFSET, true);
   const binarySize = HEADER_BYTES + count * TRIANGLE_BYTES;
-  const mesh = new StlMesh();
+  const mesh = new StlMesh(preview);
   // Many binary files also begin with "solid". Their triangle count has a zero byte, and text has none.
   const isText = /^\s*solid/i.test(new TextDecoder().decode(head)) && !head.includes(0);
   if (source.size === binarySize) await readBinary(source, mesh);
@@ -37,6 +38,11 @@ export async function readStl(source: FileSource): Promise<Geometry> {
 class StlMesh {
   readonly box = new BoundingBox();
   readonly surface = new Surface();
+  private readonly preview: MeshBuilder | undefined;
+
+  constructor(preview: MeshBuilder | undefined) {
+    this.preview = preview;
+  }
 
   add(a: Point, b: Point, c: Point): void {
     for (const [x, y, z] of [a, b, c]) {
@@ -47,6 +53,7 @@ class StlMesh {
       this.box.add(x, y, z);
     }
     this.surface.add(a, b, c);
+    this.preview?.add(a, b, c);
   }
 }
 

@@ -1,5 +1,6 @@
 /** N-217: reads one model part of a 3MF file into objects and build items, with lengths in millimetres. */
 import { type Point, Surface } from "./geometry.ts";
+import { checkMeshSize } from "./mesh.ts";
 import { decimalOf, ModelDefect, quote } from "./model-defect.ts";
 import { attributeOf, requireAttribute, type XmlElement, type XmlHandler } from "./xml-part.ts";
 import { partKey } from "./zip-archive.ts";
@@ -56,6 +57,8 @@ const VERTICES_INITIAL = 8;
 export interface ModelUsage {
   vertices: number;
   records: number;
+  /** The triangles that are kept for a preview. Undefined if the file is only measured. */
+  triangles: number | undefined;
 }
 
 /** An affine map, as the images of the three unit vectors and of the origin. */
@@ -79,6 +82,8 @@ export class ModelObject {
   readonly type: string;
   readonly surface = new Surface();
   readonly components: Placement[] = [];
+  /** Three vertex indexes for each triangle. Empty if the file is only measured. */
+  readonly corners: number[] = [];
   vertexCount = 0;
   hasBeams = false;
   private coordinates = new Float32Array(3 * VERTICES_INITIAL);
@@ -225,13 +230,15 @@ export class ModelPart implements XmlHandler {
   }
 
   private readTriangle(element: XmlElement): void {
-    const { object } = this;
+    const { object, usage } = this;
+    if (usage.triangles !== undefined) checkMeshSize(++usage.triangles);
     const corner = (name: string) => {
       const index = readIndex(element, name);
       if (index >= object.vertexCount)
         throw new ModelDefect(
           `a triangle uses vertex ${index}, but the mesh has ${object.vertexCount} vertices`,
         );
+      if (usage.triangles !== undefined) object.corners.push(index);
       return object.vertex(index);
     };
     object.surface.add(corner("v1"), corner("v2"), corner("v3"));

@@ -2,6 +2,7 @@
 
 import type { FileSource } from "../transfer/file-source.ts";
 import { BoundingBox, geometryOf, type Point } from "./geometry.ts";
+import { checkMeshSize, type MeshBuilder } from "./mesh.ts";
 import type { Geometry } from "./metadata.ts";
 import { ModelDefect, quote } from "./model-defect.ts";
 import { IDENTITY, type ModelObject, ModelPart, type Placement, type Transform } from "./three-mf-model.ts";
@@ -18,14 +19,14 @@ const COPIES_MAX = 200_000;
 const PLACED_VERTICES_MAX = 100_000_000;
 
 /** Returns undefined for a well-formed file that requires an extension that this reader cannot measure. */
-export async function readThreeMf(source: FileSource): Promise<Geometry | undefined> {
+export async function readThreeMf(source: FileSource, preview?: MeshBuilder): Promise<Geometry | undefined> {
   const archive = await ZipArchive.open(source);
   await parseXmlPart(archive, CONTENT_TYPES, { open: () => undefined });
   const rootKey = await readRelationships(archive, "/", MODEL_RELATIONSHIP);
   if (rootKey === undefined) throw new ModelDefect("the archive names no 3D model");
   if (archive.has(relationshipsKeyOf(rootKey)))
     await readRelationships(archive, rootKey, PRINT_TICKET_RELATIONSHIP);
-  const usage = { vertices: 0, records: 0 };
+  const usage = { vertices: 0, records: 0, triangles: preview && 0 };
   const root = new ModelPart(rootKey, usage);
   await parseXmlPart(archive, rootKey, root);
   const parts = new Map([[rootKey, root]]);
@@ -38,7 +39,12 @@ export async function readThreeMf(source: FileSource): Promise<Geometry | undefi
     await parseXmlPart(archive, key, part);
   }
   await archive.checkUnread();
-  return [...parts.values()].every((it) => it.isMeasurable) ? measureBuild(parts, root.items) : undefined;
+  if (![...parts.values()].every((it) => it.isMeasurable)) return undefined;
+  const geometry = measureBuild(parts, root.items);
+  if (preview === undefined) return geometry;
+  checkMeshSize(geometry.triangles);
+  collectTriangles(parts, root.items, preview);
+  return geometry;
 }
 
 function relationshipsKeyOf(key: string): string {
@@ -118,6 +124,14 @@ function measureBuild(parts: Parts, items: readonly Placement[]): Geometry {
       volume === undefined || own === undefined ? undefined : volume + own * Math.abs(determinant(transform));
   });
   return geometryOf(box, triangles, volume);
+}
+
+function collectTriangles(parts: Parts, items: readonly Placement[], preview: MeshBuilder): void {
+  visitCopies(parts, items, (object, transform) => {
+    const corner = (at: number) => apply(transform, object.vertex(object.corners[at] ?? 0), 1);
+    for (let at = 0; at < object.corners.length; at += 3)
+      preview.add(corner(at), corner(at + 1), corner(at + 2));
+  });
 }
 
 /** `weight` is 1 for a position, and 0 for a direction, which is not translated. */

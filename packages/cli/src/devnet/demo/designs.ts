@@ -11,47 +11,76 @@ import {
   inspectUnits,
   issueCertificate,
   openAndStartJob,
+  type PublishDesignInput,
   type PublishedDesign,
+  parseMaterial,
   parseMeasurement,
+  parseTolerances,
   publishDesign,
   publishKit,
-  Quantity,
+  reviseDesign,
+  searchDesigns,
+  type WorkflowClient,
 } from "@touchmark/client";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
-import { hingeModel } from "./hinge-model.ts";
+import { hinge, modelFiles } from "./models.ts";
 import type { Workshop } from "./workshop.ts";
 
-export const PASSING_MEASUREMENTS = [{ name: "bore", measurement: parseMeasurement("10.012mm") }];
+export const PASSING_MEASUREMENTS = Object.entries({
+  bore: "10.012mm",
+  length: "99.91mm",
+  mass: "31.4g",
+}).map(([name, value]) => ({ name, measurement: parseMeasurement(value) }));
 const LICENCE_TERM = Duration.of(90n * DAY);
 const HINGE = {
   currency: CURRENCY,
   policy: "licensed",
-  tags: ["demo"],
+  tags: ["hinge", "furniture", "spare-part"],
   remixBps: 3_333,
   steps: ["print"],
-  materials: [{ class: MATERIAL, unit: "mg", min: Quantity.of(4_100), max: Quantity.of(5_900) }],
-  tolerances: [{ code: "bore", nominal: 10_000, lower: 9_950, upper: 10_050, unit: "um" }],
 } as const;
 
-/** Publishes Ada's design and Ben's remix, and returns the remix. `run` keeps titles unique across demos. */
+function specification(lengthMm: number, mass: string) {
+  const tolerances = ["bore=10mm±0.05mm", `length=${lengthMm}mm±0.3mm`, `mass=${mass}`];
+  return {
+    materials: [parseMaterial(`${MATERIAL}=${mass}`)],
+    tolerances: tolerances.flatMap(parseTolerances),
+  };
+}
+
+/** A repeated demo publishes a new version, so the catalogue has no duplicates and the prices are as expected. */
+async function publishOrRevise(client: WorkflowClient, input: PublishDesignInput): Promise<PublishedDesign> {
+  const { items } = await searchDesigns(client.api, { designer: await client.me(), text: input.title });
+  const design = items.find((it) => it.title === input.title)?.design;
+  if (design === undefined) return await publishDesign(client, input);
+  return await reviseDesign(client, { ...input, design, retirePrevious: true });
+}
+
+/** Publishes Ada's design and Ben's remix, and returns the remix. `run` keeps the files unique across demos. */
 export async function publishHinges(
   actors: Actors,
   { standard }: Workshop,
   run: string,
 ): Promise<PublishedDesign> {
-  const original = await publishDesign(await actors.as("ada"), {
+  const original = await publishOrRevise(await actors.as("ada"), {
     ...HINGE,
-    title: `Demo hinge ${run}`,
-    file: hingeModel(`hinge-${run}`, 20),
+    ...specification(60, "15g..22g"),
+    ...(await modelFiles("cabinet-hinge", hinge(3), [{ colour: [168, 176, 190] }], run)),
+    title: "Cabinet hinge",
+    description:
+      "A hinge with three knuckles for light doors and lids. It takes a 10 mm pin and six countersunk screws.",
     price: Amount.of(199),
     remixFloor: Amount.of(50),
   });
-  const remix = await publishDesign(await actors.as("ben"), {
+  const remix = await publishOrRevise(await actors.as("ben"), {
     ...HINGE,
-    title: `Long demo hinge ${run}`,
-    file: hingeModel(`long-hinge-${run}`, 24),
+    ...specification(100, "27g..35g"),
+    ...(await modelFiles("long-cabinet-hinge", hinge(5), [{ colour: [226, 92, 72], turn: -52 }], run)),
+    title: "Long cabinet hinge",
+    description:
+      "The cabinet hinge with five knuckles and ten screws, for taller and heavier doors. It takes a 10 mm pin.",
     price: Amount.of(349),
     parents: [{ version: original.version }],
   });

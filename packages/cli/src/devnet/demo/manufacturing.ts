@@ -1,9 +1,10 @@
 import { Amount, type Id } from "@touchmark/client";
 import { ThreadFormatter } from "../../common/thread-formatter.ts";
 import { giveMoney } from "../faucet.ts";
+import { publishCatalogue } from "./catalogue.ts";
 import { balanceOf, type Demo, formatCents, mismatchError } from "./demo.ts";
 import { publishHinges, publishSettings } from "./designs.ts";
-import { downloadModel, handOver, produceUnits, runTender, sealUnits } from "./order.ts";
+import { certifyUnits, downloadModel, handOver, produceUnits, runTender, sealUnits } from "./order.ts";
 import { setUpWorkshop } from "./workshop.ts";
 
 /** The expected payouts in cents, calculated by hand. They add up to `PRICE`. */
@@ -42,8 +43,8 @@ export async function runManufacturingDemo(demo: Demo): Promise<void> {
   const workshop = await step("Equip Otto with a printer, a gauge and certified material", () =>
     setUpWorkshop(actors),
   );
-  const { version, file } = await step("Publish Ada's design and Ben's remix as encrypted STL files", () =>
-    publishHinges(actors, workshop, run),
+  const [{ version, file }] = await step("Publish a catalogue, with Ada's hinge and Ben's remix of it", () =>
+    Promise.all([publishHinges(actors, workshop, run), publishCatalogue(actors)]),
   );
   const kit = await step("Test and publish Otto's print settings", () =>
     publishSettings(actors, workshop, version, run),
@@ -56,7 +57,9 @@ export async function runManufacturingDemo(demo: Demo): Promise<void> {
   const units = await step("Print three hinges on Mia's printer; Ivo inspects them", () =>
     produceUnits(actors, order, workshop),
   );
-  const chips = await step("Seal each hinge with a chip", () => sealUnits(actors, units, run));
+  const [chips] = await step("Certify each hinge, and seal it with a chip", () =>
+    Promise.all([sealUnits(actors, units, run), certifyUnits(actors, units, workshop)]),
+  );
   await step("Deliver; Cy scans the chips, which releases the payment", () => handOver(actors, order, chips));
   await checkPayouts(demo, before);
   await showThread(demo, units);

@@ -9,6 +9,7 @@ import {
   finishJob,
   type Id,
   inspectUnits,
+  issueCertificate,
   issueSeals,
   MILLISECOND,
   openAndStartJob,
@@ -109,6 +110,19 @@ export async function produceUnits(
     measurements: PASSING_MEASUREMENTS,
   });
   return units;
+}
+
+export async function certifyUnits(
+  actors: Actors,
+  units: readonly Id<"unit">[],
+  { standard }: Workshop,
+): Promise<void> {
+  const certifier = await actors.as("certifier");
+  await Promise.all(
+    units.map((id) =>
+      issueCertificate(certifier, { subject: { kind: "unit", id }, standard, verdict: "PASS" }),
+    ),
+  );
 }
 
 /** Mia attaches a new seal to each unit, and Ivo scans it to activate it. The devnet's stock of seals is left alone. */
