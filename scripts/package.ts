@@ -24,8 +24,8 @@ const BINARIES: Readonly<Partial<Record<Package, Readonly<Record<string, string>
   cli: { touchmark: "./src/main.js" },
   node: { "touchmark-node": "./src/main.js" },
 };
-/** Packages that are spawned rather than imported. Only the published manifest lists them as dependencies. */
-const SPAWNS: Readonly<Partial<Record<Package, Package>>> = { cli: "node" };
+/** Packages that are spawned or served rather than imported. Only the published manifest lists them as dependencies. */
+const USES: Readonly<Partial<Record<Package, string>>> = { cli: "node", node: "web" };
 
 interface Manifest {
   readonly version: string;
@@ -67,8 +67,8 @@ function emit(name: Package, part: string): void {
 
 function publishedManifest(name: Package, manifest: Manifest): Readonly<Record<string, unknown>> {
   const { private: _, devDependencies: __, exports, dependencies = {}, version, ...rest } = manifest;
-  const spawned = SPAWNS[name];
-  const all = { ...dependencies, ...(spawned === undefined ? {} : { [SCOPE + spawned]: version }) };
+  const used = USES[name];
+  const all = { ...dependencies, ...(used === undefined ? {} : { [SCOPE + used]: version }) };
   const binaries = BINARIES[name];
   return {
     ...rest,
@@ -97,12 +97,25 @@ function buildPackage(name: Package): void {
   const manifest: Manifest = JSON.parse(readFileSync(join(from, "package.json"), "utf8"));
   mkdirSync(to, { recursive: true });
   for (const file of Object.values(manifest.exports)) emit(name, file.split("/")[1] ?? "src");
-  writeFileSync(
-    join(to, "package.json"),
-    `${JSON.stringify(publishedManifest(name, manifest), undefined, 2)}\n`,
+  pack(to, publishedManifest(name, manifest));
+}
+
+/** The web package is published as built files, so it needs no dependencies. */
+function buildWebPackage(): void {
+  const [from, to] = [join(ROOT, "packages/web"), join(OUT, "web")];
+  run(process.execPath, [join(ROOT, "scripts/web.ts"), "build"], ROOT);
+  cpSync(join(from, "dist"), join(to, "dist"), { recursive: true });
+  const { name, version, description, license } = JSON.parse(
+    readFileSync(join(from, "package.json"), "utf8"),
   );
-  cpSync(join(ROOT, "LICENSE"), join(to, "LICENSE"));
-  run("npm", ["pack", "--silent", "--pack-destination", OUT], to);
+  pack(to, { name, version, description, license });
+}
+
+function pack(directory: string, manifest: Readonly<Record<string, unknown>>): void {
+  writeFileSync(join(directory, "package.json"), `${JSON.stringify(manifest, undefined, 2)}\n`);
+  cpSync(join(ROOT, "LICENSE"), join(directory, "LICENSE"));
+  run("npm", ["pack", "--silent", "--pack-destination", OUT], directory);
+  console.log(manifest["name"]);
 }
 
 async function main(args: readonly string[]): Promise<number> {
@@ -113,10 +126,8 @@ async function main(args: readonly string[]): Promise<number> {
   rmSync(OUT, { recursive: true, force: true });
   // Each package compiles against the declaration files of its dependencies.
   run(join(ROOT, "node_modules/.bin/tsc"), ["-b"], ROOT);
-  for (const name of PACKAGES) {
-    buildPackage(name);
-    console.log(`${SCOPE}${name}`);
-  }
+  for (const name of PACKAGES) buildPackage(name);
+  buildWebPackage();
   const { code, bytes, gzipBytes } = await bundleClient("esm");
   writeFileSync(join(OUT, "touchmark-client.js"), code);
   const kib = (count: number) => `${Math.round(count / 1_024)} KiB`;

@@ -29,6 +29,7 @@ async function buildPage(page: string, emptyOutDir: boolean): Promise<void> {
       cssTarget: "chrome123",
       modulePreload: { polyfill: false },
       reportCompressedSize: false,
+      license: { fileName: `licences/${page.replace(".html", ".md")}` },
       chunkSizeWarningLimit: CHUNK_SIZE_WARNING,
       rolldownOptions: { input: join(ROOT, page) },
     },

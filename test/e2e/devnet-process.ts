@@ -17,10 +17,19 @@ export function startMembersDevnet(home: string, ...flags: readonly string[]): P
 }
 
 /** Starts a devnet, and waits until it is set up. It has one validator unless `flags` say otherwise. */
-export async function startDevnet(home: string, ...flags: readonly string[]): Promise<RunningDevnet> {
+export function startDevnet(home: string, ...flags: readonly string[]): Promise<RunningDevnet> {
+  return startDevnetWith(TOUCHMARK, home, flags);
+}
+
+/** `script` is the main file of the CLI. */
+export async function startDevnetWith(
+  script: string,
+  home: string,
+  flags: readonly string[],
+): Promise<RunningDevnet> {
   const portBase = await claimPorts();
   const fixed = ["--home", home, "--port-base", `${portBase}`, "--validators", "1"];
-  const child = spawn(process.execPath, [TOUCHMARK, "devnet", ...fixed, ...flags], {
+  const child = spawn(process.execPath, [script, "devnet", ...fixed, ...flags], {
     stdio: ["ignore", "pipe", "inherit"],
   });
   const ended = once(child, "close");

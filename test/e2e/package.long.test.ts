@@ -3,8 +3,9 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { claimPorts } from "../support/ports.ts";
+import { startDevnetWith } from "./devnet-process.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const ARCHIVES = join(ROOT, "out/packages");
@@ -42,6 +43,13 @@ test("N-94 the installed packages run a network on every supported Node version"
     );
     expect(stdout).toContain("2 nodes agree");
   }
+});
+
+test("N-246 an installed node serves the web app", async () => {
+  const binary = join(directory, "node_modules/.bin/touchmark");
+  const devnet = await startDevnetWith(binary, join(directory, "web"), []);
+  onTestFinished(async () => void (await devnet.stop()));
+  expect(await (await fetch(devnet.url)).text()).toContain("<title>Touchmark</title>");
 });
 
 test("N-81 the installed type declarations compile in strict mode", async () => {

@@ -15,6 +15,11 @@ function find(path: string, text: string): readonly string[] {
   return messagesOf(checkImports(treeOf({ ...MANIFESTS, [path]: text })));
 }
 
+test("text and tags in JSX do not hide an import", () => {
+  const page = `const a = <p title="/">It's {b} / <br /></p>;\nconst c = <>{import("@touchmark/node")}</>;`;
+  expect(find("packages/web/src/a.tsx", page)).toEqual([expect.stringContaining("web must not import node")]);
+});
+
 describe("imports between packages", () => {
   test.each([
     ["packages/consensus/src/a.ts", "@touchmark/core"],

@@ -21,6 +21,7 @@ import { API_LIMITS, type ApiLimits } from "../../src/api/limits.ts";
 import { startMetricsServer } from "../../src/api/metrics-server.ts";
 import type { NodeLink, NodeStatus, ValidatorClocks } from "../../src/api/node-link.ts";
 import { ApiServer } from "../../src/api/server.ts";
+import type { WebSettings } from "../../src/api/web-app.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
 import type { EntryProof } from "../../src/execution/executor-thread.ts";
 import type { FileSettings } from "../../src/files/file-settings.ts";
@@ -176,6 +177,7 @@ export interface TestNode {
 export interface TestNodeOptions extends HttpSettings {
   readonly access?: AccessMode;
   readonly files?: FileSettings;
+  readonly web?: WebSettings;
   readonly readsPerSecond?: number;
   readonly limits?: Partial<ApiLimits>;
   readonly link?: (loop: TestLoop, limits: ApiLimits) => NodeLink;
