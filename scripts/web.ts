@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { build, createServer, type InlineConfig } from "vite";
+import { type BuildEnvironmentOptions, build, createServer, type InlineConfig } from "vite";
 
 const HELP = `Usage: pnpm build         builds the web app into packages/web/dist, where nodes find it
        pnpm web [URL]     serves the web app's source with live reload, against the node at URL
@@ -18,21 +18,35 @@ const CONFIG: InlineConfig = {
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
 };
 
+const BUILD: BuildEnvironmentOptions = {
+  target: "es2024",
+  // Keeps light-dark() and color-mix(), which every supported browser has.
+  cssTarget: "chrome123",
+  modulePreload: { polyfill: false },
+  reportCompressedSize: false,
+  chunkSizeWarningLimit: CHUNK_SIZE_WARNING,
+};
+
 /** The passport is built separately, so that it shares no chunk with the app and stays small. */
 async function buildPage(page: string, emptyOutDir: boolean): Promise<void> {
   await build({
     ...CONFIG,
     build: {
+      ...BUILD,
       emptyOutDir,
-      target: "es2024",
-      // Keeps light-dark() and color-mix(), which every supported browser has.
-      cssTarget: "chrome123",
-      modulePreload: { polyfill: false },
-      reportCompressedSize: false,
       license: { fileName: `licences/${page.replace(".html", ".md")}` },
-      chunkSizeWarningLimit: CHUNK_SIZE_WARNING,
       rolldownOptions: { input: join(ROOT, page) },
     },
+  });
+}
+
+/** N-254: one script and one style sheet, which `touchmark unit passport-page` puts into one HTML file. */
+async function buildStaticPassport(): Promise<void> {
+  const output = { codeSplitting: false, entryFileNames: "passport.js", assetFileNames: "passport[extname]" };
+  const rolldownOptions = { input: join(ROOT, "src/passport/static-main.tsx"), output };
+  await build({
+    ...CONFIG,
+    build: { ...BUILD, outDir: "dist/static", cssCodeSplit: false, rolldownOptions },
   });
 }
 
@@ -49,6 +63,7 @@ async function main([command, node = DEVNET_NODE, ...rest]: readonly string[]): 
   if (command === "serve") return await serve(node);
   await buildPage("index.html", true);
   await buildPage("passport.html", false);
+  await buildStaticPassport();
 }
 
 await main(process.argv.slice(2));

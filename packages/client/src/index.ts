@@ -230,6 +230,7 @@ export type { StoredFile, TransferOptions } from "./transfer/transfer.ts";
 export * from "./transfer/upload.ts";
 export * from "./unit-label.ts";
 export * from "./web/config.ts";
+export * from "./web/static-passport.ts";
 export * from "./web-crypto-signer.ts";
 export * from "./workflows/balances.ts";
 export * from "./workflows/bids.ts";

@@ -1,6 +1,8 @@
 /** N-256: a unit's printable label. The passport and `touchmark unit label` both make it here. */
 import { type Id, idToText } from "@touchmark/core";
 import { encode } from "uqr";
+import type { PassportDesign, Product } from "./light/passport-product.ts";
+import { shortId } from "./short-id.ts";
 
 export interface UnitLabel {
   /** The address in the QR code. See `passportUrl`. */
@@ -24,6 +26,14 @@ const SERIAL_SIZE = 26;
 export function passportUrl(base: string, unit: Id<"unit">): string {
   const id = idToText("unit", unit);
   return base.endsWith(".html") ? `${base}#${id}` : `${base.replace(/\/$/, "")}/p/${id}`;
+}
+
+export function designTitle({ id, metadata }: PassportDesign): string {
+  return metadata?.title ?? shortId("vers", id);
+}
+
+export function labelOf({ design, unit, maker }: Product, url: string): UnitLabel {
+  return { url, title: designTitle(design), serial: unit.serial, maker: maker.name };
 }
 
 /** The dark modules of a QR code as an SVG path, in a square of `size` units that includes the quiet zone. */

@@ -32,6 +32,7 @@ import { addSearchTasks } from "./search.ts";
 import { addSessionTasks } from "./session.ts";
 import { addStandardTasks } from "./standard.ts";
 import { addUnitTasks } from "./unit.ts";
+import { addUnitDocumentTasks } from "./unit-documents.ts";
 import { addUnitPassportTasks } from "./unit-passport.ts";
 
 /** Each function adds task commands to the program, or to one of its nouns. */
@@ -61,6 +62,7 @@ const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
   addLotTasks,
   addJobTasks,
   addUnitPassportTasks,
+  addUnitDocumentTasks,
   addUnitTasks,
   addSealTasks,
   // Participants and governance

@@ -1,0 +1,100 @@
+/** N-254, N-256: the commands that write a unit's label and the static passport. They need no key. */
+import { writeFileSync } from "node:fs";
+import {
+  LightApi,
+  labelOf,
+  labelSvg,
+  NodePassportSource,
+  passportUrl,
+  readPassport,
+  STATIC_NODES_MAX,
+} from "@touchmark/client";
+import type { Command } from "commander";
+import { usageError } from "../common/errors.ts";
+import { collect, subcommand } from "../common/flags.ts";
+import { findUnit, makerOption, type UnitFlags } from "../common/production.ts";
+import type { SessionOf } from "../common/session.ts";
+import { staticPassportHtml } from "../common/static-passport.ts";
+import { defineTask, onRead } from "../common/task.ts";
+
+const BASE_URL = /^https?:\/\/[^\s/?#]+(?:\/[^\s?#]*)?$/;
+
+function save(path: string, text: string): void {
+  try {
+    writeFileSync(path, text);
+  } catch (cause) {
+    throw usageError(`cannot write ${path}`, "Choose another file with --out.", cause);
+  }
+}
+
+interface LabelFlags extends UnitFlags {
+  readonly out?: string;
+  readonly url?: string;
+}
+
+function addLabel(noun: Command, sessionOf: SessionOf): void {
+  const command = defineTask(noun, "label <unit>", {
+    summary: "Write a unit's label, with the QR code of its passport",
+    details: "The label is an SVG file that prints at 70 × 36 mm.",
+    examples: ["unit label WHEEL-HUB-1", "unit label WHEEL-HUB-1 --url https://brand.example/passport.html"],
+  })
+    .addOption(makerOption())
+    .option("-o, --out <path>", "Where to save the label (default: SERIAL.svg)")
+    .option(
+      "--url <url>",
+      "A node's public URL, or a static passport's URL ending in .html (default: --node)",
+    );
+  onRead(command, sessionOf, async (task, text: string, flags: LabelFlags) => {
+    const { api, light } = task.client;
+    const { url: base = api.url } = flags;
+    if (!BASE_URL.test(base))
+      throw usageError(`invalid --url ${base}`, "Use an http or https URL without ? and #.");
+    const { id: unit } = await findUnit(task, text, flags);
+    const { product, failure, authenticity } = await readPassport(new NodePassportSource(api, light), {
+      unit,
+    });
+    if (product === undefined) throw failure ?? light.unproven("the unit does not exist");
+    if (authenticity.result !== "genuine") task.warn(`The unit's passport shows "${authenticity.result}".`);
+    const { serial } = product.unit;
+    const { out: file = `${serial.replace(/[^\w-]/g, "_")}.svg` } = flags;
+    const url = passportUrl(base, unit);
+    save(file, labelSvg(labelOf(product, url)));
+    task.done({ message: `Saved the label of ${serial}.`, fields: { file, url } });
+  });
+}
+
+interface PageFlags {
+  readonly out: string;
+  readonly readFrom?: readonly string[];
+}
+
+function addPassportPage(noun: Command, sessionOf: SessionOf): void {
+  const command = defineTask(noun, "passport-page", {
+    summary: "Write the passport as one HTML file that you can host",
+    details:
+      "The file shows the passport of any unit. It has your genesis built in (see --trust), and verifies the records of any node or proof file against it.",
+    examples: [
+      "unit passport-page",
+      "unit passport-page --trust genesis.json --read-from https://node.example",
+    ],
+  })
+    .option("-o, --out <path>", "Where to save the page", "passport.html")
+    .option("--read-from <url>", "A node that the page asks, repeatable (default: --node)", collect);
+  onRead(command, sessionOf, async (task, { out: file, readFrom }: PageFlags) => {
+    const trusted = await task.session.requireTrusted();
+    const nodes = readFrom?.map((url) => new LightApi({ url }).url) ?? [task.client.api.url];
+    if (nodes.length > STATIC_NODES_MAX)
+      throw usageError(`got ${nodes.length} nodes`, `Pass --read-from at most ${STATIC_NODES_MAX} times.`);
+    save(file, staticPassportHtml({ trusted, nodes }));
+    task.done({
+      message: "Saved the static passport. Add # and the id of a unit or seal to its address.",
+      fields: { file, chain: trusted.chainId, nodes: nodes.join(", ") },
+    });
+  });
+}
+
+export function addUnitDocumentTasks(program: Command, sessionOf: SessionOf): void {
+  const noun = subcommand(program, "unit");
+  addLabel(noun, sessionOf);
+  addPassportPage(noun, sessionOf);
+}

@@ -1,0 +1,62 @@
+import { formatMeasurement, type PassportCertificate, type Product, shortId } from "@touchmark/client";
+import { Badge, type Tone } from "../ui/badge.tsx";
+import { Card } from "../ui/card.tsx";
+import { Details } from "../ui/details.tsx";
+import { Time } from "../ui/time.tsx";
+import { Party } from "./party.tsx";
+
+const STATUSES: Readonly<Record<PassportCertificate["status"], readonly [string, Tone]>> = {
+  VALID: ["Valid", "success"],
+  EXPIRED: ["Expired", "warning"],
+  FLAGGED: ["Issuer lost its accreditation", "warning"],
+  REVOKED: ["Revoked", "danger"],
+};
+
+export function Certificates({ product: { certificates } }: { readonly product: Product }) {
+  return (
+    <Card title="Certificates">
+      {certificates.length === 0 && (
+        <p class="muted small">Neither this unit nor its material has a certificate.</p>
+      )}
+      {certificates.map((it) => (
+        <Certificate {...it} />
+      ))}
+    </Card>
+  );
+}
+
+function Certificate({ record, standard, issuer, status }: PassportCertificate) {
+  const { subject, verdict, values, issuedAt, until } = record;
+  const [text, tone] = STATUSES[status];
+  return (
+    <div class="entry">
+      <div class="row-between">
+        <strong>{standard}</strong>
+        <span class="row">
+          {verdict === "FAIL" && <Badge tone="danger">Failed</Badge>}
+          {(verdict === "PASS" || status !== "VALID") && <Badge tone={tone}>{text}</Badge>}
+        </span>
+      </div>
+      <p class="muted small">
+        For{" "}
+        {subject.kind === "lot" ? (
+          <>
+            lot <code>{shortId("lot", subject.id)}</code>
+          </>
+        ) : (
+          "this unit"
+        )}
+        . Issued by <Party party={issuer} /> on <Time value={issuedAt} />
+        {until !== undefined && (
+          <>
+            , until <Time value={until} />
+          </>
+        )}
+        .
+      </p>
+      {values.length > 0 && (
+        <Details items={values.map((it) => [it.code, formatMeasurement(it.value, it.unit)])} />
+      )}
+    </div>
+  );
+}

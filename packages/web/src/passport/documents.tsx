@@ -1,0 +1,112 @@
+/** The label, the printed certificate and the proof file. */
+import { exportPassport, idToText, labelOf, labelSvg, type Product } from "@touchmark/client";
+import { Download, FileCheck, Printer } from "lucide-preact";
+import { useState } from "preact/hooks";
+import { Button } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { download } from "../ui/download.ts";
+import { ErrorNotice } from "../ui/states.tsx";
+import { Time } from "../ui/time.tsx";
+import type { Site } from "./site.ts";
+import type { OpenedPassport } from "./use-passport.ts";
+
+interface DocumentsProps {
+  readonly site: Site;
+  readonly passport: OpenedPassport;
+  readonly product: Product;
+}
+
+function labelFor({ site, product }: DocumentsProps): string | undefined {
+  const url = site.publicUrlOf(product.id);
+  return url && labelSvg(labelOf(product, url));
+}
+
+/** N-256: as an image, the label's markup never becomes part of the page. */
+function Label({ svg }: { readonly svg: string }) {
+  const src = `data:image/svg+xml,${encodeURIComponent(svg)}`;
+  return <img class="unit-label" src={src} alt="Label with the QR code of this passport" />;
+}
+
+/** The print styles show only the label while the root element has this attribute. */
+function printLabel(): void {
+  const root = document.documentElement;
+  root.toggleAttribute("data-print-label", true);
+  addEventListener("afterprint", () => root.toggleAttribute("data-print-label", false), { once: true });
+  print();
+}
+
+function printCertificate(): void {
+  document.documentElement.toggleAttribute("data-print-label", false);
+  print();
+}
+
+export function Documents(props: DocumentsProps) {
+  const { site, passport, product } = props;
+  const { api, subject } = passport;
+  const [saving, setSaving] = useState<{ readonly error?: unknown }>();
+  const svg = labelFor(props);
+  const name = product.unit.serial.replace(/[^\w-]/g, "_");
+  const saveProof = async (from: NonNullable<typeof api>): Promise<void> => {
+    setSaving({});
+    try {
+      download(`${name}.proof.json`, JSON.stringify(await exportPassport(from, site.trusted, subject)));
+      setSaving(undefined);
+    } catch (error) {
+      setSaving({ error });
+    }
+  };
+  return (
+    <div class="screen-only">
+      <Card title="Label and proof">
+        {svg && <Label svg={svg} />}
+        <div class="document-actions">
+          {svg && (
+            <Button icon={Printer} onClick={printLabel}>
+              Print label
+            </Button>
+          )}
+          {svg && (
+            <Button icon={Download} onClick={() => download(`${name}.svg`, svg)}>
+              Download label
+            </Button>
+          )}
+          <Button icon={Printer} onClick={printCertificate}>
+            Print certificate
+          </Button>
+          {api && (
+            <Button
+              icon={FileCheck}
+              disabled={saving !== undefined && !("error" in saving)}
+              onClick={() => saveProof(api)}
+            >
+              Download proof
+            </Button>
+          )}
+        </div>
+        {saving?.error !== undefined && <ErrorNotice error={saving.error} />}
+        {api && (
+          <p class="muted small">With the proof file, a static passport can verify these records offline.</p>
+        )}
+      </Card>
+    </div>
+  );
+}
+
+/** The top of the printed page. */
+export function CertificateHeading(props: DocumentsProps) {
+  const { time } = props.passport.authenticity;
+  const svg = labelFor(props);
+  return (
+    <div class="certificate-heading print-only">
+      <div class="stack-tight">
+        <p class="product-title">Product certificate</p>
+        <code>{idToText("unit", props.product.id)}</code>
+        <p class="small">
+          The ledger's records on {time !== undefined && <Time value={time} />}. Paper can be forged, and
+          records can change. Open the passport to verify them.
+        </p>
+      </div>
+      {svg && <Label svg={svg} />}
+    </div>
+  );
+}

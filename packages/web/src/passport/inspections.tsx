@@ -1,0 +1,74 @@
+import { formatMeasurement, type PassportInspection, type Product } from "@touchmark/client";
+import { Badge } from "../ui/badge.tsx";
+import { Card } from "../ui/card.tsx";
+import { capitalize, countOf } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
+import { Party } from "./party.tsx";
+
+/** The tolerance covers the middle of the scale, in per cent. A value far outside it stays near the edge. */
+const [BAND_START, BAND_WIDTH, EDGE] = [20, 60, 2];
+
+export function Inspections({ product: { inspections, unit, maker } }: { readonly product: Product }) {
+  const [latest, ...earlier] = inspections;
+  const show = (it: PassportInspection) => (
+    <Inspection {...it} isByMaker={it.inspector.name === maker.name} />
+  );
+  return (
+    <Card title="Inspection">
+      {latest === undefined ? <p class="muted small">This unit has not been inspected.</p> : show(latest)}
+      {latest !== undefined && unit.quality === "NONE" && (
+        <p class="small">The unit has changed since this inspection, so the result no longer counts.</p>
+      )}
+      {earlier.length > 0 && (
+        <details class="small">
+          <summary>{countOf(earlier.length, "earlier inspection")}</summary>
+          <div class="stack earlier-inspections">{earlier.map(show)}</div>
+        </details>
+      )}
+    </Card>
+  );
+}
+
+function Inspection(props: PassportInspection & { readonly isByMaker: boolean }) {
+  const { verdict, time, inspector, instrument, results, isByMaker } = props;
+  return (
+    <div class="stack">
+      <p class="muted small">
+        <Badge tone={verdict === "PASS" ? "success" : "danger"}>
+          {verdict === "PASS" ? "Passed" : "Failed"}
+        </Badge>{" "}
+        Measured by {isByMaker && "the maker, "}
+        <Party party={inspector} /> on <Time value={time} />, with {instrument.model} ({instrument.serial}).
+      </p>
+      {results.length === 0 && <p class="muted small">The design specifies no tolerances.</p>}
+      {results.map((it) => (
+        <Tolerance {...it} />
+      ))}
+    </div>
+  );
+}
+
+function Tolerance({ code, lower, upper, unit, value, isWithin }: PassportInspection["results"][number]) {
+  const format = (it: number) => formatMeasurement(it, unit).replace(/\d(?=[^\d.])/, "$& ");
+  const fraction = upper === lower ? 0.5 + Math.sign(value - lower) : (value - lower) / (upper - lower);
+  const position = Math.min(100 - EDGE, Math.max(EDGE, BAND_START + BAND_WIDTH * fraction));
+  const description = `${isWithin ? "Within" : "Outside"} the tolerance of ${format(lower)} to ${format(upper)}`;
+  return (
+    <div class={`tolerance small ${isWithin ? "tone-success" : "tone-danger"}`}>
+      <div class="row-between">
+        <span>{capitalize(code)}</span>
+        <span class="row">
+          {!isWithin && <Badge tone="danger">Out of tolerance</Badge>}
+          <strong class="number">{format(value)}</strong>
+        </span>
+      </div>
+      <div class="tolerance-scale" role="img" aria-label={description}>
+        <div class="tolerance-band" style={{ left: `${BAND_START}%`, width: `${BAND_WIDTH}%` }}>
+          <span>{format(lower)}</span>
+          <span>{format(upper)}</span>
+        </div>
+        <div class="tolerance-value" style={{ left: `${position}%` }} />
+      </div>
+    </div>
+  );
+}

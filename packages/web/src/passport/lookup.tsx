@@ -1,0 +1,48 @@
+import { parseSubject } from "@touchmark/client";
+import { useState } from "preact/hooks";
+import { Button } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Form, TextField } from "../ui/fields.tsx";
+import { Notice } from "../ui/notice.tsx";
+
+/** Shown when the address has no valid id. `given` is what the address had instead. */
+export function IdLookup({
+  given,
+  onOpen,
+}: {
+  readonly given: string;
+  readonly onOpen: (id: string) => void;
+}) {
+  const [text, setText] = useState("");
+  const [error, setError] = useState<string>();
+  const submit = (): void => {
+    const id = text.trim().split(/[/#]/).at(-1) ?? "";
+    if (parseSubject(id) === undefined)
+      setError("This is not the id of a unit or a seal. Check it for typing errors.");
+    else onOpen(id);
+  };
+  return (
+    <Card>
+      <h1>Check a product</h1>
+      {given !== "" && (
+        <Notice tone="warning" title="Not verified: this link has no valid id">
+          Scan the QR code on the product again, or enter its id.
+        </Notice>
+      )}
+      <Form onSubmit={submit}>
+        <TextField
+          label="Unit or seal id"
+          hint="It starts with unit1 or seal1. You can also paste a passport's link."
+          value={text}
+          onChange={setText}
+          error={error}
+        />
+        <div>
+          <Button submit variant="primary">
+            Open the passport
+          </Button>
+        </div>
+      </Form>
+    </Card>
+  );
+}

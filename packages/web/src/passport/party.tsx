@@ -1,0 +1,16 @@
+import type { PassportParty } from "@touchmark/client";
+import { Badge } from "../ui/badge.tsx";
+
+/** `bdi` keeps a name's direction from reordering the text around it. */
+export function Party({ party: { name, country, isSuspended } }: { readonly party: PassportParty }) {
+  return (
+    <span>
+      <bdi>{name}</bdi> <span class="muted">({country})</span>{" "}
+      {isSuspended && <Badge tone="warning">Suspended</Badge>}
+    </span>
+  );
+}
+
+export function Parties({ parties }: { readonly parties: readonly PassportParty[] }) {
+  return <>{parties.map((it, at) => [at > 0 && ", ", <Party party={it} />])}</>;
+}

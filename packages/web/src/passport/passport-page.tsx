@@ -1,0 +1,87 @@
+import { idToText, type Product } from "@touchmark/client";
+import { useEffect } from "preact/hooks";
+import { Card } from "../ui/card.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Loading } from "../ui/states.tsx";
+import { Certificates } from "./certificates.tsx";
+import { CertificateHeading, Documents } from "./documents.tsx";
+import { Inspections } from "./inspections.tsx";
+import { Materials } from "./materials.tsx";
+import { Origin, Parts, ProductCard, Seals } from "./product.tsx";
+import { Checking, Result, UnreadableResult } from "./result.tsx";
+import type { Site } from "./site.ts";
+import { Timeline } from "./timeline.tsx";
+import { Trust } from "./trust.tsx";
+import { type OpenedPassport, type PassportRequest, usePassport } from "./use-passport.ts";
+
+/** N-251: the result, followed by the product only if all of it is proven. */
+export function PassportPage({ site, request }: { readonly site: Site; readonly request: PassportRequest }) {
+  const state = usePassport(site.trusted, request);
+  const passport = state.status === "done" ? state.passport : undefined;
+  const product = passport?.product;
+  const authenticity = state.status === "loading" ? state.early : passport?.authenticity;
+  useEffect(() => {
+    document.title = product === undefined ? "Product passport" : `${product.unit.serial} · Product passport`;
+  }, [product]);
+  const seal = product?.seals.find(({ record }) => record.status === "ACTIVE");
+  const checkHref =
+    site.kind === "node" && seal !== undefined ? `/units/check/${idToText("seal", seal.id)}` : undefined;
+  return (
+    <div class="stack passport-page">
+      {passport && product && <CertificateHeading site={site} passport={passport} product={product} />}
+      <div aria-live="polite">
+        {state.status === "failed" && <UnreadableResult error={state.error} />}
+        {state.status === "loading" && authenticity === undefined && <Checking />}
+        {authenticity && (
+          <Result
+            authenticity={authenticity}
+            failure={passport?.failure}
+            isFromFile={"file" in request}
+            checkHref={checkHref}
+          />
+        )}
+      </div>
+      {state.status === "loading" && (
+        <Card>
+          <Loading lines={6} />
+        </Card>
+      )}
+      {passport && product && <ProductSections site={site} passport={passport} product={product} />}
+      {passport && <Trust site={site} passport={passport} />}
+    </div>
+  );
+}
+
+interface SectionsProps {
+  readonly site: Site;
+  readonly passport: OpenedPassport;
+  readonly product: Product;
+}
+
+function ProductSections(props: SectionsProps) {
+  const { site, passport, product } = props;
+  return (
+    <>
+      <ProductCard {...props} />
+      {product.truncated.length > 0 && (
+        <Notice tone="warning" title="This unit has more records than one page can verify">
+          Some {product.truncated.join(" and ")} are not shown.
+        </Notice>
+      )}
+      <div class="passport-columns">
+        <div class="stack">
+          <Origin product={product} />
+          <Inspections product={product} />
+          <Materials product={product} />
+          <Certificates product={product} />
+          <Parts site={site} product={product} canLink={passport.api !== undefined} />
+        </div>
+        <div class="stack">
+          <Seals product={product} />
+          <Timeline events={product.timeline} />
+          <Documents {...props} />
+        </div>
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,216 @@
+/** What the product is, and where it comes from. */
+import {
+  designTitle,
+  IMAGE_BYTES_MAX,
+  idToText,
+  type PassportSource,
+  type Product,
+  type RelatedUnit,
+  shortId,
+} from "@touchmark/client";
+import { Box } from "lucide-preact";
+import { useEffect, useState } from "preact/hooks";
+import { Badge, type Tone } from "../ui/badge.tsx";
+import { Card } from "../ui/card.tsx";
+import { Copyable } from "../ui/copyable.tsx";
+import { Details } from "../ui/details.tsx";
+import { humanize } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
+import { Parties, Party } from "./party.tsx";
+import type { Site } from "./site.ts";
+import type { OpenedPassport } from "./use-passport.ts";
+
+const STATUSES: Readonly<Record<Product["unit"]["status"], readonly [string, Tone]>> = {
+  MADE: ["Newly made", "neutral"],
+  LIVE: ["In service", "neutral"],
+  INSTALLED: ["Installed as a part", "neutral"],
+  RETIRED: ["Retired", "warning"],
+  SCRAPPED: ["Scrapped", "danger"],
+};
+
+const QUALITIES: Readonly<Record<Product["unit"]["quality"], readonly [string, Tone]>> = {
+  NONE: ["Not inspected", "neutral"],
+  PASS: ["Passed inspection", "success"],
+  FAIL: ["Failed inspection", "danger"],
+  CONCESSION: ["Accepted with a defect", "warning"],
+};
+
+const SEAL_TONES: Readonly<Record<string, Tone>> = {
+  ACTIVE: "success",
+  SUSPECT: "danger",
+  TAMPERED: "danger",
+};
+const CHIPS = {
+  counter: "Its chip detects copies and opening.",
+  challenge: "Its chip cannot detect copies or opening.",
+  attested: "Independent verifiers confirm its chip's answers.",
+} as const;
+
+function Picture({ product, source }: { readonly product: Product; readonly source: PassportSource }) {
+  const { image } = product.design;
+  const [picture, setPicture] = useState<
+    { readonly url: string } | { readonly problem: string } | undefined
+  >();
+  useEffect(() => {
+    if (image === undefined) return setPicture({ problem: "No picture" });
+    const url = source
+      .file(image, IMAGE_BYTES_MAX)
+      .then(
+        (bytes) => bytes && URL.createObjectURL(new Blob([new Uint8Array(bytes)], { type: image.mediaType })),
+      );
+    url.then(
+      (it) => setPicture(it === undefined ? { problem: "The picture is not available" } : { url: it }),
+      () => setPicture({ problem: "The picture could not be verified" }),
+    );
+    return () => void url.then((it) => it && URL.revokeObjectURL(it)).catch(() => undefined);
+  }, [image, source]);
+  return (
+    <div class="product-picture" aria-busy={picture === undefined}>
+      {picture !== undefined && "url" in picture ? (
+        <img src={picture.url} alt={`The designer's illustration of ${designTitle(product.design)}`} />
+      ) : (
+        <>
+          <Box size={40} strokeWidth={1.25} />
+          <span class="small">{picture?.problem}</span>
+        </>
+      )}
+    </div>
+  );
+}
+
+interface ProductCardProps {
+  readonly site: Site;
+  readonly passport: OpenedPassport;
+  readonly product: Product;
+}
+
+export function ProductCard({
+  site: { Model },
+  passport: { source, authenticity },
+  product,
+}: ProductCardProps) {
+  const { id, unit, design, maker, madeAt } = product;
+  const isCompromised = authenticity.result === "suspected clone" || authenticity.result === "tampered";
+  return (
+    <section class="card product">
+      <Picture product={product} source={source} />
+      <div class="stack">
+        <div class="stack-tight">
+          <h2 class="product-title">{designTitle(design)}</h2>
+          <div class="row">
+            {isCompromised && <Badge tone="danger">Your item may not match this record</Badge>}
+            {[STATUSES[unit.status], QUALITIES[unit.quality]].map(([text, tone]) => (
+              <Badge tone={tone}>{text}</Badge>
+            ))}
+          </div>
+          {design.metadata === undefined && <p class="muted small">The design's title is not available.</p>}
+        </div>
+        <Details
+          items={[
+            ["Serial number", <strong>{unit.serial}</strong>],
+            ["Made by", <Party party={maker} />],
+            ["Designed by", <Parties parties={design.designers} />],
+            ["Made on", madeAt === undefined ? undefined : <Time value={madeAt} />],
+            ["Best before", unit.bestBefore === undefined ? undefined : <Time value={unit.bestBefore} />],
+            ["Unit id", <Copyable text={idToText("unit", id)} shown={shortId("unit", id)} />],
+          ]}
+        />
+        {Model && <Model product={product} source={source} />}
+      </div>
+    </section>
+  );
+}
+
+export function Origin({ product: { design, lineage, machine } }: { readonly product: Product }) {
+  const { metadata, record } = design;
+  return (
+    <Card title="Design and production">
+      {metadata?.description && <p class="prose small">{metadata.description}</p>}
+      <Details
+        items={[
+          [
+            "Design",
+            <>
+              Version {record.seq} <code class="muted">{shortId("vers", design.id)}</code>{" "}
+              <Dispute record={record} />
+            </>,
+          ],
+          ["Licence", record.termsCode],
+          [
+            "Machine",
+            <>
+              {machine.model} <span class="muted">({machine.serial})</span>
+            </>,
+          ],
+          [
+            "Remix of",
+            lineage.length > 0 && (
+              <ol class="plain-list stack-tight">
+                {lineage.map((it) => (
+                  <li>
+                    <strong>{designTitle(it)}</strong> by <Parties parties={it.designers} />{" "}
+                    <Dispute record={it.record} />
+                  </li>
+                ))}
+              </ol>
+            ),
+          ],
+        ]}
+      />
+    </Card>
+  );
+}
+
+function Dispute({ record }: Pick<Product["design"], "record">) {
+  if (record.wrongful) return <Badge tone="danger">Published without the author's consent</Badge>;
+  return record.status === "CONTESTED" ? <Badge tone="warning">Authorship contested</Badge> : null;
+}
+
+export function Seals({ product: { seals } }: { readonly product: Product }) {
+  return (
+    <Card title="Seals">
+      {seals.length === 0 && <p class="muted small">This unit has no seal.</p>}
+      {seals.map(({ id, record: { slot, status, profile }, issuer }) => (
+        <div class="entry">
+          <div class="row-between">
+            <strong>{humanize(slot ?? "")} seal</strong>
+            <Badge tone={SEAL_TONES[status] ?? "warning"}>
+              {status === "BOUND" ? "Not activated" : humanize(status)}
+            </Badge>
+          </div>
+          <p class="muted small">
+            Issued by <Party party={issuer} />. {CHIPS[profile]} <code>{shortId("seal", id)}</code>
+          </p>
+        </div>
+      ))}
+    </Card>
+  );
+}
+
+interface PartsProps {
+  readonly site: Site;
+  readonly product: Product;
+  /** A proof file holds only one passport. */
+  readonly canLink: boolean;
+}
+
+export function Parts({ site, product: { parts, assembly }, canLink }: PartsProps) {
+  if (parts.length === 0 && assembly === undefined) return null;
+  const row = ({ id, record, title = record.serial }: RelatedUnit, relation: string) => (
+    <div class="entry">
+      <div class="row-between">
+        <strong>{canLink ? <a href={site.hrefOf(id)}>{title}</a> : title}</strong>
+        <Badge tone={QUALITIES[record.quality][1]}>{QUALITIES[record.quality][0]}</Badge>
+      </div>
+      <p class="muted small">
+        {relation}. Serial number {record.serial}
+      </p>
+    </div>
+  );
+  return (
+    <Card title={parts.length === 0 ? "Assembly" : "Installed parts"}>
+      {parts.map((it) => row(it, `In the slot "${it.record.slot}"`))}
+      {assembly && row(assembly, "This unit is installed in this assembly")}
+    </Card>
+  );
+}

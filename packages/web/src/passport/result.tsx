@@ -1,0 +1,220 @@
+/** The authenticity result at the top of the passport. */
+import { type Authenticity, InputError, type NodeFailure, shortIdText } from "@touchmark/client";
+import {
+  History,
+  type LucideIcon,
+  Nfc,
+  QrCode,
+  ShieldAlert,
+  ShieldCheck,
+  ShieldQuestionMark,
+} from "lucide-preact";
+import type { ComponentChildren } from "preact";
+import { ButtonLink } from "../ui/button.tsx";
+import { Spinner } from "../ui/states.tsx";
+import { capitalize } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
+
+const WARNINGS = {
+  "suspected clone": [
+    "Suspected clone",
+    "Do not buy, accept or use this item. Its seal was copied or reported, so the item may be a counterfeit.",
+  ],
+  tampered: [
+    "Seal tampered with",
+    "Do not accept this item. Its seal was opened, so its contents or parts may have been changed.",
+  ],
+  stolen: ["Reported stolen or lost", "Do not buy this item. Contact the police or its maker."],
+  "blocked material": ["Made from blocked material", "Do not use this item until you have asked its maker."],
+} as const;
+
+const UNPROVEN = "The records failed verification, so this page shows none of them.";
+const NO_ANSWER = "The node did not supply the records. Check your connection, and reload the page.";
+const FAILURES: Readonly<Record<string, string>> = {
+  UNPROVEN,
+  FILE_CORRUPT: UNPROVEN,
+  RESPONSE_MALFORMED: UNPROVEN,
+  STALE: "The node's records are out of date, or the clock of this device is wrong.",
+};
+
+interface BannerProps {
+  readonly tone: "success" | "warning" | "alarm" | "neutral";
+  readonly icon: LucideIcon;
+  readonly title: string;
+  readonly children: ComponentChildren;
+}
+
+function Banner({ tone, icon: Icon, title, children }: BannerProps) {
+  return (
+    <div class={`result-banner result-${tone}`} role={tone === "alarm" ? "alert" : undefined}>
+      <Icon size={40} strokeWidth={1.75} />
+      <div class="stack-tight">
+        <h1>{title}</h1>
+        {children}
+      </div>
+    </div>
+  );
+}
+
+export function Checking() {
+  return (
+    <div class="result">
+      <div class="result-banner result-neutral" aria-busy="true">
+        <Spinner />
+        <p>Verifying this product's records in your browser…</p>
+      </div>
+    </div>
+  );
+}
+
+/** For a proof file that does not verify, or a static passport without a source. */
+export function UnreadableResult({ error }: { readonly error: unknown }) {
+  const message = capitalize(error instanceof Error ? error.message : String(error));
+  return (
+    <div class="result">
+      <Banner tone="warning" icon={ShieldQuestionMark} title="Not verified">
+        <p>{error instanceof InputError ? `${message}. ${error.advice}` : UNPROVEN}</p>
+        {!(error instanceof InputError) && <p class="small">{message}</p>}
+      </Banner>
+    </div>
+  );
+}
+
+interface ResultProps {
+  readonly authenticity: Authenticity;
+  readonly failure: NodeFailure | undefined;
+  readonly isFromFile: boolean;
+  /** The page of the app that challenges this unit's chip. */
+  readonly checkHref: string | undefined;
+}
+
+export function Result(props: ResultProps) {
+  const { authenticity, isFromFile } = props;
+  const { result, time } = authenticity;
+  return (
+    <section class="result" aria-label="Authenticity">
+      <Verdict {...props} />
+      {isFromFile && time !== undefined && (
+        <Note
+          icon={History}
+          title={
+            <>
+              This proof was made <Time value={time} relative />
+            </>
+          }
+        >
+          It shows the ledger on <Time value={time} />. The item may have been cloned, opened or stolen since
+          then. Use a node to see its present state.
+        </Note>
+      )}
+      {result === "genuine" && <Presence {...props} />}
+      <Scope authenticity={authenticity} />
+    </section>
+  );
+}
+
+function Verdict({ authenticity, failure, isFromFile }: ResultProps) {
+  const { result, isPresent } = authenticity;
+  if (result === "genuine") {
+    const title = isFromFile ? "Genuine record when saved" : "Genuine record";
+    return (
+      <Banner tone="success" icon={ShieldCheck} title={isPresent ? "Genuine item" : title}>
+        <p>Your browser verified this product's records, and found no warning.</p>
+      </Banner>
+    );
+  }
+  const [title, advice] =
+    result === "unverified"
+      ? ["Not verified", "Do not rely on this passport to show that the item is genuine."]
+      : WARNINGS[result];
+  const isUnverified = result === "unverified";
+  return (
+    <Banner
+      tone={isUnverified ? "warning" : "alarm"}
+      icon={isUnverified ? ShieldQuestionMark : ShieldAlert}
+      title={title}
+    >
+      <p>
+        <strong>{advice}</strong>
+      </p>
+      {failure && <p>{FAILURES[failure.code] ?? NO_ANSWER}</p>}
+      <ul class="small">
+        {authenticity.reasons.map(({ message, subject }) => (
+          <li>
+            {message} <code>{shortIdText(subject)}</code>
+          </li>
+        ))}
+      </ul>
+    </Banner>
+  );
+}
+
+/** N-252: says whether a chip answered, or only a code was read. */
+function Presence({ authenticity, checkHref, isFromFile }: ResultProps) {
+  if (authenticity.isPresent)
+    return (
+      <Note icon={Nfc} title="The chip answered your challenge">
+        The item that you just scanned carries this unit's seal. A link to this page shows only the record.
+      </Note>
+    );
+  const action = checkHref && (
+    <ButtonLink href={checkHref} icon={Nfc}>
+      Check the chip
+    </ButtonLink>
+  );
+  return (
+    <Note icon={QrCode} title="The item itself was not checked" action={action}>
+      {isFromFile ? "A proof file" : "A QR code or link"} shows only the record, and anyone can copy it for a
+      fake. Only a chip challenge shows that the real item is present.
+    </Note>
+  );
+}
+
+interface NoteProps {
+  readonly icon: LucideIcon;
+  readonly title: ComponentChildren;
+  readonly action?: ComponentChildren;
+  readonly children: ComponentChildren;
+}
+
+function Note({ icon: Icon, title, action, children }: NoteProps) {
+  return (
+    <div class="result-note">
+      <Icon size={22} />
+      <div class="row-between">
+        <div>
+          <strong>{title}</strong>
+          <p class="muted small">{children}</p>
+        </div>
+        {action && <div class="screen-only">{action}</div>}
+      </div>
+    </div>
+  );
+}
+
+function Scope({ authenticity: { checked, notChecked } }: Pick<ResultProps, "authenticity">) {
+  const lists = (
+    <div class="columns">
+      <ScopeList title="Checked" items={checked} />
+      <ScopeList title="Not part of this result" items={notChecked} />
+    </div>
+  );
+  return (
+    <>
+      <details class="result-scope small screen-only">
+        <summary>What was checked, and what was not</summary>
+        {lists}
+      </details>
+      <div class="result-scope small print-only">{lists}</div>
+    </>
+  );
+}
+
+function ScopeList({ title, items }: { readonly title: string; readonly items: readonly string[] }) {
+  return (
+    <div>
+      <strong>{title}</strong>
+      <ul>{items.length === 0 ? <li>Nothing</li> : items.map((it) => <li>{it}</li>)}</ul>
+    </div>
+  );
+}

@@ -1,0 +1,14 @@
+import type { Id, PassportSource, Product, TrustPoint } from "@touchmark/client";
+import type { ComponentType } from "preact";
+
+/** What differs between the passport that a node serves and the static passport. */
+export interface Site {
+  readonly kind: "node" | "static";
+  readonly trusted: TrustPoint;
+  /** The address of a unit's passport, for links. */
+  hrefOf(unit: Id<"unit">): string;
+  /** The address for a QR code. Undefined if the page has none that another device could open. */
+  publicUrlOf(unit: Id<"unit">): string | undefined;
+  /** Absent from the static passport, which is one small file. */
+  readonly Model?: ComponentType<{ readonly product: Product; readonly source: PassportSource }>;
+}

@@ -1,0 +1,54 @@
+import { LightApi } from "@touchmark/client";
+import { useState } from "preact/hooks";
+import { Button } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { FileField, Form, TextField } from "../ui/fields.tsx";
+
+interface SourcePickerProps {
+  readonly node: string;
+  readonly onNode: (url: string) => void;
+  readonly onFile: (file: File | undefined) => void;
+}
+
+/** Lets the reader of a static passport choose where the records come from. */
+export function SourcePicker({ node, onNode, onFile }: SourcePickerProps) {
+  const [text, setText] = useState(node);
+  const [error, setError] = useState<string>();
+  const submit = (): void => {
+    try {
+      onNode(new LightApi({ url: text.trim() }).url);
+      setError(undefined);
+    } catch {
+      setError("Enter an address without a path, such as https://node.example.com.");
+    }
+  };
+  return (
+    <div class="screen-only">
+      <Card
+        title="Source of the records"
+        description="This page verifies the records, whoever supplies them."
+      >
+        <div class="columns">
+          <Form onSubmit={submit}>
+            <TextField
+              label="Node address"
+              example="https://node.example.com"
+              value={text}
+              onChange={setText}
+              error={error}
+            />
+            <div>
+              <Button submit>Use this node</Button>
+            </div>
+          </Form>
+          <FileField
+            label="Proof file"
+            hint="A file that was downloaded from a passport. It needs no connection."
+            accept=".json,application/json"
+            onChange={([file]) => onFile(file)}
+          />
+        </div>
+      </Card>
+    </div>
+  );
+}

@@ -1,0 +1,81 @@
+/** N-254: the static passport. `touchmark unit passport-page` puts this script and its configuration in one file. */
+import {
+  fromJson,
+  idToText,
+  isRejection,
+  parseSubject,
+  passportUrl,
+  STATIC_CONFIG_ID,
+  type StaticPassportConfig,
+  staticPassportConfig,
+} from "@touchmark/client";
+import { render } from "preact";
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { Notice } from "../ui/notice.tsx";
+import { applyTheme } from "../ui/theme.tsx";
+import { Frame } from "./frame.tsx";
+import { IdLookup } from "./lookup.tsx";
+import { PassportPage } from "./passport-page.tsx";
+import type { Site } from "./site.ts";
+import { SourcePicker } from "./source-picker.tsx";
+
+function siteOf({ trusted, nodes: [node] }: StaticPassportConfig): Site {
+  const isHosted = location.protocol !== "file:";
+  const hrefOf: Site["hrefOf"] = (unit) => `#${idToText("unit", unit)}`;
+  const publicUrlOf: Site["publicUrlOf"] = (unit) =>
+    isHosted ? `${location.origin}${location.pathname}${hrefOf(unit)}` : node && passportUrl(node, unit);
+  return { kind: "static", trusted, hrefOf, publicUrlOf };
+}
+
+function StaticPassport({ config }: { readonly config: StaticPassportConfig }) {
+  const [id, setId] = useState(location.hash.slice(1));
+  const [nodes, setNodes] = useState(config.nodes);
+  const [file, setFile] = useState<File>();
+  useEffect(() => {
+    const follow = (): void => {
+      setId(location.hash.slice(1));
+      setFile(undefined);
+      scrollTo(0, 0);
+    };
+    addEventListener("hashchange", follow);
+    return () => removeEventListener("hashchange", follow);
+  }, []);
+  const request = useMemo(() => {
+    const subject = parseSubject(id);
+    return file === undefined ? subject && { subject, nodes } : { file, expected: subject };
+  }, [id, nodes, file]);
+  const chooseNode = (url: string): void => {
+    setNodes([url]);
+    setFile(undefined);
+  };
+  const chooseFile = (chosen: File | undefined): void => {
+    setFile(chosen);
+    scrollTo(0, 0);
+  };
+  return (
+    <>
+      {request === undefined ? (
+        <IdLookup given={id} onOpen={(text) => location.assign(`#${text}`)} />
+      ) : (
+        <PassportPage site={siteOf(config)} request={request} />
+      )}
+      <SourcePicker node={nodes[0] ?? ""} onNode={chooseNode} onFile={chooseFile} />
+    </>
+  );
+}
+
+const pinned = fromJson(
+  staticPassportConfig,
+  JSON.parse(document.getElementById(STATIC_CONFIG_ID)?.textContent ?? "null"),
+);
+applyTheme();
+render(
+  <Frame>
+    {isRejection(pinned) ? (
+      <Notice tone="danger" title="This file has no valid genesis, so it cannot verify a passport." />
+    ) : (
+      <StaticPassport config={pinned} />
+    )}
+  </Frame>,
+  document.getElementById("root") ?? document.body,
+);

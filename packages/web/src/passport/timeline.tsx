@@ -1,0 +1,91 @@
+import { formatMeasurement, type PassportEvent } from "@touchmark/client";
+import { Lock } from "lucide-preact";
+import type { Tone } from "../ui/badge.tsx";
+import { Card } from "../ui/card.tsx";
+import { countOf, humanize } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
+
+const TITLES: Readonly<Record<string, string>> = {
+  "unit.made": "Made",
+  "job.inspected": "Inspected",
+  "unit.reworked": "Reworked",
+  "unit.conceded": "Defect accepted",
+  "unit.certified": "Certificate issued",
+  "unit.paid": "Royalties paid",
+  "unit.offered": "Handover offered",
+  "unit.accepted": "Handed over",
+  "unit.rescinded": "Handover cancelled",
+  "unit.offerLapsed": "Handover expired",
+  "unit.pledged": "Pledged as collateral",
+  "unit.released": "Pledge released",
+  "unit.installed": "Installed in an assembly",
+  "unit.removed": "Removed from an assembly",
+  "unit.partInstalled": "Part installed",
+  "unit.partRemoved": "Part removed",
+  "unit.conditionReported": "Conditions recorded",
+  "unit.fingerprinted": "Fingerprint recorded",
+  "unit.noted": "Note added",
+  "unit.scrapped": "Scrapped",
+  "unit.retired": "Retired",
+  "seal.bound": "Seal attached",
+  "seal.proven": "Chip answered a challenge",
+  "seal.tampered": "Seal found opened",
+  "seal.suspected": "Seal suspected of being a clone",
+};
+
+const ALARMS = ["seal.tampered", "seal.suspected", "unit.scrapped"];
+
+function describe({ kind, fields = {} }: PassportEvent): readonly [string, Tone] {
+  const { flag, verdict } = fields;
+  if (flag !== undefined)
+    return flag === "none" ? ["No longer reported missing", "info"] : [`Reported ${flag}`, "danger"];
+  const title = TITLES[kind] ?? humanize(kind);
+  if (verdict === "FAIL") return [`${title}: failed`, "danger"];
+  return [verdict === "PASS" ? `${title}: passed` : title, ALARMS.includes(kind) ? "danger" : "info"];
+}
+
+function detailOf({ kind, fields = {} }: PassportEvent): string | undefined {
+  const { maker, inspector, by = maker ?? inspector, from, to, slot, how, measured, min, max } = fields;
+  if (kind === "unit.accepted") return `From ${from} to ${to}`;
+  if (measured !== undefined)
+    return `${humanize(measured)} ${[min, max].map((it) => formatMeasurement(Number(it), fields["in"] ?? "")).join(" to ")}`;
+  if (by !== undefined) return `By ${by}`;
+  return slot === undefined ? how && humanize(how) : `In the slot "${slot}"`;
+}
+
+export function Timeline({ events }: { readonly events: readonly PassportEvent[] }) {
+  const withheld = events.filter((it) => it.fields === undefined).length;
+  return (
+    <Card title="Timeline">
+      <ol class="trail small">
+        {events.map((event) => {
+          const [title, tone] = describe(event);
+          const detail = event.fields && detailOf(event);
+          return (
+            <li class={`tone-${tone}`}>
+              <strong>{title}</strong>{" "}
+              {event.fields === undefined && (
+                <Lock class="muted" size={12} role="img" aria-label="Details withheld" />
+              )}
+              <p class="muted">
+                <Time value={event.time} />
+                {detail && (
+                  <>
+                    {" "}
+                    · <bdi>{detail}</bdi>
+                  </>
+                )}
+              </p>
+            </li>
+          );
+        })}
+      </ol>
+      {withheld > 0 && (
+        <p class="muted small">
+          <Lock size={12} /> The details of {countOf(withheld, "event")}, such as owners and prices, are
+          private and withheld. The kind and time of every event are verified, and none is missing.
+        </p>
+      )}
+    </Card>
+  );
+}

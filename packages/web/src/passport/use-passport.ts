@@ -1,0 +1,98 @@
+import {
+  type Authenticity,
+  type AuthenticitySubject,
+  InputError,
+  LightApi,
+  LightClient,
+  NodePassportSource,
+  type Passport,
+  PassportProof,
+  type PassportSource,
+  readPassport,
+  subjectToText,
+  type TrustPoint,
+} from "@touchmark/client";
+import { useEffect, useState } from "preact/hooks";
+
+export type PassportRequest =
+  /** The nodes are tried in order until one proves the passport. */
+  | { readonly subject: AuthenticitySubject; readonly nodes: readonly string[] }
+  /** `expected` is the id in the page's address, if it has one. */
+  | { readonly file: File; readonly expected: AuthenticitySubject | undefined };
+
+export interface OpenedPassport extends Passport {
+  readonly subject: AuthenticitySubject;
+  readonly source: PassportSource;
+  /** Undefined for a proof file. */
+  readonly api: LightApi | undefined;
+}
+
+type PassportState =
+  /** `early` is the result, while the product's details are still being verified. */
+  | { readonly status: "loading"; readonly early?: Authenticity }
+  | { readonly status: "failed"; readonly error: unknown }
+  | { readonly status: "done"; readonly passport: OpenedPassport };
+
+const PROOF_FILE_BYTES_MAX = 64 * 2 ** 20;
+
+async function openFile(trusted: TrustPoint, file: File, expected: AuthenticitySubject | undefined) {
+  const invalid = () =>
+    new InputError("the file is not a passport proof", "Choose a file that a passport's page saved.");
+  if (file.size > PROOF_FILE_BYTES_MAX) throw invalid();
+  const json: unknown = await new Response(file).json().catch(() => Promise.reject(invalid()));
+  const source = new PassportProof(trusted, json);
+  const { subject } = source;
+  const passport = await readPassport(source, subject);
+  const { product } = passport;
+  const ids = [subject, ...(product === undefined ? [] : [{ unit: product.id }])].map(subjectToText);
+  // A counterfeiter could otherwise send the proof of a sound unit along with a link to a cloned one.
+  if (expected !== undefined && !ids.includes(subjectToText(expected)))
+    throw new InputError(
+      "the proof file is for another id than this link",
+      "Ask for the proof of this item.",
+    );
+  return { ...passport, subject, source, api: undefined };
+}
+
+async function open(
+  trusted: TrustPoint,
+  request: PassportRequest,
+  onResult: (early: Authenticity) => void,
+): Promise<OpenedPassport> {
+  if ("file" in request) return await openFile(trusted, request.file, request.expected);
+  const { subject, nodes } = request;
+  let opened: OpenedPassport | undefined;
+  for (const url of nodes) {
+    const api = new LightApi({ url });
+    const source = new NodePassportSource(api, new LightClient(api, trusted));
+    opened = { ...(await readPassport(source, subject, { onResult })), subject, source, api };
+    // A second node could serve older state, so it must not overrule a proven warning.
+    if (opened.failure === undefined || opened.authenticity.result !== "unverified") break;
+  }
+  if (opened !== undefined) return opened;
+  throw new InputError(
+    "this page does not know a node",
+    "Enter a node's address below, or open a proof file.",
+  );
+}
+
+export function usePassport(trusted: TrustPoint, request: PassportRequest): PassportState {
+  const [latest, setLatest] = useState<{
+    readonly request: PassportRequest;
+    readonly state: PassportState;
+  }>();
+  useEffect(() => {
+    let isCurrent = true;
+    const show = (state: PassportState): void => {
+      if (isCurrent) setLatest({ request, state });
+    };
+    open(trusted, request, (early) => show({ status: "loading", early })).then(
+      (passport) => show({ status: "done", passport }),
+      (error: unknown) => show({ status: "failed", error }),
+    );
+    return () => {
+      isCurrent = false;
+    };
+  }, [trusted, request]);
+  return latest?.request === request ? latest.state : { status: "loading" };
+}
