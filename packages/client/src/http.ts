@@ -44,7 +44,7 @@ import {
   tokenResponse,
 } from "./sign-in.ts";
 
-export type { CallOptions, Fetch } from "./light-api.ts";
+export type { CallOptions, Fetch, PageOptions } from "./light-api.ts";
 
 export interface ApiOptions extends LightApiOptions {
   /** The timeout for requests that wait for finality. */

@@ -1,7 +1,7 @@
 /** N-290: a participant's proven balances, and the holds that make up the held money. */
 import { bytesToKey, equalBytes, fromBech32m, type Id, isRejection } from "@touchmark/core";
 import { type Balance, balances, currencies, type Hold, holds } from "@touchmark/state";
-import { PAGE_MAX } from "../api-schemas.ts";
+import { PAGE_MAX } from "../light-schemas.ts";
 import { type HoldPurpose, listHolds } from "../statement.ts";
 import type { WorkflowClient } from "./client.ts";
 import { getIfReadable } from "./ledger-reads.ts";
