@@ -1,11 +1,12 @@
 /** Finds design versions by name, and checks that the caller may change them. */
-import { equalBytes, type Id } from "@touchmark/core";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Design, designOffers, designs, designVersions, type Version } from "@touchmark/state";
 import { InputError } from "../errors.ts";
 import type { WorkflowClient } from "./client.ts";
 import { versionTitle } from "./design-metadata.ts";
 import { shortId } from "./ids.ts";
 import { type Found, type Preference, participantName, resolve } from "./names.ts";
+import { findMine, findRelated } from "./related.ts";
 
 /** Finds a version by its title or id. A design's id, or the title of a retired design, gives its newest version. */
 export async function resolveVersion(
@@ -33,6 +34,19 @@ export function resolveOwnVersion(client: WorkflowClient, text: string): Promise
   const where = async ({ design }: Version) =>
     equalBytes((await client.require(designs, design)).owner, await client.me());
   return resolveVersion(client, text, { where, that: "that you own" });
+}
+
+/** The newest version of each of the caller's designs, and the older ones that are not retired. Newest first. */
+export async function findOwnVersions(client: WorkflowClient): Promise<readonly Found<"vers", Version>[]> {
+  const own = await findMine(client, designs, (it, me) => equalBytes(it.owner, me));
+  const versions = await Promise.all(
+    own.map(({ id, record: { seq } }) => {
+      const isCurrent = (it: Version) =>
+        equalBytes(it.design, id) && (it.seq === seq || it.status !== "RETIRED");
+      return findRelated(client, designVersions, idToText("dsgn", id), isCurrent);
+    }),
+  );
+  return versions.flat().sort((a, b) => Number(b.record.claimedAt - a.record.claimedAt));
 }
 
 export async function quotedTitle(client: WorkflowClient, id: Id<"vers">): Promise<string> {

@@ -1,9 +1,11 @@
 /** N-215: reads a version's catalogue files and checks them against the proven digests. No sign-in is needed. */
-import { type Id, isRejection } from "@touchmark/core";
+import { equalBytes, type Id, isRejection } from "@touchmark/core";
 import { type Attachment, attachments } from "@touchmark/state";
+import { IMAGE_BYTES_MAX, imageMediaType } from "../catalogue/image.ts";
 import { type DesignMetadata, METADATA_BYTES_MAX, parseMetadata } from "../catalogue/metadata.ts";
 import { ApiError } from "../errors.ts";
 import { readAttachment } from "../light/attachments.ts";
+import { bytesSource } from "../transfer/file-source.ts";
 import type { WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
 
@@ -22,8 +24,16 @@ export async function readMetadata(
   client: CatalogueReader,
   id: Id<"vers">,
 ): Promise<DesignMetadata | undefined> {
+  return await metadataAmong(client, await versionFiles(client, id));
+}
+
+/** Like `readMetadata`, for a caller that already has the version's files. */
+export async function metadataAmong(
+  client: CatalogueReader,
+  files: readonly Attachment[],
+): Promise<DesignMetadata | undefined> {
   // The ledger attaches a file in this role only if it has the version's `metaDigest`.
-  const attached = (await versionFiles(client, id)).find((it) => it.role === "metadata");
+  const attached = files.find((it) => it.role === "metadata");
   if (attached === undefined) return undefined;
   const bytes = await readAttachment(client, attached, METADATA_BYTES_MAX).catch((error: unknown) => {
     if (error instanceof ApiError) return undefined;
@@ -31,6 +41,24 @@ export async function readMetadata(
   });
   const metadata = bytes && parseMetadata(bytes);
   return isRejection(metadata) ? undefined : metadata;
+}
+
+/** The attached images that the metadata names, in its order. */
+export function imagesAmong(
+  files: readonly Attachment[],
+  metadata: DesignMetadata | undefined,
+): readonly Attachment[] {
+  return (metadata?.images ?? []).flatMap(
+    ({ digest }) => files.find((it) => it.role === "image" && equalBytes(it.digest, digest)) ?? [],
+  );
+}
+
+/** N-271: downloads an image. Its type comes from its first bytes, because the designer controls the stated one. */
+export async function readImage(client: CatalogueReader, image: Attachment): Promise<Blob | undefined> {
+  const bytes = await readAttachment(client, image, IMAGE_BYTES_MAX);
+  if (bytes === undefined) return undefined;
+  const type = await imageMediaType(shortId("file", image.file), bytesSource(bytes));
+  return new Blob([Uint8Array.from(bytes)], { type });
 }
 
 /** A version's verified title, or its short id if it has none. */

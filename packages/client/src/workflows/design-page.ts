@@ -1,5 +1,5 @@
 /** Everything that a catalogue page shows about a version. Records are proven, and files are checked by digest. */
-import { bytesToKey, type Id } from "@touchmark/core";
+import { bytesToKey, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Attachment,
   type Contest,
@@ -15,9 +15,10 @@ import {
 import type { DesignMetadata } from "../catalogue/metadata.ts";
 import { ignoreDenial } from "../errors.ts";
 import type { WorkflowClient } from "./client.ts";
-import { readMetadata, versionFiles, versionTitle } from "./design-metadata.ts";
+import { metadataAmong, versionFiles, versionTitle } from "./design-metadata.ts";
 import { type Royalty, royaltySplit } from "./design-royalties.ts";
 import { pendingDesignOffer } from "./designs.ts";
+import { linkedRecords } from "./related.ts";
 
 export interface DesignAncestor {
   readonly version: Id<"vers">;
@@ -42,8 +43,10 @@ export interface DesignPage {
 }
 
 export async function readDesignPage(client: WorkflowClient, id: Id<"vers">): Promise<DesignPage> {
-  const version = await client.require(designVersions, id);
-  const attached = await versionFiles(client, id);
+  const [version, attached] = await Promise.all([
+    client.require(designVersions, id),
+    versionFiles(client, id),
+  ]);
   const content = attached.find((it) => it.role === "content");
   const contest =
     version.status === "CONTESTED" ? await client.get(contests, id).catch(ignoreDenial) : undefined;
@@ -52,15 +55,18 @@ export async function readDesignPage(client: WorkflowClient, id: Id<"vers">): Pr
     (await client
       .get(fileDigests, { registrant: contest.contester, digest: contest.reason })
       .catch(ignoreDenial));
+  const [design, metadata, record, ancestors, royalties, offer] = await Promise.all([
+    client.require(designs, version.design),
+    metadataAmong(client, attached),
+    content && client.get(files, content.file).catch(ignoreDenial),
+    ancestorsOf(client, version),
+    royaltySplit(client, version),
+    pendingDesignOffer(client, version.design),
+  ]);
   return {
-    version,
-    design: await client.require(designs, version.design),
-    metadata: await readMetadata(client, id),
+    ...{ version, design, metadata, ancestors, royalties, offer },
     files: attached,
-    content: content && (await client.get(files, content.file).catch(ignoreDenial)),
-    ancestors: await ancestorsOf(client, version),
-    royalties: await royaltySplit(client, version),
-    offer: await pendingDesignOffer(client, version.design),
+    content: record,
     contest: contest && { ...contest, evidence },
   };
 }
@@ -77,4 +83,18 @@ async function ancestorsOf(client: WorkflowClient, { parents }: Version): Promis
         queue.set(bytesToKey(parent.version), { version: parent.version, generation: generation + 1 });
   }
   return ancestors;
+}
+
+/** Up to `limit` remixes of a version that are not retired. Each is proven, but a node can omit some. */
+export async function findRemixes(
+  client: WorkflowClient,
+  id: Id<"vers">,
+  limit: number,
+): Promise<readonly Id<"vers">[]> {
+  const isRemix = (it: Version) =>
+    it.status !== "RETIRED" && it.parents.some(({ version }) => equalBytes(version, id));
+  const remixes: Id<"vers">[] = [];
+  for await (const it of linkedRecords(client, designVersions, idToText("vers", id), isRemix))
+    if (remixes.push(it.id) === limit) break;
+  return remixes;
 }

@@ -172,7 +172,7 @@ async function warnOfSameTitle(client: WorkflowClient, title: string): Promise<v
   const found = await client.api.names("vers", title).catch(() => undefined);
   if (found === undefined || found.items.length === 0) return;
   client.warn(
-    `Another design is already named ${JSON.stringify(title)}, so commands will need an id to choose between them. To replace your own design, use \`touchmark design revise\`.`,
+    `Another design is already named ${JSON.stringify(title)}, so the title alone will not identify yours. To replace your own design, revise it instead.`,
   );
 }
 

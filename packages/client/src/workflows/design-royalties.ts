@@ -74,6 +74,17 @@ export async function deriveFrom(
   return { parents: parents.toSorted((a, b) => compareBytes(a.version, b.version)), depth, currency };
 }
 
+/** Whether a version's remix rule admits the caller. */
+export async function mayRemix(client: WorkflowClient, id: Id<"vers">, parent: Version): Promise<boolean> {
+  const me = await client.me();
+  if (parent.remix === "open" || equalBytes((await client.require(designs, parent.design)).owner, me))
+    return true;
+  return (
+    parent.remix === "approval" &&
+    (await client.get(remixApprovals, { version: id, designer: me })) !== undefined
+  );
+}
+
 async function requireRemixable(client: WorkflowClient, id: Id<"vers">, parent: Version, title: string) {
   if (parent.status !== "LIVE")
     throw new InputError(
@@ -81,16 +92,15 @@ async function requireRemixable(client: WorkflowClient, id: Id<"vers">, parent: 
       "Remix a LIVE version.",
       "WRONG_STATUS",
     );
-  const me = await client.me();
-  const { owner } = await client.require(designs, parent.design);
-  if (parent.remix === "open" || equalBytes(owner, me)) return;
+  if (await mayRemix(client, id, parent)) return;
   if (parent.remix === "none")
     throw new InputError(
       `${title} does not allow remixes`,
       "Only its owner can derive from it.",
       "REMIX_REFUSED",
     );
-  if ((await client.get(remixApprovals, { version: id, designer: me })) !== undefined) return;
+  const me = await client.me();
+  const { owner } = await client.require(designs, parent.design);
   throw new InputError(
     `${title} can be remixed only with its owner's approval`,
     `Ask ${await participantName(client, owner)} to run \`touchmark design approve-remix ${shortId("vers", id)} --designer ${shortId("acct", me)}\`.`,

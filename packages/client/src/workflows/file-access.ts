@@ -95,6 +95,17 @@ export async function findEntitlement(
   );
 }
 
+/** Whether the acting participant has a reason to read an encrypted file, or may take a licence for it. */
+export async function mayReadFile(client: WorkflowClient, file: FileRef): Promise<boolean> {
+  try {
+    await findEntitlement(client, file, await client.publicKey());
+    return true;
+  } catch (error) {
+    if (error instanceof InputError && error.code === "NOT_ENTITLED") return false;
+    throw error;
+  }
+}
+
 /** An open challenge, contest or dispute about the file that the acting participant arbitrates. */
 async function findCase(client: WorkflowClient, { id, record }: FileRef): Promise<Entitlement | undefined> {
   const me = await client.me();

@@ -1,0 +1,70 @@
+/** N-271: a design's images, shown only if they match the digests on the ledger. */
+import {
+  type Attachment,
+  type Id,
+  idToText,
+  imagesAmong,
+  metadataAmong,
+  readImage,
+  versionFiles,
+  type WorkflowClient,
+} from "@touchmark/client";
+import { Box } from "lucide-preact";
+import { useEffect, useState } from "preact/hooks";
+import { type Load, valueOfLoad } from "../network/use-load.ts";
+import { cached, useCached } from "./cache.ts";
+import "./design-image.css";
+
+/** Each image fills the width of its parent, at a ratio of 4:3. */
+interface ImageProps {
+  /** Leave it out if the design's title is next to the image. */
+  readonly alt?: string;
+}
+
+function cachedImage(client: WorkflowClient, image: Attachment): Promise<Blob | undefined> {
+  return cached(client, `image ${idToText("file", image.file)}`, () => readImage(client, image));
+}
+
+/** A version's verified metadata and images. */
+export function catalogueEntry(client: WorkflowClient, version: Id<"vers">) {
+  return cached(client, `entry ${idToText("vers", version)}`, async () => {
+    const files = await versionFiles(client, version);
+    const metadata = await metadataAmong(client, files);
+    return { metadata, images: imagesAmong(files, metadata) };
+  });
+}
+
+/** A version's first image, or an icon if it has none that can be verified. */
+export function DesignImage({ version, alt = "" }: ImageProps & { readonly version: Id<"vers"> }) {
+  const load = useCached(`cover ${idToText("vers", version)}`, async (client) => {
+    const [first] = (await catalogueEntry(client, version)).images;
+    return first && (await cachedImage(client, first));
+  });
+  return <LoadedImage load={load} alt={alt} />;
+}
+
+export function AttachedImage({ image, alt = "" }: ImageProps & { readonly image: Attachment }) {
+  const load = useCached(`attached ${idToText("file", image.file)}`, (client) => cachedImage(client, image));
+  return <LoadedImage load={load} alt={alt} />;
+}
+
+/** The caller must have checked that the blob is a raster image, and set its type. */
+export function LoadedImage({ load, alt = "" }: ImageProps & { readonly load: Load<Blob | undefined> }) {
+  const blob = valueOfLoad(load);
+  const [url, setUrl] = useState<string>();
+  const [isBroken, setBroken] = useState(false);
+  useEffect(() => {
+    const created = blob && URL.createObjectURL(blob);
+    setUrl(created);
+    setBroken(false);
+    return () => created && URL.revokeObjectURL(created);
+  }, [blob]);
+  const isBusy = load.status === "loading" || (blob !== undefined && url === undefined);
+  const isShown = url !== undefined && !isBroken;
+  return (
+    <span class="design-image" aria-busy={isBusy}>
+      {isShown && <img src={url} alt={alt} onError={() => setBroken(true)} />}
+      {!isShown && !isBusy && <Box strokeWidth={1.25} />}
+    </span>
+  );
+}
