@@ -30,6 +30,9 @@ export interface ChipRecord {
 
 export type ChipType = Pick<ChipRecord, "profile" | "algorithm">;
 
+/** Only a chip with a counter reveals cloning and tampering. */
+export const DEFAULT_CHIP_TYPE: ChipType = { profile: "counter", algorithm: "p256" };
+
 /**
  * Applies a change to the stored record under a lock, and resolves once the result is durable. Without the lock,
  * two readers could report the same counter value, which the ledger treats as evidence of a cloned chip.

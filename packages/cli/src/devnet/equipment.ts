@@ -7,6 +7,7 @@ import {
   calibrateMachine,
   certifyProgramme,
   DAY,
+  DEFAULT_CHIP_TYPE,
   Duration,
   grantAccreditation,
   type Id,
@@ -90,16 +91,18 @@ export async function supplyMaterial(
   return lot;
 }
 
-/** The software chips `PREFIX-1.json` and so on in the devnet's `chips` directory. Missing ones are created. */
+export function chipDirectoryOf({ devnet }: Actors): string {
+  return join(devnet.directory, "chips");
+}
+
+/** The software chip `NAME.json` in the devnet's `chips` directory. A missing one is created. */
+export function chipNamed(actors: Actors, name: string): Promise<SealChip> {
+  createDirectory(chipDirectoryOf(actors));
+  const path = join(chipDirectoryOf(actors), `${name}.json`);
+  return existsSync(path) ? ChipFile.open(path) : ChipFile.create(path, DEFAULT_CHIP_TYPE);
+}
+
+/** The chips `PREFIX-1`, `PREFIX-2` and so on. */
 export function chipsNamed(actors: Actors, prefix: string, count: number): Promise<readonly SealChip[]> {
-  const directory = join(actors.devnet.directory, "chips");
-  createDirectory(directory);
-  const paths = Array.from({ length: count }, (_, at) => join(directory, `${prefix}-${at + 1}.json`));
-  return Promise.all(
-    paths.map((path) =>
-      existsSync(path)
-        ? ChipFile.open(path)
-        : ChipFile.create(path, { profile: "counter", algorithm: "p256" }),
-    ),
-  );
+  return Promise.all(Array.from({ length: count }, (_, at) => chipNamed(actors, `${prefix}-${at + 1}`)));
 }

@@ -7,6 +7,7 @@ import type { Actors } from "./actors.ts";
 import { serviceUrl } from "./devnet-home.ts";
 import { giveMoney } from "./faucet.ts";
 import { listedParticipants } from "./participants.ts";
+import { EQUIPMENT_ROUTES } from "./service-equipment.ts";
 
 /** 1,000 EUR. */
 const GIFT = Amount.of(100_000);
@@ -16,6 +17,7 @@ const LOOPBACK_ORIGIN = /^http:\/\/(?:127\.0\.0\.1|localhost):\d+$/;
 type Handler = (actors: Actors, query: URLSearchParams) => Promise<unknown>;
 
 const ROUTES: Readonly<Record<string, Handler>> = {
+  ...EQUIPMENT_ROUTES,
   "GET /participants": (actors) =>
     Promise.all(
       listedParticipants(actors.devnet.validators).map(async ({ name, about }) => ({

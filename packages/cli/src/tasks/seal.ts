@@ -7,6 +7,7 @@ import {
   changeSeal,
   checkSeal,
   chipOf,
+  DEFAULT_CHIP_TYPE,
   equalBytes,
   type Id,
   InputError,
@@ -75,9 +76,7 @@ function addIssueTask(noun: Command, sessionOf: SessionOf): void {
     const chipNamed = (name: string) => {
       const path = join(directory, `${name}.json`);
       createDirectory(directory);
-      return existsSync(path)
-        ? ChipFile.open(path)
-        : ChipFile.create(path, { profile: "counter", algorithm: "p256" });
+      return existsSync(path) ? ChipFile.open(path) : ChipFile.create(path, DEFAULT_CHIP_TYPE);
     };
     const count = parseInteger("--count", flags.count, 1, ISSUE_COUNT_MAX);
     const chips = flags.chip === undefined ? { count, chipNamed } : await loadChips(task.session, flags);

@@ -1,8 +1,9 @@
 /** N-229: inspects units against the tolerances of their design. */
-import { equalBytes, type Id } from "@touchmark/core";
+import { equalBytes, type Id, type Nanos } from "@touchmark/core";
 import {
   type Characteristic,
   designVersions,
+  type Machine,
   machines,
   orders,
   type PublicUnit,
@@ -72,14 +73,16 @@ export function compareWithTolerances(
   });
 }
 
+export function isCalibrated({ status, calibratedUntil }: Machine, now: Nanos): boolean {
+  return status === "ACTIVE" && (calibratedUntil ?? 0n) > now;
+}
+
 async function chooseInstrument(client: WorkflowClient, id: Id<"mach"> | undefined): Promise<Id<"mach">> {
   const owned =
     id === undefined
       ? await findMine(client, machines, (it, me) => equalBytes(it.owner, me) && it.kind === "instrument")
       : [{ id, record: await client.require(machines, id) }];
-  const usable = owned.filter(
-    ({ record }) => record.status === "ACTIVE" && (record.calibratedUntil ?? 0n) > client.now(),
-  );
+  const usable = owned.filter(({ record }) => isCalibrated(record, client.now()));
   const chosen = onlyChoice(
     usable,
     { plural: "instruments", flag: "--instrument" },

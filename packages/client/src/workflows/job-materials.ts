@@ -64,7 +64,7 @@ export function planReservations(
     const needed = `the job needs at least ${formatMeasurement(min * pieces, unit)} of ${name}`;
     throw new InputError(
       `${needed}, but ${given.length > 0 ? `the lots have ${formatMeasurement(totalOf(given), unit)}` : "none of your usable lots has that much"}`,
-      "Pass several lots with --lot, or ask a supplier to run `touchmark lot transfer`.",
+      "Choose several lots, or ask a supplier to transfer more material to you.",
       "QUANTITY_EXCEEDED",
     );
   });
@@ -94,13 +94,13 @@ export function planConsumption(
     if (total < min || total > max)
       throw new InputError(
         `the design allows ${text(min)} to ${text(max)} of ${name} for this many pieces, not ${text(total)}`,
-        "Give the total for all pieces with --used, and count failed pieces with --scrap.",
+        "Give the total that was used for all pieces, and count the failed pieces as scrap.",
         "MASS_OUT_OF_BOUNDS",
       );
     if (total > totalOf(stocks))
       throw new InputError(
         `the job has ${text(totalOf(stocks))} of ${name} reserved, not ${text(total)}`,
-        "Record fewer pieces. Next time, reserve material for failed pieces with `job start --spare`.",
+        "Record fewer pieces. Next time, reserve material for spare pieces when you start the job.",
         "QUANTITY_EXCEEDED",
       );
     return draw(stocks, total);

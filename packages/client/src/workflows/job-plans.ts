@@ -25,6 +25,7 @@ import type { WorkflowClient } from "./client.ts";
 import { versionTitle } from "./design-metadata.ts";
 import { shortId } from "./ids.ts";
 import { planReservations, type Stock } from "./job-materials.ts";
+import type { Found } from "./names.ts";
 import { findMine, onlyChoice } from "./related.ts";
 import { dueLines } from "./sales.ts";
 
@@ -93,6 +94,19 @@ async function chooseMachine(
   );
 }
 
+/** The caller's lots that a job can draw these materials from. */
+export async function usableLots(
+  client: WorkflowClient,
+  materials: Version["materials"],
+): Promise<readonly Found<"lot", Lot>[]> {
+  const isUsable = (it: Lot, me: Id<"acct">) =>
+    equalBytes(it.owner, me) &&
+    it.status === "OPEN" &&
+    materials.some((material) => material.class === it.class && material.unit === it.unit) &&
+    (it.bestBefore === undefined || it.bestBefore > client.now());
+  return materials.length === 0 ? [] : await findMine(client, lots, isUsable);
+}
+
 async function reserveMaterial(
   client: WorkflowClient,
   input: OpenJobInput,
@@ -107,13 +121,7 @@ async function reserveMaterial(
     requireStatus(`lot ${shortId("lot", id)}`, record.status, ["OPEN"], "Choose another --lot.");
     chosen.push(stockOf(id, record));
   }
-  const isUsable = (it: Lot, me: Id<"acct">) =>
-    equalBytes(it.owner, me) &&
-    it.status === "OPEN" &&
-    materials.some((material) => material.class === it.class) &&
-    (it.bestBefore === undefined || it.bestBefore > client.now());
-  const found = materials.length === 0 ? [] : await findMine(client, lots, isUsable);
-  const owned = found.map(({ id, record }) => stockOf(id, record));
+  const owned = (await usableLots(client, materials)).map(({ id, record }) => stockOf(id, record));
   return planReservations(materials, qty + (input.spare ?? 0), { chosen, owned });
 }
 

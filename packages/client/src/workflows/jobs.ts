@@ -241,7 +241,7 @@ async function serialsFor(client: WorkflowClient, input: FinishJobInput, { maker
       isUsed,
     );
   if (new Set(input.serials).size !== count)
-    throw new InputError(`expected ${count} different serial numbers`, "Pass --serial once for each unit.");
+    throw new InputError(`expected ${count} different serial numbers`, "Give one for each unit.");
   for (const serial of input.serials)
     if (await isUsed(serial))
       throw new InputError(

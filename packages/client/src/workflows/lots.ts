@@ -130,7 +130,7 @@ export async function offerLot(
       const offered = quantity === undefined ? record.left : quantityIn(quantity, record.unit);
       requireFree(record, offered);
       if (equalBytes(to, record.owner))
-        throw new InputError("the lot is already yours", "Choose another --to.");
+        throw new InputError("the lot is already yours", "Choose another recipient.");
       return offered;
     };
     const split =

@@ -63,7 +63,7 @@ export async function registerMachine(
     if (existing !== undefined)
       throw new InputError(
         `you have already registered the ${model} with the serial number ${serial}`,
-        `Run \`touchmark machine show ${shortId("mach", existing)}\`, or use another serial number.`,
+        `It is the machine ${shortId("mach", existing)}. Use another serial number for a new machine.`,
         "DUPLICATE",
       );
     const { country } = await client.require(participants, registrant);

@@ -187,11 +187,7 @@ export function receiveOrder(
     }
     for (const seal of await sealsOnUnits(client, order.units))
       if (seal.record.profile !== "attested") chipOf(seal, chips);
-    await confirmRelease(
-      client,
-      order,
-      `To examine the units first, use \`touchmark order receive ${shortId("ordr", id)} --custody-only\`.`,
-    );
+    await confirmRelease(client, order, "To examine the units first, cancel and take custody only.");
     // A-7: a bad seal opens a dispute without a bond only before the buyer has accepted its unit.
     const scan = { units: order.units, chips };
     await scanSeals(client, run, { ...scan, purpose: { kind: "check" } });

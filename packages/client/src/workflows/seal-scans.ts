@@ -105,7 +105,7 @@ function requireSound(found: readonly UnitSeal[]): void {
   const problem = bad.record.status === "SUSPECT" ? "is a suspected clone" : "was tampered with";
   throw new InputError(
     `the seal of ${bad.serial} ${problem}`,
-    `Do not accept the item as genuine. Run \`touchmark unit verify ${idToText("unit", bad.record.unit)}\` for details.`,
+    `Do not accept the item as genuine. Its passport and \`touchmark unit verify ${idToText("unit", bad.record.unit)}\` have the details.`,
     "NOT_GENUINE",
   );
 }

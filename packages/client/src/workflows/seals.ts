@@ -62,13 +62,19 @@ export function issueSeals(client: WorkflowClient, { chips }: IssueSealsInput): 
   });
 }
 
-async function blankSeals(client: WorkflowClient, chips: readonly SealChip[], count: number) {
+/** Up to `count` of the chips that are registered as seals and not yet attached. */
+export async function findBlankSeals(client: WorkflowClient, chips: readonly SealChip[], count: number) {
   const blanks: { readonly seal: Id<"seal">; readonly chip: SealChip }[] = [];
   for (const chip of chips) {
     if (blanks.length === count) break;
     const seal = await client.get(sealUids, chip.uid);
     if (seal && (await client.get(publicSeals, seal))?.status === "PROVISIONED") blanks.push({ seal, chip });
   }
+  return blanks;
+}
+
+async function blankSeals(client: WorkflowClient, chips: readonly SealChip[], count: number) {
+  const blanks = await findBlankSeals(client, chips, count);
   if (blanks.length === count) return blanks;
   throw new InputError(
     `too few blank seals: ${count} needed, ${blanks.length} found`,

@@ -1,0 +1,36 @@
+/** N-281, N-282: the machine keys and software chips that this browser holds. */
+import type { ChipRecord, WebCryptoKey } from "@touchmark/client";
+import { type DBSchema, type IDBPDatabase, openDB } from "idb";
+import { network } from "../network/network.ts";
+
+export interface StoredChip {
+  readonly record: ChipRecord;
+  /** A chip that was handed over never answers here. Its record stays, because the download may have failed. */
+  readonly isHandedOver: boolean;
+  /** Set for a chip that this browser created, so that a resumed run finds it again. */
+  readonly name?: string | undefined;
+}
+
+interface Schema extends DBSchema {
+  /** By the public key in hexadecimal. */
+  machineKeys: { key: string; value: WebCryptoKey };
+  /** By the UID in hexadecimal. */
+  chips: { key: string; value: StoredChip };
+}
+
+const SCHEMA_VERSION = 1;
+
+/** A counter or key must be on disk before the ledger sees it. */
+export const DURABLE = { durability: "strict" } as const;
+
+let opened: Promise<IDBPDatabase<Schema>> | undefined;
+
+export function equipmentStore(): Promise<IDBPDatabase<Schema>> {
+  opened ??= openDB<Schema>(`touchmark-equipment-${network().trusted.chainId}`, SCHEMA_VERSION, {
+    upgrade(database) {
+      database.createObjectStore("machineKeys");
+      database.createObjectStore("chips");
+    },
+  });
+  return opened;
+}

@@ -1,0 +1,145 @@
+/** Records measurements, and compares each with its tolerance while it is typed. */
+import {
+  compareWithTolerances,
+  equalBytes,
+  type Found,
+  findMine,
+  idToText,
+  inspectUnits,
+  isCalibrated,
+  type Machine,
+  machines,
+  type NamedMeasurement,
+  parseMeasurement,
+  type SealedUnit,
+  type Version,
+  type WorkflowClient,
+} from "@touchmark/client";
+import { useState } from "preact/hooks";
+import { useClient } from "../account/account.ts";
+import { ActionPrompt } from "../account/action-controls.tsx";
+import { useLoad } from "../network/use-load.ts";
+import type { ButtonStyle } from "../ui/button.tsx";
+import { Select, TextField } from "../ui/fields.tsx";
+import { Loaded, LoadingText } from "../ui/states.tsx";
+import { familiarUnit, quantityText } from "./labels.tsx";
+
+type Characteristic = Version["characteristics"][number];
+
+interface InspectProps extends Pick<ButtonStyle, "variant"> {
+  readonly units: readonly SealedUnit[];
+  readonly version: Version;
+}
+
+const ALL_UNITS = "all";
+
+function calibratedInstruments(client: WorkflowClient) {
+  return findMine(
+    client,
+    machines,
+    (it, me) => equalBytes(it.owner, me) && it.kind === "instrument" && isCalibrated(it, client.now()),
+  );
+}
+
+export function InspectUnits(props: InspectProps) {
+  const client = useClient();
+  const instruments = useLoad(() => calibratedInstruments(client), [client], { live: true });
+  return (
+    <Loaded load={instruments} loading={<LoadingText />}>
+      {(found) =>
+        found.length === 0 ? (
+          <p class="muted small">
+            You need a calibrated instrument. <a href="/workshop">Open your workshop</a>
+          </p>
+        ) : (
+          <InspectionForm {...props} instruments={found} />
+        )
+      }
+    </Loaded>
+  );
+}
+
+function measurementOf({ code, upper, unit }: Characteristic, text: string): NamedMeasurement {
+  return { name: code, measurement: parseMeasurement(text.trim() + familiarUnit(upper, unit)) };
+}
+
+function InspectionForm(props: InspectProps & { readonly instruments: readonly Found<"mach", Machine>[] }) {
+  const { units, instruments, variant } = props;
+  const { characteristics } = props.version;
+  const [unitId, setUnitId] = useState("");
+  const [instrumentId, setInstrumentId] = useState("");
+  const [values, setValues] = useState<Readonly<Record<number, string>>>({});
+  const unitOptions = units.map(({ id, record }) => ({ value: idToText("unit", id), label: record.serial }));
+  const options = [...unitOptions, { value: ALL_UNITS, label: `All ${units.length}, with the same values` }];
+  const chosen = (options.find((it) => it.value === unitId) ?? options[0])?.value ?? ALL_UNITS;
+  const instrument = instruments.find((it) => idToText("mach", it.id) === instrumentId) ?? instruments[0];
+  const run = (client: WorkflowClient) =>
+    inspectUnits(client, {
+      units: units.map((it) => it.id).filter((id) => chosen === ALL_UNITS || idToText("unit", id) === chosen),
+      instrument: instrument?.id,
+      measurements: characteristics.map((it, at) => measurementOf(it, values[at] ?? "")),
+    });
+  return (
+    <ActionPrompt
+      variant={variant}
+      buttonLabel="Record an inspection"
+      title="Record an inspection"
+      success="You recorded the inspection."
+      run={run}
+      onDone={() => setValues({})}
+    >
+      {units.length > 1 && <Select label="Unit" value={chosen} onChange={setUnitId} options={options} />}
+      <Select
+        label="Instrument"
+        value={instrument === undefined ? "" : idToText("mach", instrument.id)}
+        onChange={setInstrumentId}
+        options={instruments.map(({ id, record }) => ({
+          value: idToText("mach", id),
+          label: `${record.serial} (${record.model})`,
+        }))}
+      />
+      {characteristics.length === 0 && <p>The design has no tolerances, so this records a pass.</p>}
+      {characteristics.map((it, at) => (
+        <MeasurementField
+          characteristic={it}
+          value={values[at] ?? ""}
+          onChange={(text) => setValues({ ...values, [at]: text })}
+        />
+      ))}
+    </ActionPrompt>
+  );
+}
+
+function problemWith(characteristic: Characteristic, text: string): string | undefined {
+  if (text.trim() === "") return undefined;
+  try {
+    const [result] = compareWithTolerances([characteristic], [measurementOf(characteristic, text)]);
+    return result?.isWithin === true ? undefined : "This value fails the inspection.";
+  } catch {
+    return `Write a number in steps of ${quantityText(1, characteristic.unit)}.`;
+  }
+}
+
+interface MeasurementFieldProps {
+  readonly characteristic: Characteristic;
+  readonly value: string;
+  readonly onChange: (text: string) => void;
+}
+
+function MeasurementField({ characteristic, value, onChange }: MeasurementFieldProps) {
+  const { code, lower, upper, unit } = characteristic;
+  const tolerance = `Tolerance: ${quantityText(lower, unit)} to ${quantityText(upper, unit)}.`;
+  const problem = problemWith(characteristic, value);
+  return (
+    <TextField
+      label={code}
+      hint={tolerance}
+      error={problem && `${tolerance} ${problem}`}
+      inputMode="decimal"
+      unit={familiarUnit(upper, unit)}
+      required
+      value={value}
+      onChange={onChange}
+    />
+  );
+}

@@ -1,0 +1,42 @@
+import type { Machine } from "@touchmark/client";
+import { useState } from "preact/hooks";
+import { FileField, TextField } from "../ui/fields.tsx";
+import { LocalPrompt } from "./local-prompt.tsx";
+import { loadMachineKey } from "./machine-keys.ts";
+
+interface LoadMachineKeyProps {
+  readonly machine: Machine;
+  readonly small: boolean | undefined;
+}
+
+export function LoadMachineKey({ machine, small }: LoadMachineKeyProps) {
+  const [files, setFiles] = useState<readonly File[]>([]);
+  const [passphrase, setPassphrase] = useState("");
+  const load = async (): Promise<void> => {
+    for (const file of files) await loadMachineKey(machine, file, passphrase);
+    setPassphrase("");
+  };
+  return (
+    <LocalPrompt
+      small={small}
+      buttonLabel="Load machine key"
+      title={`Load the key of ${machine.serial}`}
+      submitLabel="Load"
+      success="This browser can now sign for the machine."
+      run={load}
+    >
+      <p>
+        A machine signs the start and the steps of its jobs with its own key. Load the key to do that from
+        this browser. It stays here, and anyone who uses this browser profile can sign with it.
+      </p>
+      <FileField label="Key file" accept=".json" required onChange={setFiles} />
+      <TextField
+        label="Passphrase"
+        hint="Leave this empty if the file is not encrypted."
+        type="password"
+        value={passphrase}
+        onChange={setPassphrase}
+      />
+    </LocalPrompt>
+  );
+}

@@ -1,0 +1,171 @@
+/** An order's jobs, units, inspections and seals, with the next actions from making to receiving. */
+import {
+  defaultFileName,
+  equalBytes,
+  type Found,
+  fetchFile,
+  type Id,
+  idToText,
+  type Job,
+  type OrderProduction,
+  type ProductionStep,
+  productionSteps,
+  readOrderProduction,
+  resolveFile,
+  type SealedUnit,
+  type WorkflowClient,
+} from "@touchmark/client";
+import { Clock, Download } from "lucide-preact";
+import { useClient, useMe } from "../account/account.ts";
+import { ActionButton } from "../account/action-controls.tsx";
+import { useLoad } from "../network/use-load.ts";
+import { ParticipantName } from "../records/links.tsx";
+import { Badge } from "../ui/badge.tsx";
+import { Card } from "../ui/card.tsx";
+import { download } from "../ui/download.ts";
+import { Loaded } from "../ui/states.tsx";
+import { type Column, Table } from "../ui/table.tsx";
+import { capitalize } from "../ui/text.ts";
+import { HandOverChip } from "./chip-controls.tsx";
+import { JobBadge, MachineName, PassportLink, QualityBadge, SealBadge } from "./labels.tsx";
+import { PagedTable } from "./record-list.tsx";
+import { StepActions } from "./step-actions.tsx";
+import { stepText } from "./step-text.ts";
+import "./production.css";
+
+interface PanelProps {
+  readonly order: Id<"ordr">;
+  readonly production: OrderProduction;
+}
+
+export function ProductionPanel({ order }: Pick<PanelProps, "order">) {
+  const client = useClient();
+  const load = useLoad(() => readOrderProduction(client, order), [client, idToText("ordr", order)], {
+    live: true,
+  });
+  return <Loaded load={load}>{(production) => <Production order={order} production={production} />}</Loaded>;
+}
+
+const UNIT_COLUMNS: readonly Column<SealedUnit>[] = [
+  {
+    header: "Unit and passport",
+    cell: ({ id, record }) => <PassportLink unit={id} serial={record.serial} />,
+  },
+  { header: "Inspection", cell: ({ record }) => <QualityBadge status={record.quality} /> },
+  {
+    header: "Seal",
+    cell: ({ seals }) => (
+      <div class="row">
+        {seals.length === 0 && <Badge>No seal</Badge>}
+        {seals.map(({ record }) => (
+          <>
+            <SealBadge status={record.status} />
+            <HandOverChip uid={record.uid} />
+          </>
+        ))}
+      </div>
+    ),
+  },
+];
+
+const JOB_COLUMNS: readonly Column<Found<"job", Job>>[] = [
+  { header: "Job on machine", cell: ({ record }) => <MachineName id={record.machine} /> },
+  { header: "Status", cell: ({ record }) => <JobBadge status={record.status} /> },
+  { header: "Failed pieces", number: true, wideOnly: true, cell: ({ record }) => record.scrapped },
+  { header: "Made", number: true, cell: ({ record }) => `${record.made} of ${record.qty}` },
+];
+
+function Production({ order, production }: PanelProps) {
+  const me = useMe();
+  const { units, jobs } = production;
+  const { terms, status } = production.order;
+  const isMine = (party: Id<"acct">) => me !== undefined && equalBytes(party, me.id);
+  const steps = productionSteps(production).filter((it) => isMine(it.by) || !it.isOptional);
+  if (steps.length === 0 && units.length === 0 && jobs.length === 0) return null;
+  const downloads = isMine(terms.maker) && (status === "ACCEPTED" || status === "MAKING") && (
+    <>
+      <DownloadButton subject={idToText("vers", terms.version)} name="design file" />
+      {terms.kit && <DownloadButton subject={idToText("kit", terms.kit)} name="machine settings" />}
+    </>
+  );
+  return (
+    <Card
+      title="Production and delivery"
+      description={`${units.length} of ${terms.qty} made`}
+      actions={downloads}
+    >
+      {steps.length > 0 && (
+        <ul class="production-steps" aria-label="Next steps">
+          {steps.map((step) => (
+            <li key={"job" in step ? idToText("job", step.job.id) : step.kind}>
+              {isMine(step.by) ? (
+                <OwnStep order={order} production={production} step={step} />
+              ) : (
+                <p class="production-waiting muted">
+                  <Clock size={16} />
+                  <span>
+                    Waiting for <ParticipantName id={step.by} /> to {stepText(step, production).task}.
+                  </span>
+                </p>
+              )}
+            </li>
+          ))}
+        </ul>
+      )}
+      <PagedTable
+        label="Units"
+        columns={UNIT_COLUMNS}
+        rows={units}
+        keyOf={(it) => idToText("unit", it.id)}
+        empty={null}
+      />
+      <Table
+        label="Jobs"
+        columns={JOB_COLUMNS}
+        rows={jobs}
+        keyOf={(it) => idToText("job", it.id)}
+        empty={null}
+      />
+    </Card>
+  );
+}
+
+function OwnStep(props: PanelProps & { readonly step: ProductionStep }) {
+  const { task, help } = stepText(props.step, props.production);
+  const { isOptional } = props.step;
+  return (
+    <div class={isOptional ? "production-step" : "production-step is-required"}>
+      <div>
+        <h3 class="row">
+          {capitalize(task)} {isOptional && <Badge>Optional</Badge>}
+        </h3>
+        <p class="muted small">{help}</p>
+      </div>
+      <StepActions {...props} />
+    </div>
+  );
+}
+
+/** `subject` is the id of a version or a kit. */
+function DownloadButton({ subject, name }: { readonly subject: string; readonly name: string }) {
+  const run = async (client: WorkflowClient): Promise<void> => {
+    const file = await resolveFile(client, { text: subject });
+    const parts: BlobPart[] = [];
+    const save = async (bytes: AsyncIterable<Uint8Array>) => {
+      for await (const chunk of bytes) parts.push(Uint8Array.from(chunk));
+    };
+    await fetchFile(client, { file, save });
+    download(await defaultFileName(client, file), ...parts);
+  };
+  return (
+    <ActionButton
+      small
+      icon={Download}
+      title={`Download the ${name}`}
+      success="The file matches its digest on the ledger."
+      run={run}
+    >
+      Download the {name}
+    </ActionButton>
+  );
+}

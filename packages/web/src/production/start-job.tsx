@@ -1,0 +1,182 @@
+/** Opens a job for an order, with a choice of machine and material. */
+import {
+  type Found,
+  type Id,
+  InputError,
+  idToText,
+  JOB_UNITS_MAX,
+  kits,
+  type Lot,
+  type OrderProduction,
+  openAndStartJob,
+  openJob,
+  ownFabricators,
+  shortId,
+  usableLots,
+  type Version,
+  type WorkflowClient,
+} from "@touchmark/client";
+import { useState } from "preact/hooks";
+import { useClient } from "../account/account.ts";
+import { ActionPrompt } from "../account/action-controls.tsx";
+import { useLoad } from "../network/use-load.ts";
+import { Checkbox, Select, TextField } from "../ui/fields.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Loaded, LoadingText } from "../ui/states.tsx";
+import { parseCount } from "./form-input.ts";
+import { quantityText } from "./labels.tsx";
+import { hasMachineKey, machineKeys } from "./machine-keys.ts";
+
+interface StartJobProps {
+  readonly order: Id<"ordr">;
+  readonly production: OrderProduction;
+  /** How many units the order still needs. */
+  readonly qty: number;
+}
+
+async function readResources(client: WorkflowClient, { order, version }: OrderProduction) {
+  const [owned, lots, kit] = await Promise.all([
+    ownFabricators(client),
+    usableLots(client, version.materials),
+    order.terms.kit && client.require(kits, order.terms.kit),
+  ]);
+  const fitting = owned.filter(({ record }) => kit === undefined || record.model === kit.machineModel);
+  const machines = await Promise.all(
+    fitting.map(async (it) => ({ ...it, hasKey: await hasMachineKey(it.record) })),
+  );
+  return {
+    machines: machines.sort((a, b) => Number(b.hasKey) - Number(a.hasKey)),
+    lots: lots.filter((it) => freeIn(it) > 0).sort((a, b) => freeIn(b) - freeIn(a)),
+    model: kit?.machineModel,
+  };
+}
+
+type Resources = Awaited<ReturnType<typeof readResources>>;
+
+function freeIn({ record }: Found<"lot", Lot>): number {
+  return record.left - record.reserved;
+}
+
+export function StartJob(props: StartJobProps) {
+  const client = useClient();
+  const resources = useLoad(() => readResources(client, props.production), [client], { live: true });
+  return (
+    <Loaded load={resources} loading={<LoadingText />}>
+      {(it) => <StartJobIfEquipped {...props} {...it} />}
+    </Loaded>
+  );
+}
+
+function StartJobIfEquipped(props: StartJobProps & Resources) {
+  const { machines, lots, model, production } = props;
+  const [first] = machines;
+  if (first === undefined)
+    return (
+      <Notice
+        tone="warning"
+        title={`You need an active machine${model === undefined ? "" : ` of the model ${model}`}`}
+      >
+        <a href="/workshop">Register one in your workshop.</a>
+      </Notice>
+    );
+  const lacking = production.version.materials.find(
+    (it) => it.min > 0 && !lots.some(({ record }) => record.class === it.class),
+  );
+  if (lacking !== undefined)
+    return (
+      <Notice tone="warning" title={`You have no ${lacking.class} in stock`}>
+        Ask a supplier to offer you a lot, and <a href="/workshop/materials">accept it in your workshop</a>.
+      </Notice>
+    );
+  return <StartJobForm {...props} first={first} />;
+}
+
+function StartJobForm(props: StartJobProps & Resources & { readonly first: Resources["machines"][number] }) {
+  const { order, production, machines, lots, first } = props;
+  const { materials } = production.version;
+  const [machineId, setMachineId] = useState("");
+  const [qty, setQty] = useState(`${props.qty}`);
+  const [spare, setSpare] = useState("0");
+  const [ticks, setTicks] = useState<Readonly<Record<string, boolean>>>({});
+  const machine = machines.find((it) => idToText("mach", it.id) === machineId) ?? first;
+  const isChosen = (lot: Found<"lot", Lot>) =>
+    ticks[idToText("lot", lot.id)] ?? lots.find((it) => it.record.class === lot.record.class) === lot;
+  const run = (client: WorkflowClient) => {
+    const chosen = lots.filter(isChosen);
+    const unchosen = materials.find(
+      (it) => it.min > 0 && !chosen.some((lot) => lot.record.class === it.class),
+    );
+    if (unchosen !== undefined)
+      throw new InputError(`no lot of ${unchosen.class} is selected`, "Select one.");
+    const input = {
+      purpose: { kind: "order", order },
+      machine: machine.id,
+      lots: chosen.map((it) => it.id),
+      qty: parseCount("Units to make", qty, 1, props.qty),
+      spare: parseCount("Spare pieces", spare, 0, JOB_UNITS_MAX),
+    } as const;
+    return machine.hasKey ? openAndStartJob(client, { ...input, machineKeys }) : openJob(client, input);
+  };
+  const success = machine.hasKey ? "The job is running." : "The job is open. Its machine must start it.";
+  return (
+    <ActionPrompt variant="primary" buttonLabel="Start a job" title="Start a job" success={success} run={run}>
+      <Select
+        label="Machine"
+        hint={
+          !machine.hasKey &&
+          "This browser does not hold the machine's key, so the machine must start the job."
+        }
+        value={idToText("mach", machine.id)}
+        onChange={setMachineId}
+        options={machines.map(({ id, record }) => ({
+          value: idToText("mach", id),
+          label: `${record.serial} (${record.model})`,
+        }))}
+      />
+      <TextField label="Units to make" inputMode="numeric" required value={qty} onChange={setQty} />
+      {materials.map((material) => (
+        <LotChoice
+          material={material}
+          lots={lots}
+          isChosen={isChosen}
+          onChange={(lot, value) => setTicks({ ...ticks, [idToText("lot", lot)]: value })}
+        />
+      ))}
+      <TextField
+        label="Spare pieces"
+        hint="Reserves extra material for pieces that fail."
+        inputMode="numeric"
+        required
+        value={spare}
+        onChange={setSpare}
+      />
+    </ActionPrompt>
+  );
+}
+
+interface LotChoiceProps {
+  readonly material: Version["materials"][number];
+  readonly lots: Resources["lots"];
+  readonly isChosen: (lot: Found<"lot", Lot>) => boolean;
+  readonly onChange: (lot: Id<"lot">, isChosen: boolean) => void;
+}
+
+function LotChoice({ material: { class: name, unit, min, max }, lots, isChosen, onChange }: LotChoiceProps) {
+  return (
+    <fieldset class="stack-tight">
+      <legend>
+        {name}: {quantityText(min, unit)} to {quantityText(max, unit)} for each unit
+      </legend>
+      {lots
+        .filter((it) => it.record.class === name)
+        .map((lot) => (
+          <Checkbox
+            label={`Lot ${shortId("lot", lot.id)}`}
+            hint={`${quantityText(freeIn(lot), unit)} available`}
+            value={isChosen(lot)}
+            onChange={(value) => onChange(lot.id, value)}
+          />
+        ))}
+    </fieldset>
+  );
+}

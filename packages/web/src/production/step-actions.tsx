@@ -1,0 +1,165 @@
+/** The controls for one production step of the viewer. */
+import {
+  activateSeals,
+  deliverOrder,
+  disposeOfUnit,
+  type Id,
+  idToText,
+  type OrderProduction,
+  type ProductionStep,
+  receiveOrder,
+  reworkUnit,
+  type SealedUnit,
+  settlesOnCustody,
+  shipOrder,
+  textDocument,
+} from "@touchmark/client";
+import { useState } from "preact/hooks";
+import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
+import { TextArea } from "../ui/fields.tsx";
+import { chipsInReach } from "./chips.ts";
+import { InspectUnits } from "./inspect-units.tsx";
+import { JobActions } from "./job-actions.tsx";
+import { AttachSeals, WithChips } from "./seal-actions.tsx";
+import { StartJob } from "./start-job.tsx";
+
+interface OrderProps {
+  readonly order: Id<"ordr">;
+  readonly production: OrderProduction;
+}
+
+export function StepActions({ order, production, step }: OrderProps & { readonly step: ProductionStep }) {
+  const variant = step.isOptional ? undefined : "primary";
+  switch (step.kind) {
+    case "openJob":
+      return <StartJob key={step.qty} order={order} production={production} qty={step.qty} />;
+    case "startJob":
+    case "finishJob":
+      return <JobActions job={step.job} />;
+    case "inspect":
+      return <InspectUnits variant={variant} units={step.units} version={production.version} />;
+    case "replace":
+    case "unblock":
+      return (
+        <div class="stack-tight">
+          {step.units.map((unit) => (
+            <ReplaceUnit key={idToText("unit", unit.id)} unit={unit} />
+          ))}
+        </div>
+      );
+    case "attachSeals":
+      return <AttachSeals variant={variant} units={step.units} />;
+    case "activateSeals":
+      return <ActivateSeals units={step.units} />;
+    case "ship":
+      return (
+        <ActionButton
+          variant="primary"
+          title="Ship the order"
+          success="You shipped the order."
+          run={(it) => shipOrder(it, { order })}
+        >
+          Ship the order
+        </ActionButton>
+      );
+    case "deliver":
+      return (
+        <ActionButton
+          variant={variant}
+          title="Mark as delivered"
+          success="You reported the delivery."
+          run={(it) => deliverOrder(it, { order })}
+        >
+          Mark as delivered
+        </ActionButton>
+      );
+    case "receive":
+      return <Receive order={order} production={production} />;
+    case "takeCustody":
+      return <TakeCustody order={order} />;
+  }
+}
+
+function ReplaceUnit({ unit: { id: unit, record } }: { readonly unit: SealedUnit }) {
+  const [note, setNote] = useState("");
+  return (
+    <div class="row">
+      <bdi>{record.serial}</bdi>
+      {record.quality === "FAIL" && (
+        <ActionPrompt
+          small
+          buttonLabel="Record rework"
+          title={`Record the rework of ${record.serial}`}
+          success="You recorded the rework. The unit must be inspected again."
+          run={(it) => reworkUnit(it, { unit, document: textDocument(note) })}
+        >
+          <TextArea
+            label="What you did"
+            hint="The buyer and the design's owner can read this."
+            required
+            value={note}
+            onChange={setNote}
+          />
+        </ActionPrompt>
+      )}
+      <ActionButton
+        small
+        variant="danger"
+        title={`Scrap ${record.serial}`}
+        success="You scrapped the unit. Start a job to replace it."
+        run={(it) => disposeOfUnit(it, { unit, how: "destroyed", action: "scrap" })}
+      >
+        Scrap
+      </ActionButton>
+    </div>
+  );
+}
+
+function ActivateSeals({ units }: { readonly units: readonly SealedUnit[] }) {
+  return (
+    <WithChips seals={units.flatMap((it) => it.seals).filter((it) => it.record.status === "BOUND")}>
+      <ActionButton
+        variant="primary"
+        title="Activate the seals"
+        success="You activated the seals."
+        run={async (client) =>
+          activateSeals(client, { units: units.map((it) => it.id), chips: await chipsInReach() })
+        }
+      >
+        Scan and activate
+      </ActionButton>
+    </WithChips>
+  );
+}
+
+function Receive({ order, production }: OrderProps) {
+  const { terms, units, received } = production.order;
+  const seals = production.units.flatMap((it) => it.seals);
+  return (
+    <div class="row">
+      <WithChips seals={seals}>
+        <ActionButton
+          variant="primary"
+          title="Receive the order"
+          success="You received the order."
+          run={async (client) => receiveOrder(client, { order, chips: await chipsInReach() })}
+        >
+          {seals.length === 0 ? "Receive and pay" : "Scan, receive and pay"}
+        </ActionButton>
+      </WithChips>
+      {received.length < units.length && !settlesOnCustody(terms) && <TakeCustody order={order} />}
+    </div>
+  );
+}
+
+function TakeCustody({ order }: Pick<OrderProps, "order">) {
+  return (
+    <ActionButton
+      title="Take custody without releasing the payment"
+      success="You have custody of the units."
+      run={(client) => receiveOrder(client, { order, chips: [], isCustodyOnly: true })}
+    >
+      Take custody only
+    </ActionButton>
+  );
+}

@@ -1,0 +1,74 @@
+import { type OrderProduction, type ProductionStep, settlesOnCustody } from "@touchmark/client";
+import { countOf } from "../ui/text.ts";
+
+interface StepText {
+  /** In lowercase, so that it can follow "Waiting for mia to". */
+  readonly task: string;
+  /** For the participant who must act. */
+  readonly help: string;
+}
+
+function receivingHelp({ order, units }: OrderProduction): string {
+  const scan = units.some((it) => it.seals.length > 0) ? "Each seal's chip is scanned first. " : "";
+  const canExamine = order.received.length < order.units.length && !settlesOnCustody(order.terms);
+  const examine = canExamine
+    ? " To examine the units or open a dispute, take custody only. The payment is then released when the review window ends."
+    : "";
+  return `${scan}Receiving releases the payment.${examine}`;
+}
+
+export function stepText(step: ProductionStep, production: OrderProduction): StepText {
+  const units = "units" in step ? countOf(step.units.length, "unit") : "";
+  switch (step.kind) {
+    case "openJob":
+      return {
+        task: `make ${countOf(step.qty, "unit")}`,
+        help: "Choose the machine and the material. Both appear in each unit's passport.",
+      };
+    case "startJob":
+      return { task: "start the job", help: "The machine signs the start with its own key." };
+    case "finishJob":
+      return { task: "finish the job", help: "Record the serial numbers and the material that was used." };
+    case "inspect":
+      return {
+        task: `inspect ${units}`,
+        help: "The ledger compares your measurements with the design's tolerances.",
+      };
+    case "replace":
+      return {
+        task: `rework or replace ${units}`,
+        help: "A unit that failed its inspection cannot ship. Rework it, or scrap it and make another.",
+      };
+    case "unblock":
+      return {
+        task: `replace ${units} with an unusable seal`,
+        help: "An arbiter can clear a suspected seal, and a suspended one can be resumed. Otherwise scrap the unit and make another.",
+      };
+    case "attachSeals":
+      return {
+        task: `seal ${units}`,
+        help: "A seal's chip proves later that an item is the one in its passport.",
+      };
+    case "activateSeals":
+      return {
+        task: `activate the seals of ${units}`,
+        help: "Scan each chip to confirm that it is on the right unit.",
+      };
+    case "ship":
+      return {
+        task: "ship the order",
+        help: production.order.terms.releaseCertificates
+          ? "The order requires certificates. The ledger refuses the shipment until they are all issued."
+          : `This offers the units to the ${production.order.terms.carrier ? "carrier" : "buyer"}.`,
+      };
+    case "deliver":
+      return {
+        task: "deliver the order",
+        help: "This offers the units to the buyer and starts the review window.",
+      };
+    case "receive":
+      return { task: "receive the order", help: receivingHelp(production) };
+    case "takeCustody":
+      return { task: "take custody of the units", help: "The payment stays in escrow during the dispute." };
+  }
+}
