@@ -129,6 +129,7 @@ export {
   storageUsage,
   storeKey,
   TRADING_ROLES,
+  type Terms,
   type Unit,
   units,
   type Version,
@@ -219,7 +220,7 @@ export * from "./statement.ts";
 export * from "./submission/failure.ts";
 export * from "./submission/submit.ts";
 export * from "./submission/submit-once.ts";
-export { timeFromText, timeToText } from "./time-text.ts";
+export { durationInWords, timeFromText, timeToText } from "./time-text.ts";
 export * from "./trade/payouts.ts";
 export * from "./trade/terms-file.ts";
 export * from "./transaction.ts";
@@ -270,7 +271,7 @@ export * from "./workflows/offers.ts";
 export * from "./workflows/order-checks.ts";
 export * from "./workflows/order-delivery.ts";
 export * from "./workflows/order-disputes.ts";
-export { type HashedFile, hashFile } from "./workflows/order-documents.ts";
+export { type HashedFile, hashFile, messageOf } from "./workflows/order-documents.ts";
 export * from "./workflows/order-page.ts";
 export * from "./workflows/order-production.ts";
 export * from "./workflows/order-summary.ts";

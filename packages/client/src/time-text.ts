@@ -1,7 +1,9 @@
 /** N-92: times as people write them on the command line. */
 import {
   addNanos,
+  type Duration,
   durationFromText,
+  durationToText,
   type FieldShapes,
   isRejection,
   MILLISECOND,
@@ -80,4 +82,16 @@ function resolveFields(fields: FieldShapes, json: unknown, nowMs: number, path: 
 /** Formats a time to the second, such as `2027-01-31T12:00:00Z`. */
 export function timeToText(time: Nanos): string {
   return new Date(Number(time / MILLISECOND)).toISOString().replace(/\.\d+Z$/, "Z");
+}
+
+const UNIT_WORDS: Readonly<Record<string, string>> = { d: "day", h: "hour", m: "minute", s: "second" };
+
+/** Formats a duration for a sentence, such as "1 day 12 hours". Parts of a second keep their symbols. */
+export function durationInWords(duration: Duration): string {
+  return [...durationToText(duration).matchAll(/(\d+)(\D+)/g)]
+    .map(([, count, unit = ""]) => {
+      const word = UNIT_WORDS[unit];
+      return word === undefined ? `${count} ${unit}` : `${count} ${word}${count === "1" ? "" : "s"}`;
+    })
+    .join(" ");
 }

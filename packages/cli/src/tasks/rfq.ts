@@ -10,6 +10,7 @@ import {
   idToText,
   ownBid,
   parseMoney,
+  machineTagsFor,
   parsePercent,
   placeBid,
   publishRfq,
@@ -88,9 +89,7 @@ async function eligibilityOf(task: Task, flags: PublishFlags): Promise<Partial<E
   return {
     invited: await Promise.all(invite.map((it) => task.participant(it))),
     standards: await Promise.all(certified.map(async (it) => (await resolve(task.client, standards, it)).id)),
-    tags: [process && `process:${process.toLowerCase()}`, material && `material:${material}`].flatMap(
-      (it) => it || [],
-    ),
+    tags: machineTagsFor(process, material),
     regions: region,
     model,
     ...(minCompleted && {

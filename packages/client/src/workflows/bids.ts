@@ -134,7 +134,7 @@ async function checkQuote(
   if (quote.dueAt <= decidedBy || quote.dueAt > dueAt)
     throw new InputError(
       `delivery by ${formatDeadline(quote.dueAt)} is outside the RFQ's limits`,
-      `It must be after ${formatDeadline(decidedBy)} and by ${formatDeadline(dueAt)}. Leave out --due for the latest date.`,
+      `It must be after ${formatDeadline(decidedBy)} and by ${formatDeadline(dueAt)}. The default is the latest date.`,
       "QUOTE_OUT_OF_BOUNDS",
     );
   if (earlier?.quote === undefined || bidding.kind === "sealed") return;

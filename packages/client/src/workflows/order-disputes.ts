@@ -2,7 +2,6 @@
 import {
   type Amount,
   type Duration,
-  durationToText,
   equalBytes,
   type Id,
   ZERO_DIGEST,
@@ -24,6 +23,7 @@ import {
 } from "@touchmark/state";
 import { InputError } from "../errors.ts";
 import { type OrderPayout, payoutTotal, settlementPayouts } from "../trade/payouts.ts";
+import { durationInWords } from "../time-text.ts";
 import { op } from "../transaction.ts";
 import type { Summary, WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
@@ -101,7 +101,7 @@ export function disputeOrder(client: WorkflowClient, input: Statement): Promise<
         "WRONG_STATUS",
       );
     const { terms } = await requireOrderFor(client, id, ORDER_ACTIONS.dispute);
-    const term = durationToText(await client.parameter("rulingTerm"));
+    const term = durationInWords(await client.parameter("rulingTerm"));
     await client.confirm({
       title: `Dispute the order for ${await describeGoods(client, terms)}`,
       lines: [
@@ -139,7 +139,7 @@ export function ruleOnOrder(client: WorkflowClient, input: RulingInput): Promise
     const ruling = { ...PAY_IN_FULL, voidUnits, feeOnBuyerBps, ...input.ruling };
     const ruled = { ...order, ruling: { by: await client.me(), at: client.now(), ruling } };
     const { lines, notes = [] } = await describeSettlement(client, ruled, ruling);
-    const delay = durationToText(await client.parameter("settlementDelay"));
+    const delay = durationInWords(await client.parameter("settlementDelay"));
     await client.confirm({
       title: `Rule on the order for ${await describeGoods(client, order.terms)}`,
       lines,

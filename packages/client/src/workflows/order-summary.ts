@@ -1,6 +1,7 @@
 /** N-221: describes an order's money and terms for people. */
-import { durationToText, equalBytes, type Id, MILLISECOND, type Nanos, ZERO_DIGEST } from "@touchmark/core";
+import { equalBytes, type Id, MILLISECOND, type Nanos, ZERO_DIGEST } from "@touchmark/core";
 import { finalDeadline, type Offer, standards, type Terms } from "@touchmark/state";
+import { durationInWords } from "../time-text.ts";
 import { type OrderPayout, plannedPayouts } from "../trade/payouts.ts";
 import type { SummaryLine, WorkflowClient } from "./client.ts";
 import { versionTitle } from "./design-metadata.ts";
@@ -75,7 +76,7 @@ export async function describeTerms(
     await certified("The material", terms.lotStandards),
     await certified("Each unit", terms.unitStandards),
     carrier !== undefined && `${await name(carrier)} transports the units.`,
-    `The payment is released when the buyer ${releaseAction(terms)}, or ${durationToText(terms.window)} after delivery.`,
+    `The payment is released when the buyer ${releaseAction(terms)}, or ${durationInWords(terms.window)} after delivery.`,
     `Late delivery costs the maker ${formatPercent(lateBpsPerDay)} per day, up to ${formatPercent(lateCapBps)}. Its bond is ${await client.money(terms.bond, currency)}.`,
     `${await name(terms.arbiter)} decides a dispute for ${await client.money(terms.arbiterFee, currency)}. The backup is ${await name(terms.backupArbiter)}.`,
     !equalBytes(terms.termsDigest, ZERO_DIGEST) && "A contract document also applies.",

@@ -4,7 +4,6 @@ import {
   addNanos,
   DAY,
   Duration,
-  durationToText,
   equalBytes,
   type Id,
   idToText,
@@ -21,6 +20,7 @@ import {
   termsOfBid,
 } from "@touchmark/state";
 import { InputError } from "../errors.ts";
+import { durationInWords } from "../time-text.ts";
 import { op } from "../transaction.ts";
 import type { WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
@@ -63,6 +63,11 @@ export interface RfqInput {
   /** Both are encrypted for the invited makers and the arbiters. Without invitations they are public files. */
   readonly contract?: HashedFile | undefined;
   readonly configuration?: HashedFile | undefined;
+}
+
+/** The tags that a maker's machine must have for a process, such as "fdm", and a material, such as "PLA". */
+export function machineTagsFor(process: string | undefined, material: string | undefined): readonly string[] {
+  return [process && `process:${process.toLowerCase()}`, material && `material:${material}`].flatMap((it) => it || []);
 }
 
 export function publishRfq(
@@ -108,7 +113,7 @@ async function buildRfq(client: WorkflowClient, input: RfqInput) {
       await moneyLine(client, "Total held now", total, currency),
     ],
     notes: [
-      `Bidding closes in ${durationToText(closesIn)}. ${input.chooseWithin === undefined ? "The lowest price wins and becomes an order." : `Once the prices are known, you have ${durationToText(input.chooseWithin)} to choose.`}`,
+      `Bidding closes in ${durationInWords(closesIn)}. ${input.chooseWithin === undefined ? "The lowest price wins and becomes an order." : `Once the prices are known, you have ${durationInWords(input.chooseWithin)} to choose.`}`,
       describeDueDate(dearest),
       ...(await describeTerms(client, agreement)),
       ...(isPublic ? ["Your documents are not encrypted, because no makers are invited by name."] : []),
@@ -150,14 +155,14 @@ async function periodsOf(client: WorkflowClient, { dueIn, bidding, chooseWithin,
     if (revealWithin < min)
       throw new InputError(
         "the reveal period is too short",
-        `Set --reveal-within to at least ${durationToText(min)}.`,
+        `Give bidders at least ${durationInWords(min)} to reveal their bids.`,
       );
   }
   const decidedIn = Duration.of(closesIn + revealWithin + (chooseWithin ?? 0n));
   if (decidedIn < dueIn) return { closesIn, revealWithin };
   throw new InputError(
-    `finding the winner can take ${durationToText(decidedIn)}, but the order is due in ${durationToText(dueIn)}`,
-    "Raise --due, or shorten --closes, --reveal-within or --choose-within.",
+    `finding the winner can take ${durationInWords(decidedIn)}, but the order is due in ${durationInWords(dueIn)}`,
+    "Allow more time for delivery, or less for bidding, revealing or choosing.",
   );
 }
 
