@@ -121,6 +121,7 @@ export {
   ROLES,
   type Role,
   type Ruling,
+  registry,
   rfqs,
   seals,
   sealUids,

@@ -120,10 +120,14 @@ export class LightApi {
 
   /** Sends a request and validates the JSON response. Routes that few pages need are functions built on this. */
   async json<T>(schema: Schema<T>, request: Request): Promise<T> {
-    const parsed = await this.readJson(await this.send(request, JSON_TYPE), RESPONSE_BYTES_MAX);
-    const result = fromJson(schema, parsed);
+    const result = fromJson(schema, await this.unvalidated(request));
     if (isRejection(result)) throw this.malformed(`${request.path}: ${result}`);
     return result;
+  }
+
+  /** Like `json`, for a caller that only displays the response or validates it itself. */
+  async unvalidated(request: Request): Promise<unknown> {
+    return await this.readJson(await this.send(request, JSON_TYPE), RESPONSE_BYTES_MAX);
   }
 
   protected async send(request: Request, accepts: string): Promise<OpenResponse> {

@@ -3,6 +3,7 @@ import { LoaderCircle, type LucideIcon } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import type { Load } from "../network/use-load.ts";
 import { Button, ButtonLink } from "./button.tsx";
+import { CodeText } from "./code-text.tsx";
 import { Notice } from "./notice.tsx";
 import { capitalize } from "./text.ts";
 
@@ -68,7 +69,7 @@ export function ErrorNotice({ error, onRetry }: { readonly error: unknown; reado
         {details.length > 0 && <p>{details.map(([name, value]) => `${name}: ${value}`).join(", ")}</p>}
         {advice !== "" && (
           <p class="prose">
-            {advice.split("`").map((part, index) => (index % 2 === 0 ? part : <code>{part}</code>))}
+            <CodeText text={advice} />
           </p>
         )}
         {onRetry && (

@@ -1,0 +1,65 @@
+import type { ActivityPeriod, ActivityResponse } from "@touchmark/client";
+import { Card } from "../ui/card.tsx";
+import { TimeChart } from "../ui/chart.tsx";
+import { countOf } from "../ui/text.ts";
+import { dateOf } from "../ui/time.tsx";
+import { formatNanos, NANOS_PER_MS } from "./format.ts";
+
+export const PERIODS = [
+  { value: "5m", label: "Last 5 minutes" },
+  { value: "1h", label: "Last hour" },
+  { value: "24h", label: "Last 24 hours" },
+] as const satisfies readonly { readonly value: ActivityPeriod; readonly label: string }[];
+
+const MINUTE_MS = 60_000;
+const FEW_INTERVALS = 10;
+const TO_THE_SECOND = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" });
+const TO_THE_MINUTE = new Intl.DateTimeFormat("en-GB", { timeStyle: "short" });
+
+/** The number of transactions in the whole period, and their mean latency in nanoseconds. */
+export function totalsOf({ items }: ActivityResponse) {
+  const transactions = items.reduce((sum, it) => sum + it.transactions, 0);
+  const latencies = items.reduce((sum, it) => sum + it.transactions * Number(it.latency?.mean ?? 0), 0);
+  return { transactions, latency: transactions === 0 ? undefined : latencies / transactions };
+}
+
+export function ActivityCharts({ activity }: { readonly activity: ActivityResponse }) {
+  const { items, step } = activity;
+  const stepMs = Number(step) / NANOS_PER_MS;
+  const times = items.map((it) => dateOf(it.start).getTime());
+  // A node that has just started has few intervals, so the axis has several labels within a minute.
+  const format = stepMs < MINUTE_MS || items.length < FEW_INTERVALS ? TO_THE_SECOND : TO_THE_MINUTE;
+  const axis = { times, stepMs, formatTime: (ms: number) => format.format(ms) };
+  const interval =
+    stepMs < MINUTE_MS ? countOf(stepMs / 1_000, "second") : countOf(stepMs / MINUTE_MS, "minute");
+  const latencies = (name: "mean" | "max") => items.map(({ latency }) => latency && Number(latency[name]));
+  return (
+    <div class="columns explorer-charts">
+      <Card title="Throughput" description={`Final transactions per second, averaged over ${interval}.`}>
+        <TimeChart
+          {...axis}
+          label="Throughput over time"
+          series={[
+            {
+              label: "Per second",
+              kind: "bars",
+              values: items.map((it) => (it.transactions * 1_000) / stepMs),
+            },
+          ]}
+          formatValue={(it) => it.toLocaleString("en-GB", { maximumSignificantDigits: 3 })}
+        />
+      </Card>
+      <Card title="Latency" description="From the consensus timestamp until final on this node.">
+        <TimeChart
+          {...axis}
+          label="Latency over time"
+          series={[
+            { label: "Average", kind: "line", values: latencies("mean") },
+            { label: "Slowest", kind: "line", values: latencies("max") },
+          ]}
+          formatValue={formatNanos}
+        />
+      </Card>
+    </div>
+  );
+}

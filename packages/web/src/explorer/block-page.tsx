@@ -1,0 +1,150 @@
+import {
+  type BlockDetails,
+  type BlockResponse,
+  bytesToHex,
+  equalBytes,
+  Height,
+  listTransactions,
+  readBlockDetails,
+  type WorkflowClient,
+} from "@touchmark/client";
+import { ChevronLeft, ChevronRight } from "lucide-preact";
+import { useRoute } from "preact-iso";
+import { useClient } from "../account/account.ts";
+import { useLoad } from "../network/use-load.ts";
+import { Badge } from "../ui/badge.tsx";
+import { ButtonLink } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Copyable } from "../ui/copyable.tsx";
+import { Details } from "../ui/details.tsx";
+import { Page } from "../ui/page.tsx";
+import { Loading } from "../ui/states.tsx";
+import { countOf } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
+import { BlockLink, blockPath } from "./chain-links.tsx";
+import { formatCount, formatExactTime } from "./format.ts";
+import { LookupFailure, NotFound, undefinedIfMissing } from "./lookup-failure.tsx";
+import { PAGE_ROWS, Pager, usePageCursor } from "./pager.tsx";
+import { ProofBadge } from "./status-badge.tsx";
+import { TransactionTable } from "./tables.tsx";
+import { usePolling } from "./use-polling.ts";
+import "./explorer.css";
+
+async function readPage({ api, light }: WorkflowClient, height: number, after: string | undefined) {
+  if (!Height.is(height)) return undefined;
+  const details = await readBlockDetails(api, light, height).catch(undefinedIfMissing);
+  if (details === undefined) return undefined;
+  const page = await listTransactions(api, { height, limit: PAGE_ROWS, ...(after && { after }) });
+  const txids = details.proven?.txids;
+  if (txids !== undefined && !page.items.every(({ txid }) => txids.some((it) => equalBytes(it, txid))))
+    throw light.unproven("a listed transaction is not in the block");
+  return { details, page };
+}
+
+function hashOf(bytes: Uint8Array) {
+  return <Copyable text={bytesToHex(bytes)} />;
+}
+
+function SummaryCard({ block, proven }: BlockDetails) {
+  const time = proven?.header.time ?? block.horizon;
+  return (
+    <Card title="Summary" actions={<ProofBadge isProven={proven !== undefined} />}>
+      <Details
+        items={[
+          [
+            "Time",
+            <>
+              {formatExactTime(time)}{" "}
+              <span class="muted">
+                (<Time relative value={time} />)
+              </span>
+            </>,
+          ],
+          ["Transactions", formatCount(block.transactionCount)],
+          ["Block hash", hashOf(block.blockHash)],
+          ["Receipts root", hashOf(block.receiptsRoot)],
+        ]}
+      />
+    </Card>
+  );
+}
+
+function ConsensusCard({ block: { finality, ...block } }: { readonly block: BlockResponse }) {
+  const certificate = finality && (
+    <>
+      Signed by {countOf(finality.signers.length, "validator")} at block{" "}
+      <BlockLink height={finality.height} />
+    </>
+  );
+  return (
+    <Card title="Consensus and state" actions={<ProofBadge isProven={false} />}>
+      <Details
+        items={[
+          ["Epoch", formatCount(block.epoch)],
+          ["Certificate", certificate],
+          ["Events", formatCount(block.eventCount)],
+          ["Parent hash", hashOf(block.parentBlockHash)],
+          ["State root", hashOf(block.stateRoot)],
+        ]}
+      />
+    </Card>
+  );
+}
+
+function Neighbours({ height }: { readonly height: number }) {
+  return (
+    <>
+      {height > 1 && <ButtonLink icon={ChevronLeft} label="Previous block" href={blockPath(height - 1)} />}
+      <ButtonLink icon={ChevronRight} label="Next block" href={blockPath(height + 1)} />
+    </>
+  );
+}
+
+export function BlockPage() {
+  const client = useClient();
+  const height = Number(useRoute().params["height"]);
+  const after = usePageCursor();
+  const load = useLoad(() => readPage(client, height, after), [client, height, after]);
+  const found = load.status === "done" ? load.value : undefined;
+  const isFinal = found?.details.proven !== undefined;
+  usePolling(load.reload, load.status === "done" && !isFinal);
+  return (
+    <Page
+      title={Height.is(height) ? `Block ${formatCount(height)}` : "Block"}
+      back={{ href: "/explorer/blocks", label: "Blocks" }}
+      badge={
+        found && <Badge tone={isFinal ? "success" : "info"}>{isFinal ? "Final" : "Not final yet"}</Badge>
+      }
+      actions={Height.is(height) && <Neighbours height={height} />}
+    >
+      {load.status === "loading" && <Loading />}
+      {load.status === "failed" && <LookupFailure {...load} />}
+      {load.status === "done" && !found && (
+        <NotFound
+          title="This node has no such block"
+          advice="The block does not exist yet, or the node has pruned it."
+        />
+      )}
+      {found && (
+        <>
+          <SummaryCard {...found.details} />
+          <Card
+            title="Transactions"
+            description="Newest first. Open a transaction to verify its operations and result."
+          >
+            <TransactionTable
+              rows={found.page.items}
+              emptyText={
+                isFinal
+                  ? "An empty block advances the ledger's time and runs its timers."
+                  : "They appear once the block is final."
+              }
+            />
+            <Pager next={found.page.next} />
+          </Card>
+          <ConsensusCard block={found.details.block} />
+        </>
+      )}
+    </Page>
+  );
+}

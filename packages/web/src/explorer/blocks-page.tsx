@@ -1,0 +1,31 @@
+import { Height } from "@touchmark/client";
+import { useClient } from "../account/account.ts";
+import { useLoad } from "../network/use-load.ts";
+import { Card } from "../ui/card.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { ExplorerPage } from "./explorer-page.tsx";
+import { PAGE_ROWS, Pager, usePageCursor } from "./pager.tsx";
+import { BlockTable } from "./tables.tsx";
+
+export function BlocksPage() {
+  const { api } = useClient();
+  const before = Number(usePageCursor());
+  const load = useLoad(
+    () => api.blocks({ limit: PAGE_ROWS, ...(Height.is(before) && { before }) }),
+    [api, before],
+  );
+  return (
+    <ExplorerPage title="Blocks" description="Newest first. Open a block to verify it.">
+      <Card>
+        <Loaded load={load}>
+          {({ items, next }) => (
+            <>
+              <BlockTable rows={items} />
+              <Pager next={next} />
+            </>
+          )}
+        </Loaded>
+      </Card>
+    </ExplorerPage>
+  );
+}

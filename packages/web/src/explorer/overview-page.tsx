@@ -1,0 +1,132 @@
+import {
+  type ActivityPeriod,
+  type ActivityResponse,
+  type Api,
+  listTransactions,
+  readActivity,
+  type StatusResponse,
+} from "@touchmark/client";
+import { Pause, Play } from "lucide-preact";
+import { useEffect, useState } from "preact/hooks";
+import { useClient } from "../account/account.ts";
+import { ledgerRevision } from "../network/updates.ts";
+import { type Load, useLoad, valueOfLoad } from "../network/use-load.ts";
+import { Badge } from "../ui/badge.tsx";
+import { Button, ButtonLink } from "../ui/button.tsx";
+import { Card, Stat } from "../ui/card.tsx";
+import { Select } from "../ui/fields.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Loaded, LoadingText } from "../ui/states.tsx";
+import { Time } from "../ui/time.tsx";
+import { ActivityCharts, PERIODS, totalsOf } from "./activity-charts.tsx";
+import { ExplorerPage } from "./explorer-page.tsx";
+import { formatCount, formatNanos } from "./format.ts";
+import { BlockTable, TransactionTable } from "./tables.tsx";
+import { usePolling } from "./use-polling.ts";
+
+const BLOCK_ROWS = 12;
+const TRANSACTION_ROWS = 8;
+
+async function readLatest(api: Api) {
+  const [status, blocks, transactions] = await Promise.all([
+    api.status(),
+    api.blocks({ limit: BLOCK_ROWS }),
+    listTransactions(api, { limit: TRANSACTION_ROWS }),
+  ]);
+  return { status, blocks: blocks.items, transactions: transactions.items };
+}
+
+interface FiguresProps {
+  readonly status: StatusResponse | undefined;
+  readonly activity: ActivityResponse | undefined;
+  readonly period: ActivityPeriod;
+}
+
+function Figures({ status, activity, period }: FiguresProps) {
+  const totals = activity && totalsOf(activity);
+  const during = PERIODS.find((it) => it.value === period)?.label;
+  const latency = totals?.latency === undefined ? "–" : formatNanos(totals.latency);
+  const loading = <LoadingText />;
+  return (
+    <div class="columns explorer-figures">
+      <Stat
+        label="Latest block"
+        value={status ? formatCount(status.finalHeight) : loading}
+        note={status?.horizon && <Time relative value={status.horizon} />}
+      />
+      <Stat label="Transactions" value={totals ? formatCount(totals.transactions) : loading} note={during} />
+      <Stat label="Average latency" value={totals ? latency : loading} note={during} />
+      <Stat
+        label="Validators"
+        value={status?.validators ?? loading}
+        note={status && `Epoch ${status.epoch}`}
+      />
+    </div>
+  );
+}
+
+function LatestLists({ load }: { readonly load: Load<Awaited<ReturnType<typeof readLatest>>> }) {
+  const all = (name: string) => (
+    <ButtonLink small href={`/explorer/${name}`}>
+      All {name}
+    </ButtonLink>
+  );
+  return (
+    <div class="with-aside">
+      <Card title="Latest transactions" actions={all("transactions")}>
+        <Loaded load={load}>
+          {(it) => (
+            <TransactionTable
+              rows={it.transactions}
+              emptyText="New transactions appear here as they become final."
+            />
+          )}
+        </Loaded>
+      </Card>
+      <Card title="Latest blocks" actions={all("blocks")}>
+        <Loaded load={load}>{(it) => <BlockTable compact rows={it.blocks} />}</Loaded>
+      </Card>
+    </div>
+  );
+}
+
+export function OverviewPage() {
+  const { api, chainId } = useClient();
+  const [isLive, setLive] = useState(true);
+  const [period, setPeriod] = useState<ActivityPeriod>("1h");
+  const latest = useLoad(() => readLatest(api), [api]);
+  const activity = useLoad(() => readActivity(api, period), [api, period]);
+  // The `live` option of `useLoad` would read once more on pausing, and move the rows under the pointer.
+  useEffect(() => (isLive ? ledgerRevision.subscribe(latest.reload) : undefined), [isLive, latest.reload]);
+  usePolling(activity.reload, isLive);
+  const status = valueOfLoad(latest)?.status;
+  return (
+    <ExplorerPage title="Explorer" description={`Blocks, transactions and validators of ${chainId}.`}>
+      {status?.halted && (
+        <Notice tone="danger" title="This node has halted">
+          {status.halted}
+        </Notice>
+      )}
+      <div class="row-between">
+        <div class="row">
+          <span role="status">
+            <Badge tone={isLive ? "success" : "neutral"}>{isLive ? "Live" : "Paused"}</Badge>
+          </span>
+          <Button small icon={isLive ? Pause : Play} onClick={() => setLive(!isLive)}>
+            {isLive ? "Pause" : "Resume"}
+          </Button>
+        </div>
+        <div class="explorer-period">
+          <Select label="Period" value={period} onChange={setPeriod} options={PERIODS} />
+        </div>
+      </div>
+      <Figures status={status} activity={valueOfLoad(activity)} period={period} />
+      <Loaded load={activity}>{(it) => <ActivityCharts activity={it} />}</Loaded>
+      <LatestLists load={latest} />
+      <p class="muted small">
+        This page shows what this node reports, and its charts start when the node started. Open a block or a
+        transaction to verify it in your browser.
+      </p>
+    </ExplorerPage>
+  );
+}

@@ -1,0 +1,143 @@
+import {
+  ApiError,
+  entityOfId,
+  fetchProof,
+  isCurrencyCode,
+  type RecordDetails,
+  readRecordDetails,
+  verifyProofFile,
+} from "@touchmark/client";
+import { Download, Lock } from "lucide-preact";
+import { useState } from "preact/hooks";
+import { useRoute } from "preact-iso";
+import { useClient } from "../account/account.ts";
+import { network } from "../network/network.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { FieldList } from "../records/field-list.tsx";
+import { useRecordName } from "../records/record-link.tsx";
+import { Badge } from "../ui/badge.tsx";
+import { Button, ButtonLink } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Copyable } from "../ui/copyable.tsx";
+import { download } from "../ui/download.ts";
+import { Notice } from "../ui/notice.tsx";
+import { Page } from "../ui/page.tsx";
+import { Empty, ErrorNotice, Loading } from "../ui/states.tsx";
+import { capitalize } from "../ui/text.ts";
+import { LookupFailure, NotFound } from "./lookup-failure.tsx";
+import { recordKindOf } from "./record-kind.ts";
+import { ProofBadge } from "./status-badge.tsx";
+
+/** The kinds that have a page of their own elsewhere in the app. */
+const APP_PAGES: Readonly<Record<string, readonly [path: string, label: string]>> = {
+  acct: ["/participants", "Open profile"],
+  vers: ["/designs", "Open design"],
+  ordr: ["/orders", "Open order"],
+  rfq: ["/rfqs", "Open request"],
+  file: ["/files", "Open file"],
+  prop: ["/governance", "Open proposal"],
+  unit: ["/p", "Open passport"],
+  seal: ["/p", "Open passport"],
+};
+
+function ProofCard({ id, record }: { readonly id: string; readonly record: RecordDetails }) {
+  const { api, chainId } = useClient();
+  const [error, setError] = useState<unknown>(undefined);
+  const save = async (): Promise<void> => {
+    const proof = await fetchProof(api, chainId, record.key);
+    verifyProofFile(network().trusted, proof);
+    download(`${id}.proof.json`, JSON.stringify(proof));
+    setError(undefined);
+  };
+  const button = (
+    <Button small icon={Download} onClick={() => save().catch(setError)}>
+      Download proof
+    </Button>
+  );
+  return (
+    <Card title="Proof and raw data" actions={button}>
+      <p class="muted small">
+        The proof file has this record and the validators' signatures. Anyone can check it offline with{" "}
+        <code>touchmark proof verify</code>.
+      </p>
+      {error !== undefined && <ErrorNotice error={error} />}
+      <details class="small">
+        <summary>Show as JSON</summary>
+        <pre>{JSON.stringify(record.json, undefined, 2)}</pre>
+      </details>
+    </Card>
+  );
+}
+
+function RecordCards({ id, record }: { readonly id: string; readonly record: RecordDetails }) {
+  return (
+    <>
+      {record.isPublicPart && (
+        <Notice title="This is the public part of the record">
+          Only its parties can read the other fields.
+        </Notice>
+      )}
+      <Card title="Current state" actions={<ProofBadge isProven />}>
+        <FieldList shape={record.shape} json={record.json} />
+      </Card>
+      <ProofCard id={id} record={record} />
+    </>
+  );
+}
+
+function Failure({ error, reload }: { readonly error: unknown; readonly reload: () => void }) {
+  if (!(error instanceof ApiError && error.status === 403))
+    return <LookupFailure error={error} reload={reload} />;
+  return (
+    <Card>
+      <Empty icon={Lock} title="You cannot read this record">
+        It is private to its parties, or it does not exist.
+      </Empty>
+    </Card>
+  );
+}
+
+export function RecordPage() {
+  const client = useClient();
+  const id = useRoute().params["id"] ?? "";
+  const kind = entityOfId(id)?.kind;
+  const isValid = kind !== undefined || isCurrencyCode(id);
+  const load = useLoad(
+    async () => (isValid ? await readRecordDetails(client, id) : undefined),
+    [client, id],
+    { live: true },
+  );
+  const record = valueOfLoad(load);
+  const name = useRecordName(id) ?? (isCurrencyCode(id) ? id : undefined);
+  const noun = capitalize(isValid ? recordKindOf(id) : "record");
+  const appPage = record && APP_PAGES[kind ?? ""];
+  return (
+    <Page
+      title={name ?? noun}
+      badge={name && <Badge>{noun}</Badge>}
+      description={kind && <Copyable text={id} />}
+      back={{ href: "/explorer", label: "Explorer" }}
+      actions={
+        appPage && (
+          <ButtonLink variant="primary" href={`${appPage[0]}/${id}`}>
+            {appPage[1]}
+          </ButtonLink>
+        )
+      }
+    >
+      {load.status === "loading" && <Loading />}
+      {load.status === "failed" && <Failure {...load} />}
+      {load.status === "done" && !record && (
+        <NotFound
+          title={isValid ? "There is no such record" : "This is not a valid id"}
+          advice={
+            isValid
+              ? "The ledger proves that no record has this id now."
+              : "Check that you copied the whole link."
+          }
+        />
+      )}
+      {record && <RecordCards id={id} record={record} />}
+    </Page>
+  );
+}

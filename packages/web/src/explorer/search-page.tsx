@@ -1,0 +1,75 @@
+import { bytesToHex, entityOfId, type LookupResult, lookUp } from "@touchmark/client";
+import { SearchX } from "lucide-preact";
+import { useEffect } from "preact/hooks";
+import { useLocation } from "preact-iso";
+import { useClient } from "../account/account.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { RecordLink, recordPath } from "../records/record-link.tsx";
+import { Card } from "../ui/card.tsx";
+import { shortHex } from "../ui/hex.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { type Column, Table } from "../ui/table.tsx";
+import { capitalize } from "../ui/text.ts";
+import { blockPath, transactionPath } from "./chain-links.tsx";
+import { ExplorerPage } from "./explorer-page.tsx";
+import { recordKindOf } from "./record-kind.ts";
+
+function targetOf(result: LookupResult): { readonly path: string; readonly label: string } {
+  switch (result.kind) {
+    case "block":
+      return { path: blockPath(result.height), label: `#${result.height}` };
+    case "transaction":
+      return { path: transactionPath(result.txid), label: shortHex(bytesToHex(result.txid)) };
+    case "validator":
+      return { path: "/explorer/validators", label: shortHex(bytesToHex(result.key)) };
+    case "record":
+      return { path: recordPath(result.id), label: result.id };
+  }
+}
+
+function ResultLink({ result }: { readonly result: LookupResult }) {
+  if (result.kind === "record" && entityOfId(result.id) !== undefined) return <RecordLink id={result.id} />;
+  const { path, label } = targetOf(result);
+  return <a href={path}>{label}</a>;
+}
+
+const COLUMNS: readonly Column<LookupResult>[] = [
+  { header: "Result", cell: (it) => <ResultLink result={it} /> },
+  { header: "Kind", cell: (it) => capitalize(it.kind === "record" ? recordKindOf(it.id) : it.kind) },
+];
+
+export function SearchPage() {
+  const client = useClient();
+  const { query, route } = useLocation();
+  const text = query["q"] ?? "";
+  const load = useLoad(() => lookUp(client, text), [client, text]);
+  const [only, other] = valueOfLoad(load) ?? [];
+  const target = only !== undefined && other === undefined ? targetOf(only).path : undefined;
+  useEffect(() => {
+    // Replaces this page in the history, so that the back button does not return to a redirect.
+    if (target !== undefined) route(target, true);
+  }, [target]);
+  const empty = (
+    <Empty icon={SearchX} title="Nothing found">
+      Search for an id or its start, a block height, a transaction id, a public key, a participant's full
+      name, a serial number, or words from a design's title. Private records appear only to their parties.
+    </Empty>
+  );
+  return (
+    <ExplorerPage title="Search" description="The records that this node finds for your search.">
+      <Card>
+        <Loaded load={load}>
+          {(rows) => (
+            <Table
+              label="Results"
+              columns={COLUMNS}
+              rows={rows}
+              keyOf={(it) => targetOf(it).path}
+              empty={empty}
+            />
+          )}
+        </Loaded>
+      </Card>
+    </ExplorerPage>
+  );
+}

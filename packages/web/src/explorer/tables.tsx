@@ -1,0 +1,86 @@
+/** The tables of blocks and transactions. Their rows are the node's word, and each links to a page with proofs. */
+import { type BlockSummary, bytesToHex, idToText, type TransactionSummary } from "@touchmark/client";
+import { ArrowLeftRight, Blocks } from "lucide-preact";
+import { kindTitle } from "../records/operation-view.tsx";
+import { RecordLink } from "../records/record-link.tsx";
+import { shortHex } from "../ui/hex.tsx";
+import { Empty } from "../ui/states.tsx";
+import { type Column, Table } from "../ui/table.tsx";
+import { Time } from "../ui/time.tsx";
+import { BlockLink, transactionPath } from "./chain-links.tsx";
+import { formatCount } from "./format.ts";
+import { StatusBadge } from "./status-badge.tsx";
+
+const BLOCK_COLUMNS: readonly Column<BlockSummary>[] = [
+  { header: "Block", cell: (it) => <BlockLink height={it.height} /> },
+  { header: "Age", cell: (it) => <Time relative value={it.horizon} /> },
+  { header: "Hash", wideOnly: true, cell: (it) => <code>{shortHex(bytesToHex(it.blockHash))}</code> },
+  { header: "Events", wideOnly: true, number: true, cell: (it) => formatCount(it.eventCount) },
+  { header: "Transactions", number: true, cell: (it) => formatCount(it.transactionCount) },
+];
+
+function TransactionCell({ txid, operations: [first, ...others], participant }: TransactionSummary) {
+  return (
+    <>
+      <a class="transaction-link" href={transactionPath(txid)}>
+        {first === undefined ? "Private transaction" : kindTitle(first)}
+      </a>
+      {others.length > 0 && <span class="muted"> and {others.length} more</span>}
+      <div class="muted transaction-note">
+        <code>{shortHex(bytesToHex(txid))}</code>
+        {participant && (
+          <>
+            {" by "}
+            <RecordLink id={idToText("acct", participant)} />
+          </>
+        )}
+      </div>
+    </>
+  );
+}
+
+const TRANSACTION_COLUMNS: readonly Column<TransactionSummary>[] = [
+  { header: "Transaction", cell: (it) => <TransactionCell {...it} /> },
+  { header: "Block", wideOnly: true, cell: (it) => <BlockLink height={it.height} /> },
+  { header: "Age", wideOnly: true, cell: (it) => <Time relative value={it.time} /> },
+  { header: "Status", number: true, cell: (it) => <StatusBadge status={it.status} /> },
+];
+
+interface TableProps<Row> {
+  readonly rows: readonly Row[];
+}
+
+export function BlockTable({ rows, compact }: TableProps<BlockSummary> & { readonly compact?: boolean }) {
+  return (
+    <Table
+      label="Blocks"
+      columns={BLOCK_COLUMNS.filter((it) => !(compact && it.wideOnly))}
+      rows={rows}
+      keyOf={(it) => it.height}
+      empty={
+        <Empty icon={Blocks} title="No blocks to show">
+          A block follows each transaction, and an idle network makes one a minute.
+        </Empty>
+      }
+    />
+  );
+}
+
+export function TransactionTable({
+  rows,
+  emptyText,
+}: TableProps<TransactionSummary> & { readonly emptyText: string }) {
+  return (
+    <Table
+      label="Transactions"
+      columns={TRANSACTION_COLUMNS}
+      rows={rows}
+      keyOf={(it) => bytesToHex(it.txid)}
+      empty={
+        <Empty icon={ArrowLeftRight} title="No transactions">
+          {emptyText}
+        </Empty>
+      }
+    />
+  );
+}

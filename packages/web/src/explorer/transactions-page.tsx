@@ -1,0 +1,38 @@
+import { listTransactions } from "@touchmark/client";
+import { useClient } from "../account/account.ts";
+import { useLoad } from "../network/use-load.ts";
+import { Card } from "../ui/card.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { ExplorerPage } from "./explorer-page.tsx";
+import { PAGE_ROWS, Pager, usePageCursor } from "./pager.tsx";
+import { TransactionTable } from "./tables.tsx";
+
+export function TransactionsPage() {
+  const { api } = useClient();
+  const after = usePageCursor();
+  const load = useLoad(
+    () => listTransactions(api, { limit: PAGE_ROWS, ...(after && { after }) }),
+    [api, after],
+  );
+  return (
+    <ExplorerPage title="Transactions" description="Newest first. Open a transaction to verify it.">
+      <Card>
+        <Loaded load={load}>
+          {({ items, next }) => (
+            <>
+              <TransactionTable
+                rows={items}
+                emptyText={
+                  next === undefined
+                    ? "This node has no more to show."
+                    : "These blocks are empty. Older ones may have some."
+                }
+              />
+              <Pager next={next} />
+            </>
+          )}
+        </Loaded>
+      </Card>
+    </ExplorerPage>
+  );
+}

@@ -1,0 +1,157 @@
+import {
+  type Api,
+  bytesToHex,
+  type ClocksResponse,
+  equalBytes,
+  idToText,
+  isAccessError,
+  SECOND,
+  type ValidatorsResponse,
+} from "@touchmark/client";
+import { useClient } from "../account/account.ts";
+import { useLoad } from "../network/use-load.ts";
+import { RecordLink } from "../records/record-link.tsx";
+import { Badge, type Tone } from "../ui/badge.tsx";
+import { Card, Stat } from "../ui/card.tsx";
+import { Details } from "../ui/details.tsx";
+import { Hex } from "../ui/hex.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { type Column, Table } from "../ui/table.tsx";
+import { countOf, humanize } from "../ui/text.ts";
+import { ExplorerPage } from "./explorer-page.tsx";
+import { formatCount, formatNanos, formatOffset } from "./format.ts";
+import { ProofBadge } from "./status-badge.tsx";
+import { usePolling } from "./use-polling.ts";
+
+/** S-7: consensus ignores an older clock measurement too. */
+const MEASUREMENT_AGE_MAX = 10n * SECOND;
+/** N-23: the offset at which a node logs a warning. */
+const SKEW_WARNING_NANOS = 50_000_000;
+/** A busy network finalises a few blocks while a ping is in flight. */
+const BEHIND_WARNING_BLOCKS = 10;
+
+type Row = ValidatorsResponse["items"][number] & {
+  readonly isThisNode: boolean;
+  readonly isMeasured: boolean;
+  /** Undefined unless the validator answered recently. */
+  readonly clock: ClocksResponse["items"][number] | undefined;
+};
+
+async function readValidators(api: Api) {
+  const withheld = (error: unknown) => (isAccessError(error) ? undefined : Promise.reject(error));
+  const [status, { items }, clocks] = await Promise.all([
+    api.status(),
+    api.validators(),
+    api.clocks().catch(withheld),
+  ]);
+  const rows = items.map((item): Row => {
+    const isThisNode = equalBytes(item.key, status.key);
+    const clock = clocks?.items.find(
+      (it) => equalBytes(it.key, item.key) && clocks.time - it.measuredAt <= MEASUREMENT_AGE_MAX,
+    );
+    return { ...item, isThisNode, isMeasured: clocks !== undefined && item.isInSet && !isThisNode, clock };
+  });
+  return { status, rows, clocks };
+}
+
+function healthOf({ record, isMeasured, clock }: Row): readonly [Tone, string] {
+  if (record.status !== "ACTIVE")
+    return [record.status === "SUSPENDED" ? "danger" : "info", humanize(record.status)];
+  if (!isMeasured) return ["success", "Active"];
+  if (clock === undefined) return ["danger", "Not answering"];
+  if ((clock.blocksBehind ?? 0) >= BEHIND_WARNING_BLOCKS) return ["warning", "Behind"];
+  return Math.abs(clock.offset) >= SKEW_WARNING_NANOS ? ["warning", "Clock differs"] : ["success", "Active"];
+}
+
+function NameCell(row: Row) {
+  const [tone, health] = healthOf(row);
+  return (
+    <div class="row">
+      <RecordLink id={idToText("acct", row.record.participant)} />
+      <Badge tone={tone}>{health}</Badge>
+      {row.isThisNode && <Badge>This node</Badge>}
+    </div>
+  );
+}
+
+function lagOf({ clock }: Row): string {
+  if (clock?.blocksBehind === undefined) return "–";
+  return clock.blocksBehind === 0 ? "In step" : countOf(clock.blocksBehind, "block");
+}
+
+const COLUMNS: readonly Column<Row>[] = [
+  { header: "Operator", cell: (it) => <NameCell {...it} /> },
+  { header: "Key", wideOnly: true, cell: (it) => <Hex hex={bytesToHex(it.key)} /> },
+];
+const CLOCK_COLUMNS: readonly Column<Row>[] = [
+  { header: "Clock offset", number: true, cell: ({ clock }) => (clock ? formatOffset(clock.offset) : "–") },
+  {
+    header: "Round trip",
+    number: true,
+    wideOnly: true,
+    cell: ({ clock }) => (clock ? formatNanos(Number(clock.roundTrip)) : "–"),
+  },
+  { header: "Lag", number: true, cell: lagOf },
+];
+
+const DEFINITIONS = [
+  [
+    "Clock offset",
+    "How far the validator's clock is ahead of (+) or behind (−) this node's. It is accurate to half the round trip.",
+  ],
+  [
+    "Round trip",
+    "How long the validator took to answer this node's latest ping. Nodes ping every 3 seconds.",
+  ],
+  ["Lag", "How many final blocks the validator was behind this node at its latest ping."],
+] as const;
+
+function Validators({ status, rows, clocks }: Awaited<ReturnType<typeof readValidators>>) {
+  const tolerated = Math.floor((status.validators - 1) / 3);
+  return (
+    <>
+      <div class="columns explorer-figures">
+        <Stat label="Validators" value={status.validators} note="In the current set" />
+        <Stat label="Faults tolerated" value={tolerated} note="Offline or dishonest" />
+        <Stat label="Epoch" value={formatCount(status.epoch)} note="The set changes between epochs" />
+        {clocks?.uncertainty !== undefined && (
+          <Stat
+            label="This node's clock"
+            value={`±${formatNanos(Number(clocks.uncertainty))}`}
+            note="From its time source"
+          />
+        )}
+      </div>
+      <Card title="Validator set" actions={<ProofBadge isProven={false} />}>
+        <Table
+          label="Validators"
+          columns={clocks === undefined ? COLUMNS : [...COLUMNS, ...CLOCK_COLUMNS]}
+          rows={rows}
+          keyOf={(it) => bytesToHex(it.key)}
+        />
+      </Card>
+      {clocks === undefined ? (
+        <Notice title="Clock offsets and lag are private on this node">
+          A members-only node shows them to its operator, with <code>touchmark clocks</code>. Each
+          transaction's page still shows when every validator received it.
+        </Notice>
+      ) : (
+        <Card title="What the figures mean">
+          <Details items={DEFINITIONS} />
+        </Card>
+      )}
+    </>
+  );
+}
+
+export function ValidatorsPage() {
+  const { api } = useClient();
+  const load = useLoad(() => readValidators(api), [api]);
+  usePolling(load.reload);
+  return (
+    <ExplorerPage title="Validators" description="The nodes that timestamp transactions and sign blocks.">
+      <Loaded load={load}>{(it) => <Validators {...it} />}</Loaded>
+    </ExplorerPage>
+  );
+}

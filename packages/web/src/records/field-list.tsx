@@ -1,0 +1,151 @@
+/** Shows any record, operation or event from its shape and its JSON form, with names, money and times. */
+import {
+  Amount,
+  formatMeasurement,
+  type Json,
+  Nanos,
+  Quantity,
+  readRecordDetails,
+  type Shape,
+  type Units,
+  unitsOf,
+  type WorkflowClient,
+} from "@touchmark/client";
+import { valueOfLoad } from "../network/use-load.ts";
+import { Details } from "../ui/details.tsx";
+import { Hex } from "../ui/hex.tsx";
+import { ShowMore } from "../ui/show-more.tsx";
+import { humanize } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
+import { useCached } from "./cache.ts";
+import { Money } from "./money.tsx";
+import { RecordLink } from "./record-link.tsx";
+import "./field-list.css";
+
+type JsonObject = Readonly<Record<string, Json>>;
+
+interface Context extends Units {
+  /** A record that has the currency or the unit, if the value itself has none. */
+  readonly related?: string | undefined;
+}
+
+interface ValueProps {
+  readonly shape: Shape;
+  readonly json: Json;
+  readonly context?: Context;
+}
+
+const LIST_STEP = 10;
+/** The fields whose record decides the currency or the unit of the numbers beside them, in order of preference. */
+const RELATED_FIELDS = ["order", "rfq", "hold", "offer", "version", "kit", "lot"];
+
+function isObject(json: Json): json is JsonObject {
+  return typeof json === "object" && json !== null && !Array.isArray(json);
+}
+
+async function readUnits(client: WorkflowClient, id: string | undefined): Promise<Units> {
+  const record = id === undefined ? undefined : await readRecordDetails(client, id);
+  return record?.shape.kind === "tuple" && isObject(record.json)
+    ? unitsOf(record.shape.fields, record.json, {})
+    : {};
+}
+
+interface MeasureProps {
+  readonly value: number;
+  readonly isMoney: boolean;
+  readonly context: Context;
+}
+
+function Measure({ value, isMoney, context }: MeasureProps) {
+  const related = (isMoney ? context.currency : context.unit) === undefined ? context.related : undefined;
+  const found = valueOfLoad(useCached(`units ${related}`, (client) => readUnits(client, related)));
+  const [currency, unit] = [context.currency ?? found?.currency, context.unit ?? found?.unit];
+  if (isMoney && currency !== undefined) return <Money amount={value} currency={currency} />;
+  if (!isMoney && unit !== undefined) return <>{formatMeasurement(value, unit)}</>;
+  return <>{`${value.toLocaleString("en-GB")}${isMoney && value > 0 ? " minor units" : ""}`}</>;
+}
+
+function ListValue({
+  shape,
+  items,
+  context,
+}: {
+  readonly shape: Shape;
+  readonly items: readonly Json[];
+  readonly context: Context;
+}) {
+  if (items.length === 0) return <span class="muted">None</span>;
+  if (shape.kind === "choice") return <>{items.map((it) => humanize(`${it}`)).join(", ")}</>;
+  return (
+    <div class="field-items">
+      <ShowMore items={items} step={LIST_STEP}>
+        {(json) => (
+          <div>
+            <Value shape={shape} json={json} context={context} />
+          </div>
+        )}
+      </ShowMore>
+    </div>
+  );
+}
+
+function TimeValue({ text }: { readonly text: string }) {
+  const time = BigInt(text);
+  return Nanos.is(time) && time > 0n && time < Nanos.max ? <Time value={time} /> : <>Not set</>;
+}
+
+function Value({ shape, json, context = {} }: ValueProps) {
+  if (shape.kind === "optional") return <Value shape={shape.of} json={json} context={context} />;
+  if (shape.kind === "list" && Array.isArray(json))
+    return <ListValue shape={shape.of} items={json} context={context} />;
+  if (isObject(json))
+    return (
+      <>
+        {shape.kind === "variant" && humanize(`${json["kind"]}`)}
+        <FieldList shape={shape} json={json} context={context} />
+      </>
+    );
+  const isMoney = shape === Amount.schema.shape;
+  if (typeof json === "number" && (isMoney || shape === Quantity.schema.shape))
+    return <Measure value={json} isMoney={isMoney} context={context} />;
+  return <Scalar shape={shape} json={json} />;
+}
+
+function Scalar({ shape, json }: ValueProps) {
+  const text = `${json}`;
+  if (text === "") return <span class="muted">Empty</span>;
+  switch (shape.kind) {
+    case "id":
+      return <RecordLink id={text} />;
+    case "u64":
+      return <TimeValue text={text} />;
+    case "binary":
+      return <Hex hex={text} />;
+    case "boolean":
+      return <>{json === true ? "Yes" : "No"}</>;
+    case "choice":
+      return <>{humanize(text)}</>;
+    default:
+      return <bdi class="prose">{text}</bdi>;
+  }
+}
+
+/** The fields of a tuple, or of one kind of a variant. The JSON must have been validated against the shape. */
+export function FieldList({ shape, json, context: outer = {} }: ValueProps) {
+  if (!isObject(json)) return <Value shape={shape} json={json} context={outer} />;
+  const variant = shape.kind === "variant" ? shape.kinds[`${json["kind"]}`] : undefined;
+  const shapes = shape.kind === "tuple" ? shape.fields : (variant ?? {});
+  const related = RELATED_FIELDS.map((name) => json[name]).find((it) => typeof it === "string");
+  const context = { ...unitsOf(shapes, json, outer), related: related ?? outer.related };
+  const items = Object.entries(shapes).flatMap(([name, fieldShape]) => {
+    const value = json[name];
+    return value === undefined
+      ? []
+      : [[humanize(name), <Value shape={fieldShape} json={value} context={context} />] as const];
+  });
+  return items.length === 0 ? null : (
+    <div class="field-list">
+      <Details items={items} />
+    </div>
+  );
+}

@@ -1,0 +1,32 @@
+import { expect, test } from "vitest";
+import { parseApiReference, requestPath } from "../src/explorer/openapi.ts";
+import { timeAxisOf } from "../src/explorer/time-axis.ts";
+
+test("N-289 the API reference drops paths that could leave the node or break out of a shell command", () => {
+  const paths = [
+    "@evil.example/v1/a",
+    ".evil.example/v1/a",
+    "//evil.example",
+    "/v1/../a",
+    "/v1/a';rm x'",
+    "/v1/a/{id}",
+  ];
+  const parameters = [{ name: "id", in: "path" }, { name: "q" }, { name: "';rm x'" }];
+  const { routes } = parseApiReference({
+    paths: Object.fromEntries(paths.map((it) => [it, { get: { parameters } }])),
+  });
+  const values = new Map(parameters.map((it) => [it.name, "/'&"]));
+  expect(routes.map((it) => requestPath(it, values))).toEqual(["/v1/a/%2F%27%26?q=%2F%27%26"]);
+  expect(parseApiReference(null).routes).toEqual([]);
+});
+
+test.each([[[0]], [[-1_300_000, 0, 420_000, 7_900_000]], [[-3, 0]], [[0, 3_600e9]]])(
+  "the time axis for %j has a tick at zero, few labels, and room for every value",
+  (values) => {
+    const { ticks, percentOf } = timeAxisOf(values);
+    expect(ticks.some((it) => it === 0)).toBe(true);
+    expect(ticks.length).toBeLessThanOrEqual(5);
+    expect([ticks[0] ?? 1, ticks.at(-1) ?? 0].map(percentOf)).toEqual([0, 100]);
+    expect(values.map(percentOf).filter((it) => !(it >= 0 && it <= 100))).toEqual([]);
+  },
+);
