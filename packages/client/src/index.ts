@@ -56,6 +56,7 @@ export {
   credentials,
   currencies,
   designOffers,
+  designs,
   designVersions,
   type Eligibility,
   ENTITIES,
@@ -74,6 +75,7 @@ export {
   fileOwner,
   fileRequests,
   files,
+  finalDeadline,
   firstRequests,
   holds,
   isCurrencyCode,
@@ -96,6 +98,7 @@ export {
   type Machine,
   machines,
   OFFICES,
+  type Offer,
   OPS_MAX,
   type Op,
   ORDER_PROPOSAL_STATUSES,
@@ -129,8 +132,8 @@ export {
   standards,
   storageUsage,
   storeKey,
-  TRADING_ROLES,
   type Terms,
+  TRADING_ROLES,
   type Unit,
   units,
   type Version,
@@ -155,6 +158,7 @@ export {
   ClientError,
   type ClientErrorCode,
   InputError,
+  ignoreDenial,
 } from "./errors.ts";
 export { type FeedOptions, parseCursor, readEvents } from "./events.ts";
 export * from "./explorer/block-details.ts";

@@ -1,6 +1,6 @@
 import { DAY, HOUR, ID_BYTES, idToText, MINUTE, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { OPERATIONS, opFromTexts, timeFromText } from "../src/index.ts";
+import { Duration, durationInWords, OPERATIONS, opFromTexts, timeFromText } from "../src/index.ts";
 
 const NOW_MS = 1_790_000_000_000;
 const NOW = 1_790_000_000_000_000_000n;
@@ -55,4 +55,9 @@ test("N-92 help describes a duration field as a duration", () => {
     { format: expect.stringMatching(/^duration/), sample: "30d" },
     { format: expect.stringMatching(/^time/), sample: "+30m" },
   ]);
+});
+
+test("a duration in words names each unit in the singular or the plural", () => {
+  expect(durationInWords(Duration.of(DAY + 12n * HOUR))).toBe("1 day 12 hours");
+  expect(durationInWords(Duration.of(MINUTE + 5_000_000n))).toBe("1 minute 5 ms");
 });

@@ -111,8 +111,6 @@ export async function requireOrderFor(
 
 export interface OrderStep {
   readonly by: OrderParty;
-  /** Completes "The party must", for example "ship the units". */
-  readonly task: string;
   /** Without "touchmark". */
   readonly command: string;
   /** What the ledger does when the order's deadline passes. */
@@ -126,28 +124,28 @@ export function nextOrderStep(id: Id<"ordr">, order: Order): OrderStep | undefin
   const isBackup = order.dispute?.isBackup === true;
   const isWithCarrier = order.terms.carrier !== undefined;
   const steps: Readonly<Record<Order["status"], OrderStep | undefined>> = {
-    PLACED: { by: "maker", task: "accept or decline the order", command: `order accept ${short}`, otherwise: "the buyer is refunded" },
-    ACCEPTED: { by: "maker", task: "start making the units", command: `job start ${short}`, otherwise: fails },
+    PLACED: { by: "maker", command: `order accept ${short}`, otherwise: "the buyer is refunded" },
+    ACCEPTED: { by: "maker", command: `job start ${short}`, otherwise: fails },
     MAKING: {
-      by: "maker", task: "finish making the units",
+      by: "maker",
       command: `job ${order.jobs.length > 0 ? "finish" : "start"} ${short}`,
       otherwise: fails,
     },
-    READY: { by: "maker", task: "prepare and ship the units", command: `order ship ${short}`, otherwise: fails },
+    READY: { by: "maker", command: `order ship ${short}`, otherwise: fails },
     SHIPPED: {
-      by: isWithCarrier ? "carrier" : "buyer", task: `${isWithCarrier ? "deliver" : "receive"} the units`,
+      by: isWithCarrier ? "carrier" : "buyer",
       command: `order ${isWithCarrier ? "deliver" : "receive"} ${short}`,
       otherwise: "the order goes to the arbiter",
     },
-    DELIVERED: { by: "buyer", task: "check the units and release the payment", command: `order receive ${short}`, otherwise: "the payment is released" },
+    DELIVERED: { by: "buyer", command: `order receive ${short}`, otherwise: "the payment is released" },
     DISPUTED: {
-      by: isBackup ? "backupArbiter" : "arbiter", task: "rule on the dispute",
+      by: isBackup ? "backupArbiter" : "arbiter",
       command: `order rule ${short} --winner buyer|maker --reason TEXT`,
       otherwise: isBackup
         ? "the buyer pays for the acceptable units that it has"
         : "the backup arbiter takes over",
     },
-    RULED: { by: "buyer", task: "review the ruling", command: `order approve ${short}`, otherwise: "the ruling takes effect" },
+    RULED: { by: "buyer", command: `order approve ${short}`, otherwise: "the ruling takes effect" },
     SETTLED: undefined,
     CANCELLED: undefined,
   };

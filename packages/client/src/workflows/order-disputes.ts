@@ -1,11 +1,5 @@
 /** disputes, rulings, and changes that buyer and maker agree on. */
-import {
-  type Amount,
-  type Duration,
-  equalBytes,
-  type Id,
-  ZERO_DIGEST,
-} from "@touchmark/core";
+import { type Amount, type Duration, equalBytes, type Id, ZERO_DIGEST } from "@touchmark/core";
 import {
   BPS,
   bpsOf,
@@ -22,8 +16,8 @@ import {
   type Ruling,
 } from "@touchmark/state";
 import { InputError } from "../errors.ts";
-import { type OrderPayout, payoutTotal, settlementPayouts } from "../trade/payouts.ts";
 import { durationInWords } from "../time-text.ts";
+import { type OrderPayout, payoutTotal, settlementPayouts } from "../trade/payouts.ts";
 import { op } from "../transaction.ts";
 import type { Summary, WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";

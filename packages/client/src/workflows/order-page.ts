@@ -93,18 +93,18 @@ async function inspectorStep(
   units: OrderPage["units"],
 ): Promise<OrderStep | undefined> {
   if (status !== "READY" || terms.inspector === undefined) return undefined;
-  const step = (task: string, command: string): OrderStep => ({ task,
+  const step = (command: string): OrderStep => ({
     by: "inspector",
     command: `${command} --order ${shortId("ordr", id)}`,
     otherwise: "the order goes to the arbiter",
   });
-  if (terms.releaseInspection && units.some((it) => it.quality === "NONE")) return step("inspect the units", "unit inspect");
+  if (terms.releaseInspection && units.some((it) => it.quality === "NONE")) return step("unit inspect");
   if (terms.activation !== "inspector") return undefined;
   const seals = await sealsOnUnits(
     client,
     units.map((it) => it.id),
   );
-  return seals.some(({ record }) => record.status === "BOUND") ? step("activate the seals", "seal activate") : undefined;
+  return seals.some(({ record }) => record.status === "BOUND") ? step("seal activate") : undefined;
 }
 
 async function describeOutcome(

@@ -1,13 +1,5 @@
 /** R-1 to R-5: the buyer's side of a request for quotes. */
-import {
-  Amount,
-  addNanos,
-  DAY,
-  Duration,
-  equalBytes,
-  type Id,
-  idToText,
-} from "@touchmark/core";
+import { Amount, addNanos, DAY, Duration, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Bid,
   BPS,
@@ -67,7 +59,9 @@ export interface RfqInput {
 
 /** The tags that a maker's machine must have for a process, such as "fdm", and a material, such as "PLA". */
 export function machineTagsFor(process: string | undefined, material: string | undefined): readonly string[] {
-  return [process && `process:${process.toLowerCase()}`, material && `material:${material}`].flatMap((it) => it || []);
+  return [process && `process:${process.toLowerCase()}`, material && `material:${material}`].flatMap(
+    (it) => it || [],
+  );
 }
 
 export function publishRfq(

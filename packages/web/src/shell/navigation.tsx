@@ -19,6 +19,7 @@ import {
 import type { ComponentType } from "preact";
 import { useLocation } from "preact-iso";
 import { useMe } from "../account/account.ts";
+import { InboxCount } from "../trade/inbox-count.tsx";
 
 interface Item {
   readonly href: string;
@@ -37,7 +38,7 @@ const MARKETPLACE: readonly Item[] = [
   { href: "/rfqs", label: "Requests for quotes", icon: MessageSquareQuote },
 ];
 const WORKSPACE: readonly Item[] = [
-  { href: "/inbox", label: "Inbox", icon: Inbox },
+  { href: "/inbox", label: "Inbox", icon: Inbox, badge: InboxCount },
   { href: "/orders", label: "Orders", icon: ClipboardList },
   { href: "/units", label: "My products", icon: Package },
   { href: "/my/designs", alsoAt: "/publish", label: "My designs", icon: PencilRuler, role: "designer" },

@@ -1,0 +1,46 @@
+import { idToText, searchDesigns } from "@touchmark/client";
+import { SearchX } from "lucide-preact";
+import { useState } from "preact/hooks";
+import { useClient } from "../account/account.ts";
+import { useLoad } from "../network/use-load.ts";
+import { DesignImage } from "../records/design-image.tsx";
+import { DesignTitle } from "../records/links.tsx";
+import { Card } from "../ui/card.tsx";
+import { TextField } from "../ui/fields.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
+import "./trade.css";
+
+const RESULTS_MAX = 8;
+
+/** Finds a design, and links each result to the page that `hrefOf` returns. */
+export function DesignPicker({ hrefOf }: { readonly hrefOf: (version: string) => string }) {
+  const client = useClient();
+  const [text, setText] = useState("");
+  const found = useLoad(
+    () => searchDesigns(client.api, { text: text.trim(), limit: RESULTS_MAX }),
+    [client, text],
+  );
+  return (
+    <Card title="Choose a design">
+      <TextField label="Search designs" type="search" value={text} onChange={setText} />
+      <Loaded load={found}>
+        {({ items }) =>
+          items.length === 0 ? (
+            <Empty icon={SearchX} title="No design matches" />
+          ) : (
+            <ul class="items">
+              {items.map(({ version }) => (
+                <li key={idToText("vers", version)}>
+                  <a class="goods" href={hrefOf(idToText("vers", version))}>
+                    <DesignImage version={version} />
+                    <DesignTitle version={version} />
+                  </a>
+                </li>
+              ))}
+            </ul>
+          )
+        }
+      </Loaded>
+    </Card>
+  );
+}

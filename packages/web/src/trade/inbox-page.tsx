@@ -1,0 +1,116 @@
+import { type InboxItem, inboxCommands, inboxSummary } from "@touchmark/client";
+import {
+  Bell,
+  ChevronRight,
+  CircleCheck,
+  ClipboardList,
+  Factory,
+  Landmark,
+  type LucideIcon,
+  MessageSquareQuote,
+  Package,
+} from "lucide-preact";
+import { SignedIn } from "../account/signed-in.tsx";
+import { Card } from "../ui/card.tsx";
+import { Copyable } from "../ui/copyable.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Page } from "../ui/page.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { Time } from "../ui/time.tsx";
+import { inboxLink } from "./inbox-links.ts";
+import { useInbox } from "./use-inbox.ts";
+import "./trade.css";
+
+/** By the first word of the action. */
+const ICONS: Readonly<Record<string, LucideIcon>> = {
+  order: ClipboardList,
+  rfq: MessageSquareQuote,
+  job: Factory,
+  machine: Factory,
+  lot: Package,
+  unit: Package,
+  proposal: Landmark,
+};
+
+function Item({ item }: { readonly item: InboxItem }) {
+  const { action, name, deadline, otherwise } = item;
+  const Icon = ICONS[action.split(".")[0] ?? ""] ?? Bell;
+  const href = inboxLink(item);
+  const title = (
+    <>
+      {inboxSummary(action)}
+      {name !== undefined && (
+        <>
+          : <bdi>{name}</bdi>
+        </>
+      )}
+    </>
+  );
+  return (
+    <li class="item-row inbox-item">
+      <Icon size={18} />
+      <div>
+        <strong>{href === undefined ? title : <a href={href}>{title}</a>}</strong>
+        <p class="muted small">
+          {deadline !== undefined && (
+            <>
+              Due <Time relative value={deadline} />. After that:{" "}
+            </>
+          )}
+          {otherwise}
+        </p>
+        {href === undefined && (
+          <div class="stack-tight small disclosed">
+            <p class="muted">
+              Use the command line for this. Replace words in capitals with your own values.
+            </p>
+            {inboxCommands(item).map((command) => (
+              <Copyable text={`touchmark ${command}`} />
+            ))}
+          </div>
+        )}
+      </div>
+      {href !== undefined && <ChevronRight size={18} />}
+    </li>
+  );
+}
+
+function InboxList() {
+  return (
+    <Loaded load={useInbox()}>
+      {({ items, isComplete }) => (
+        <>
+          {!isComplete && (
+            <Notice tone="warning">
+              The inbox is too large to show completely. Some items may be missing.
+            </Notice>
+          )}
+          <Card>
+            {items.length === 0 ? (
+              <Empty icon={CircleCheck} title="Nothing waits for you">
+                Orders, bids and votes that need your attention appear here.
+              </Empty>
+            ) : (
+              <ul class="items">
+                {items.map((it) => (
+                  <Item key={`${it.action} ${it.record}`} item={it} />
+                ))}
+              </ul>
+            )}
+          </Card>
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+export function InboxPage() {
+  return (
+    <Page
+      title="Inbox"
+      description="What waits for you according to this node, with the nearest deadline first."
+    >
+      <SignedIn to="see your inbox">{() => <InboxList />}</SignedIn>
+    </Page>
+  );
+}

@@ -1,0 +1,143 @@
+/** Who an order waits for, and the viewer's actions other than those of production. */
+import {
+  acceptOrder,
+  confirmOrder,
+  declineOrder,
+  leaveOrder,
+  type Order,
+  type OrderParty,
+  withdrawOrder,
+} from "@touchmark/client";
+import { ActionButton } from "../account/action-controls.tsx";
+import { ParticipantName } from "../records/links.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Time } from "../ui/time.tsx";
+import { DisputePrompt, RulingPrompt } from "./order-disputes.tsx";
+import type { OrderView } from "./order-view.ts";
+
+function Actions({ view }: { readonly view: OrderView }) {
+  const { id: order, party, next, canLeave } = view;
+  const { status } = view.order;
+  if (status === "PLACED" && party === "maker")
+    return (
+      <div class="row">
+        <ActionButton
+          variant="primary"
+          title="Accept the order"
+          success="You accepted the order."
+          run={(client) => acceptOrder(client, { order })}
+        >
+          Accept the order
+        </ActionButton>
+        <ActionButton
+          title="Decline the order"
+          success="You declined the order."
+          run={(client) => declineOrder(client, { order })}
+        >
+          Decline
+        </ActionButton>
+      </div>
+    );
+  if (status === "PLACED" && party === "buyer")
+    return (
+      <ActionButton
+        title="Withdraw the order"
+        success="You withdrew the order, and were refunded."
+        run={(client) => withdrawOrder(client, { order })}
+      >
+        Withdraw the order
+      </ActionButton>
+    );
+  if (canLeave)
+    return (
+      <ActionButton
+        title="Leave the order"
+        success="You left the order. Your bond was returned."
+        run={(client) => leaveOrder(client, { order })}
+      >
+        Leave without penalty
+      </ActionButton>
+    );
+  if (status === "DELIVERED" && party === "buyer")
+    return (
+      <div class="row">
+        {view.order.received.length === view.units.length && (
+          <ActionButton
+            variant={view.order.terms.releaseSeal ? undefined : "primary"}
+            title="Release the payment"
+            success="You released the payment."
+            run={(client) => confirmOrder(client, { order })}
+          >
+            {view.order.terms.releaseSeal ? "Pay without scanning" : "Release the payment"}
+          </ActionButton>
+        )}
+        <DisputePrompt view={view} />
+      </div>
+    );
+  return status === "DISPUTED" && party === next?.by ? <RulingPrompt view={view} /> : null;
+}
+
+function Ending({ view: { outcome, payoutNotes } }: { readonly view: OrderView }) {
+  if (outcome?.kind === "cancelled")
+    return (
+      <Notice tone="neutral" title="This order was cancelled">
+        {payoutNotes.join(" ")} The buyer was refunded.
+      </Notice>
+    );
+  return (
+    <Notice tone="success" title="This order is settled">
+      The money in escrow has been paid out.
+    </Notice>
+  );
+}
+
+/** From making to receiving, the production panel names the next step, so these only describe the status. */
+const STATUS_HEADINGS: Readonly<Partial<Record<Order["status"], string>>> = {
+  ACCEPTED: "The maker has accepted the order",
+  MAKING: "The units are being made",
+  READY: "The units are made",
+  SHIPPED: "The units are on their way",
+  DELIVERED: "The units have been delivered",
+  RULED: "The arbiter has ruled",
+};
+
+function Heading({ view: { order, party }, by }: { readonly view: OrderView; readonly by: OrderParty }) {
+  const awaited = order.terms[by];
+  const heading = STATUS_HEADINGS[order.status];
+  if (heading !== undefined || awaited === undefined) return <h2>{heading}</h2>;
+  const task = order.status === "PLACED" ? "accept or decline the order" : "rule on the dispute";
+  return (
+    <h2>
+      {party === by ? (
+        `Your turn: ${task}`
+      ) : (
+        <>
+          Waiting for <ParticipantName id={awaited} /> to {task}
+        </>
+      )}
+    </h2>
+  );
+}
+
+export function NextStep({ view }: { readonly view: OrderView }) {
+  const { order, next, lacksLicence } = view;
+  if (next === undefined || order.until === undefined) return <Ending view={view} />;
+  return (
+    <>
+      <div class="row-between next-step">
+        <div>
+          <Heading view={view} by={next.by} />
+          <p class="muted small">
+            The deadline is <Time value={order.until} />. After that, {next.otherwise}.
+          </p>
+        </div>
+        <Actions view={view} />
+      </div>
+      {lacksLicence && (
+        <Notice tone="warning" title="You have no licence for this design">
+          The design is private. You cannot start until its owner grants you a licence.
+        </Notice>
+      )}
+    </>
+  );
+}

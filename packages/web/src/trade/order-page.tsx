@@ -1,0 +1,140 @@
+import { escrowTotal, finalDeadline, idToText, ORDER_PARTIES, payoutTotal, shortId } from "@touchmark/client";
+import { useRoute } from "preact-iso";
+import { useClient, useMe } from "../account/account.ts";
+import { useLoad } from "../network/use-load.ts";
+import { ProductionPanel } from "../production/production-panel.tsx";
+import { DesignImage } from "../records/design-image.tsx";
+import { parseId } from "../records/ids.ts";
+import { DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { Card } from "../ui/card.tsx";
+import { Copyable } from "../ui/copyable.tsx";
+import { Details } from "../ui/details.tsx";
+import { Page } from "../ui/page.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { humanize } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
+import { OrderDocuments } from "./order-documents.tsx";
+import { NextStep } from "./order-next-step.tsx";
+import { PendingDecisions, ProposeChange } from "./order-proposals.tsx";
+import { OrderBadge, OrderSteps } from "./order-status.tsx";
+import { OrderTimeline } from "./order-timeline.tsx";
+import { type OrderView, readOrderView } from "./order-view.ts";
+import { AmountRow, Notes, PayoutRows } from "./payouts.tsx";
+
+const BACK = { href: "/orders", label: "Orders" };
+
+function Payment({ view }: { readonly view: OrderView }) {
+  const { order, outcome, payouts, payoutNotes } = view;
+  const { currency, arbiterFee, bond } = order.terms;
+  const isOpen = outcome === undefined;
+  return (
+    <Card
+      title={isOpen ? "Agreed payment" : "Paid out"}
+      description={
+        isOpen
+          ? "Who receives what if every unit is delivered on time."
+          : "What each party received when the order ended."
+      }
+    >
+      <dl class="amounts">
+        <PayoutRows payouts={payouts} currency={currency} />
+        <AmountRow isTotal label="Total" amount={payoutTotal(payouts)} currency={currency} />
+        {isOpen && (
+          <AmountRow
+            label="Arbiter reserve"
+            note="held from the buyer"
+            amount={arbiterFee}
+            currency={currency}
+          />
+        )}
+        {order.bond && (
+          <AmountRow label="Bond" note="held from the maker" amount={bond} currency={currency} />
+        )}
+      </dl>
+      {outcome?.kind === "settled" && <Notes notes={payoutNotes} />}
+    </Card>
+  );
+}
+
+function OrderDetails({ view: { id, order } }: { readonly view: OrderView }) {
+  const { terms } = order;
+  const { currency } = terms;
+  const parties = ORDER_PARTIES.map((name) => {
+    const party = terms[name];
+    return [humanize(name), party && <ParticipantLink id={party} />] as const;
+  });
+  return (
+    <Card title="Details">
+      <div class="goods">
+        <DesignImage version={terms.version} />
+        <DesignLink version={terms.version} />
+      </div>
+      <Details
+        items={[
+          ["Quantity", terms.qty],
+          ["Price per unit", <Money amount={terms.unitPrice} currency={currency} />],
+          ["Agreed total", <Money amount={escrowTotal(terms)} currency={currency} />],
+          ["Due", <Time value={terms.dueAt} />],
+          ["Final deadline", <Time value={finalDeadline(terms)} />],
+          ...parties,
+          ["Id", <Copyable text={idToText("ordr", id)} shown={shortId("ordr", id)} />],
+        ]}
+      />
+    </Card>
+  );
+}
+
+function LoadedOrder({ view }: { readonly view: OrderView }) {
+  const { id, order, title, termNotes } = view;
+  const description = (
+    <>
+      Ordered by <ParticipantName id={order.terms.buyer} /> from <ParticipantName id={order.terms.maker} /> on{" "}
+      <Time value={order.placedAt} />
+    </>
+  );
+  return (
+    <Page
+      title={title}
+      badge={<OrderBadge status={order.status} />}
+      description={description}
+      back={BACK}
+      actions={<ProposeChange view={view} />}
+    >
+      <div class="with-aside">
+        <div class="stack">
+          <Card>
+            <OrderSteps order={order} />
+            <NextStep view={view} />
+          </Card>
+          <PendingDecisions view={view} />
+          {order.committedAt !== undefined && <ProductionPanel order={id} />}
+          <Payment view={view} />
+          <OrderDocuments view={view} />
+        </div>
+        <div class="stack">
+          <OrderDetails view={view} />
+          <OrderTimeline view={view} />
+          <Card title="Terms">
+            <Notes notes={termNotes} />
+          </Card>
+        </div>
+      </div>
+    </Page>
+  );
+}
+
+export function OrderPage() {
+  const { params } = useRoute();
+  const client = useClient();
+  const me = useMe();
+  const view = useLoad(() => readOrderView(client, parseId("ordr", params["order"]), me?.id), [client], {
+    live: true,
+  });
+  if (view.status === "done") return <LoadedOrder view={view.value} />;
+  return (
+    <Page title="Order" back={BACK}>
+      <Loaded load={view}>{() => null}</Loaded>
+    </Page>
+  );
+}

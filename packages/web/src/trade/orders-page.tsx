@@ -1,0 +1,145 @@
+import {
+  escrowTotal,
+  type Found,
+  idToText,
+  type Order,
+  type OrderParty,
+  orders,
+  partyIn,
+} from "@touchmark/client";
+import { ClipboardList } from "lucide-preact";
+import { useLocation } from "preact-iso";
+import { type Me, useClient } from "../account/account.ts";
+import { SignedIn } from "../account/signed-in.tsx";
+import { useLoad } from "../network/use-load.ts";
+import { ParticipantName } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { ButtonLink } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Page } from "../ui/page.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
+import type { Column } from "../ui/table.tsx";
+import { Tabs } from "../ui/tabs.tsx";
+import { Time } from "../ui/time.tsx";
+import { OrderBadge } from "./order-status.tsx";
+import { GoodsLink, type Listing, RecordList, readListing } from "./record-list.tsx";
+
+type Row = Found<"ordr", Order>;
+
+const ROLE_FILTERS: readonly {
+  readonly name: string;
+  readonly label: string;
+  readonly parties?: readonly OrderParty[];
+}[] = [
+  { name: "all", label: "All" },
+  { name: "buying", label: "Buying", parties: ["buyer"] },
+  { name: "making", label: "Making", parties: ["maker"] },
+  { name: "inspecting", label: "Inspecting", parties: ["inspector"] },
+  { name: "carrying", label: "Carrying", parties: ["carrier"] },
+  { name: "arbitrating", label: "Arbitrating", parties: ["arbiter", "backupArbiter"] },
+];
+
+const STATUS_FILTERS: readonly {
+  readonly name: string;
+  readonly label: string;
+  readonly statuses?: readonly Order["status"][];
+}[] = [
+  { name: "all", label: "All" },
+  { name: "placed", label: "Placed", statuses: ["PLACED"] },
+  {
+    name: "running",
+    label: "In progress",
+    statuses: ["ACCEPTED", "MAKING", "READY", "SHIPPED", "DELIVERED"],
+  },
+  { name: "disputed", label: "Disputed", statuses: ["DISPUTED", "RULED"] },
+  { name: "settled", label: "Settled", statuses: ["SETTLED"] },
+  { name: "cancelled", label: "Cancelled", statuses: ["CANCELLED"] },
+];
+
+const COLUMNS: readonly Column<Row>[] = [
+  {
+    header: "Order",
+    cell: ({ id, record }) => <GoodsLink href={`/orders/${idToText("ordr", id)}`} goods={record.terms} />,
+  },
+  { header: "Status", cell: ({ record }) => <OrderBadge status={record.status} /> },
+  { header: "Buyer", wideOnly: true, cell: ({ record }) => <ParticipantName id={record.terms.buyer} /> },
+  { header: "Maker", wideOnly: true, cell: ({ record }) => <ParticipantName id={record.terms.maker} /> },
+  { header: "Placed", wideOnly: true, cell: ({ record }) => <Time value={record.placedAt} /> },
+  {
+    header: "Price",
+    number: true,
+    cell: ({ record: { terms } }) => <Money amount={escrowTotal(terms)} currency={terms.currency} />,
+  },
+];
+
+function NoOrders() {
+  return (
+    <Card>
+      <Empty
+        icon={ClipboardList}
+        title="You have no orders yet"
+        actions={
+          <ButtonLink variant="primary" href="/">
+            Browse designs
+          </ButtonLink>
+        }
+      >
+        The orders that you place, make, inspect or deliver appear here.
+      </Empty>
+    </Card>
+  );
+}
+
+function FilteredOrders({ me, listing }: { readonly me: Me; readonly listing: Listing<Row> }) {
+  const { role = "all", status = "all" } = useLocation().query;
+  const hrefOf = (change: object) => `/orders?${new URLSearchParams({ role, status, ...change })}`;
+  const withRole = (parties: readonly OrderParty[] | undefined) =>
+    listing.rows.filter(({ record }) => {
+      const party = partyIn(record, me.id);
+      return party !== undefined && (parties?.includes(party) ?? true);
+    });
+  if (withRole(undefined).length === 0) return <NoOrders />;
+  const inRole = withRole(ROLE_FILTERS.find((it) => it.name === role)?.parties);
+  const withStatus = (statuses: readonly Order["status"][] | undefined) =>
+    inRole.filter(({ record }) => statuses?.includes(record.status) ?? true);
+  const rows = withStatus(STATUS_FILTERS.find((it) => it.name === status)?.statuses);
+  const tabs = ROLE_FILTERS.filter((it) => it.name === role || withRole(it.parties).length > 0).map(
+    ({ name, label }) => ({ href: hrefOf({ role: name }), label, isCurrent: name === role }),
+  );
+  return (
+    <>
+      <Tabs label="Your role" tabs={tabs} />
+      <nav class="status-filters" aria-label="Status">
+        {STATUS_FILTERS.map(({ name, label, statuses }) => (
+          <a href={hrefOf({ status: name })} aria-current={name === status ? "page" : undefined}>
+            {label} <strong>{withStatus(statuses).length}</strong>
+          </a>
+        ))}
+      </nav>
+      <Card>
+        <RecordList
+          label="Orders"
+          columns={COLUMNS}
+          rows={rows.toSorted((a, b) => Number(b.record.placedAt - a.record.placedAt))}
+          isComplete={listing.isComplete}
+          keyOf={(it) => idToText("ordr", it.id)}
+          empty={<Empty icon={ClipboardList} title="No orders match these filters" />}
+        />
+      </Card>
+    </>
+  );
+}
+
+function MyOrders({ me }: { readonly me: Me }) {
+  const client = useClient();
+  const listing = useLoad(() => readListing(client.api, orders, { of: me.idText }), [client], { live: true });
+  return <Loaded load={listing}>{(it) => <FilteredOrders me={me} listing={it} />}</Loaded>;
+}
+
+export function OrdersPage() {
+  return (
+    <Page title="Orders">
+      <SignedIn to="see your orders">{(me) => <MyOrders me={me} />}</SignedIn>
+    </Page>
+  );
+}

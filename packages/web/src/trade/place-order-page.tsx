@@ -1,0 +1,152 @@
+import { durationInWords, formatMoney, idToText, placeOrder } from "@touchmark/client";
+import { useLocation, useRoute } from "preact-iso";
+import { useClient } from "../account/account.ts";
+import { useAction } from "../account/action.tsx";
+import { SignedIn } from "../account/signed-in.tsx";
+import { useLoad } from "../network/use-load.ts";
+import { parseId } from "../records/ids.ts";
+import { Money } from "../records/money.tsx";
+import { TermsFields } from "../records/terms-fields.tsx";
+import { Card } from "../ui/card.tsx";
+import { DurationField } from "../ui/duration-field.tsx";
+import { FileField, Form, RadioGroup, Select, TextField } from "../ui/fields.tsx";
+import { Page } from "../ui/page.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { type Bind, useForm } from "../ui/use-form.ts";
+import {
+  chosenOffer,
+  DUE_LABEL,
+  initialOrderForm,
+  type OrderChoices,
+  type OrderForm,
+  OWN_PRICE,
+  orderInputOf,
+  readOrderChoices,
+  termsOf,
+} from "./order-form.ts";
+import { OrderSummary } from "./order-summary.tsx";
+
+function offerOption({ id, makerName, record }: OrderChoices["offers"][number]) {
+  const { unitPrice, agreement, leadTime, firm, qtyLeft } = record;
+  return {
+    value: idToText("offr", id),
+    label: makerName,
+    hint: (
+      <>
+        <Money amount={unitPrice} currency={agreement.currency} /> each, within {durationInWords(leadTime)}.{" "}
+        {qtyLeft} available.{firm && " Accepted at once."}
+      </>
+    ),
+  };
+}
+
+function MakerFields({ choices, bind }: { readonly choices: OrderChoices; readonly bind: Bind<OrderForm> }) {
+  const { id, offers, makers, currency, version } = choices;
+  const ownPrice = {
+    value: OWN_PRICE,
+    label: "Propose a price",
+    hint: "Choose any maker. The maker can accept or decline.",
+  };
+  const royalty = version.price > 0 && `Includes the royalty of ${formatMoney(version.price, currency)}.`;
+  return (
+    <>
+      {offers.length > 0 ? (
+        <RadioGroup label="Offers" options={[...offers.map(offerOption), ownPrice]} {...bind("offer")} />
+      ) : (
+        <p class="muted small">
+          No maker offers this design yet. Propose a price to a maker, or{" "}
+          <a href={`/rfqs/new?design=${idToText("vers", id)}`}>ask all makers for quotes</a>.
+        </p>
+      )}
+      {bind("offer").value === OWN_PRICE && (
+        <>
+          <Select
+            label="Maker"
+            required
+            options={[{ value: "", label: "Choose a maker" }, ...makers]}
+            {...bind("maker")}
+          />
+          <div class="columns">
+            <TextField
+              label="Price per unit"
+              hint={royalty}
+              required
+              inputMode="decimal"
+              unit={currency.code}
+              {...bind("price")}
+            />
+            <DurationField label={DUE_LABEL} required {...bind("due")} />
+          </div>
+        </>
+      )}
+    </>
+  );
+}
+
+function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
+  const { query, route } = useLocation();
+  const start = useAction();
+  const [form, bind] = useForm(initialOrderForm(choices, query));
+  const offer = chosenOffer(choices, form);
+  const place = () =>
+    start({
+      title: "Place the order",
+      success: "You placed the order.",
+      run: async (client) => placeOrder(client, await orderInputOf(client, choices, form)),
+      onDone: ({ order }) => route(`/orders/${idToText("ordr", order)}`),
+    });
+  return (
+    <Form onSubmit={place}>
+      <div class="with-aside">
+        <div class="stack">
+          <Card title="Who makes it">
+            <MakerFields choices={choices} bind={bind} />
+          </Card>
+          <Card title="What you need">
+            <div class="columns">
+              <TextField label="Quantity" required inputMode="numeric" {...bind("quantity")} />
+              <FileField
+                label="Instructions for the maker"
+                hint="Optional, such as a colour or a size. Stored encrypted."
+                onChange={bind("configuration").onChange}
+              />
+            </div>
+          </Card>
+          <Card title="Terms" description="Your payment stays in escrow until the order is delivered.">
+            <TermsFields
+              {...bind("terms")}
+              value={termsOf(form)}
+              currency={offer?.record.agreement.currency ?? choices.currency.code}
+              hasOffer={offer !== undefined}
+            >
+              <FileField
+                label="Contract"
+                hint="Stored encrypted, for the maker and the arbiters."
+                onChange={bind("contract").onChange}
+              />
+            </TermsFields>
+          </Card>
+        </div>
+        <OrderSummary choices={choices} form={form} />
+      </div>
+    </Form>
+  );
+}
+
+function LoadedForm({ version }: { readonly version: string }) {
+  const client = useClient();
+  const choices = useLoad(() => readOrderChoices(client, parseId("vers", version)), [version]);
+  return <Loaded load={choices}>{(it) => <PlaceOrderForm choices={it} />}</Loaded>;
+}
+
+export function PlaceOrderPage() {
+  const { version = "" } = useRoute().params;
+  return (
+    <Page
+      title="Place an order"
+      back={{ href: `/designs/${encodeURIComponent(version)}`, label: "Back to the design" }}
+    >
+      <SignedIn to="order this design">{() => <LoadedForm version={version} />}</SignedIn>
+    </Page>
+  );
+}

@@ -1,0 +1,85 @@
+import { type Bid, chooseBid, type Found, idToText } from "@touchmark/client";
+import { Gavel } from "lucide-preact";
+import { useLocation } from "preact-iso";
+import { ActionButton } from "../account/action-controls.tsx";
+import { ParticipantLink } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { Badge, type Tone } from "../ui/badge.tsx";
+import { Card } from "../ui/card.tsx";
+import { Empty } from "../ui/states.tsx";
+import { type Column, Table } from "../ui/table.tsx";
+import { countOf } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
+import type { RfqView } from "./rfq-view.ts";
+
+const STATUSES: Readonly<Record<Bid["status"], readonly [label: string, tone: Tone]>> = {
+  SEALED: ["Sealed", "neutral"],
+  STANDING: ["Standing", "info"],
+  AWARDED: ["Won", "success"],
+  RETURNED: ["Not chosen", "neutral"],
+  FORFEITED: ["Deposit lost", "danger"],
+};
+
+function BidStatus({ view, bid }: { readonly view: RfqView; readonly bid: Bid }) {
+  const { route } = useLocation();
+  const [label, tone] = STATUSES[bid.status];
+  if (!(view.isBuyer && view.rfq.status === "CHOOSING" && bid.status === "STANDING"))
+    return <Badge tone={tone}>{label}</Badge>;
+  return (
+    <ActionButton
+      small
+      title="Choose this bid"
+      success="The bid became an order."
+      run={(client) => chooseBid(client, { rfq: view.id, maker: bid.bidder })}
+      onDone={({ order }) => route(`/orders/${idToText("ordr", order)}`)}
+    >
+      Choose
+    </ActionButton>
+  );
+}
+
+export function RfqBids({ view }: { readonly view: RfqView }) {
+  const { rfq, bids, lowestPrice } = view;
+  const { currency } = rfq.agreement;
+  const hidden = rfq.bids.length - bids.length;
+  const columns: readonly Column<Found<"bid", Bid>>[] = [
+    { header: "Maker", cell: ({ record }) => <ParticipantLink id={record.bidder} /> },
+    {
+      header: "Delivery by",
+      wideOnly: true,
+      cell: ({ record: { quote } }) => quote && <Time value={quote.dueAt} />,
+    },
+    {
+      header: "Price per unit",
+      number: true,
+      cell: ({ record: { quote } }) =>
+        quote ? <Money amount={quote.unitPrice} currency={currency} /> : <span class="muted">Secret</span>,
+    },
+    { header: "Status", number: true, cell: ({ record }) => <BidStatus view={view} bid={record} /> },
+  ];
+  return (
+    <Card title="Bids">
+      <Table
+        label="Bids"
+        columns={columns}
+        rows={bids}
+        keyOf={(it) => idToText("bid", it.id)}
+        empty={
+          hidden === 0 ? (
+            <Empty icon={Gavel} title={rfq.status === "OPEN" ? "No bids yet" : "No maker placed a bid"} />
+          ) : null
+        }
+      />
+      {hidden > 0 && (
+        <p class="muted small">
+          You may not read {countOf(hidden, "bid")}.{" "}
+          {lowestPrice !== undefined && (
+            <>
+              This node says that the lowest price is <Money amount={lowestPrice} currency={currency} />.
+            </>
+          )}
+        </p>
+      )}
+    </Card>
+  );
+}

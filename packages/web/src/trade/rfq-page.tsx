@@ -1,0 +1,100 @@
+import { idToText, shortId } from "@touchmark/client";
+import { useRoute } from "preact-iso";
+import { useClient, useMe } from "../account/account.ts";
+import { useLoad } from "../network/use-load.ts";
+import { DesignImage } from "../records/design-image.tsx";
+import { parseId } from "../records/ids.ts";
+import { DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { Card } from "../ui/card.tsx";
+import { Copyable } from "../ui/copyable.tsx";
+import { Details } from "../ui/details.tsx";
+import { Page } from "../ui/page.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { capitalize } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
+import { DocumentList } from "./document-list.tsx";
+import { Notes } from "./payouts.tsx";
+import { RfqBids } from "./rfq-bids.tsx";
+import { RfqNextStep } from "./rfq-next-step.tsx";
+import { RfqBadge } from "./rfq-status.tsx";
+import { type RfqView, readRfqView } from "./rfq-view.ts";
+
+const BACK = { href: "/rfqs", label: "Requests for quotes" };
+
+function RfqDetails({ view: { id, rfq, openTo } }: { readonly view: RfqView }) {
+  const { version, qty, currency, bond } = rfq.agreement;
+  return (
+    <Card title="Details">
+      <div class="goods">
+        <DesignImage version={version} />
+        <DesignLink version={version} />
+      </div>
+      <Details
+        items={[
+          ["Quantity", qty],
+          [
+            "Highest price",
+            <>
+              <Money amount={rfq.maxUnitPrice} currency={currency} /> each
+            </>,
+          ],
+          ["Due", <Time value={rfq.dueAt} />],
+          ["Buyer", <ParticipantLink id={rfq.buyer} />],
+          ["Bids", capitalize(rfq.bidding.kind)],
+          ["Bidder's deposit", <Money amount={bond} currency={currency} />],
+          ["Open to", capitalize(openTo)],
+          ["Id", <Copyable text={idToText("rfq", id)} shown={shortId("rfq", id)} />],
+        ]}
+      />
+    </Card>
+  );
+}
+
+function LoadedRfq({ view }: { readonly view: RfqView }) {
+  const { rfq, title, documents, termNotes } = view;
+  const me = useMe();
+  return (
+    <Page
+      title={title}
+      badge={<RfqBadge status={rfq.status} />}
+      description={
+        <>
+          Request for quotes by <ParticipantName id={rfq.buyer} />
+        </>
+      }
+      back={BACK}
+    >
+      <div class="with-aside">
+        <div class="stack">
+          <RfqNextStep view={view} />
+          <RfqBids view={view} />
+          {documents.length > 0 && (
+            <Card title="Documents">
+              <DocumentList documents={documents} canRead={() => me !== undefined} />
+            </Card>
+          )}
+          <Card title="Terms of the order">
+            <Notes notes={termNotes} />
+          </Card>
+        </div>
+        <RfqDetails view={view} />
+      </div>
+    </Page>
+  );
+}
+
+export function RfqPage() {
+  const { params } = useRoute();
+  const client = useClient();
+  const me = useMe();
+  const view = useLoad(() => readRfqView(client, parseId("rfq", params["rfq"]), me), [client], {
+    live: true,
+  });
+  if (view.status === "done") return <LoadedRfq view={view.value} />;
+  return (
+    <Page title="Request for quotes" back={BACK}>
+      <Loaded load={view}>{() => null}</Loaded>
+    </Page>
+  );
+}

@@ -1,0 +1,53 @@
+import {
+  type Bid,
+  describeGoods,
+  equalBytes,
+  type Id,
+  ignoreDenial,
+  matchMakers,
+  type RfqPage,
+  readRfqPage,
+  rfqs,
+  type WorkflowClient,
+} from "@touchmark/client";
+import type { Me } from "../account/account.ts";
+
+/** An RFQ as one viewer sees it. */
+export interface RfqView extends RfqPage {
+  readonly id: Id<"rfq">;
+  readonly title: string;
+  readonly isBuyer: boolean;
+  readonly ownBid: Bid | undefined;
+  /** The viewer is a maker, and bidding is open. */
+  readonly isBidder: boolean;
+  /** These two are the node's word. The ledger checks every bid itself. */
+  readonly unmetCriteria: readonly string[];
+  readonly lowestPrice: number | undefined;
+}
+
+export async function readRfqView(
+  client: WorkflowClient,
+  id: Id<"rfq">,
+  me: Me | undefined,
+): Promise<RfqView> {
+  const rfq = await client.require(rfqs, id);
+  const isMe = (it: Id<"acct">) => me !== undefined && equalBytes(it, me.id);
+  const isOpen = rfq.status === "OPEN";
+  const bidder = isOpen && me?.roles.includes("maker") && !isMe(rfq.buyer) ? me.id : undefined;
+  const [page, title, matches, best] = await Promise.all([
+    readRfqPage(client, { id, record: rfq }),
+    describeGoods(client, rfq.agreement),
+    bidder && matchMakers(client.api, id, { maker: bidder, include: "all" }).catch(ignoreDenial),
+    isOpen && rfq.bidding.kind === "open" ? client.api.bestPrice(id).catch(ignoreDenial) : undefined,
+  ]);
+  return {
+    ...page,
+    id,
+    title,
+    isBuyer: isMe(rfq.buyer),
+    ownBid: page.bids.find(({ record }) => isMe(record.bidder))?.record,
+    isBidder: bidder !== undefined,
+    unmetCriteria: (matches?.items[0]?.reasons ?? []).filter((it) => !it.isMet).map((it) => it.detail),
+    lowestPrice: best?.unitPrice,
+  };
+}

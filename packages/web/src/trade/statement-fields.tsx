@@ -1,0 +1,41 @@
+/** N-223: a message with files, which only the buyer, the maker and the arbiters can read. */
+import { type Id, PARTY_DOCUMENTS_MAX, type Statement } from "@touchmark/client";
+import { FileField, TextArea } from "../ui/fields.tsx";
+import type { Bind } from "../ui/use-form.ts";
+import { hashFiles } from "./form-values.ts";
+
+export interface StatementForm {
+  readonly text: string;
+  readonly files: readonly File[];
+}
+
+export const EMPTY_STATEMENT: StatementForm = { text: "", files: [] };
+
+export async function statementOf(order: Id<"ordr">, { text, files }: StatementForm): Promise<Statement> {
+  return { order, text: text.trim() || undefined, documents: await hashFiles(files) };
+}
+
+export function StatementFields({
+  label,
+  bind,
+}: {
+  readonly label: string;
+  readonly bind: Bind<StatementForm>;
+}) {
+  return (
+    <>
+      <TextArea
+        label={label}
+        required
+        hint="Stored encrypted, for the buyer, the maker and the arbiters."
+        {...bind("text")}
+      />
+      <FileField
+        label="Files"
+        multiple
+        hint={`Optional. Up to ${PARTY_DOCUMENTS_MAX - 1} photos or documents.`}
+        onChange={bind("files").onChange}
+      />
+    </>
+  );
+}
