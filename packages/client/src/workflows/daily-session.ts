@@ -80,6 +80,9 @@ export async function activeSessions(client: WorkflowClient): Promise<readonly S
 }
 
 /** Whether the scope lists every operation. The ledger alone knows what they spend (N-260). */
-export function sessionCovers({ record, status }: SessionState, ops: readonly Op[]): boolean {
-  return status === "active" && ops.every(({ kind }) => record.ops.includes(operationNamed(kind)));
+export function sessionCovers({ id, record, status }: SessionState, ops: readonly Op[]): boolean {
+  // L-8: a session can always revoke itself.
+  const isCovered = (it: Op) =>
+    it.kind === "session.revoke" ? equalBytes(it.session, id) : record.ops.includes(operationNamed(it.kind));
+  return status === "active" && ops.every(isCovered);
 }

@@ -1,20 +1,117 @@
-import { actAs, devnetParticipants, useMe } from "./account.ts";
+/** The right-hand end of the header: the devnet switcher, and the account menu or the links to sign in. */
+import { CircleUser, LogOut, Settings, Store } from "lucide-preact";
+import { useId, useRef } from "preact/hooks";
+import { useLocation } from "preact-iso";
+import { ButtonLink } from "../ui/button.tsx";
+import { humanize } from "../ui/text.ts";
+import { showToast } from "../ui/toasts.tsx";
+import { actAs, type Me, switchTo, useConnection, useMe } from "./account.ts";
+import { type Connection, connect } from "./connection.ts";
+import { devnetParticipants } from "./devnet-participants.ts";
+import { signOut } from "./sessions.ts";
+import { storedKey, storedKeys } from "./stored-keys.ts";
+import "./account-menu.css";
+
+/** N-267: it has no participants to list on any other network. */
+function DevnetSwitcher() {
+  const key = useConnection()?.key;
+  const { route } = useLocation();
+  const choose = async (value: string): Promise<void> => {
+    const stored = storedKey(value);
+    if (stored === undefined) return await actAs(value);
+    switchTo(stored.session && (await connect({ kind: "stored", file: stored.file })));
+    if (stored.session === undefined) route(stored.participant === undefined ? "/join" : "/sign-in");
+  };
+  const fail = () => showToast("The participant could not be loaded. Try again.", "danger");
+  return (
+    <select
+      class="input devnet-switcher"
+      aria-label="Act as"
+      title="Devnet only: act as a test participant"
+      value={key?.kind === "devnet" ? key.name : (key?.file.publicKey ?? "")}
+      onChange={(event) => void choose(event.currentTarget.value).catch(fail)}
+    >
+      <option value="">Act as…</option>
+      {storedKeys.value.length > 0 && (
+        <optgroup label="Keys in this browser">
+          {storedKeys.value.map(({ file, name }) => (
+            <option key={file.publicKey} value={file.publicKey}>
+              {name}
+            </option>
+          ))}
+        </optgroup>
+      )}
+      <optgroup label="Devnet test participants">
+        {devnetParticipants.value.map(({ name, about }) => (
+          <option key={name} value={name}>
+            {name} · {about}
+          </option>
+        ))}
+      </optgroup>
+    </select>
+  );
+}
+
+function Menu({ me, connection }: { readonly me: Me; readonly connection: Connection }) {
+  const id = useId();
+  const menu = useRef<HTMLDivElement>(null);
+  const hide = () => menu.current?.hidePopover();
+  const leave = (): void => {
+    hide();
+    const stored = connection.key.kind === "stored" ? storedKey(connection.key.file.publicKey) : undefined;
+    if (stored === undefined) switchTo(undefined);
+    else void signOut(connection, stored);
+  };
+  return (
+    <>
+      <button
+        type="button"
+        class="account-button"
+        popoverTarget={id}
+        aria-label={`Account menu for ${me.name}`}
+      >
+        <span aria-hidden="true">{[...me.name][0]?.toUpperCase()}</span>
+      </button>
+      <div ref={menu} id={id} popover="auto" class="account-menu">
+        <div>
+          <strong>
+            <bdi>{me.name}</bdi>
+          </strong>
+          <p class="muted small">{me.roles.map(humanize).join(", ") || "Buyer"}</p>
+        </div>
+        <a href="/account" onClick={hide}>
+          <Settings size={16} /> Account and security
+        </a>
+        <a href={`/participants/${me.idText}`} onClick={hide}>
+          <Store size={16} /> Public profile
+        </a>
+        <button type="button" onClick={leave}>
+          <LogOut size={16} /> Sign out
+        </button>
+      </div>
+    </>
+  );
+}
 
 export function AccountMenu() {
-  const me = useMe();
+  const [me, connection] = [useMe(), useConnection()];
   return (
-    <div>
-      <select
-        class="input"
-        aria-label="Act as"
-        value={me?.name ?? ""}
-        onChange={(event) => void actAs(event.currentTarget.value)}
-      >
-        <option value="">Visitor</option>
-        {devnetParticipants.value.map(({ name }) => (
-          <option value={name}>{name}</option>
-        ))}
-      </select>
+    <div class="account-controls">
+      {devnetParticipants.value.length > 0 && <DevnetSwitcher />}
+      {me && connection ? (
+        <Menu me={me} connection={connection} />
+      ) : (
+        <>
+          <ButtonLink icon={CircleUser} href="/sign-in">
+            Sign in
+          </ButtonLink>
+          <span class="join-link">
+            <ButtonLink variant="primary" href="/join">
+              Join
+            </ButtonLink>
+          </span>
+        </>
+      )}
     </div>
   );
 }

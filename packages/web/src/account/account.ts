@@ -1,18 +1,11 @@
-import { signal } from "@preact/signals";
-import {
-  Api,
-  hexToBytes,
-  type Id,
-  idToText,
-  keyFromSeed,
-  participants,
-  type Role,
-  type Signer,
-  signerOf,
-  WorkflowClient,
-} from "@touchmark/client";
-import { callDevnet, isDevnet } from "../network/devnet.ts";
-import { network } from "../network/network.ts";
+/** The participant that this tab acts as. */
+import { computed, signal } from "@preact/signals";
+import { type Id, idToText, participants, type Role, shortId, type WorkflowClient } from "@touchmark/client";
+import { ledgerRevision } from "../network/updates.ts";
+import { showToast } from "../ui/toasts.tsx";
+import { type AccountKey, anonymousClient, type Connection, connect } from "./connection.ts";
+import { devnetSigner, loadDevnetParticipants } from "./devnet-participants.ts";
+import { storedKey, storedKeys, watchStoredKeys } from "./stored-keys.ts";
 
 export interface Me {
   readonly id: Id<"acct">;
@@ -22,49 +15,92 @@ export interface Me {
   readonly roles: readonly Role[];
 }
 
-export interface DevnetParticipant {
-  readonly name: string;
-  readonly about: string;
-  readonly seed: string;
-}
-
+/** The choice for the next page load: a devnet participant's name, or a stored key. */
 const ACTING_AS = "touchmark.devnet-participant";
+const SIGNED_IN_AS = "touchmark.key";
 
-const current = signal<{ readonly client: WorkflowClient; readonly me?: Me } | undefined>(undefined);
-export const devnetParticipants = signal<readonly DevnetParticipant[]>([]);
+const connection = signal<Connection | undefined>(undefined);
+const visitor = computed(anonymousClient);
 
-function connect(key?: Signer): WorkflowClient {
-  const { trusted, access } = network();
-  const credentials = key && access === "members" ? { signer: key } : undefined;
-  return new WorkflowClient({ apis: [new Api({ url: location.origin, credentials })], trusted, key });
-}
+const me = computed((): Me | undefined => {
+  if (connection.value === undefined) return undefined;
+  const { id, record, key, client } = connection.value;
+  const name = key.kind === "devnet" ? key.name : (record.name ?? shortId("acct", id));
+  const roles = record.roles.filter(({ until }) => until === undefined || client.now() <= until);
+  return { id, idText: idToText("acct", id), name, roles: roles.map((it) => it.role) };
+});
 
 /** Restores the participant of the previous visit. Call it before rendering. */
 export async function loadAccount(): Promise<void> {
-  if (isDevnet()) devnetParticipants.value = await callDevnet<DevnetParticipant[]>("GET", "/participants");
-  await actAs(localStorage.getItem(ACTING_AS) ?? "");
+  // Public pages must work even if the browser denies storage or the key has been replaced.
+  try {
+    await Promise.all([loadDevnetParticipants(), watchStoredKeys()]);
+    const key = devnetKey(localStorage.getItem(ACTING_AS) ?? "") ?? previousKey();
+    connection.value = key && (await connect(key));
+  } catch (error) {
+    showToast(`You are not signed in: ${error instanceof Error ? error.message : error}.`, "warning");
+  }
+  let revision = ledgerRevision.peek();
+  ledgerRevision.subscribe((latest) => {
+    if (latest !== revision) void refreshRecord();
+    revision = latest;
+  });
+  storedKeys.subscribe(followOtherTabs);
+  addEventListener("storage", followOtherTabs);
 }
 
+function devnetKey(name: string): AccountKey | undefined {
+  const signer = devnetSigner(name);
+  return signer && { kind: "devnet", name, signer };
+}
+
+function previousKey(): AccountKey | undefined {
+  const stored = storedKey(localStorage.getItem(SIGNED_IN_AS) ?? undefined);
+  return stored && { kind: "stored", file: stored.file };
+}
+
+/** N-264: signing out, or removing the key, applies to every tab. */
+function followOtherTabs(): void {
+  const key = connection.peek()?.key;
+  if (key?.kind !== "stored") return;
+  const isCurrent = localStorage.getItem(SIGNED_IN_AS) === key.file.publicKey;
+  if (!isCurrent || storedKey(key.file.publicKey) === undefined) connection.value = undefined;
+}
+
+/** Shows a new role or a suspension without a reload. */
+async function refreshRecord(): Promise<void> {
+  const before = connection.peek();
+  const record = await before?.client.get(participants, before.id).catch(() => undefined);
+  if (before === undefined || record === undefined || connection.peek() !== before) return;
+  const summaries = [before.record, record].map((it) => `${it.status} ${it.roles.map(({ role }) => role)}`);
+  if (summaries[0] !== summaries[1]) connection.value = { ...before, record };
+}
+
+/** Without a connection, the tab continues as a visitor. */
+export function switchTo(next: Connection | undefined): void {
+  const key = next?.key;
+  localStorage.setItem(ACTING_AS, key?.kind === "devnet" ? key.name : "");
+  // A test participant leaves the user's own key signed in for other tabs.
+  if (key?.kind !== "devnet") localStorage.setItem(SIGNED_IN_AS, key?.file.publicKey ?? "");
+  connection.value = next;
+}
+
+/** N-267: acts as a devnet's test participant, or as a visitor if there is none with this name. */
 export async function actAs(name: string): Promise<void> {
-  const seed = hexToBytes(devnetParticipants.value.find((it) => it.name === name)?.seed ?? "-");
-  localStorage.setItem(ACTING_AS, name);
-  if (seed === undefined) {
-    current.value = { client: connect() };
-    return;
-  }
-  const client = connect(signerOf(keyFromSeed(seed)));
-  const id = await client.me();
-  const roles = (await client.require(participants, id)).roles.map((it) => it.role);
-  current.value = { client, me: { id, idText: idToText("acct", id), name, roles } };
+  const key = devnetKey(name);
+  switchTo(key && (await connect(key)));
+}
+
+export function useConnection(): Connection | undefined {
+  return connection.value;
 }
 
 /** The client for reading. It changes with the participant, so list it in the inputs of `useLoad`. */
 export function useClient(): WorkflowClient {
-  if (current.value === undefined) throw new Error("loadAccount has not finished");
-  return current.value.client;
+  return connection.value?.client ?? visitor.value;
 }
 
 /** The participant who is signed in. */
 export function useMe(): Me | undefined {
-  return current.value?.me;
+  return me.value;
 }

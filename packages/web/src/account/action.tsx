@@ -1,13 +1,23 @@
-/** Runs a workflow in a dialog that shows what will be signed, the progress and any error. */
+/** Runs a workflow as a task. `ActionDialog` shows what will be signed, the progress and any error. */
 import { signal } from "@preact/signals";
-import { InputError, type Summary, WorkflowClient } from "@touchmark/client";
+import {
+  type AsyncSigner,
+  InputError,
+  idToText,
+  ignoreDenial,
+  type Op,
+  type Progress,
+  sessionOfKey,
+  signerOf,
+  WorkflowClient,
+} from "@touchmark/client";
 import { refreshPages } from "../network/updates.ts";
-import { Button } from "../ui/button.tsx";
-import { Details } from "../ui/details.tsx";
-import { Dialog } from "../ui/dialog.tsx";
-import { ErrorNotice, Spinner } from "../ui/states.tsx";
 import { showToast } from "../ui/toasts.tsx";
-import { useClient } from "./account.ts";
+import { useConnection } from "./account.ts";
+import { type Connection, nodeApi, tokensOf } from "./connection.ts";
+import { databaseSpool } from "./spool.ts";
+import { sessionSigner, unlockKey } from "./stored-keys.ts";
+import { type Review, type TaskKeys, TaskSigner } from "./task-signer.ts";
 
 export interface Action<T> {
   /** For example "Accept the order". */
@@ -19,89 +29,162 @@ export interface Action<T> {
   readonly onDone?: ((result: T) => void) | undefined;
 }
 
-type Step =
-  | { readonly kind: "working"; readonly message: string }
-  | { readonly kind: "review"; readonly summary: Summary; readonly answer: (isApproved: boolean) => void }
+export type ActionStep =
+  | { readonly kind: "working"; readonly progress: Progress; readonly stop: () => void }
+  | { readonly kind: "review"; readonly review: Review; readonly answer: (isApproved: boolean) => void }
   | { readonly kind: "failed"; readonly error: unknown };
 
-const shown = signal<{ readonly title: string; readonly step: Step } | undefined>(undefined);
+interface ShownAction {
+  readonly title: string;
+  readonly step: ActionStep;
+  /** The operations that the task has signed so far. */
+  readonly signed: readonly Op[];
+}
 
-function close(): void {
-  shown.value = undefined;
+/** Holds the title of a task from its first signature until it ends. It survives a reload of this tab. */
+const UNFINISHED = "touchmark.unfinished-task";
+const HOW_TO_RESUME =
+  "Start it again with the same details. Steps that were already signed are not repeated.";
+
+export const shownAction = signal<ShownAction | undefined>(undefined);
+
+export function closeAction(): void {
+  shownAction.value = undefined;
+}
+
+/** N-265: reports a task that a reload interrupted. Call it once, when the app starts. */
+export function reportInterruptedAction(): void {
+  const title = sessionStorage.getItem(UNFINISHED);
+  sessionStorage.removeItem(UNFINISHED);
+  if (title !== null) showToast(`“${title}” was interrupted. ${HOW_TO_RESUME}`, "warning");
+}
+
+function keysOf({ key, client }: Connection, unlocked: AsyncSigner | undefined): TaskKeys {
+  if (key.kind === "devnet")
+    return { unlocked: key.signer, unlock: async () => key.signer, session: async () => undefined };
+  return {
+    unlocked,
+    unlock: async (passphrase) => signerOf(await unlockKey(key.file, passphrase)),
+    async session() {
+      const signer = sessionSigner(key.file.publicKey);
+      // In members mode, a session that has ended cannot even read its own record.
+      const state = signer && (await sessionOfKey(client, signer.publicKey).catch(ignoreDenial));
+      return state && { signer, state };
+    },
+  };
+}
+
+class Task {
+  private readonly title: string;
+  private readonly stopped = new AbortController();
+  private signed: readonly Op[] = [];
+  private isAsking = false;
+
+  constructor(title: string) {
+    this.title = title;
+  }
+
+  show(step: ActionStep): void {
+    shownAction.value = { title: this.title, step, signed: this.signed };
+  }
+
+  private progress(progress: Progress): void {
+    // A parallel upload must not replace an open review.
+    if (!this.isAsking && !this.stopped.signal.aborted)
+      this.show({ kind: "working", progress, stop: () => this.stopped.abort() });
+  }
+
+  private async ask(review: Review): Promise<boolean> {
+    if (this.stopped.signal.aborted) return false;
+    this.isAsking = true;
+    const isApproved = await new Promise<boolean>((answer) => this.show({ kind: "review", review, answer }));
+    this.isAsking = false;
+    this.progress({ message: "Preparing" });
+    return isApproved;
+  }
+
+  private clientOf(connection: Connection, signer: TaskSigner): WorkflowClient {
+    const { client, tokens, id } = connection;
+    const ownTokens = tokensOf(() => signer.participantKey);
+    return new WorkflowClient({
+      ...client.options,
+      apis: [nodeApi(async (need) => (await tokens(need)) ?? (await ownTokens(need)))],
+      key: { publicKey: () => client.publicKey(), signer: () => signer.signer() },
+      spool: databaseSpool(idToText("acct", id)),
+      signal: this.stopped.signal,
+      confirm: (summary) => signer.confirm(summary),
+      review: async (step) => {
+        const key = await signer.review(step);
+        sessionStorage.setItem(UNFINISHED, this.title);
+        this.signed = [...this.signed, ...step.ops];
+        this.progress({ message: "Waiting for the network to confirm" });
+        return key;
+      },
+      onProgress: (progress) => this.progress(progress),
+      onWarning: (message) => showToast(message, "warning"),
+    });
+  }
+
+  async run<T>(connection: Connection, work: Action<T>["run"], unlocked?: AsyncSigner): Promise<T> {
+    const signer = new TaskSigner(keysOf(connection, unlocked), (review) => this.ask(review));
+    const start = (): Promise<T> => {
+      this.progress({ message: "Preparing" });
+      return work(this.clientOf(connection, signer));
+    };
+    this.progress({ message: "Preparing" });
+    try {
+      // N-265: a tab that finishes a run deletes it. Another tab in the same run would then sign its steps again.
+      const lock = `touchmark.task ${idToText("acct", connection.id)}`;
+      const { held = [] } = await navigator.locks.query();
+      if (held.some((it) => it.name === lock))
+        this.progress({ message: "Waiting for a task in another tab" });
+      return await navigator.locks.request(lock, { signal: this.stopped.signal }, start);
+    } catch (error) {
+      const explained = this.explain(error);
+      // Ends the steps that were running in parallel with the failed one.
+      this.stopped.abort();
+      throw explained;
+    } finally {
+      sessionStorage.removeItem(UNFINISHED);
+    }
+  }
+
+  /** The SDK's advice for an unknown outcome names a command. */
+  private explain(error: unknown): unknown {
+    const isStopped = this.stopped.signal.aborted;
+    const code = error instanceof Error && "code" in error ? error.code : undefined;
+    if (code === "OUTCOME_PENDING")
+      return new InputError("the network has not confirmed the last step yet", HOW_TO_RESUME, code);
+    if (!isStopped && code !== "CANCELLED") return error;
+    return this.signed.length === 0
+      ? new InputError("cancelled", "", "CANCELLED")
+      : new InputError("you stopped before the task was finished", HOW_TO_RESUME, "STOPPED");
+  }
+}
+
+/** Runs an action for a participant, who need not be the tab's current one. It never throws. */
+export async function runAction<T>(
+  connection: Connection | undefined,
+  { title, success, run, onDone }: Action<T>,
+  unlocked?: AsyncSigner,
+): Promise<void> {
+  const task = new Task(title);
+  try {
+    if (connection === undefined)
+      throw new InputError("you are not signed in", "Sign in, then try again.", "SIGN_IN_REQUIRED");
+    const result = await task.run(connection, run, unlocked);
+    closeAction();
+    showToast(success);
+    onDone?.(result);
+  } catch (error) {
+    if (error instanceof InputError && error.code === "CANCELLED") closeAction();
+    else task.show({ kind: "failed", error });
+  }
+  refreshPages();
 }
 
 /** Returns the function that starts an action. It never throws. */
 export function useAction(): <T>(action: Action<T>) => Promise<void> {
-  const reader = useClient();
-  return async ({ title, success, run, onDone }) => {
-    const show = (step: Step): void => {
-      shown.value = { title, step };
-    };
-    let isReviewed = false;
-    const confirm = async (summary: Summary): Promise<boolean> => {
-      isReviewed = await new Promise<boolean>((answer) => show({ kind: "review", summary, answer }));
-      show({ kind: "working", message: "Waiting for the network" });
-      return isReviewed;
-    };
-    const signer = async () => {
-      if (!isReviewed) await client.confirm({ title, lines: [] });
-      return await reader.signer();
-    };
-    const client: WorkflowClient = new WorkflowClient({
-      ...reader.options,
-      key: { publicKey: () => reader.publicKey(), signer },
-      confirm,
-      onProgress: ({ message }) => show({ kind: "working", message }),
-      onWarning: (message) => showToast(message, "warning"),
-    });
-    show({ kind: "working", message: "Preparing" });
-    try {
-      const result = await run(client);
-      close();
-      showToast(success);
-      onDone?.(result);
-    } catch (error) {
-      if (error instanceof InputError && error.code === "CANCELLED") close();
-      else show({ kind: "failed", error });
-    }
-    refreshPages();
-  };
-}
-
-export function ActionDialog() {
-  if (shown.value === undefined) return null;
-  const { title, step } = shown.value;
-  const dismiss = (): void => {
-    if (step.kind === "review") step.answer(false);
-    if (step.kind === "failed") close();
-  };
-  return (
-    <Dialog class="action-dialog" title={title} onClose={dismiss}>
-      {step.kind === "working" && (
-        <p class="row" role="status">
-          <Spinner /> {step.message}
-        </p>
-      )}
-      {step.kind === "review" && (
-        <>
-          <p>{step.summary.title}</p>
-          <Details items={step.summary.lines.map((it) => [it.label, it.value])} />
-          {step.summary.notes?.map((note) => (
-            <p class="muted small">{note}</p>
-          ))}
-        </>
-      )}
-      {step.kind === "failed" && <ErrorNotice error={step.error} />}
-      <div class="dialog-actions">
-        {step.kind !== "working" && (
-          <Button onClick={dismiss}>{step.kind === "review" ? "Cancel" : "Close"}</Button>
-        )}
-        {step.kind === "review" && (
-          <Button variant="primary" onClick={() => step.answer(true)}>
-            Sign
-          </Button>
-        )}
-      </div>
-    </Dialog>
-  );
+  const connection = useConnection();
+  return (action) => runAction(connection, action);
 }

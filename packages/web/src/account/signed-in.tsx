@@ -1,5 +1,6 @@
 import { KeyRound } from "lucide-preact";
 import type { ComponentChildren } from "preact";
+import { useLocation } from "preact-iso";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty } from "../ui/states.tsx";
@@ -15,13 +16,16 @@ interface SignedInProps {
 /** Renders its content for a participant, and asks a visitor to sign in. */
 export function SignedIn({ to, children }: SignedInProps) {
   const me = useMe();
+  const { path } = useLocation();
   if (me !== undefined) return <>{children(me)}</>;
   const actions = (
     <>
       <ButtonLink variant="primary" href="/join">
         Join the network
       </ButtonLink>
-      <ButtonLink href="/sign-in">Sign in</ButtonLink>
+      <ButtonLink href={`/sign-in?${new URLSearchParams({ next: path + location.search })}${location.hash}`}>
+        Sign in
+      </ButtonLink>
     </>
   );
   return (

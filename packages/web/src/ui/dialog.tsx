@@ -24,8 +24,10 @@ export function Dialog({ title, onClose, class: name = "", children }: DialogPro
     event.preventDefault();
     onClose();
   };
+  // A browser closes the dialog on a second Escape, even if the first one was prevented.
+  const reopen = (): void => ref.current?.showModal();
   return (
-    <dialog ref={ref} class={`dialog ${name}`} aria-labelledby={id} onCancel={cancel}>
+    <dialog ref={ref} class={`dialog ${name}`} aria-labelledby={id} onCancel={cancel} onClose={reopen}>
       <div class="stack">
         <h2 id={id}>{title}</h2>
         {children}

@@ -1,0 +1,24 @@
+/** N-267: the test participants that one person can act as on a devnet. */
+import { signal } from "@preact/signals";
+import { hexToBytes, keyFromSeed, type Signer, signerOf } from "@touchmark/client";
+import { callDevnet, isDevnet } from "../network/devnet.ts";
+
+export interface DevnetParticipant {
+  readonly name: string;
+  readonly about: string;
+  readonly seed: string;
+}
+
+/** Empty on every other network, and on a devnet whose service has stopped. */
+export const devnetParticipants = signal<readonly DevnetParticipant[]>([]);
+
+export async function loadDevnetParticipants(): Promise<void> {
+  if (!isDevnet()) return;
+  devnetParticipants.value = await callDevnet<DevnetParticipant[]>("GET", "/participants").catch(() => []);
+}
+
+export function devnetSigner(name: string): Signer | undefined {
+  const participant = devnetParticipants.value.find((it) => it.name === name);
+  const seed = participant && hexToBytes(participant.seed);
+  return seed && signerOf(keyFromSeed(seed));
+}

@@ -1,0 +1,102 @@
+/** N-264: starts and ends this browser's session. */
+import {
+  type AsyncSigner,
+  dailyOperationNames,
+  grantSession,
+  InputError,
+  idToText,
+  ignoreDenial,
+  newWebCryptoKey,
+  revokeSession,
+  type ScopeInput,
+  sessionOfKey,
+  type WorkflowClient,
+  webCryptoSigner,
+} from "@touchmark/client";
+import { switchTo } from "./account.ts";
+import { runAction } from "./action.tsx";
+import { type Connection, connect } from "./connection.ts";
+import type { StoredKey } from "./database.ts";
+import { removeKey, updateKey } from "./stored-keys.ts";
+
+export type SessionLimits = Pick<ScopeInput, "limits" | "validFor">;
+
+function unsupported(): never {
+  throw new InputError(
+    "this browser cannot create a session key",
+    "Update the browser to a version that supports Ed25519, or sign in without a session.",
+  );
+}
+
+async function revokeStoredSession(client: WorkflowClient, { session }: StoredKey): Promise<void> {
+  const state = session && (await sessionOfKey(client, session.publicKey).catch(ignoreDenial));
+  if (state !== undefined && state.status !== "ended") await revokeSession(client, { session: state.id });
+}
+
+interface SignInOptions {
+  /** Without limits, no session is granted and every task asks for the passphrase. */
+  readonly limits: SessionLimits | undefined;
+  readonly unlocked: AsyncSigner | undefined;
+  readonly onDone: (() => void) | undefined;
+}
+
+/** Signs in, and replaces the key's previous session. */
+export async function signIn(stored: StoredKey, { limits, unlocked, onDone }: SignInOptions): Promise<void> {
+  const key = { kind: "stored", file: stored.file } as const;
+  const connection = await connect(key);
+  if (connection === undefined)
+    throw new InputError("this key is not registered yet", "Ask a registrar to approve your application.");
+  const run = async (client: WorkflowClient) => {
+    const session = limits && (await newWebCryptoKey().catch(unsupported));
+    if (limits !== undefined && session !== undefined) {
+      const signer = webCryptoSigner(session);
+      await grantSession(client, { ...limits, operations: dailyOperationNames(), signer, mayRead: true });
+    }
+    await revokeStoredSession(client, stored);
+    await updateKey(stored, {
+      session,
+      participant: idToText("acct", connection.id),
+      application: undefined,
+    });
+    // A new connection has no token of the previous session.
+    return await connect(key);
+  };
+  const success = `You are signed in as ${stored.name}.`;
+  const finish = (next: Connection | undefined): void => {
+    switchTo(next);
+    onDone?.();
+  };
+  await runAction(connection, { title: "Sign in", success, run, onDone: finish }, unlocked);
+}
+
+/** The session key is deleted even if the network cannot be reached to revoke it. */
+async function endSession(client: WorkflowClient, stored: StoredKey): Promise<void> {
+  await revokeStoredSession(client, stored).catch((error: unknown) => {
+    if (error instanceof InputError && error.code === "CANCELLED") throw error;
+    client.warn(
+      "The session could not be revoked on the network. Its key has been deleted from this browser.",
+    );
+  });
+  await updateKey(stored, { session: undefined });
+}
+
+export function signOut(connection: Connection, stored: StoredKey): Promise<void> {
+  return runAction(connection, {
+    title: "Sign out",
+    success: "You are signed out. Your encrypted key stays in this browser.",
+    run: (client) => endSession(client, stored),
+    onDone: () => switchTo(undefined),
+  });
+}
+
+export function signOutAndRemove(connection: Connection, stored: StoredKey): Promise<void> {
+  return runAction(connection, {
+    title: "Remove your key",
+    success: "Your key was removed from this browser.",
+    run: async (client) => {
+      await endSession(client, stored);
+      await removeKey(stored);
+    },
+    onDone: () => switchTo(undefined),
+  });
+}

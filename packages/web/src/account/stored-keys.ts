@@ -1,0 +1,80 @@
+/** N-263: the participant keys in this browser. A stored key is named by its public key in hex. */
+import { signal } from "@preact/signals";
+import {
+  type AsyncSigner,
+  decryptKeyFile,
+  InputError,
+  type KeyFile,
+  type SecretKey,
+  webCryptoSigner,
+} from "@touchmark/client";
+import { DURABLE, database, type StoredKey, startingWith } from "./database.ts";
+
+const otherTabs = new BroadcastChannel("touchmark.keys");
+
+export const storedKeys = signal<readonly StoredKey[]>([]);
+
+async function readKeys(): Promise<void> {
+  storedKeys.value = await (await database()).getAll("keys");
+}
+
+/** Reads the keys, and reads them again whenever another tab changes them. */
+export async function watchStoredKeys(): Promise<void> {
+  otherTabs.onmessage = readKeys;
+  await readKeys();
+}
+
+async function announceChange(): Promise<void> {
+  otherTabs.postMessage("changed");
+  await readKeys();
+}
+
+export function storedKey(publicKey: string | undefined): StoredKey | undefined {
+  return storedKeys.value.find((it) => it.file.publicKey === publicKey);
+}
+
+/** Adds the key, or changes the given fields of a key that is already stored. */
+export async function saveKey(key: StoredKey): Promise<void> {
+  await write(key.file.publicKey, (stored) => ({ ...stored, ...key }));
+  // Asks the browser not to delete the database when the disk is nearly full.
+  void navigator.storage.persist();
+}
+
+/** Does nothing if another tab has removed the key. */
+export function updateKey({ file }: StoredKey, changes: Partial<StoredKey>): Promise<void> {
+  return write(file.publicKey, (stored) => stored && { ...stored, ...changes });
+}
+
+async function write(
+  publicKey: string,
+  change: (stored: StoredKey | undefined) => StoredKey | undefined,
+): Promise<void> {
+  const { store, done } = (await database()).transaction("keys", "readwrite", DURABLE);
+  const changed = change(await store.get(publicKey));
+  await Promise.all([changed && store.put(changed), done]);
+  await announceChange();
+}
+
+/** Also deletes the participant's unfinished tasks and bid salts, unless a newer key of it is stored. */
+export async function removeKey({ file, participant }: StoredKey): Promise<void> {
+  const db = await database();
+  await db.delete("keys", file.publicKey);
+  await announceChange();
+  if (participant === undefined || storedKeys.value.some((it) => it.participant === participant)) return;
+  await db.delete("entries", startingWith(participant));
+  await db.delete("chunks", startingWith(participant));
+}
+
+/** It is looked up for each use, because another tab can renew or end the session. */
+export function sessionSigner(publicKey: string): AsyncSigner | undefined {
+  const session = storedKey(publicKey)?.session;
+  return session && webCryptoSigner(session);
+}
+
+export async function unlockKey(file: KeyFile, passphrase: string): Promise<SecretKey> {
+  const secret = await decryptKeyFile(file, passphrase);
+  if (secret === "KEY_PASSPHRASE")
+    throw new InputError("the passphrase is wrong", "Check it and try again.", secret);
+  if (secret === "KEY_FILE_FORMAT") throw new InputError("the key is damaged", "Use another backup.", secret);
+  return secret;
+}

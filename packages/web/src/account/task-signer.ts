@@ -1,0 +1,101 @@
+/** N-260, N-262: decides which key signs each step of one task, and when the user must agree first. */
+import {
+  type AsyncSigner,
+  InputError,
+  type Op,
+  type SessionState,
+  type StepToSign,
+  type Summary,
+  sessionCovers,
+} from "@touchmark/client";
+
+/** Why a step needs the passphrase. */
+export type PassphraseReason = "noSession" | "outOfScope" | "overLimit";
+
+export interface Review {
+  readonly summaries: readonly Summary[];
+  readonly ops: readonly Op[];
+  readonly signedBy: "session" | "participant" | "machine";
+  /** If it is present, `unlock` must succeed before the user can agree. */
+  readonly passphrase?:
+    | { readonly reason: PassphraseReason; readonly unlock: (passphrase: string) => Promise<void> }
+    | undefined;
+}
+
+export interface TaskKeys {
+  /** The participant's key, if it needs no passphrase. */
+  readonly unlocked: AsyncSigner | undefined;
+  unlock(passphrase: string): Promise<AsyncSigner>;
+  /** This browser's session, with its current state. */
+  session(): Promise<{ readonly signer: AsyncSigner; readonly state: SessionState } | undefined>;
+}
+
+type Choice = Pick<Review, "signedBy" | "passphrase"> & { readonly signer?: AsyncSigner };
+
+export class TaskSigner {
+  private readonly keys: TaskKeys;
+  private readonly ask: (review: Review) => Promise<boolean>;
+  /** It is kept for this task only. */
+  participantKey: AsyncSigner | undefined;
+  private readonly summaries: Summary[] = [];
+  private isReviewed = false;
+  private isCancelled = false;
+  private queue: Promise<unknown> = Promise.resolve();
+
+  constructor(keys: TaskKeys, ask: (review: Review) => Promise<boolean>) {
+    this.keys = keys;
+    this.ask = ask;
+    this.participantKey = keys.unlocked;
+  }
+
+  /** Keeps the summary, to show it with the operations. Nothing is signed before the user has seen it. */
+  confirm(summary: Summary): Promise<boolean> {
+    this.summaries.push(summary);
+    return Promise.resolve(true);
+  }
+
+  /** Returns the key for a step. Steps that run in parallel are reviewed one after the other. */
+  review(step: StepToSign): Promise<AsyncSigner> {
+    const result = this.queue.then(() => this.reviewNow(step));
+    this.queue = result.catch(() => undefined);
+    return result;
+  }
+
+  /** The key for a message that is not a transaction, such as a chunk of an upload. */
+  signer(): Promise<AsyncSigner> {
+    return this.review({ ops: [], signer: undefined, refusal: undefined });
+  }
+
+  private async reviewNow(step: StepToSign): Promise<AsyncSigner> {
+    const { ops } = step;
+    const { signer, signedBy, passphrase } = await this.choose(step);
+    const isTransaction = ops.length > 0;
+    const isNew = isTransaction && (!this.isReviewed || this.summaries.length > 0);
+    if (!this.isCancelled && (isNew || passphrase !== undefined)) {
+      const summaries = isTransaction ? this.summaries.splice(0) : [];
+      this.isCancelled = !(await this.ask({ summaries, ops, signedBy, passphrase }));
+      this.isReviewed ||= isTransaction;
+    }
+    const key = signer ?? this.participantKey;
+    if (this.isCancelled || key === undefined) throw new InputError("cancelled", "", "CANCELLED");
+    return key;
+  }
+
+  private async choose({ ops, signer, refusal }: StepToSign): Promise<Choice> {
+    if (signer !== undefined) return { signedBy: "machine", signer };
+    if (this.participantKey !== undefined) return { signedBy: "participant" };
+    if (refusal !== undefined)
+      return this.needsPassphrase(refusal === "SPENDING_LIMIT" ? "overLimit" : "outOfScope");
+    const session = await this.keys.session();
+    if (session !== undefined && sessionCovers(session.state, ops))
+      return { signedBy: "session", signer: session.signer };
+    return this.needsPassphrase(session?.state.status === "active" ? "outOfScope" : "noSession");
+  }
+
+  private needsPassphrase(reason: PassphraseReason): Choice {
+    const unlock = async (passphrase: string): Promise<void> => {
+      this.participantKey = await this.keys.unlock(passphrase);
+    };
+    return { signedBy: "participant", passphrase: { reason, unlock } };
+  }
+}

@@ -1,0 +1,53 @@
+import { useLocation } from "preact-iso";
+import { storedKeys } from "../account/stored-keys.ts";
+import { Card } from "../ui/card.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Page } from "../ui/page.tsx";
+import { SecureContext } from "./key-parts.tsx";
+import { RemoveKeyButton } from "./remove-key.tsx";
+import { RestoreForm } from "./restore-form.tsx";
+import { SessionForm } from "./session-form.tsx";
+import "./membership.css";
+
+/** A path of this app. A second slash or a backslash would name another host. */
+const APP_PATH = /^\/(?![/\\])[!-~]*$/;
+
+export function SignInPage() {
+  const { query, route } = useLocation();
+  const next = query["next"] ?? "";
+  const leave = () => route(APP_PATH.test(next) ? next + location.hash : "/inbox");
+  const registered = storedKeys.value.filter((it) => it.participant !== undefined);
+  const isApplying = registered.length < storedKeys.value.length;
+  return (
+    <Page
+      narrow
+      title="Sign in"
+      description="Touchmark has no passwords on a server. You sign in with your own key."
+    >
+      <SecureContext>
+        {isApplying && (
+          <Notice>
+            This browser has an application. <a href="/join">See its status</a>.
+          </Notice>
+        )}
+        {registered.map((stored) => (
+          <Card
+            key={stored.file.publicKey}
+            title={`Continue as ${stored.name}`}
+            description="The key is in this browser."
+            actions={<RemoveKeyButton stored={stored} />}
+          >
+            <SessionForm stored={stored} onDone={leave} />
+          </Card>
+        ))}
+        <Card key="restore" title="Restore a backup">
+          <RestoreForm onDone={leave} />
+        </Card>
+        <p class="muted small">
+          New here? <a href="/join">Join the network</a>. If you have lost your key or passphrase, ask your
+          registrar to recover your account.
+        </p>
+      </SecureContext>
+    </Page>
+  );
+}

@@ -1,0 +1,25 @@
+import { Coins } from "lucide-preact";
+import type { Me } from "../account/account.ts";
+import { callDevnet, isDevnet } from "../network/devnet.ts";
+import { refreshPages } from "../network/updates.ts";
+import { Button } from "../ui/button.tsx";
+import { capitalize } from "../ui/text.ts";
+import { showToast } from "../ui/toasts.tsx";
+import { useSubmit } from "../ui/use-submit.ts";
+
+/** Only a devnet gives money away. */
+export function TestMoneyButton({ me }: { readonly me: Me }) {
+  const { submit, isBusy } = useSubmit(async () => {
+    await callDevnet("POST", "/fund", { account: me.idText }).then(
+      () => showToast("You received test money."),
+      (error: Error) => showToast(`${capitalize(error.message)}.`, "danger"),
+    );
+    refreshPages();
+  });
+  if (!isDevnet()) return null;
+  return (
+    <Button icon={Coins} onClick={submit}>
+      {isBusy ? "Sending…" : "Get test money"}
+    </Button>
+  );
+}

@@ -1,0 +1,180 @@
+/** N-260: shows the task that `useAction` runs. */
+import type { Op, Progress, Summary } from "@touchmark/client";
+import { KeyRound } from "lucide-preact";
+import type { ComponentChildren } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { type ActionStep, closeAction, reportInterruptedAction, shownAction } from "../account/action.tsx";
+import type { PassphraseReason, Review } from "../account/task-signer.ts";
+import { OperationView } from "../records/operation-view.tsx";
+import { Button } from "../ui/button.tsx";
+import { Details } from "../ui/details.tsx";
+import { Dialog } from "../ui/dialog.tsx";
+import { Form, TextField } from "../ui/fields.tsx";
+import { ErrorNotice, Spinner } from "../ui/states.tsx";
+import { capitalize, countOf } from "../ui/text.ts";
+import { useSubmit } from "../ui/use-submit.ts";
+import "./action-dialog.css";
+
+const PASSPHRASE_REASONS: Readonly<Record<PassphraseReason, string>> = {
+  noSession: "It unlocks your participant key for this task only.",
+  outOfScope:
+    "Your session may not sign this. The passphrase unlocks your participant key for this task only.",
+  overLimit:
+    "This is above your session's spending limit, so nothing was paid. Your participant key can sign it.",
+};
+
+const SIGNERS: Readonly<Record<Review["signedBy"], string>> = {
+  session: "this browser's session key",
+  participant: "your participant key",
+  machine: "the machine's key",
+};
+
+/** Each step replaces the control that had the focus, so the focus moves to the new step. */
+function Focused({ children }: { readonly children: ComponentChildren }) {
+  const ref = useRef<HTMLDivElement>(null);
+  useEffect(() => (ref.current?.querySelector("input") ?? ref.current)?.focus(), []);
+  return (
+    <div ref={ref} class="stack" tabIndex={-1}>
+      {children}
+    </div>
+  );
+}
+
+function Operations({
+  label,
+  ops,
+  isOpen,
+}: {
+  readonly label: string;
+  readonly ops: readonly Op[];
+  readonly isOpen: boolean;
+}) {
+  const [isShown, setShown] = useState(isOpen);
+  if (ops.length === 0) return null;
+  return (
+    <details
+      class="signed-operations"
+      open={isShown}
+      onToggle={(event) => setShown(event.currentTarget.open)}
+    >
+      <summary>
+        {label} <span class="muted">({countOf(ops.length, "operation")})</span>
+      </summary>
+      {isShown && (
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard user must be able to scroll a long list
+        <section class="stack" aria-label={label} tabIndex={0}>
+          {ops.map((op) => (
+            <OperationView op={op} />
+          ))}
+        </section>
+      )}
+    </details>
+  );
+}
+
+function SummaryView({ summary: { title, lines, notes = [] } }: { readonly summary: Summary }) {
+  return (
+    <div class="stack-tight">
+      <h3>{title}</h3>
+      {lines.length > 0 && <Details items={lines.map((it) => [capitalize(it.label), it.value])} />}
+      {notes.map((note) => (
+        <p class="muted small">
+          {note.split("`").map((part, index) => (index % 2 === 0 ? part : <code>{part}</code>))}
+        </p>
+      ))}
+    </div>
+  );
+}
+
+function ReviewStep({ review, answer }: Extract<ActionStep, { readonly kind: "review" }>) {
+  const { summaries, ops, signedBy, passphrase } = review;
+  const [text, setText] = useState("");
+  const { submit, isBusy, error } = useSubmit(async () => {
+    await passphrase?.unlock(text);
+    answer(true);
+  });
+  return (
+    <Form onSubmit={submit}>
+      {summaries.map((summary) => (
+        <SummaryView summary={summary} />
+      ))}
+      <Operations label="What you sign now" ops={ops} isOpen={summaries.length === 0} />
+      {passphrase && (
+        <TextField
+          label="Passphrase"
+          type="password"
+          autoComplete="current-password"
+          required
+          value={text}
+          onChange={setText}
+          hint={PASSPHRASE_REASONS[passphrase.reason]}
+        />
+      )}
+      {error !== undefined && <ErrorNotice error={error} />}
+      <p class="signed-by muted small">
+        <KeyRound size={16} />
+        Signed with {SIGNERS[signedBy]}. Any further steps of this task follow without asking, unless they
+        move money or need your passphrase.
+      </p>
+      <div class="dialog-actions">
+        <Button onClick={() => answer(false)}>Cancel</Button>
+        <Button submit variant="primary">
+          {isBusy && passphrase ? "Unlocking…" : "Sign"}
+        </Button>
+      </div>
+    </Form>
+  );
+}
+
+function ProgressView({ progress: { message, done, total } }: { readonly progress: Progress }) {
+  return (
+    <div class="stack-tight">
+      <p class="row" role="status">
+        <Spinner /> {message}
+      </p>
+      {done !== undefined && total !== undefined && (
+        <progress aria-label={message} value={done} max={total} />
+      )}
+    </div>
+  );
+}
+
+/** A new review must not inherit the form state of the previous one. */
+function keyOf(step: ActionStep): unknown {
+  return step.kind === "review" ? step.review : step.kind;
+}
+
+export function ActionDialog() {
+  useEffect(reportInterruptedAction, []);
+  if (shownAction.value === undefined) return null;
+  const { title, step, signed } = shownAction.value;
+  const dismiss = (): void => {
+    if (step.kind === "review") step.answer(false);
+    if (step.kind === "failed") closeAction();
+  };
+  return (
+    <Dialog class="action-dialog" title={title} onClose={dismiss}>
+      <Focused key={keyOf(step)}>
+        {step.kind === "review" ? (
+          <ReviewStep {...step} />
+        ) : (
+          <>
+            {step.kind === "working" ? (
+              <ProgressView progress={step.progress} />
+            ) : (
+              <ErrorNotice error={step.error} />
+            )}
+            <Operations label="Signed so far" ops={signed} isOpen={false} />
+            <div class="dialog-actions">
+              {step.kind === "working" ? (
+                <Button onClick={step.stop}>Stop</Button>
+              ) : (
+                <Button onClick={dismiss}>Close</Button>
+              )}
+            </div>
+          </>
+        )}
+      </Focused>
+    </Dialog>
+  );
+}
