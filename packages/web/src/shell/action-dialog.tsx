@@ -7,8 +7,10 @@ import { type ActionStep, closeAction, reportInterruptedAction, shownAction } fr
 import type { PassphraseReason, Review } from "../account/task-signer.ts";
 import { OperationView } from "../records/operation-view.tsx";
 import { Button } from "../ui/button.tsx";
+import { CodeText } from "../ui/code-text.tsx";
 import { Details } from "../ui/details.tsx";
 import { Dialog } from "../ui/dialog.tsx";
+import { Disclosure } from "../ui/disclosure.tsx";
 import { Form, TextField } from "../ui/fields.tsx";
 import { ErrorNotice, Spinner } from "../ui/states.tsx";
 import { capitalize, countOf } from "../ui/text.ts";
@@ -49,26 +51,20 @@ function Operations({
   readonly ops: readonly Op[];
   readonly isOpen: boolean;
 }) {
-  const [isShown, setShown] = useState(isOpen);
   if (ops.length === 0) return null;
   return (
-    <details
+    <Disclosure
       class="signed-operations"
-      open={isShown}
-      onToggle={(event) => setShown(event.currentTarget.open)}
+      startsOpen={isOpen}
+      summary={`${label} (${countOf(ops.length, "operation")})`}
     >
-      <summary>
-        {label} <span class="muted">({countOf(ops.length, "operation")})</span>
-      </summary>
-      {isShown && (
-        // biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard user must be able to scroll a long list
-        <section class="stack" aria-label={label} tabIndex={0}>
-          {ops.map((op) => (
-            <OperationView op={op} />
-          ))}
-        </section>
-      )}
-    </details>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard user must be able to scroll a long list */}
+      <section class="stack" aria-label={label} tabIndex={0}>
+        {ops.map((op) => (
+          <OperationView op={op} />
+        ))}
+      </section>
+    </Disclosure>
   );
 }
 
@@ -79,7 +75,7 @@ function SummaryView({ summary: { title, lines, notes = [] } }: { readonly summa
       {lines.length > 0 && <Details items={lines.map((it) => [capitalize(it.label), it.value])} />}
       {notes.map((note) => (
         <p class="muted small">
-          {note.split("`").map((part, index) => (index % 2 === 0 ? part : <code>{part}</code>))}
+          <CodeText text={note} />
         </p>
       ))}
     </div>
