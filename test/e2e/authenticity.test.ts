@@ -5,9 +5,13 @@ import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path";
 import {
   Api,
+  exportPassport,
   type Fetch,
   LightClient,
+  NodePassportSource,
+  PassportProof,
   proveSeal,
+  readPassport,
   readThread,
   resolveParticipant,
   toJson,
@@ -218,6 +222,69 @@ test("N-123 no altered, omitted or replayed response changes a verified digital 
     if (thread !== undefined) expect(thread, attack.name).toEqual(honest);
   }
   expect(rejected).toBeGreaterThan(50);
+});
+
+test("N-251 no altered, omitted or replayed record changes a verified passport", async () => {
+  const subject = { seal: parseId("seal", hinge(0).seal) };
+  const honest = new Api({ url });
+  const read = async () => {
+    const { api, light } = connect(proxy.url);
+    // The proxy passes only JSON.
+    api.fileContent = (...args) => honest.fileContent(...args);
+    const { authenticity, product } = await readPassport(new NodePassportSource(api, light), subject);
+    return { result: authenticity.result, product };
+  };
+  proxy.forget();
+  const expected = await read();
+  expect(expected).toMatchObject({
+    result: "genuine",
+    product: { lineage: [{ metadata: { title: "Cabinet hinge" } }], inspections: [{ verdict: "PASS" }] },
+  });
+  expect(expected.product?.timeline.at(-1)).toMatchObject({ kind: "seal.proven", fields: undefined });
+  const attacks = proxy
+    .attacks()
+    .filter(({ name }) => /: (alter value|omit value|omit items\.0|omit the response)$/.test(name));
+  expect(attacks.length).toBeGreaterThan(40);
+  for (const attack of attacks)
+    expect(await proxy.under(attack, read), attack.name).toEqual({
+      result: "unverified",
+      product: undefined,
+    });
+});
+
+test("N-253 a passport proof verifies offline, unless something in it is changed, missing or older", async () => {
+  const { api, light } = connect(url);
+  const subject = { unit: parseId("unit", hinge(0).unit) };
+  const native = { hasher: nativeHasher, verifier: nativeVerifier };
+  const save = async () => Object(await exportPassport(api, light.trusted, subject, native));
+  const old = await save();
+  expect((await prove(url, hinge(0))).code).toBe(EXIT.ok);
+  const file = await save();
+  const read = async (json: unknown) => readPassport(new PassportProof(light.trusted, json, native), subject);
+  const online = await readPassport(new NodePassportSource(api, light), subject);
+  expect(await read(file)).toMatchObject({ authenticity: { result: "genuine" }, product: online.product });
+
+  const { header, entries, thread } = file;
+  const [entry] = entries;
+  const forgeries = {
+    "an altered entry": { entries: entries.with(0, { ...entry, value: `${entry.value}00` }) },
+    "a missing entry": { entries: entries.slice(0, -1) },
+    "a missing event": { thread: thread.slice(0, -1) },
+    "an extra event": { thread: [...thread, thread.at(-1)] },
+    "old entries under a new date": { entries: old.entries, thread: old.thread },
+    "entries from after the last head": { header: old.header },
+    "an entry in place of the head": { header: { ...header, first: entry } },
+    "another block's certificate": {
+      header: { ...header, last: { ...header.last, finality: old.header.last.finality } },
+    },
+  };
+  for (const [name, change] of Object.entries(forgeries)) {
+    const failure = await read({ ...file, ...change }).then(
+      (it) => it.failure,
+      (error: unknown) => error,
+    );
+    expect(failure, name).toMatchObject({ code: "UNPROVEN" });
+  }
 });
 
 test("N-163 once a copied chip is proved, every command reports a suspected clone first", async () => {

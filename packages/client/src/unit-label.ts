@@ -19,8 +19,10 @@ const TEXT_WIDTH = WIDTH - TEXT_X - 24;
 /** The blank margin that a QR scanner needs, in modules. */
 const QUIET_ZONE = 4;
 /** A generous estimate of a character's width, as a fraction of the font size. */
-const CHARACTER_WIDTH = 0.6;
-const SERIAL_SIZE = 26;
+const CHARACTER_WIDTH = 0.62;
+const LINE_SPACING = 1.2;
+/** Three lines hold the longest serial number, so it is never cut. */
+const SERIAL_LINE = /.{1,22}/gsu;
 
 /** `base` is a node's URL, or the URL of a static passport, which ends in `.html`. */
 export function passportUrl(base: string, unit: Id<"unit">): string {
@@ -59,25 +61,34 @@ function wrap(text: string, size: number, linesMax: number): readonly string[] {
     .map((it, at) => (at === linesMax - 1 && lines.length > linesMax ? `${it}…` : it));
 }
 
-function textLines(lines: readonly string[], y: number, size: number, attributes = ""): string {
-  const line = (text: string, at: number) =>
-    `<text x="${TEXT_X}" y="${y + at * (size + 4)}" font-size="${size}"${attributes}>${escapeXml(text)}</text>`;
-  return lines.map(line).join("\n");
+/** Stacks blocks of text downwards from `top`. */
+function textBlocks(
+  top: number,
+  ...blocks: readonly (readonly [lines: readonly string[], size: number, attributes?: string])[]
+): string {
+  const elements: string[] = [];
+  let y = top;
+  for (const [lines, size, attributes = ""] of blocks) {
+    for (const line of lines) {
+      y += Math.round(size * LINE_SPACING);
+      elements.push(
+        `<text x="${TEXT_X}" y="${y}" font-size="${size}"${attributes}>${escapeXml(line)}</text>`,
+      );
+    }
+    y += size / 4;
+  }
+  return elements.join("\n");
 }
 
 export function labelSvg({ url, title, serial, maker }: UnitLabel): string {
   const { path, size } = qrPath(url);
-  // A serial number is never cut, so a long one gets a smaller font.
-  const serialSize = [...serial].length > 20 ? SERIAL_SIZE / 2 : SERIAL_SIZE;
+  const [bold, monospace] = [' font-weight="bold"', ' font-family="monospace"'];
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH / 10}mm" height="${HEIGHT / 10}mm" viewBox="0 0 ${WIDTH} ${HEIGHT}" font-family="Helvetica, Arial, sans-serif">
 <title>${escapeXml(`${title}, serial number ${serial}`)}</title>
 <rect width="${WIDTH}" height="${HEIGHT}" fill="#fff"/>
 <path transform="scale(${HEIGHT / size})" shape-rendering="crispEdges" d="${path}"/>
-${textLines(wrap(title, 30, 2), 62, 30, ' font-weight="bold"')}
-${textLines(wrap(serial, serialSize, 3), 146, serialSize, ' font-family="monospace"')}
-${textLines(wrap(`Made by ${maker}`, 22, 2), 204, 22)}
-${textLines(["Scan for the product passport."], 298, 21, ' font-weight="bold"')}
-${textLines(["A code alone does not prove the item."], 324, 18)}
+${textBlocks(22, [wrap(title, 28, 2), 28, bold], [serial.match(SERIAL_LINE) ?? [], 22, monospace], [wrap(`Made by ${maker}`, 22, 2), 22])}
+${textBlocks(274, [["Scan for its passport"], 22, bold], [["It shows the record only"], 20])}
 </svg>
 `;
 }

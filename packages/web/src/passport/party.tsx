@@ -5,8 +5,13 @@ import { Badge } from "../ui/badge.tsx";
 export function Party({ party: { name, country, isSuspended } }: { readonly party: PassportParty }) {
   return (
     <span>
-      <bdi>{name}</bdi> <span class="muted">({country})</span>{" "}
-      {isSuspended && <Badge tone="warning">Suspended</Badge>}
+      <bdi>{name}</bdi> <span class="muted">({country})</span>
+      {isSuspended && (
+        <>
+          {" "}
+          <Badge tone="warning">Suspended</Badge>
+        </>
+      )}
     </span>
   );
 }

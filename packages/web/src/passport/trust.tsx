@@ -9,8 +9,8 @@ export function Trust({ site, passport }: { readonly site: Site; readonly passpo
   const { authenticity, api, product } = passport;
   const { height, time } = authenticity;
   return (
-    <Card title="Why you can trust this page, and when not">
-      <div class="columns small">
+    <Card title="How far you can trust this page">
+      <div class="columns small trust">
         <div class="stack-tight">
           <p>
             Your browser checks every record against the signatures of the network's validators. This proves
