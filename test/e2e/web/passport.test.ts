@@ -193,6 +193,9 @@ test("N-250 N-251 a visitor sees the verified product, on a page of at most 150 
   expect(files.join()).toMatch(/\.js/);
   expect(bytes).toBeLessThanOrEqual(PAGE_BYTES_MAX);
   expect(gzipSync(readFileSync(new URL(staticPage))).length).toBeLessThanOrEqual(PAGE_BYTES_MAX);
+
+  await page.getByRole("button", { name: "View in 3D" }).click();
+  await page.getByRole("img", { name: "3D model of" }).or(page.getByText("WebGL is turned off")).waitFor();
 });
 
 test("N-256 the page prints the same label as the command, and a certificate", async () => {

@@ -7,6 +7,7 @@ import { ErrorNotice } from "../ui/states.tsx";
 import { applyTheme } from "../ui/theme.tsx";
 import { Frame } from "./frame.tsx";
 import { IdLookup } from "./lookup.tsx";
+import { ModelButton } from "./model-button.tsx";
 import { PassportPage } from "./passport-page.tsx";
 import type { Site } from "./site.ts";
 
@@ -27,6 +28,7 @@ async function content() {
     trusted: network().trusted,
     hrefOf: (unit) => `/p/${idToText("unit", unit)}`,
     publicUrlOf: (unit) => passportUrl(location.origin, unit),
+    Model: ModelButton,
   };
   return <PassportPage site={site} request={{ subject, nodes: [location.origin] }} />;
 }
