@@ -106,7 +106,7 @@ async function makeGears() {
   await activateSeals(ivo, { units, chips });
   const gears = await Promise.all(
     seals.map(async (seal, at) => {
-      const unit = idToText("unit", must((await ivo.require(publicSeals, seal)).unit, "a unit"));
+      const unit = idToText("unit", must((await ivo.get(publicSeals, seal))?.unit, "a unit"));
       return { ...must(made[at], "a chip"), seal, unit, path: `/p/${unit}` };
     }),
   );
