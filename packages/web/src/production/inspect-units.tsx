@@ -22,7 +22,7 @@ import { useLoad } from "../network/use-load.ts";
 import type { ButtonStyle } from "../ui/button.tsx";
 import { Select, TextField } from "../ui/fields.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
-import { familiarUnit, quantityText } from "./labels.tsx";
+import { familiarUnit, machineOption, quantityText } from "./labels.tsx";
 
 type Characteristic = Version["characteristics"][number];
 
@@ -93,10 +93,7 @@ function InspectionForm(props: InspectProps & { readonly instruments: readonly F
         label="Instrument"
         value={instrument === undefined ? "" : idToText("mach", instrument.id)}
         onChange={setInstrumentId}
-        options={instruments.map(({ id, record }) => ({
-          value: idToText("mach", id),
-          label: `${record.serial} (${record.model})`,
-        }))}
+        options={instruments.map(machineOption)}
       />
       {characteristics.length === 0 && <p>The design has no tolerances, so this records a pass.</p>}
       {characteristics.map((it, at) => (

@@ -22,7 +22,7 @@ import { useLoad } from "../network/use-load.ts";
 import type { ButtonStyle } from "../ui/button.tsx";
 import { TextArea, TextField } from "../ui/fields.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
-import { parseCount, parseList } from "./form-input.ts";
+import { parseCount, parseList } from "../ui/form-input.ts";
 import { familiarUnit, quantityText } from "./labels.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
 import { hasMachineKey, machineKeys } from "./machine-keys.ts";

@@ -4,12 +4,16 @@ import {
   type Id,
   idToText,
   type Job,
+  type Found,
+  type Machine,
   type PublicUnit,
   parseMeasurement,
   publicMachines,
   shortId,
   type UnitSeal,
 } from "@touchmark/client";
+import type { ComponentChildren } from "preact";
+import { Money } from "../records/money.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
 import { Badge, type Tone } from "../ui/badge.tsx";
@@ -57,6 +61,10 @@ export function MachineName({ id }: { readonly id: Id<"mach"> }) {
   return <bdi>{valueOfLoad(machine)?.serial ?? shortId("mach", id)}</bdi>;
 }
 
+export function machineOption({ id, record }: Found<"mach", Machine>) {
+  return { value: idToText("mach", id), label: `${record.serial} (${record.model})` };
+}
+
 export function PassportLink({ unit, serial }: { readonly unit: Id<"unit">; readonly serial: string }) {
   return (
     <a href={`/p/${idToText("unit", unit)}`} aria-label={`Passport of ${serial}`}>
@@ -78,4 +86,18 @@ export function familiarUnit(value: number, unit: string): string {
     // A designer can name any unit, also one that cannot be typed.
     return unit;
   }
+}
+
+export function OfferPrice({ price }: { readonly price: { amount: number; currency: string } | undefined }) {
+  return price === undefined ? <>Free</> : <Money {...price} />;
+}
+
+/** A table cell with a value and a smaller note under it. */
+export function TwoLines({ first, second }: Readonly<Record<"first" | "second", ComponentChildren>>) {
+  return (
+    <>
+      <div>{first}</div>
+      <div class="muted small">{second}</div>
+    </>
+  );
 }

@@ -28,7 +28,7 @@ import { type Column, Table } from "../ui/table.tsx";
 import { capitalize } from "../ui/text.ts";
 import { HandOverChip } from "./chip-controls.tsx";
 import { JobBadge, MachineName, PassportLink, QualityBadge, SealBadge } from "./labels.tsx";
-import { PagedTable } from "./record-list.tsx";
+import { PagedTable } from "../ui/paged.tsx";
 import { StepActions } from "./step-actions.tsx";
 import { stepText } from "./step-text.ts";
 import "./production.css";

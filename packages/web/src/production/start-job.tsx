@@ -23,8 +23,8 @@ import { useLoad } from "../network/use-load.ts";
 import { Checkbox, Select, TextField } from "../ui/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
-import { parseCount } from "./form-input.ts";
-import { quantityText } from "./labels.tsx";
+import { parseCount } from "../ui/form-input.ts";
+import { machineOption, quantityText } from "./labels.tsx";
 import { hasMachineKey, machineKeys } from "./machine-keys.ts";
 
 interface StartJobProps {
@@ -128,10 +128,7 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
         }
         value={idToText("mach", machine.id)}
         onChange={setMachineId}
-        options={machines.map(({ id, record }) => ({
-          value: idToText("mach", id),
-          label: `${record.serial} (${record.model})`,
-        }))}
+        options={machines.map(machineOption)}
       />
       <TextField label="Units to make" inputMode="numeric" required value={qty} onChange={setQty} />
       {materials.map((material) => (

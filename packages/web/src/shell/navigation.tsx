@@ -27,8 +27,8 @@ interface Item {
   readonly icon: LucideIcon;
   /** Another path under which the item is the current one. */
   readonly alsoAt?: string;
-  /** Shows the item only to participants with this role. */
-  readonly role?: Role;
+  /** Shows the item only to participants with one of these roles. */
+  readonly roles?: readonly Role[];
   readonly badge?: ComponentType;
 }
 
@@ -41,9 +41,9 @@ const WORKSPACE: readonly Item[] = [
   { href: "/inbox", label: "Inbox", icon: Inbox, badge: InboxCount },
   { href: "/orders", label: "Orders", icon: ClipboardList },
   { href: "/units", label: "My products", icon: Package },
-  { href: "/my/designs", alsoAt: "/publish", label: "My designs", icon: PencilRuler, role: "designer" },
-  { href: "/workshop", label: "Workshop", icon: Wrench, role: "maker" },
-  { href: "/registrar", label: "Applications", icon: UserCheck, role: "registrar" },
+  { href: "/my/designs", alsoAt: "/publish", label: "My designs", icon: PencilRuler, roles: ["designer"] },
+  { href: "/workshop", label: "Workshop", icon: Wrench, roles: ["maker", "supplier", "sealIssuer", "auditor"] },
+  { href: "/registrar", label: "Applications", icon: UserCheck, roles: ["registrar"] },
   { href: "/balances", label: "Balances", icon: Wallet },
   { href: "/earnings", label: "Earnings", icon: TrendingUp },
   { href: "/files", label: "Files", icon: Files },
@@ -76,7 +76,7 @@ function Group({ title, items }: { readonly title: string; readonly items: reado
 
 export function Navigation({ isOpen }: { readonly isOpen: boolean }) {
   const me = useMe();
-  const workspace = WORKSPACE.filter(({ role }) => role === undefined || me?.roles.includes(role));
+  const workspace = WORKSPACE.filter(({ roles }) => roles?.some((it) => me?.roles.includes(it)) ?? true);
   return (
     <nav id="navigation" class={isOpen ? "sidebar is-open" : "sidebar"} aria-label="Main">
       <Group title="Marketplace" items={MARKETPLACE} />

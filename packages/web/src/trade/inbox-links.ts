@@ -7,6 +7,7 @@ const PAGES: Readonly<Partial<Record<InboxAction, string>>> = {
   "lot.accept": "/workshop/materials",
   "machine.accept": "/workshop",
   "unit.accept": "/units",
+  "unit.replace": "/units",
   "participant.verify": "/registrar",
   "proposal.vote": "/governance/ID",
   "proposal.memberVote": "/governance/ID",

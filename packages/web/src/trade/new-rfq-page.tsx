@@ -22,7 +22,7 @@ import { Checkbox, FileField, RadioGroup, TextField } from "../ui/fields.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { type Bind, useForm } from "../ui/use-form.ts";
-import { DesignPicker } from "./design-picker.tsx";
+import { DesignPicker } from "../records/design-picker.tsx";
 import { INITIAL_RFQ_FORM, PERIOD_LABELS, type RfqForm, rfqInputOf } from "./rfq-form.ts";
 
 const BIDDING = [

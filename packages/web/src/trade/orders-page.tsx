@@ -22,7 +22,8 @@ import type { Column } from "../ui/table.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { Time } from "../ui/time.tsx";
 import { OrderBadge } from "./order-status.tsx";
-import { GoodsLink, type Listing, RecordList, readListing } from "./record-list.tsx";
+import { type Listing, readListing } from "../records/listing.ts";
+import { GoodsLink, RecordList } from "./record-list.tsx";
 
 type Row = Found<"ordr", Order>;
 

@@ -1,35 +1,12 @@
 /** The parts that the lists of orders and of RFQs share. A list is the node's word, and moves no money. */
-import { type Api, type Id, type ListedEntity, type ListingOptions, PAGE_MAX } from "@touchmark/client";
+import type { Id } from "@touchmark/client";
+import type { Listing } from "../records/listing.ts";
 import type { ComponentChildren } from "preact";
-import { PagedTable } from "../production/record-list.tsx";
+import { PagedTable } from "../ui/paged.tsx";
 import { DesignImage } from "../records/design-image.tsx";
 import { DesignTitle } from "../records/links.tsx";
 import type { Column } from "../ui/table.tsx";
 import "./trade.css";
-
-const PAGES_MAX = 5;
-
-export interface Listing<Row> {
-  readonly rows: readonly Row[];
-  readonly isComplete: boolean;
-}
-
-/** A node lists records by id, so a list can be sorted only once all of its pages have been read. */
-export async function readListing<K, V>(
-  api: Api,
-  entity: ListedEntity<K, V>,
-  filter: ListingOptions,
-): Promise<Listing<{ readonly id: K; readonly record: V }>> {
-  const rows: { readonly id: K; readonly record: V }[] = [];
-  let after: string | undefined;
-  for (let pages = 0; pages < PAGES_MAX; pages++) {
-    const page = await api.list(entity, { ...filter, limit: PAGE_MAX, ...(after && { after }) });
-    rows.push(...page.items);
-    after = page.next;
-    if (after === undefined) break;
-  }
-  return { rows, isComplete: after === undefined };
-}
 
 interface GoodsLinkProps {
   readonly href: string;

@@ -12,7 +12,8 @@ import { Empty, Loaded } from "../ui/states.tsx";
 import type { Column } from "../ui/table.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { Time } from "../ui/time.tsx";
-import { GoodsLink, RecordList, readListing } from "./record-list.tsx";
+import { readListing } from "../records/listing.ts";
+import { GoodsLink, RecordList } from "./record-list.tsx";
 import { RfqBadge } from "./rfq-status.tsx";
 
 type Row = Found<"rfq", Rfq>;

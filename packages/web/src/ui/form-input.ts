@@ -1,16 +1,10 @@
-import { DAY, Duration, InputError } from "@touchmark/client";
-
-const DAYS_MAX = 3_650;
+import { InputError } from "@touchmark/client";
 
 /** `label` is the field's label. */
 export function parseCount(label: string, text: string, min: number, max: number): number {
   const count = /^\d+$/.test(text.trim()) ? Number(text) : Number.NaN;
   if (count >= min && count <= max) return count;
   throw new InputError(`${label}: expected a whole number from ${min} to ${max}`, "Correct the field.");
-}
-
-export function parseDays(label: string, text: string): Duration {
-  return Duration.of(BigInt(parseCount(label, text, 1, DAYS_MAX)) * DAY);
 }
 
 /** Splits a list that is separated by commas or line breaks. */

@@ -1,0 +1,73 @@
+import { type Found, idToText, type Job, jobs, shortId } from "@touchmark/client";
+import { Hammer } from "lucide-preact";
+import type { Me } from "../account/account.ts";
+import { DesignLink } from "../records/links.tsx";
+import { ButtonLink } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
+import type { Column } from "../ui/table.tsx";
+import { JobActions } from "./job-actions.tsx";
+import { JobBadge, MachineName, TwoLines } from "./labels.tsx";
+import { PagedTable } from "../ui/paged.tsx";
+import { isMe, ListingNote, useLinked } from "./own-records.tsx";
+import { Workshop } from "./workshop.tsx";
+
+type Row = Found<"job", Job>;
+
+export function JobsPage() {
+  return <Workshop>{(me) => <Jobs me={me} />}</Workshop>;
+}
+
+function Purpose({ job: { order, type } }: { readonly job: Job }) {
+  if (order === undefined) return <>{type === "test" ? "Test" : "For stock"}</>;
+  return <a href={`/orders/${idToText("ordr", order)}`}>Order {shortId("ordr", order)}</a>;
+}
+
+const COLUMNS: readonly Column<Row>[] = [
+  {
+    header: "Design",
+    cell: ({ record }) => <TwoLines first={<DesignLink version={record.version} />} second={<Purpose job={record} />} />,
+  },
+  { header: "Machine", wideOnly: true, cell: ({ record }) => <MachineName id={record.machine} /> },
+  {
+    header: "Status",
+    cell: ({ record }) => <TwoLines first={<JobBadge status={record.status} />} second={`${record.made} of ${record.qty} made`} />,
+  },
+];
+
+const OPEN_COLUMNS: readonly Column<Row>[] = [
+  ...COLUMNS,
+  { header: "Actions", number: true, cell: (job) => <JobActions small job={job} /> },
+];
+
+const keyOf = ({ id }: Row) => idToText("job", id);
+const isOpen = ({ record }: Row) => record.status === "OPEN" || record.status === "RUNNING";
+
+function Jobs({ me }: { readonly me: Me }) {
+  const empty = (
+    <Empty icon={Hammer} title="No open jobs" actions={<ButtonLink href="/orders">See your orders</ButtonLink>}>
+      Start a job from the page of an order that you have accepted.
+    </Empty>
+  );
+  return (
+    <Loaded load={useLinked(jobs, me)}>
+      {({ rows, isComplete }) => {
+        const own = rows.filter((it) => isMe(me, it.record.maker)).sort((a, b) => Number(a.record.dueBy - b.record.dueBy));
+        const ended = own.filter((it) => !isOpen(it)).reverse();
+        return (
+          <>
+            <Card title="Open jobs">
+              <PagedTable label="Your open jobs" columns={OPEN_COLUMNS} rows={own.filter(isOpen)} keyOf={keyOf} empty={empty} />
+            </Card>
+            {ended.length > 0 && (
+              <Card title="Ended jobs">
+                <PagedTable label="Your ended jobs" columns={COLUMNS} rows={ended} keyOf={keyOf} />
+              </Card>
+            )}
+            <ListingNote isComplete={isComplete} />
+          </>
+        );
+      }}
+    </Loaded>
+  );
+}

@@ -1,0 +1,210 @@
+/** One unit that the viewer owns, holds or is offered. */
+import {
+  acceptUnit,
+  changeUnit,
+  type Found,
+  flagUnit,
+  idToText,
+  offerUnit,
+  orders,
+  sealsOnUnits,
+  type Unit,
+  type WorkflowClient,
+} from "@touchmark/client";
+import { Nfc } from "lucide-preact";
+import { useState } from "preact/hooks";
+import { type Me, useClient } from "../account/account.ts";
+import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
+import { useLoad } from "../network/use-load.ts";
+import { DesignImage } from "../records/design-image.tsx";
+import { DesignTitle, ParticipantLink } from "../records/links.tsx";
+import { Badge } from "../ui/badge.tsx";
+import { ButtonLink } from "../ui/button.tsx";
+import { Details } from "../ui/details.tsx";
+import { RadioGroup } from "../ui/fields.tsx";
+import { Loaded, LoadingText } from "../ui/states.tsx";
+import { HandOverChip } from "./chip-controls.tsx";
+import { OfferPrice, QualityBadge, SealBadge } from "./labels.tsx";
+import { isMe } from "./own-records.tsx";
+import { useTransferFields } from "./transfer-fields.tsx";
+
+interface UnitProps {
+  readonly unit: Found<"unit", Unit>;
+  readonly me: Me;
+}
+
+const RIGHTS = { both: "Ownership and custody", ownership: "Ownership only", custody: "Custody only" } as const;
+
+export function UnitCard({ unit, me }: UnitProps) {
+  const client = useClient();
+  const { id, record } = unit;
+  const { serial, version, maker, owner, custodian, quality, flag, offer } = record;
+  // Each seal event advances the unit's `seq`.
+  const seals = useLoad(() => sealsOnUnits(client, [id]), [client, record.seq]);
+  const sealBadges = (
+    <Loaded load={seals} loading={<LoadingText />}>
+      {(found) => (found.length === 0 ? <Badge>No seal</Badge> : found.map((it) => <SealBadge status={it.record.status} />))}
+    </Loaded>
+  );
+  return (
+    <li class="card unit-card">
+      <div class="unit-heading">
+        <DesignImage version={version} />
+        <div>
+          <h2>
+            <DesignTitle version={version} />
+          </h2>
+          <p class="muted small">
+            <bdi>{serial}</bdi>
+          </p>
+          {flag !== "none" && <Badge tone="danger">Reported {flag}</Badge>}
+        </div>
+      </div>
+      <Details
+        items={[
+          ["Maker", <ParticipantLink id={maker} />],
+          ["Owner", owner && !isMe(me, owner) && <ParticipantLink id={owner} />],
+          ["Held by", custodian && !isMe(me, custodian) && <ParticipantLink id={custodian} />],
+          ["Inspection", <QualityBadge status={quality} />],
+          ["Seal", sealBadges],
+          ["Offered to", offer && !isMe(me, offer.to) && <ParticipantLink id={offer.to} />],
+          ["Offer", offer && RIGHTS[offer.what]],
+          ["Price", offer && record.status === "LIVE" && <OfferPrice price={offer.price} />],
+        ]}
+      />
+      <div class="row unit-actions">
+        <ButtonLink small href={`/p/${idToText("unit", id)}`} label={`Passport of ${serial}`}>
+          Passport
+        </ButtonLink>
+        {seals.status === "done" &&
+          seals.value.map(({ seal, record: { status, uid, slot } }) => (
+            <>
+              {status === "ACTIVE" && (
+                <ButtonLink small icon={Nfc} href={`/units/check/${idToText("seal", seal)}`}>
+                  Check the chip{seals.value.length > 1 && ` (${slot})`}
+                </ButtonLink>
+              )}
+              <HandOverChip uid={uid} />
+            </>
+          ))}
+        <HolderActions unit={unit} me={me} />
+      </div>
+    </li>
+  );
+}
+
+function HolderActions({ unit, me }: UnitProps) {
+  const client = useClient();
+  const { status, order, offer, owner, flag } = unit.record;
+  const isInOrder = status === "MADE" && order !== undefined;
+  const isHandledByOrder = useLoad(async () => {
+    if (!isInOrder) return false;
+    const record = await client.require(orders, order);
+    if (record.status === "SETTLED" || record.status === "CANCELLED") return false;
+    return record.shippedAt !== undefined || (offer === undefined && isMe(me, record.terms.maker));
+  }, [client, unit.record.seq]);
+  return (
+    <Loaded load={isHandledByOrder} loading={<LoadingText />}>
+      {(it) => {
+        // Accepting a delivery can release the payment, so it belongs on the order's page, after the scans.
+        if (it && order !== undefined)
+          return (
+            <ButtonLink small variant="primary" href={`/orders/${idToText("ordr", order)}`}>
+              Open the order
+            </ButtonLink>
+          );
+        if (isMe(me, offer?.to)) return <AnswerOffer unit={unit} />;
+        return (
+          <>
+            {offer !== undefined && <Rescind unit={unit} verb="Cancel" />}
+            {offer === undefined && flag === "none" && <Transfer unit={unit} me={me} />}
+            {isMe(me, owner) && <Flag unit={unit} />}
+          </>
+        );
+      }}
+    </Loaded>
+  );
+}
+
+function Rescind({ unit: { id }, verb }: Pick<UnitProps, "unit"> & { readonly verb: "Cancel" | "Decline" }) {
+  return (
+    <ActionButton
+      small
+      title={`${verb} the transfer`}
+      success="The transfer will not take place."
+      run={(client) => changeUnit(client, { unit: id, action: "rescind" })}
+    >
+      {verb} the transfer
+    </ActionButton>
+  );
+}
+
+function AnswerOffer({ unit }: Pick<UnitProps, "unit">) {
+  const { serial } = unit.record;
+  return (
+    <>
+      <ActionButton small variant="primary" title={`Accept ${serial}`} success={`You accepted ${serial}.`} run={(client) => acceptUnit(client, { unit: unit.id })}>
+        Accept
+      </ActionButton>
+      <Rescind unit={unit} verb="Decline" />
+    </>
+  );
+}
+
+const HINTS = {
+  both: "To sell the item or give it away.",
+  ownership: "The item stays with its current holder.",
+  custody: "To lend it, or to hand it to a carrier or repairer.",
+} as const;
+
+function Transfer({ unit: { id, record }, me }: UnitProps) {
+  const [isOwner, isHolder] = [isMe(me, record.owner), isMe(me, record.custodian)];
+  const allowed = { both: isOwner && isHolder, ownership: isOwner, custody: isHolder };
+  const rights = (["both", "ownership", "custody"] as const).filter((it) => allowed[it]);
+  const [chosen, setChosen] = useState<keyof typeof RIGHTS>();
+  const what = rights.find((it) => it === chosen) ?? rights[0] ?? "both";
+  const transfer = useTransferFields();
+  const run = async (client: WorkflowClient) => offerUnit(client, { unit: id, what, ...(await transfer.parse(client)) });
+  return (
+    <ActionPrompt small buttonLabel="Transfer" title={`Transfer ${record.serial}`} success="You offered the unit. The recipient must accept it." run={run}>
+      {transfer.fields}
+      <RadioGroup
+        label="What to transfer"
+        value={what}
+        onChange={setChosen}
+        options={rights.map((value) => ({ value, label: RIGHTS[value], hint: HINTS[value] }))}
+      />
+    </ActionPrompt>
+  );
+}
+
+function Flag({ unit: { id: unit, record } }: Pick<UnitProps, "unit">) {
+  const [flag, setFlag] = useState<"stolen" | "lost">("stolen");
+  if (record.flag !== "none")
+    return (
+      <ActionButton small title={`Report ${record.serial} as found`} success="The passport no longer shows a warning." run={(client) => changeUnit(client, { unit, action: "unflag" })}>
+        Report as found
+      </ActionButton>
+    );
+  return (
+    <ActionPrompt
+      small
+      variant="quiet"
+      buttonLabel="Report missing"
+      title={`Report ${record.serial} as missing`}
+      success="The passport now shows a warning."
+      run={(client) => flagUnit(client, { unit, flag })}
+    >
+      <p>The passport warns everyone who opens it, and the unit cannot be sold until you report it as found.</p>
+      <RadioGroup
+        label="What happened"
+        value={flag}
+        onChange={setFlag}
+        options={[
+          { value: "stolen", label: "Stolen" },
+          { value: "lost", label: "Lost" },
+        ]}
+      />
+    </ActionPrompt>
+  );
+}

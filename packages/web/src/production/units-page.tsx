@@ -1,0 +1,73 @@
+import { type Found, idToText, type Unit, units } from "@touchmark/client";
+import { Package } from "lucide-preact";
+import type { Me } from "../account/account.ts";
+import { SignedIn } from "../account/signed-in.tsx";
+import { ButtonLink } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Page } from "../ui/page.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { Paged } from "../ui/paged.tsx";
+import { isMe, ListingNote, useLinked } from "./own-records.tsx";
+import { UnitCard } from "./unit-card.tsx";
+import "./production.css";
+
+type Row = Found<"unit", Unit>;
+
+export function UnitsPage() {
+  return (
+    <Page title="My products" description="The units that you own or hold. Each one has a passport.">
+      <SignedIn to="see your products">{(me) => <Units me={me} />}</SignedIn>
+    </Page>
+  );
+}
+
+function UnitGrid({ rows, me }: { readonly rows: readonly Row[]; readonly me: Me }) {
+  return (
+    <Paged rows={rows}>
+      {(shown) => (
+        <ul class="unit-grid">
+          {shown.map((unit) => (
+            <UnitCard key={idToText("unit", unit.id)} unit={unit} me={me} />
+          ))}
+        </ul>
+      )}
+    </Paged>
+  );
+}
+
+function Units({ me }: { readonly me: Me }) {
+  const isOffered = ({ record }: Row) => isMe(me, record.offer?.to);
+  // Until its order settles, a unit belongs to its maker. Only one that failed inspection is listed here.
+  const isHeld = ({ record: { status, owner, custodian, maker, quality } }: Row) =>
+    (status === "LIVE" || (status === "MADE" && (!isMe(me, maker) || quality === "FAIL"))) && (isMe(me, owner) || isMe(me, custodian));
+  return (
+    <Loaded load={useLinked(units, me)}>
+      {({ rows, isComplete }) => {
+        const sorted = rows.toSorted((a, b) => a.record.serial.localeCompare(b.record.serial, "en", { numeric: true }));
+        const offered = sorted.filter(isOffered);
+        const held = sorted.filter((it) => isHeld(it) && !isOffered(it));
+        if (offered.length + held.length === 0)
+          return (
+            <Card>
+              <Empty icon={Package} title="No products yet" actions={<ButtonLink href="/">Browse designs</ButtonLink>}>
+                The units that you order appear here when you receive them.
+              </Empty>
+            </Card>
+          );
+        return (
+          <>
+            {offered.length > 0 && (
+              <>
+                <h2>Offered to you</h2>
+                <UnitGrid rows={offered} me={me} />
+                {held.length > 0 && <h2>Yours</h2>}
+              </>
+            )}
+            {held.length > 0 && <UnitGrid rows={held} me={me} />}
+            <ListingNote isComplete={isComplete} />
+          </>
+        );
+      }}
+    </Loaded>
+  );
+}

@@ -1,0 +1,26 @@
+import type { ComponentChildren } from "preact";
+import { useLocation } from "preact-iso";
+import type { Me } from "../account/account.ts";
+import { SignedIn } from "../account/signed-in.tsx";
+import { Page } from "../ui/page.tsx";
+import { Tabs } from "../ui/tabs.tsx";
+import "./production.css";
+
+const TABS = [
+  { href: "/workshop", label: "Machines" },
+  { href: "/workshop/materials", label: "Materials" },
+  { href: "/workshop/seals", label: "Seals" },
+  { href: "/workshop/offers", label: "Offers" },
+  { href: "/workshop/jobs", label: "Jobs" },
+];
+
+/** The frame of the workshop's pages. */
+export function Workshop({ children }: { readonly children: (me: Me) => ComponentChildren }) {
+  const { path } = useLocation();
+  return (
+    <Page title="Workshop" description="Your equipment, stock, prices and production jobs.">
+      <Tabs label="Workshop" tabs={TABS.map((it) => ({ ...it, isCurrent: it.href === path }))} />
+      <SignedIn to="see your workshop">{children}</SignedIn>
+    </Page>
+  );
+}
