@@ -95,20 +95,32 @@ function Challenge({ id, seal, chip }: Subject) {
       </Notice>
     );
   if (seal.profile === "attested")
-    return <Notice title="This browser cannot check this type of chip">Only the seal's verifiers can read its response.</Notice>;
+    return (
+      <Notice title="This browser cannot check this type of chip">
+        Only the seal's verifiers can read its response.
+      </Notice>
+    );
   if (chip === undefined)
     return (
-      <Card title="Load the chip" description="Load the chip file that came with the item. If no file matches the chip above, do not accept the item as genuine.">
+      <Card
+        title="Load the chip"
+        description="Load the chip file that came with the item. If no file matches the chip above, do not accept the item as genuine."
+      >
         <div>
           <LoadChips isPrimary />
         </div>
       </Card>
     );
   return (
-    <Card title="The chip is within reach" description="The ledger verifies the chip's answer, and adds your check to the unit's history.">
+    <Card
+      title="The chip is within reach"
+      description="The ledger verifies the chip's answer, and adds your check to the unit's history."
+    >
       <Notice>
         This is a software chip.{" "}
-        {isDevnet() ? "On the devnet, every participant can reach it." : "The check shows that you hold its file, not the item itself."}
+        {isDevnet()
+          ? "On the devnet, every participant can reach it."
+          : "The check shows that you hold its file, not the item itself."}
       </Notice>
       <div>
         <ActionButton

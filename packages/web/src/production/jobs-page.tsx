@@ -4,11 +4,11 @@ import type { Me } from "../account/account.ts";
 import { DesignLink } from "../records/links.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
+import { PagedTable } from "../ui/paged.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import type { Column } from "../ui/table.tsx";
 import { JobActions } from "./job-actions.tsx";
 import { JobBadge, MachineName, TwoLines } from "./labels.tsx";
-import { PagedTable } from "../ui/paged.tsx";
 import { isMe, ListingNote, useLinked } from "./own-records.tsx";
 import { Workshop } from "./workshop.tsx";
 
@@ -26,12 +26,16 @@ function Purpose({ job: { order, type } }: { readonly job: Job }) {
 const COLUMNS: readonly Column<Row>[] = [
   {
     header: "Design",
-    cell: ({ record }) => <TwoLines first={<DesignLink version={record.version} />} second={<Purpose job={record} />} />,
+    cell: ({ record }) => (
+      <TwoLines first={<DesignLink version={record.version} />} second={<Purpose job={record} />} />
+    ),
   },
   { header: "Machine", wideOnly: true, cell: ({ record }) => <MachineName id={record.machine} /> },
   {
     header: "Status",
-    cell: ({ record }) => <TwoLines first={<JobBadge status={record.status} />} second={`${record.made} of ${record.qty} made`} />,
+    cell: ({ record }) => (
+      <TwoLines first={<JobBadge status={record.status} />} second={`${record.made} of ${record.qty} made`} />
+    ),
   },
 ];
 
@@ -45,19 +49,31 @@ const isOpen = ({ record }: Row) => record.status === "OPEN" || record.status ==
 
 function Jobs({ me }: { readonly me: Me }) {
   const empty = (
-    <Empty icon={Hammer} title="No open jobs" actions={<ButtonLink href="/orders">See your orders</ButtonLink>}>
+    <Empty
+      icon={Hammer}
+      title="No open jobs"
+      actions={<ButtonLink href="/orders">See your orders</ButtonLink>}
+    >
       Start a job from the page of an order that you have accepted.
     </Empty>
   );
   return (
     <Loaded load={useLinked(jobs, me)}>
       {({ rows, isComplete }) => {
-        const own = rows.filter((it) => isMe(me, it.record.maker)).sort((a, b) => Number(a.record.dueBy - b.record.dueBy));
+        const own = rows
+          .filter((it) => isMe(me, it.record.maker))
+          .sort((a, b) => Number(a.record.dueBy - b.record.dueBy));
         const ended = own.filter((it) => !isOpen(it)).reverse();
         return (
           <>
             <Card title="Open jobs">
-              <PagedTable label="Your open jobs" columns={OPEN_COLUMNS} rows={own.filter(isOpen)} keyOf={keyOf} empty={empty} />
+              <PagedTable
+                label="Your open jobs"
+                columns={OPEN_COLUMNS}
+                rows={own.filter(isOpen)}
+                keyOf={keyOf}
+                empty={empty}
+              />
             </Card>
             {ended.length > 0 && (
               <Card title="Ended jobs">

@@ -1,10 +1,10 @@
 /** How machines, jobs, inspections, seals and quantities appear. */
 import {
+  type Found,
   formatMeasurement,
   type Id,
   idToText,
   type Job,
-  type Found,
   type Machine,
   type PublicUnit,
   parseMeasurement,
@@ -13,9 +13,9 @@ import {
   type UnitSeal,
 } from "@touchmark/client";
 import type { ComponentChildren } from "preact";
-import { Money } from "../records/money.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
+import { Money } from "../records/money.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { LoadingText } from "../ui/states.tsx";
 

@@ -58,8 +58,16 @@ export function RegisterMachine() {
           <TextField label="Materials" example="PLA, PETG" value={materials} onChange={setMaterials} />
         </div>
       )}
-      <TextField label="Region (optional)" example="DE-BY" hint="The default is your country." value={region} onChange={setRegion} />
-      <p class="muted small">This browser creates the machine's key and keeps it. The key cannot be exported.</p>
+      <TextField
+        label="Region (optional)"
+        example="DE-BY"
+        hint="The default is your country."
+        value={region}
+        onChange={setRegion}
+      />
+      <p class="muted small">
+        This browser creates the machine's key and keeps it. The key cannot be exported.
+      </p>
     </ActionPrompt>
   );
 }
@@ -75,9 +83,26 @@ export function Calibrate() {
       standard: (await resolveStandard(client, code.trim())).id,
     });
   return (
-    <ActionPrompt buttonLabel="Record a calibration" title="Record a calibration" success="You recorded the calibration." run={run}>
-      <TextField label="Instrument" hint="Its serial number or id." required value={name} onChange={setName} />
-      <TextField label="Standard" hint="The code of a standard for which you are accredited." required value={code} onChange={setCode} />
+    <ActionPrompt
+      buttonLabel="Record a calibration"
+      title="Record a calibration"
+      success="You recorded the calibration."
+      run={run}
+    >
+      <TextField
+        label="Instrument"
+        hint="Its serial number or id."
+        required
+        value={name}
+        onChange={setName}
+      />
+      <TextField
+        label="Standard"
+        hint="The code of a standard for which you are accredited."
+        required
+        value={code}
+        onChange={setCode}
+      />
       <DurationField label="Valid for" required value={validFor} onChange={setValidFor} />
     </ActionPrompt>
   );

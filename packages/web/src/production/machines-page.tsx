@@ -14,6 +14,7 @@ import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
+import { PagedTable } from "../ui/paged.tsx";
 import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
 import type { Column } from "../ui/table.tsx";
 import { countOf, humanize } from "../ui/text.ts";
@@ -22,7 +23,6 @@ import { TwoLines } from "./labels.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
 import { Calibrate, RegisterMachine } from "./machine-forms.tsx";
 import { hasMachineKey, newMachineKey } from "./machine-keys.ts";
-import { PagedTable } from "../ui/paged.tsx";
 import { isMe, ListingNote, useLinked } from "./own-records.tsx";
 import { Workshop } from "./workshop.tsx";
 
@@ -34,7 +34,9 @@ export function MachinesPage() {
 
 const NAME_COLUMN: Column<Row> = {
   header: "Machine",
-  cell: ({ record }) => <TwoLines first={record.serial} second={`${humanize(record.kind)}, ${record.model}`} />,
+  cell: ({ record }) => (
+    <TwoLines first={record.serial} second={`${humanize(record.kind)}, ${record.model}`} />
+  ),
 };
 
 const OWN_COLUMNS: readonly Column<Row>[] = [
@@ -88,8 +90,18 @@ function Machines({ me }: { readonly me: Me }) {
                 actions={<Calibrate />}
               />
             )}
-            <Card title="Machines" description="Each machine signs its own work." actions={<RegisterMachine />}>
-              <PagedTable label="Your machines" columns={OWN_COLUMNS} rows={own} keyOf={keyOf} empty={empty} />
+            <Card
+              title="Machines"
+              description="Each machine signs its own work."
+              actions={<RegisterMachine />}
+            >
+              <PagedTable
+                label="Your machines"
+                columns={OWN_COLUMNS}
+                rows={own}
+                keyOf={keyOf}
+                empty={empty}
+              />
             </Card>
             <ListingNote isComplete={isComplete} />
           </>
@@ -99,10 +111,18 @@ function Machines({ me }: { readonly me: Me }) {
   );
 }
 
-function MachineStatus({ machine: { status, kind, calibratedUntil, openJobs } }: { readonly machine: Machine }) {
+function MachineStatus({
+  machine: { status, kind, calibratedUntil, openJobs },
+}: {
+  readonly machine: Machine;
+}) {
   if (status !== "ACTIVE") return <Badge tone="warning">{humanize(status)}</Badge>;
   if (kind !== "instrument")
-    return openJobs === 0 ? <Badge tone="success">Idle</Badge> : <Badge tone="info">{countOf(openJobs, "open job")}</Badge>;
+    return openJobs === 0 ? (
+      <Badge tone="success">Idle</Badge>
+    ) : (
+      <Badge tone="info">{countOf(openJobs, "open job")}</Badge>
+    );
   if (calibratedUntil === undefined || dateOf(calibratedUntil) <= new Date())
     return <TwoLines first={<Badge tone="warning">Not calibrated</Badge>} second="Ask an auditor" />;
   const until = (

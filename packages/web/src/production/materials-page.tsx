@@ -19,11 +19,11 @@ import { ParticipantLink } from "../records/links.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { TextField } from "../ui/fields.tsx";
+import { PagedTable } from "../ui/paged.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import type { Column } from "../ui/table.tsx";
 import { dateOf } from "../ui/time.tsx";
 import { familiarUnit, OfferPrice, quantityText, TwoLines } from "./labels.tsx";
-import { PagedTable } from "../ui/paged.tsx";
 import { isMe, ListingNote, useLinked } from "./own-records.tsx";
 import { useTransferFields } from "./transfer-fields.tsx";
 import { Workshop } from "./workshop.tsx";
@@ -38,13 +38,19 @@ const LOT_COLUMNS: readonly Column<Row>[] = [
   {
     header: "Material",
     cell: ({ id, record }) => (
-      <TwoLines first={record.class} second={<a href={`/explorer/records/${idToText("lot", id)}`}>{shortId("lot", id)}</a>} />
+      <TwoLines
+        first={record.class}
+        second={<a href={`/explorer/records/${idToText("lot", id)}`}>{shortId("lot", id)}</a>}
+      />
     ),
   },
   {
     header: "Quantity",
     cell: ({ record: { left, reserved, unit } }) => (
-      <TwoLines first={quantityText(left, unit)} second={reserved > 0 && `${quantityText(reserved, unit)} reserved`} />
+      <TwoLines
+        first={quantityText(left, unit)}
+        second={reserved > 0 && `${quantityText(reserved, unit)} reserved`}
+      />
     ),
   },
 ];
@@ -65,7 +71,10 @@ const OFFERED_COLUMNS: readonly Column<Row>[] = [
   {
     header: "From",
     cell: ({ record }) => (
-      <TwoLines first={<ParticipantLink id={record.owner} />} second={<OfferPrice price={record.offer?.price} />} />
+      <TwoLines
+        first={<ParticipantLink id={record.owner} />}
+        second={<OfferPrice price={record.offer?.price} />}
+      />
     ),
   },
   {
@@ -73,10 +82,21 @@ const OFFERED_COLUMNS: readonly Column<Row>[] = [
     number: true,
     cell: ({ id: lot }) => (
       <div class="row">
-        <ActionButton small title="Accept the lot" success="The lot is in your stock." run={(it) => acceptLot(it, { lot })}>
+        <ActionButton
+          small
+          title="Accept the lot"
+          success="The lot is in your stock."
+          run={(it) => acceptLot(it, { lot })}
+        >
           Accept
         </ActionButton>
-        <ActionButton small variant="quiet" title="Decline the lot" success="You declined the lot." run={(it) => changeLot(it, { lot, action: "rescind" })}>
+        <ActionButton
+          small
+          variant="quiet"
+          title="Decline the lot"
+          success="You declined the lot."
+          run={(it) => changeLot(it, { lot, action: "rescind" })}
+        >
           Decline
         </ActionButton>
       </div>
@@ -90,7 +110,9 @@ function Materials({ me }: { readonly me: Me }) {
   const isSupplier = me.roles.includes("supplier");
   const empty = (
     <Empty icon={Layers} title="No material in stock">
-      {isSupplier ? "Register a lot, then transfer it to a maker." : "When a supplier offers you a lot, you can accept it here."}
+      {isSupplier
+        ? "Register a lot, then transfer it to a maker."
+        : "When a supplier offers you a lot, you can accept it here."}
     </Empty>
   );
   return (
@@ -112,7 +134,13 @@ function Materials({ me }: { readonly me: Me }) {
               description="Each unit's passport names the lots that it was made from."
               actions={isSupplier && <RegisterLot />}
             >
-              <PagedTable label="Your lots" columns={STOCK_COLUMNS} rows={stock} keyOf={keyOf} empty={empty} />
+              <PagedTable
+                label="Your lots"
+                columns={STOCK_COLUMNS}
+                rows={stock}
+                keyOf={keyOf}
+                empty={empty}
+              />
             </Card>
             <ListingNote isComplete={isComplete} />
           </>
@@ -126,7 +154,8 @@ function LotStatus({ lot: { isBlocked, offer, bestBefore } }: { readonly lot: Lo
   if (isBlocked) return <Badge tone="danger">Blocked</Badge>;
   if (offer !== undefined)
     return <TwoLines first={<Badge tone="info">Offered</Badge>} second={<ParticipantLink id={offer.to} />} />;
-  if (bestBefore !== undefined && dateOf(bestBefore) <= new Date()) return <Badge tone="warning">Expired</Badge>;
+  if (bestBefore !== undefined && dateOf(bestBefore) <= new Date())
+    return <Badge tone="warning">Expired</Badge>;
   return <Badge tone="success">In stock</Badge>;
 }
 
@@ -136,7 +165,12 @@ function LotActions({ id: lot, record }: Row) {
   const unit = familiarUnit(record.left, record.unit);
   if (record.status === "OFFERED")
     return (
-      <ActionButton small title="Cancel the transfer" success="You cancelled the transfer." run={(it) => changeLot(it, { lot, action: "rescind" })}>
+      <ActionButton
+        small
+        title="Cancel the transfer"
+        success="You cancelled the transfer."
+        run={(it) => changeLot(it, { lot, action: "rescind" })}
+      >
         Cancel
       </ActionButton>
     );
@@ -148,7 +182,13 @@ function LotActions({ id: lot, record }: Row) {
       ...(await transfer.parse(client)),
     });
   return (
-    <ActionPrompt small buttonLabel="Transfer" title={`Transfer ${record.class}`} success="You offered the material." run={run}>
+    <ActionPrompt
+      small
+      buttonLabel="Transfer"
+      title={`Transfer ${record.class}`}
+      success="You offered the material."
+      run={run}
+    >
       {transfer.fields}
       <TextField
         label="Quantity (optional)"
@@ -172,7 +212,9 @@ function RegisterLot() {
       buttonLabel="Register a lot"
       title="Register a lot"
       success="You registered the lot."
-      run={(client) => registerLot(client, { material: material.trim(), quantity: parseMeasurement(quantity) })}
+      run={(client) =>
+        registerLot(client, { material: material.trim(), quantity: parseMeasurement(quantity) })
+      }
     >
       <TextField
         label="Material"
@@ -182,7 +224,14 @@ function RegisterLot() {
         value={material}
         onChange={setMaterial}
       />
-      <TextField label="Quantity" example="25 kg" hint="A number and its unit." required value={quantity} onChange={setQuantity} />
+      <TextField
+        label="Quantity"
+        example="25 kg"
+        hint="A number and its unit."
+        required
+        value={quantity}
+        onChange={setQuantity}
+      />
     </ActionPrompt>
   );
 }

@@ -45,7 +45,12 @@ const INITIAL = {
 export function NewOfferPage() {
   const { design } = useLocation().query;
   return (
-    <Page narrow title="Publish an offer" description="Buyers can then order the design from you at your price." back={{ href: OFFERS_PATH, label: "Offers" }}>
+    <Page
+      narrow
+      title="Publish an offer"
+      description="Buyers can then order the design from you at your price."
+      back={{ href: OFFERS_PATH, label: "Offers" }}
+    >
       <SignedIn to="publish an offer">
         {() =>
           design === undefined ? (
@@ -78,7 +83,8 @@ function OfferForDesign({ design }: { readonly design: string }) {
                 <DesignLink version={choices.id} />
               </h2>
               <p class="muted small">
-                Royalty: <Money amount={choices.version.price} currency={choices.version.currency} /> for each unit
+                Royalty: <Money amount={choices.version.price} currency={choices.version.currency} /> for each
+                unit
               </p>
             </div>
           </div>
@@ -113,19 +119,57 @@ function OfferForm({ id, version: { currency, policy }, machines }: Awaited<Retu
     });
   };
   return (
-    <ActionForm title="Publish the offer" submitLabel="Publish the offer" success="You published the offer." run={run} onDone={() => route(OFFERS_PATH)}>
+    <ActionForm
+      title="Publish the offer"
+      submitLabel="Publish the offer"
+      success="You published the offer."
+      run={run}
+      onDone={() => route(OFFERS_PATH)}
+    >
       <div class="columns">
-        <TextField label="Unit price" hint="Includes the royalty and the network's fee." inputMode="decimal" unit={currency} required {...bind("price")} />
-        <TextField label="Units on offer" hint="Across all orders." inputMode="numeric" required {...bind("qty")} />
+        <TextField
+          label="Unit price"
+          hint="Includes the royalty and the network's fee."
+          inputMode="decimal"
+          unit={currency}
+          required
+          {...bind("price")}
+        />
+        <TextField
+          label="Units on offer"
+          hint="Across all orders."
+          inputMode="numeric"
+          required
+          {...bind("qty")}
+        />
       </div>
       <div class="columns">
-        <DurationField label="Lead time" hint="From an order to its delivery." required {...bind("leadTime")} />
-        <DurationField label="Open for" hint="You can withdraw the offer earlier." required {...bind("expiresIn")} />
+        <DurationField
+          label="Lead time"
+          hint="From an order to its delivery."
+          required
+          {...bind("leadTime")}
+        />
+        <DurationField
+          label="Open for"
+          hint="You can withdraw the offer earlier."
+          required
+          {...bind("expiresIn")}
+        />
       </div>
-      <Select label="Machine" hint="Buyers see its model and region." options={machines.map(machineOption)} {...bind("machine")} />
+      <Select
+        label="Machine"
+        hint="Buyers see its model and region."
+        options={machines.map(machineOption)}
+        {...bind("machine")}
+      />
       <TermsFields currency={currency} {...bind("terms")} />
       {policy !== "private" && (
-        <Checkbox label="Accept orders automatically" hint="Each order then holds your bond without asking you." {...bind("isFirm")} />
+        <Checkbox
+          label="Accept orders automatically"
+          hint="Each order then holds your bond without asking you."
+          {...bind("isFirm")}
+        />
       )}
     </ActionForm>
   );

@@ -1,4 +1,12 @@
-import { durationToText, type Found, idToText, type Offer, offers, withdrawOffer, designVersions } from "@touchmark/client";
+import {
+  designVersions,
+  durationToText,
+  type Found,
+  idToText,
+  type Offer,
+  offers,
+  withdrawOffer,
+} from "@touchmark/client";
 import { Plus, Tag } from "lucide-preact";
 import { type Me, useClient } from "../account/account.ts";
 import { ActionButton } from "../account/action-controls.tsx";
@@ -6,13 +14,13 @@ import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { DesignLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { Badge } from "../ui/badge.tsx";
+import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
+import { PagedTable } from "../ui/paged.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import type { Column } from "../ui/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { TwoLines } from "./labels.tsx";
-import { ButtonLink } from "../ui/button.tsx";
-import { PagedTable } from "../ui/paged.tsx";
 import { isMe, ListingNote, useLinked } from "./own-records.tsx";
 import { Workshop } from "./workshop.tsx";
 
@@ -25,7 +33,12 @@ export function OffersPage() {
 const COLUMNS: readonly Column<Row>[] = [
   {
     header: "Design",
-    cell: ({ record }) => <TwoLines first={<DesignLink version={record.agreement.version} />} second={<OfferNote offer={record} />} />,
+    cell: ({ record }) => (
+      <TwoLines
+        first={<DesignLink version={record.agreement.version} />}
+        second={<OfferNote offer={record} />}
+      />
+    ),
   },
   { header: "Lead time", wideOnly: true, cell: ({ record }) => durationToText(record.leadTime) },
   { header: "Expires", wideOnly: true, cell: ({ record }) => <Time value={record.until} relative /> },
@@ -39,7 +52,12 @@ const COLUMNS: readonly Column<Row>[] = [
     header: "Actions",
     number: true,
     cell: ({ id: offer }) => (
-      <ActionButton small title="Withdraw the offer" success="You withdrew the offer." run={(it) => withdrawOffer(it, { offer })}>
+      <ActionButton
+        small
+        title="Withdraw the offer"
+        success="You withdrew the offer."
+        run={(it) => withdrawOffer(it, { offer })}
+      >
         Withdraw
       </ActionButton>
     ),
@@ -51,7 +69,8 @@ function OfferNote({ offer: { agreement, priceSeq, firm } }: { readonly offer: O
   const client = useClient();
   const inputs = [client, idToText("vers", agreement.version)];
   const version = valueOfLoad(useLoad(() => client.require(designVersions, agreement.version), inputs));
-  if (version !== undefined && version.priceSeq !== priceSeq) return <Badge tone="warning">Void: the royalty changed</Badge>;
+  if (version !== undefined && version.priceSeq !== priceSeq)
+    return <Badge tone="warning">Void: the royalty changed</Badge>;
   return <>{firm ? "Orders are accepted automatically" : "You accept each order"}</>;
 }
 
@@ -59,14 +78,26 @@ function Offers({ me }: { readonly me: Me }) {
   const isMaker = me.roles.includes("maker");
   const empty = (
     <Empty icon={Tag} title="No open offers">
-      {isMaker ? "Publish your price for a design, and buyers can order it from you." : "Only makers can publish offers."}
+      {isMaker
+        ? "Publish your price for a design, and buyers can order it from you."
+        : "Only makers can publish offers."}
     </Empty>
   );
   return (
     <Loaded load={useLinked(offers, me)}>
       {({ rows, isComplete }) => (
         <>
-          <Card title="Offers to make designs" description="Buyers see these on each design's page." actions={isMaker && <ButtonLink variant="primary" icon={Plus} href="/workshop/offers/new">Publish an offer</ButtonLink>}>
+          <Card
+            title="Offers to make designs"
+            description="Buyers see these on each design's page."
+            actions={
+              isMaker && (
+                <ButtonLink variant="primary" icon={Plus} href="/workshop/offers/new">
+                  Publish an offer
+                </ButtonLink>
+              )
+            }
+          >
             <PagedTable
               label="Your offers"
               columns={COLUMNS}

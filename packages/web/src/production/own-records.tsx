@@ -22,4 +22,3 @@ export function ListingNote({ isComplete }: { readonly isComplete: boolean }) {
 export function isMe(me: Me, party: Id<"acct"> | undefined): boolean {
   return party !== undefined && equalBytes(party, me.id);
 }
-

@@ -16,15 +16,15 @@ import { useLoad } from "../network/use-load.ts";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { TextField } from "../ui/fields.tsx";
+import { parseCount } from "../ui/form-input.ts";
+import { PagedTable } from "../ui/paged.tsx";
 import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
 import type { Column } from "../ui/table.tsx";
 import { HandOverChip, LoadChips } from "./chip-controls.tsx";
 import { chipNamed, deleteChip, storedChips } from "./chips.ts";
 import { devnetChips } from "./devnet-chips.ts";
-import { parseCount } from "../ui/form-input.ts";
 import { PassportLink, SealBadge, TwoLines } from "./labels.tsx";
 import { LocalPrompt } from "./local-prompt.tsx";
-import { PagedTable } from "../ui/paged.tsx";
 import { Workshop } from "./workshop.tsx";
 
 const ISSUE_COUNT_MAX = 100;
@@ -50,7 +50,10 @@ async function listChips(): Promise<readonly Row[]> {
 }
 
 const COLUMNS: readonly Column<Row>[] = [
-  { header: "Chip", cell: ({ uid, location }) => <TwoLines first={<code>{bytesToHex(uid)}</code>} second={location} /> },
+  {
+    header: "Chip",
+    cell: ({ uid, location }) => <TwoLines first={<code>{bytesToHex(uid)}</code>} second={location} />,
+  },
   { header: "Seal", cell: ({ uid }) => <SealOfChip uid={uid} /> },
 ];
 
@@ -97,7 +100,9 @@ function Seals({ me }: { readonly me: Me }) {
         {(rows) => (
           <PagedTable
             label="Chips"
-            columns={rows.every((it) => it.location === "On the devnet") ? COLUMNS : [...COLUMNS, ACTIONS_COLUMN]}
+            columns={
+              rows.every((it) => it.location === "On the devnet") ? COLUMNS : [...COLUMNS, ACTIONS_COLUMN]
+            }
             rows={rows}
             keyOf={(it) => bytesToHex(it.uid)}
             empty={empty}
@@ -121,7 +126,11 @@ function SealOfChip({ uid }: Pick<Row, "uid">) {
     <Loaded load={seal} loading={<LoadingText />}>
       {(it) => (
         <div class="row">
-          {it === undefined ? <Badge tone="warning">Not a registered seal</Badge> : <SealBadge status={it.status} />}
+          {it === undefined ? (
+            <Badge tone="warning">Not a registered seal</Badge>
+          ) : (
+            <SealBadge status={it.status} />
+          )}
           {it?.unit && <PassportLink unit={it.unit} serial={it.serial ?? ""} />}
         </div>
       )}
@@ -132,9 +141,18 @@ function SealOfChip({ uid }: Pick<Row, "uid">) {
 function IssueSeals() {
   const [count, setCount] = useState("10");
   const run = (client: WorkflowClient) =>
-    issueSeals(client, { chips: { count: parseCount("Number of seals", count, 1, ISSUE_COUNT_MAX), chipNamed } });
+    issueSeals(client, {
+      chips: { count: parseCount("Number of seals", count, 1, ISSUE_COUNT_MAX), chipNamed },
+    });
   return (
-    <ActionPrompt icon={Plus} variant="primary" buttonLabel="Issue seals" title="Issue seals" success="You issued the seals." run={run}>
+    <ActionPrompt
+      icon={Plus}
+      variant="primary"
+      buttonLabel="Issue seals"
+      title="Issue seals"
+      success="You issued the seals."
+      run={run}
+    >
       <TextField
         label="Number of seals"
         hint="This creates software chips and registers them as blank seals."

@@ -21,9 +21,9 @@ import { useClient } from "../account/account.ts";
 import { ActionPrompt } from "../account/action-controls.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { Checkbox, Select, TextField } from "../ui/fields.tsx";
+import { parseCount } from "../ui/form-input.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
-import { parseCount } from "../ui/form-input.ts";
 import { machineOption, quantityText } from "./labels.tsx";
 import { hasMachineKey, machineKeys } from "./machine-keys.ts";
 

@@ -20,7 +20,9 @@ export function useTransferFields() {
   const [to, setTo] = useState("");
   const [price, setPrice] = useState("");
   const [chosen, setChosen] = useState<string>();
-  const listed = useCached("currency codes", async ({ api }) => (await api.list(currencies)).items.map((it) => it.id));
+  const listed = useCached("currency codes", async ({ api }) =>
+    (await api.list(currencies)).items.map((it) => it.id),
+  );
   const codes = valueOfLoad(listed) ?? [];
   const code = chosen ?? codes[0];
   const parse = async (client: WorkflowClient): Promise<TransferOffer> => {
@@ -50,7 +52,12 @@ export function useTransferFields() {
         onChange={setPrice}
       />
       {codes.length > 1 && (
-        <Select label="Currency" value={code ?? ""} onChange={setChosen} options={codes.map((it) => ({ value: it, label: it }))} />
+        <Select
+          label="Currency"
+          value={code ?? ""}
+          onChange={setChosen}
+          options={codes.map((it) => ({ value: it, label: it }))}
+        />
       )}
     </>
   );

@@ -33,7 +33,11 @@ interface UnitProps {
   readonly me: Me;
 }
 
-const RIGHTS = { both: "Ownership and custody", ownership: "Ownership only", custody: "Custody only" } as const;
+const RIGHTS = {
+  both: "Ownership and custody",
+  ownership: "Ownership only",
+  custody: "Custody only",
+} as const;
 
 export function UnitCard({ unit, me }: UnitProps) {
   const client = useClient();
@@ -43,7 +47,13 @@ export function UnitCard({ unit, me }: UnitProps) {
   const seals = useLoad(() => sealsOnUnits(client, [id]), [client, record.seq]);
   const sealBadges = (
     <Loaded load={seals} loading={<LoadingText />}>
-      {(found) => (found.length === 0 ? <Badge>No seal</Badge> : found.map((it) => <SealBadge status={it.record.status} />))}
+      {(found) =>
+        found.length === 0 ? (
+          <Badge>No seal</Badge>
+        ) : (
+          found.map((it) => <SealBadge status={it.record.status} />)
+        )
+      }
     </Loaded>
   );
   return (
@@ -143,7 +153,13 @@ function AnswerOffer({ unit }: Pick<UnitProps, "unit">) {
   const { serial } = unit.record;
   return (
     <>
-      <ActionButton small variant="primary" title={`Accept ${serial}`} success={`You accepted ${serial}.`} run={(client) => acceptUnit(client, { unit: unit.id })}>
+      <ActionButton
+        small
+        variant="primary"
+        title={`Accept ${serial}`}
+        success={`You accepted ${serial}.`}
+        run={(client) => acceptUnit(client, { unit: unit.id })}
+      >
         Accept
       </ActionButton>
       <Rescind unit={unit} verb="Decline" />
@@ -164,9 +180,16 @@ function Transfer({ unit: { id, record }, me }: UnitProps) {
   const [chosen, setChosen] = useState<keyof typeof RIGHTS>();
   const what = rights.find((it) => it === chosen) ?? rights[0] ?? "both";
   const transfer = useTransferFields();
-  const run = async (client: WorkflowClient) => offerUnit(client, { unit: id, what, ...(await transfer.parse(client)) });
+  const run = async (client: WorkflowClient) =>
+    offerUnit(client, { unit: id, what, ...(await transfer.parse(client)) });
   return (
-    <ActionPrompt small buttonLabel="Transfer" title={`Transfer ${record.serial}`} success="You offered the unit. The recipient must accept it." run={run}>
+    <ActionPrompt
+      small
+      buttonLabel="Transfer"
+      title={`Transfer ${record.serial}`}
+      success="You offered the unit. The recipient must accept it."
+      run={run}
+    >
       {transfer.fields}
       <RadioGroup
         label="What to transfer"
@@ -182,7 +205,12 @@ function Flag({ unit: { id: unit, record } }: Pick<UnitProps, "unit">) {
   const [flag, setFlag] = useState<"stolen" | "lost">("stolen");
   if (record.flag !== "none")
     return (
-      <ActionButton small title={`Report ${record.serial} as found`} success="The passport no longer shows a warning." run={(client) => changeUnit(client, { unit, action: "unflag" })}>
+      <ActionButton
+        small
+        title={`Report ${record.serial} as found`}
+        success="The passport no longer shows a warning."
+        run={(client) => changeUnit(client, { unit, action: "unflag" })}
+      >
         Report as found
       </ActionButton>
     );
@@ -195,7 +223,9 @@ function Flag({ unit: { id: unit, record } }: Pick<UnitProps, "unit">) {
       success="The passport now shows a warning."
       run={(client) => flagUnit(client, { unit, flag })}
     >
-      <p>The passport warns everyone who opens it, and the unit cannot be sold until you report it as found.</p>
+      <p>
+        The passport warns everyone who opens it, and the unit cannot be sold until you report it as found.
+      </p>
       <RadioGroup
         label="What happened"
         value={flag}

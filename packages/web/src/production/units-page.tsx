@@ -5,8 +5,8 @@ import { SignedIn } from "../account/signed-in.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
 import { Paged } from "../ui/paged.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
 import { isMe, ListingNote, useLinked } from "./own-records.tsx";
 import { UnitCard } from "./unit-card.tsx";
 import "./production.css";
@@ -39,17 +39,24 @@ function Units({ me }: { readonly me: Me }) {
   const isOffered = ({ record }: Row) => isMe(me, record.offer?.to);
   // Until its order settles, a unit belongs to its maker. Only one that failed inspection is listed here.
   const isHeld = ({ record: { status, owner, custodian, maker, quality } }: Row) =>
-    (status === "LIVE" || (status === "MADE" && (!isMe(me, maker) || quality === "FAIL"))) && (isMe(me, owner) || isMe(me, custodian));
+    (status === "LIVE" || (status === "MADE" && (!isMe(me, maker) || quality === "FAIL"))) &&
+    (isMe(me, owner) || isMe(me, custodian));
   return (
     <Loaded load={useLinked(units, me)}>
       {({ rows, isComplete }) => {
-        const sorted = rows.toSorted((a, b) => a.record.serial.localeCompare(b.record.serial, "en", { numeric: true }));
+        const sorted = rows.toSorted((a, b) =>
+          a.record.serial.localeCompare(b.record.serial, "en", { numeric: true }),
+        );
         const offered = sorted.filter(isOffered);
         const held = sorted.filter((it) => isHeld(it) && !isOffered(it));
         if (offered.length + held.length === 0)
           return (
             <Card>
-              <Empty icon={Package} title="No products yet" actions={<ButtonLink href="/">Browse designs</ButtonLink>}>
+              <Empty
+                icon={Package}
+                title="No products yet"
+                actions={<ButtonLink href="/">Browse designs</ButtonLink>}
+              >
                 The units that you order appear here when you receive them.
               </Empty>
             </Card>

@@ -3,11 +3,11 @@ import { SearchX } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
-import { DesignImage } from "./design-image.tsx";
-import { DesignTitle } from "./links.tsx";
 import { Card } from "../ui/card.tsx";
 import { TextField } from "../ui/fields.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
+import { DesignImage } from "./design-image.tsx";
+import { DesignTitle } from "./links.tsx";
 
 const RESULTS_MAX = 8;
 

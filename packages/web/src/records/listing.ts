@@ -23,4 +23,3 @@ export async function readListing<K, V>(
   }
   return { rows, isComplete: after === undefined };
 }
-

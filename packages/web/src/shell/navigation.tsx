@@ -42,7 +42,12 @@ const WORKSPACE: readonly Item[] = [
   { href: "/orders", label: "Orders", icon: ClipboardList },
   { href: "/units", label: "My products", icon: Package },
   { href: "/my/designs", alsoAt: "/publish", label: "My designs", icon: PencilRuler, roles: ["designer"] },
-  { href: "/workshop", label: "Workshop", icon: Wrench, roles: ["maker", "supplier", "sealIssuer", "auditor"] },
+  {
+    href: "/workshop",
+    label: "Workshop",
+    icon: Wrench,
+    roles: ["maker", "supplier", "sealIssuer", "auditor"],
+  },
   { href: "/registrar", label: "Applications", icon: UserCheck, roles: ["registrar"] },
   { href: "/balances", label: "Balances", icon: Wallet },
   { href: "/earnings", label: "Earnings", icon: TrendingUp },

@@ -13,6 +13,7 @@ import { ActionForm } from "../account/action-controls.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { DesignImage } from "../records/design-image.tsx";
+import { DesignPicker } from "../records/design-picker.tsx";
 import { parseId } from "../records/ids.ts";
 import { DesignLink } from "../records/links.tsx";
 import { TermsFields } from "../records/terms-fields.tsx";
@@ -22,7 +23,6 @@ import { Checkbox, FileField, RadioGroup, TextField } from "../ui/fields.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { type Bind, useForm } from "../ui/use-form.ts";
-import { DesignPicker } from "../records/design-picker.tsx";
 import { INITIAL_RFQ_FORM, PERIOD_LABELS, type RfqForm, rfqInputOf } from "./rfq-form.ts";
 
 const BIDDING = [

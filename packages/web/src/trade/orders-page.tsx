@@ -13,6 +13,7 @@ import { type Me, useClient } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { ParticipantName } from "../records/links.tsx";
+import { type Listing, readListing } from "../records/listing.ts";
 import { Money } from "../records/money.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -22,7 +23,6 @@ import type { Column } from "../ui/table.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { Time } from "../ui/time.tsx";
 import { OrderBadge } from "./order-status.tsx";
-import { type Listing, readListing } from "../records/listing.ts";
 import { GoodsLink, RecordList } from "./record-list.tsx";
 
 type Row = Found<"ordr", Order>;

@@ -1,10 +1,10 @@
 /** The parts that the lists of orders and of RFQs share. A list is the node's word, and moves no money. */
 import type { Id } from "@touchmark/client";
-import type { Listing } from "../records/listing.ts";
 import type { ComponentChildren } from "preact";
-import { PagedTable } from "../ui/paged.tsx";
 import { DesignImage } from "../records/design-image.tsx";
 import { DesignTitle } from "../records/links.tsx";
+import type { Listing } from "../records/listing.ts";
+import { PagedTable } from "../ui/paged.tsx";
 import type { Column } from "../ui/table.tsx";
 import "./trade.css";
 

@@ -10,9 +10,9 @@ import {
   standards,
   type WorkflowClient,
 } from "@touchmark/client";
-import { parseList } from "../ui/form-input.ts";
 import { DEFAULT_TERMS, readTermsForm, type TermsForm } from "../records/terms-fields.tsx";
 import { type DurationText, inDays, parseDuration } from "../ui/duration-field.tsx";
+import { parseList } from "../ui/form-input.ts";
 import { hashFiles, parseQuantity } from "./form-values.ts";
 
 export interface RfqForm {

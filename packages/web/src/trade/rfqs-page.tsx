@@ -4,6 +4,7 @@ import { useLocation } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
 import { ParticipantName } from "../records/links.tsx";
+import { readListing } from "../records/listing.ts";
 import { Money } from "../records/money.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -12,7 +13,6 @@ import { Empty, Loaded } from "../ui/states.tsx";
 import type { Column } from "../ui/table.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { Time } from "../ui/time.tsx";
-import { readListing } from "../records/listing.ts";
 import { GoodsLink, RecordList } from "./record-list.tsx";
 import { RfqBadge } from "./rfq-status.tsx";
 
