@@ -98,7 +98,7 @@ export async function actAs(page: Page, name: string): Promise<void> {
 /** Waits until the page has rendered and nothing on it is loading. */
 export async function settled(page: Page): Promise<void> {
   await page.locator("h1, [role=alert]").first().waitFor();
-  await page.waitForFunction("document.querySelector('[aria-busy=true]') === null");
+  await page.locator("[aria-busy=true]").first().waitFor({ state: "detached" });
 }
 
 /** Clicks a button that starts an action, and signs until the action has finished. Throws the action's error. */
