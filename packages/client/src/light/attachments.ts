@@ -16,10 +16,11 @@ export async function readAttachment(
   { api, signal }: Downloader,
   { file, digest }: Attachment,
   bytesMax: number,
+  timeoutMs = DOWNLOAD_TIMEOUT_MS,
 ): Promise<Uint8Array | undefined> {
   const chunks: Uint8Array[] = [];
   let size = 0;
-  const timeout = AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS);
+  const timeout = AbortSignal.timeout(timeoutMs);
   const limited = signal === undefined ? timeout : AbortSignal.any([signal, timeout]);
   try {
     for await (const chunk of chunksOf(await api.fileContent(file, 0, limited))) {

@@ -11,7 +11,7 @@ import {
 } from "@touchmark/client";
 import { Box } from "lucide-preact";
 import { useEffect, useState } from "preact/hooks";
-import { type Load, valueOfLoad } from "../network/use-load.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { cached, useCached } from "./cache.ts";
 import "./design-image.css";
 
@@ -40,17 +40,20 @@ export function DesignImage({ version, alt = "" }: ImageProps & { readonly versi
     const [first] = (await catalogueEntry(client, version)).images;
     return first && (await cachedImage(client, first));
   });
-  return <LoadedImage load={load} alt={alt} />;
+  return <BlobImage blob={valueOfLoad(load)} isLoading={load.status === "loading"} alt={alt} />;
 }
 
 export function AttachedImage({ image, alt = "" }: ImageProps & { readonly image: Attachment }) {
   const load = useCached(`attached ${idToText("file", image.file)}`, (client) => cachedImage(client, image));
-  return <LoadedImage load={load} alt={alt} />;
+  return <BlobImage blob={valueOfLoad(load)} isLoading={load.status === "loading"} alt={alt} />;
 }
 
 /** The caller must have checked that the blob is a raster image, and set its type. */
-export function LoadedImage({ load, alt = "" }: ImageProps & { readonly load: Load<Blob | undefined> }) {
-  const blob = valueOfLoad(load);
+export function BlobImage({
+  blob,
+  isLoading,
+  alt = "",
+}: ImageProps & { readonly blob: Blob | undefined; readonly isLoading?: boolean }) {
   const [url, setUrl] = useState<string>();
   const [isBroken, setBroken] = useState(false);
   useEffect(() => {
@@ -59,7 +62,7 @@ export function LoadedImage({ load, alt = "" }: ImageProps & { readonly load: Lo
     setBroken(false);
     return () => created && URL.revokeObjectURL(created);
   }, [blob]);
-  const isBusy = load.status === "loading" || (blob !== undefined && url === undefined);
+  const isBusy = isLoading || (blob !== undefined && url === undefined);
   const isShown = url !== undefined && !isBroken;
   return (
     <span class="design-image" aria-busy={isBusy}>

@@ -1,0 +1,10 @@
+import { currencies } from "@touchmark/client";
+import type { Load } from "../network/use-load.ts";
+import { useCached } from "../records/cache.ts";
+
+/** The codes of the network's currencies. */
+export function useCurrencyCodes(): Load<readonly string[]> {
+  return useCached("currency codes", async ({ api }) =>
+    (await api.list(currencies)).items.map((it) => it.id),
+  );
+}

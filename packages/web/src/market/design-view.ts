@@ -1,0 +1,10 @@
+import type { DesignPage, Id } from "@touchmark/client";
+
+/** The props of every part of a design's page. */
+export interface DesignView {
+  readonly id: Id<"vers">;
+  /** The version's id as text. */
+  readonly idText: string;
+  readonly title: string;
+  readonly page: DesignPage;
+}

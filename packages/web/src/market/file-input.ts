@@ -1,0 +1,5 @@
+import { blobSource, type FileInput } from "@touchmark/client";
+
+export function fileInputOf(file: File): FileInput {
+  return { name: file.name, source: blobSource(file) };
+}

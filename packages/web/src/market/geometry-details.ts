@@ -1,0 +1,20 @@
+import type { Geometry } from "@touchmark/client";
+
+const CUBIC_MM_PER_CUBIC_CM = 1_000;
+
+function rounded(value: number): string {
+  return value.toLocaleString("en-GB", { maximumSignificantDigits: 4 });
+}
+
+/** A model's measurements, as items for `Details`. */
+export function geometryDetails(
+  geometry: Geometry | undefined,
+): readonly (readonly [string, string | undefined])[] {
+  if (geometry === undefined) return [];
+  const { dimensions, volume, triangles } = geometry;
+  return [
+    ["Size", `${[dimensions.width, dimensions.depth, dimensions.height].map(rounded).join(" × ")} mm`],
+    ["Volume", volume === undefined ? undefined : `${rounded(volume / CUBIC_MM_PER_CUBIC_CM)} cm³`],
+    ["Triangles", triangles.toLocaleString("en-GB")],
+  ];
+}

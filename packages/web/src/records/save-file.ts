@@ -1,0 +1,13 @@
+import { fetchFile, type Id, type WorkflowClient } from "@touchmark/client";
+import { download } from "../ui/download.ts";
+
+/** N-272: downloads a file and decrypts it if necessary. Nothing is saved until all of it has been verified. */
+export async function saveFile(client: WorkflowClient, file: Id<"file">, name: string): Promise<void> {
+  // A browser can move blobs to disk, so a large file need not fit in memory.
+  const parts: Blob[] = [];
+  const save = async (plaintext: AsyncIterable<Uint8Array>) => {
+    for await (const chunk of plaintext) parts.push(new Blob([new Uint8Array(chunk)]));
+  };
+  await fetchFile(client, { file, save });
+  download(name, ...parts);
+}
