@@ -3,7 +3,6 @@ import {
   defaultFileName,
   equalBytes,
   type Found,
-  fetchFile,
   type Id,
   idToText,
   type Job,
@@ -20,9 +19,9 @@ import { useClient, useMe } from "../account/account.ts";
 import { ActionButton } from "../account/action-controls.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { ParticipantName } from "../records/links.tsx";
+import { saveFile } from "../records/save-file.ts";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
-import { download } from "../ui/download.ts";
 import { PagedTable } from "../ui/paged.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/table.tsx";
@@ -150,12 +149,7 @@ function OwnStep(props: PanelProps & { readonly step: ProductionStep }) {
 function DownloadButton({ subject, name }: { readonly subject: string; readonly name: string }) {
   const run = async (client: WorkflowClient): Promise<void> => {
     const file = await resolveFile(client, { text: subject });
-    const parts: BlobPart[] = [];
-    const save = async (bytes: AsyncIterable<Uint8Array>) => {
-      for await (const chunk of bytes) parts.push(Uint8Array.from(chunk));
-    };
-    await fetchFile(client, { file, save });
-    download(await defaultFileName(client, file), ...parts);
+    await saveFile(client, file, await defaultFileName(client, file));
   };
   return (
     <ActionButton
