@@ -306,7 +306,7 @@ test("N-253 N-254 N-255 the static passport verifies against any node, and a pro
   expect(await resultOf(page)).toBe("Not verified");
   await page.getByLabel("Proof file").setInputFiles(proof);
   await page.getByRole("heading", { name: "Genuine record when saved" }).waitFor();
-  await page.getByText("This proof was made 10 days ago").waitFor();
+  await page.getByText("This proof dates from 10 days ago").waitFor();
   await page.getByRole("img", { name: "illustration" }).waitFor();
 
   await page.goto(`${staticPage}#${gears.cloned.unit}`);

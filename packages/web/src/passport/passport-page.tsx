@@ -74,10 +74,10 @@ function ProductSections(props: SectionsProps) {
           <Inspections product={product} />
           <Materials product={product} />
           <Certificates product={product} />
+          <Seals product={product} />
           <Parts site={site} product={product} canLink={passport.api !== undefined} />
         </div>
         <div class="stack">
-          <Seals product={product} />
           <Timeline events={product.timeline} />
           <Documents {...props} />
         </div>

@@ -56,6 +56,16 @@ function Banner({ tone, icon: Icon, title, children }: BannerProps) {
   );
 }
 
+/** Collapsed, because a node chooses part of this text. */
+function TechnicalDetails({ text }: { readonly text: string }) {
+  return (
+    <details class="small">
+      <summary>Technical details</summary>
+      <code>{text}</code>
+    </details>
+  );
+}
+
 export function Checking() {
   return (
     <div class="result">
@@ -74,7 +84,7 @@ export function UnreadableResult({ error }: { readonly error: unknown }) {
     <div class="result">
       <Banner tone="warning" icon={ShieldQuestionMark} title="Not verified">
         <p>{error instanceof InputError ? `${message}. ${error.advice}` : UNPROVEN}</p>
-        {!(error instanceof InputError) && <p class="small">{message}</p>}
+        {!(error instanceof InputError) && <TechnicalDetails text={message} />}
       </Banner>
     </div>
   );
@@ -99,7 +109,7 @@ export function Result(props: ResultProps) {
           icon={History}
           title={
             <>
-              This proof was made <Time value={time} relative />
+              This proof dates from <Time value={time} relative />
             </>
           }
         >
@@ -127,6 +137,7 @@ function Verdict({ authenticity, failure, isFromFile }: ResultProps) {
     result === "unverified"
       ? ["Not verified", "Do not rely on this passport to show that the item is genuine."]
       : WARNINGS[result];
+  const reasons = authenticity.reasons.filter((it) => it.code !== "NOT_PROVEN");
   const isUnverified = result === "unverified";
   return (
     <Banner
@@ -138,13 +149,16 @@ function Verdict({ authenticity, failure, isFromFile }: ResultProps) {
         <strong>{advice}</strong>
       </p>
       {failure && <p>{FAILURES[failure.code] ?? NO_ANSWER}</p>}
-      <ul class="small">
-        {authenticity.reasons.map(({ message, subject }) => (
-          <li>
-            {message} <code>{shortIdText(subject)}</code>
-          </li>
-        ))}
-      </ul>
+      {reasons.length > 0 && (
+        <ul class="small">
+          {reasons.map(({ message, subject }) => (
+            <li>
+              {message} <code>{shortIdText(subject)}</code>
+            </li>
+          ))}
+        </ul>
+      )}
+      {failure && <TechnicalDetails text={failure.message} />}
     </Banner>
   );
 }
