@@ -12,7 +12,6 @@ export const PERIODS = [
 ] as const satisfies readonly { readonly value: ActivityPeriod; readonly label: string }[];
 
 const MINUTE_MS = 60_000;
-const FEW_INTERVALS = 10;
 const TO_THE_SECOND = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" });
 const TO_THE_MINUTE = new Intl.DateTimeFormat("en-GB", { timeStyle: "short" });
 
@@ -27,8 +26,7 @@ export function ActivityCharts({ activity }: { readonly activity: ActivityRespon
   const { items, step } = activity;
   const stepMs = Number(step) / NANOS_PER_MS;
   const times = items.map((it) => dateOf(it.start).getTime());
-  // A node that has just started has few intervals, so the axis has several labels within a minute.
-  const format = stepMs < MINUTE_MS || items.length < FEW_INTERVALS ? TO_THE_SECOND : TO_THE_MINUTE;
+  const format = stepMs < MINUTE_MS ? TO_THE_SECOND : TO_THE_MINUTE;
   const axis = { times, stepMs, formatTime: (ms: number) => format.format(ms) };
   const interval =
     stepMs < MINUTE_MS ? countOf(stepMs / 1_000, "second") : countOf(stepMs / MINUTE_MS, "minute");

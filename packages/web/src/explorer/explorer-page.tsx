@@ -51,7 +51,9 @@ export function ExplorerPage({ title, description, children }: ExplorerPageProps
   const { path } = useLocation();
   return (
     <Page title={title} description={description} actions={<SearchBox />}>
-      <Tabs label="Explorer" tabs={SECTIONS.map((it) => ({ ...it, isCurrent: it.href === path }))} />
+      <div class="explorer-tabs">
+        <Tabs label="Explorer" tabs={SECTIONS.map((it) => ({ ...it, isCurrent: it.href === path }))} />
+      </div>
       {children}
     </Page>
   );

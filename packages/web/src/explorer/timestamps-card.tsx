@@ -28,7 +28,7 @@ function explanationOf({ timestamps, consensus }: TimestampsProps): string {
   const reason =
     rank === 0
       ? "because a network of fewer than four validators tolerates no faulty one"
-      : "so that a few dishonest validators cannot move it outside the honest ones' range";
+      : "so that dishonest validators, if fewer than a third, cannot move it outside the honest ones' range";
   return `Each validator records when it receives a transaction, and the ${RANKS[rank] ?? `${rank + 1}th earliest`} of these times becomes the consensus timestamp, ${reason}.`;
 }
 

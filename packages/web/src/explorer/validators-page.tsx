@@ -61,7 +61,9 @@ function healthOf({ record, isMeasured, clock }: Row): readonly [Tone, string] {
   if (!isMeasured) return ["success", "Active"];
   if (clock === undefined) return ["danger", "Not answering"];
   if ((clock.blocksBehind ?? 0) >= BEHIND_WARNING_BLOCKS) return ["warning", "Behind"];
-  return Math.abs(clock.offset) >= SKEW_WARNING_NANOS ? ["warning", "Clock differs"] : ["success", "Active"];
+  // A slow round trip alone can explain an offset of up to half its length.
+  const certainOffset = Math.abs(clock.offset) - Number(clock.roundTrip) / 2;
+  return certainOffset >= SKEW_WARNING_NANOS ? ["warning", "Clock differs"] : ["success", "Active"];
 }
 
 function NameCell(row: Row) {
@@ -114,7 +116,7 @@ function Validators({ status, rows, clocks }: Awaited<ReturnType<typeof readVali
       <div class="columns explorer-figures">
         <Stat label="Validators" value={status.validators} note="In the current set" />
         <Stat label="Faults tolerated" value={tolerated} note="Offline or dishonest" />
-        <Stat label="Epoch" value={formatCount(status.epoch)} note="The set changes between epochs" />
+        <Stat label="Epoch" value={formatCount(status.epoch)} note="Of the validator set" />
         {clocks?.uncertainty !== undefined && (
           <Stat
             label="This node's clock"

@@ -2,6 +2,7 @@
 import {
   Amount,
   formatMeasurement,
+  formatPercent,
   type Json,
   Nanos,
   Quantity,
@@ -15,7 +16,7 @@ import { valueOfLoad } from "../network/use-load.ts";
 import { Details } from "../ui/details.tsx";
 import { Hex } from "../ui/hex.tsx";
 import { ShowMore } from "../ui/show-more.tsx";
-import { humanize } from "../ui/text.ts";
+import { capitalize, humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { useCached } from "./cache.ts";
 import { Money } from "./money.tsx";
@@ -38,6 +39,19 @@ interface ValueProps {
 const LIST_STEP = 10;
 /** The fields whose record decides the currency or the unit of the numbers beside them, in order of preference. */
 const RELATED_FIELDS = ["order", "rfq", "hold", "offer", "version", "kit", "lot"];
+
+const BASIS_POINTS_FIELD = /^bps$|Bps/;
+const ABBREVIATIONS: ReadonlyMap<string, string> = new Map([
+  ["qty", "quantity"],
+  ["seq", "number"],
+  ["bps", "rate"],
+  ["rfq", "RFQ"],
+]);
+
+function labelOf(field: string): string {
+  const words = humanize(field).toLowerCase().split(" ");
+  return capitalize(words.map((it) => ABBREVIATIONS.get(it) ?? it).join(" "));
+}
 
 function isObject(json: Json): json is JsonObject {
   return typeof json === "object" && json !== null && !Array.isArray(json);
@@ -139,10 +153,16 @@ export function FieldList({ shape, json, context: outer = {} }: ValueProps) {
   const context = { ...unitsOf(shapes, json, outer), related: related ?? outer.related };
   const items = Object.entries(shapes).flatMap(([name, fieldShape]) => {
     const value = json[name];
-    return value === undefined
-      ? []
-      : [[humanize(name), <Value shape={fieldShape} json={value} context={context} />] as const];
+    if (value === undefined) return [];
+    const isShare = typeof value === "number" && BASIS_POINTS_FIELD.test(name);
+    const shown = isShare ? (
+      formatPercent(value)
+    ) : (
+      <Value shape={fieldShape} json={value} context={context} />
+    );
+    return [[labelOf(name), shown] as const];
   });
+  items.sort(([a], [b]) => Number(b === "Status") - Number(a === "Status"));
   return items.length === 0 ? null : (
     <div class="field-list">
       <Details items={items} />

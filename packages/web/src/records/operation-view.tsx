@@ -6,7 +6,7 @@ import { FieldList } from "./field-list.tsx";
 /** For example "Order: accept" for `order.accept`. */
 export function kindTitle(kind: string): string {
   const [subject = "", action = ""] = kind.split(".");
-  return `${humanize(subject)}: ${humanize(action).toLowerCase()}`;
+  return `${subject === "rfq" ? "RFQ" : humanize(subject)}: ${humanize(action).toLowerCase()}`;
 }
 
 interface EntryProps {

@@ -29,8 +29,8 @@ const SERIES_COLOURS = ["--accent", "--warning"];
 const FONT = '11px "Inter Variable", system-ui, sans-serif';
 /** A bar's share of its interval, and its maximum width in pixels. */
 const BAR_SIZE: [number, number] = [0.7, 28];
-const VALUE_AXIS_WIDTH = 56;
-const TIME_LABEL_SPACE = 80;
+const VALUE_AXIS_WIDTH = 52;
+const TIME_LABEL_SPACE = 64;
 const HEADROOM = 1.15;
 
 /** A canvas cannot use CSS variables, so the browser resolves the colour on the element first. */
@@ -69,7 +69,9 @@ function optionsOf(element: HTMLElement, props: TimeChartProps): uPlot.Options {
       {
         ...axis,
         size: 28,
-        space: TIME_LABEL_SPACE,
+        // Labels are never closer together than the values.
+        space: (_, _axis, min, max, width) =>
+          Math.max(TIME_LABEL_SPACE, Math.floor((width * stepMs) / (max - min))),
         grid: { show: false },
         values: (_, all) => all.map(formatTime),
       },
