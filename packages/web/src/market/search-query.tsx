@@ -28,7 +28,7 @@ export function useSearchForm() {
   const submit = (changes: Query = {}) => apply({ ...draft, after: undefined, ...changes });
   return {
     submit,
-    /** The props of a text field. */
+    /** The props of an input. */
     text: (name: string) => ({
       value: draft[name] ?? "",
       onChange: (value: string) => setDraft((it) => ({ ...it, [name]: value })),

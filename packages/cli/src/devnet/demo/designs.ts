@@ -70,7 +70,7 @@ export async function publishHinges(
     ...(await modelFiles("cabinet-hinge", hinge(3), [{ colour: [168, 176, 190] }], run)),
     title: "Cabinet hinge",
     description:
-      "A hinge with three knuckles for light doors and lids. It takes a 10 mm pin and six countersunk screws.",
+      "A hinge with three knuckles for lids and small cupboards. It takes a 10 mm pin and six countersunk screws.",
     price: Amount.of(199),
     remixFloor: Amount.of(50),
   });
@@ -80,7 +80,7 @@ export async function publishHinges(
     ...(await modelFiles("long-cabinet-hinge", hinge(5), [{ colour: [226, 92, 72], turn: -52 }], run)),
     title: "Long cabinet hinge",
     description:
-      "The cabinet hinge with five knuckles and ten screws, for taller and heavier doors. It takes a 10 mm pin.",
+      "The cabinet hinge with five knuckles and ten screws, for taller and heavier panels. It takes a 10 mm pin.",
     price: Amount.of(349),
     parents: [{ version: original.version }],
   });
