@@ -67,10 +67,11 @@ export async function buildScope(
 export async function describeScope(
   client: WorkflowClient,
   { ops, objects, limits }: Scope,
+  operationsText = ops.map(operationName).join(", "),
 ): Promise<readonly SummaryLine[]> {
   const amounts = await Promise.all(limits.map((it) => client.money(it.left, it.currency)));
   return [
-    { label: "May send", value: ops.map(operationName).join(", ") || "nothing" },
+    { label: "May send", value: operationsText || "nothing" },
     { label: "May spend", value: amounts.join(", ") || "nothing" },
     ...(objects === undefined ? [] : [{ label: "Only on", value: `${objects.length} listed records` }]),
   ];

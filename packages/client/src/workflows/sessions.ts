@@ -1,5 +1,5 @@
 /** N-234: temporary keys that act within a scope (I-8). */
-import type { Id, Nanos } from "@touchmark/core";
+import { durationToText, type Id, type Nanos } from "@touchmark/core";
 import { sessions } from "@touchmark/state";
 import { InputError } from "../errors.ts";
 import type { AsyncSigner } from "../keys.ts";
@@ -12,6 +12,8 @@ export interface SessionInput extends ScopeInput {
   /** The session's key, which the caller has stored. */
   readonly signer: AsyncSigner;
   readonly mayRead: boolean;
+  /** Replaces a long list of operations in the summary. */
+  readonly operationsText?: string;
 }
 
 export async function grantSession(
@@ -29,7 +31,9 @@ export async function grantSession(
     await requireUnusedKey(client, key);
     const scope = await buildScope(client, input, "session");
     const notes = mayRead ? ["The key can read everything that you can read."] : [];
-    await client.confirm({ title: "Grant a session", lines: await describeScope(client, scope), notes });
+    const lines = await describeScope(client, scope, input.operationsText);
+    const title = `Grant a session for ${durationToText(input.validFor)}`;
+    await client.confirm({ title, lines, notes });
     const proof = await client.proofs.sessionKey(signer, await client.me());
     return op("session.grant", { key, ...scope, read: mayRead, proof });
   });

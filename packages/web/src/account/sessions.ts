@@ -21,6 +21,11 @@ import { removeKey, updateKey } from "./stored-keys.ts";
 
 export type SessionLimits = Pick<ScopeInput, "limits" | "validFor">;
 
+const DAILY_WORK = {
+  operations: dailyOperationNames(),
+  operationsText: "Daily work: designs, files, orders, quotes, production and payments",
+};
+
 function unsupported(): never {
   throw new InputError(
     "this browser cannot create a session key",
@@ -50,7 +55,7 @@ export async function signIn(stored: StoredKey, { limits, unlocked, onDone }: Si
     const session = limits && (await newWebCryptoKey().catch(unsupported));
     if (limits !== undefined && session !== undefined) {
       const signer = webCryptoSigner(session);
-      await grantSession(client, { ...limits, operations: dailyOperationNames(), signer, mayRead: true });
+      await grantSession(client, { ...limits, ...DAILY_WORK, signer, mayRead: true });
     }
     await revokeStoredSession(client, stored);
     await updateKey(stored, {

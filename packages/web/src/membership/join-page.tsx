@@ -1,5 +1,6 @@
 import { publicKeyOfFile } from "@touchmark/client";
 import { Check, PartyPopper } from "lucide-preact";
+import { useEffect, useRef } from "preact/hooks";
 import { type Me, useClient, useConnection, useMe } from "../account/account.ts";
 import { findHolder } from "../account/connection.ts";
 import type { StoredKey } from "../account/database.ts";
@@ -21,8 +22,20 @@ const STEPS = ["Details", "Backup", "Approval", "Sign in"] as const;
 
 function Steps({ current }: { readonly current: (typeof STEPS)[number] }) {
   const at = STEPS.indexOf(current);
+  const list = useRef<HTMLOListElement>(null);
+  // Each step replaces the button that had the focus.
+  useEffect(() => {
+    if (at === 0) return;
+    list.current?.focus({ preventScroll: true });
+    scrollTo(0, 0);
+  }, [at]);
   return (
-    <ol class="join-steps" aria-label="Steps">
+    <ol
+      ref={list}
+      tabIndex={-1}
+      class="join-steps"
+      aria-label={`Step ${at + 1} of ${STEPS.length}: ${current}`}
+    >
       {STEPS.map((step, index) => (
         <li aria-current={index === at ? "step" : undefined} class={index < at ? "is-done" : undefined}>
           <span aria-hidden="true">{index < at ? <Check size={14} /> : index + 1}</span>
@@ -62,9 +75,6 @@ function NextStep({ stored, isApproved }: { readonly stored: StoredKey; readonly
       ) : (
         <WaitingStep stored={stored} application={application} />
       )}
-      <div>
-        <RemoveKeyButton stored={stored} />
-      </div>
     </>
   );
 }
@@ -75,7 +85,14 @@ function Applicant({ stored }: { readonly stored: StoredKey }) {
   const holder = useLoad(() => findHolder(client, publicKeyOfFile(file)), [client, file.publicKey], {
     live: true,
   });
-  return <Loaded load={holder}>{(it) => <NextStep stored={stored} isApproved={it !== undefined} />}</Loaded>;
+  return (
+    <>
+      <Loaded load={holder}>{(it) => <NextStep stored={stored} isApproved={it !== undefined} />}</Loaded>
+      <div>
+        <RemoveKeyButton stored={stored} />
+      </div>
+    </>
+  );
 }
 
 function Welcome({ me }: { readonly me: Me }) {

@@ -27,7 +27,7 @@ function Scope({ ops }: { readonly ops: readonly number[] }) {
       <ul class="session-scope">
         {groups.map(([noun, items]) => (
           <li>
-            <strong>{humanize(noun)}:</strong>{" "}
+            <strong>{noun === "rfq" ? "Quote" : humanize(noun)}:</strong>{" "}
             {items.map(([, verb = ""]) => humanize(verb).toLowerCase()).join(", ")}
           </li>
         ))}

@@ -5,6 +5,7 @@ import {
   formatPercent,
   type Json,
   Nanos,
+  operationName,
   Quantity,
   readRecordDetails,
   type Shape,
@@ -144,6 +145,20 @@ function Scalar({ shape, json }: ValueProps) {
   }
 }
 
+/** A scope (L-8) stores its operations and its spending limits as plain integers. */
+function FieldValue({
+  name,
+  shape,
+  json,
+  context,
+}: ValueProps & { readonly name: string; readonly context: Context }) {
+  if (name === "ops" && Array.isArray(json) && json.length > 0 && json.every((it) => typeof it === "number"))
+    return <>{json.map(operationName).join(", ")}</>;
+  if (name === "left" && typeof json === "number" && context.currency !== undefined)
+    return <Money amount={json} currency={context.currency} />;
+  return <Value shape={shape} json={json} context={context} />;
+}
+
 /** The fields of a tuple, or of one kind of a variant. The JSON must have been validated against the shape. */
 export function FieldList({ shape, json, context: outer = {} }: ValueProps) {
   if (!isObject(json)) return <Value shape={shape} json={json} context={outer} />;
@@ -158,7 +173,7 @@ export function FieldList({ shape, json, context: outer = {} }: ValueProps) {
     const shown = isShare ? (
       formatPercent(value)
     ) : (
-      <Value shape={fieldShape} json={value} context={context} />
+      <FieldValue name={name} shape={fieldShape} json={value} context={context} />
     );
     return [[labelOf(name), shown] as const];
   });
