@@ -66,6 +66,13 @@ export default defineConfig({
         isolate: false,
         sharedSetup: "test/e2e/web/support/setup.ts",
       }),
+      project("web-long", {
+        include: [`test/e2e/web/${LONG}`],
+        exclude: [],
+        timeoutMs: 900_000,
+        isolate: false,
+        sharedSetup: "test/e2e/web/support/setup.ts",
+      }),
       // The unit tests again, with the full sample sizes (test/support/sample-size.ts).
       project("full", {
         include: UNIT,
@@ -76,7 +83,7 @@ export default defineConfig({
       }),
       project("long", {
         include: [`{packages,test}/${LONG}`],
-        exclude: [],
+        exclude: [WEB],
         timeoutMs: 3_600_000,
         isolate: true,
       }),
