@@ -41,6 +41,7 @@ export {
 } from "@touchmark/core";
 export {
   type AccessReason,
+  type Action,
   type Attachment,
   accountUsage,
   accreditations,
@@ -107,11 +108,14 @@ export {
   offers,
   orderOutcomes,
   orders,
+  PARAMETER_NAMES,
   PARTY_DOCUMENTS_MAX,
+  type ParameterName,
   type Participant,
   type Programme,
   type Proposal,
   type PublicUnit,
+  parameterOf,
   participants,
   programmes,
   proposals,
@@ -239,6 +243,7 @@ export * from "./web/config.ts";
 export * from "./web/static-passport.ts";
 export * from "./web-crypto-signer.ts";
 export * from "./workflows/balances.ts";
+export * from "./workflows/ballots.ts";
 export * from "./workflows/bids.ts";
 export * from "./workflows/certificates.ts";
 export * from "./workflows/client.ts";
@@ -256,8 +261,9 @@ export { mayRemix, type RemixParent, type Royalty } from "./workflows/design-roy
 export * from "./workflows/designs.ts";
 export * from "./workflows/documents.ts";
 export { type FetchFileInput, type FetchFileResult, fetchFile } from "./workflows/fetch-file.ts";
-export { fileOwnerOf, mayReadFile } from "./workflows/file-access.ts";
+export { type FileRef, fileOwnerOf, mayReadFile } from "./workflows/file-access.ts";
 export * from "./workflows/file-challenges.ts";
+export * from "./workflows/file-details.ts";
 export * from "./workflows/file-names.ts";
 export * from "./workflows/ids.ts";
 export * from "./workflows/inbox-text.ts";

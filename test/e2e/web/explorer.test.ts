@@ -1,7 +1,7 @@
 import { Amount, bytesToHex, idToText, op } from "@touchmark/client";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
-import { settled, useBrowser } from "./support/browser.ts";
+import { card, settled, useBrowser } from "./support/browser.ts";
 import { clientOf } from "./support/devnet.ts";
 
 const open = useBrowser();
@@ -13,10 +13,6 @@ async function pay() {
   const transfer = op("pay.transfer", { to, currency: "EUR", amount: Amount.of(123) });
   const { txid, height } = await alice.submit("pay", crypto.randomUUID(), () => transfer);
   return { api: alice.api, txid, hex: bytesToHex(txid), height };
-}
-
-function card(page: Page, title: string) {
-  return page.locator(".card", { has: page.getByRole("heading", { name: title, exact: true }) });
 }
 
 async function search(page: Page, text: string): Promise<void> {

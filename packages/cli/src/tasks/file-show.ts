@@ -4,19 +4,15 @@ import {
   bytesToHex,
   contentDigestOf,
   type Digest,
-  type FileRecord,
   fileAccessLog,
-  fileCustody,
   fileDigests,
-  fileGrantsOf,
-  fileOwnerOf,
   files,
   formatSize,
   type Id,
   idToText,
   participantName,
+  readFileDetails,
   shortId,
-  standards,
   timeToText,
   toJson,
   type WorkflowClient,
@@ -31,12 +27,6 @@ async function namesOf(client: WorkflowClient, ids: readonly Id<"acct">[]): Prom
   return (await Promise.all(ids.map((it) => participantName(client, it)))).join(", ");
 }
 
-async function restrictionText(client: WorkflowClient, { restriction }: FileRecord) {
-  if (restriction === undefined) return undefined;
-  const { code } = await client.require(standards, restriction.standard);
-  return `${restriction.kind === "machine" ? "machines" : "makers with a machine"} certified to ${code}`;
-}
-
 function addShow(parent: Command, sessionOf: SessionOf): void {
   const command = defineFileTask(parent, "show <file>", {
     summary: "Show a file's owner, readers, fee, custodians and copies",
@@ -45,19 +35,17 @@ function addShow(parent: Command, sessionOf: SessionOf): void {
   onRead(command, sessionOf, async (task, text: string, flags: FileFlags) => {
     const { client } = task;
     const id = await findFile(task, text, flags);
-    const record = await client.require(files, id);
+    const { record, owner, threshold, custodians, grantees, restriction, stored } = await readFileDetails(
+      client,
+      id,
+    );
     const { attachedTo, fee, status } = record;
-    const owner = await fileOwnerOf(client, record);
-    const custody = await client.get(fileCustody, id);
-    const custodians = custody?.shares.map((it) => it.custodian) ?? [];
-    const grantees = await fileGrantsOf(client, { file: id });
-    const stored = status === "LIVE" ? await client.api.fileCopies(id) : undefined;
     if (task.session.isJson)
       return task.out.record({
         id: idToText("file", id),
         record: toJson(files.value, record),
         owner: idToText("acct", owner),
-        threshold: custody?.threshold,
+        threshold,
         custodians: custodians.map((it) => idToText("acct", it)),
         grantees: grantees?.map((it) => idToText("acct", it)),
         copies: stored?.copies,
@@ -72,9 +60,9 @@ function addShow(parent: Command, sessionOf: SessionOf): void {
       contents: `${record.mediaType}, ${formatSize(record.size)}, ${record.plainDigest ? "encrypted" : "public"}`,
       digest: bytesToHex(contentDigestOf(record)),
       "access fee": fee && (await client.money(fee.amount, fee.currency)),
-      "restricted to": await restrictionText(client, record),
+      "restricted to": restriction,
       "granted to": grantees?.length ? await namesOf(client, grantees) : undefined,
-      custodians: custody && `any ${custody.threshold} of ${await namesOf(client, custodians)}`,
+      custodians: threshold && `any ${threshold} of ${await namesOf(client, custodians)}`,
       copies: stored && `${stored.copies} (not verified)`,
     });
     if (status === "LIVE") task.hint(`file get ${shortId("file", id)}`);

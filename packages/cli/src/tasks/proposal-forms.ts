@@ -4,8 +4,7 @@ import {
   operationNamed,
   type ProposalInput,
   parameterAction,
-  parseKeyRequest,
-  verifyKeyRequest,
+  validatorAction,
 } from "@touchmark/client";
 import { Option } from "commander";
 import { readJson } from "../common/files.ts";
@@ -124,12 +123,8 @@ export const PROPOSAL_FORMS: readonly ProposalForm[] = [
     usage: "add-validator <request-file>",
     summary: "Add a validator, from the output of `touchmark validator request`",
     example: "validator.json",
-    async action({ client, session }, [file = ""]) {
-      const request = parseKeyRequest("validator", await readJson(session.io, file));
-      verifyKeyRequest(client, request);
-      const { participant, key, proof } = request;
-      return { kind: "validator.add", participant, key, proof };
-    },
+    action: async ({ client, session }, [file = ""]) =>
+      validatorAction(client, await readJson(session.io, file)),
   },
   aboutParticipant(
     "remove-validator",

@@ -90,7 +90,7 @@ export async function resolveParticipant(client: WorkflowClient, text: string): 
   if (holders === undefined)
     throw new InputError(
       `no verified participant is named ${name}`,
-      "Check the spelling, or run `touchmark participant list`.",
+      "Check the spelling, or ask the participant for its id.",
       "NOT_FOUND",
     );
   const choices = await listChoices(client, participants, await candidates(client, participants, text));

@@ -1,11 +1,17 @@
 /** N-235: the governance parameters (L-17) as text. */
-import { type Action, PARAMETER_NAMES, parameterMin, parameterOf } from "@touchmark/state";
+import {
+  type Action,
+  PARAMETER_NAMES,
+  type ParameterName,
+  parameterMin,
+  parameterOf,
+} from "@touchmark/state";
 import { InputError } from "../errors.ts";
 import { formatParameter, parseParameter } from "../parameter-text.ts";
 import type { WorkflowClient } from "./client.ts";
 
 export interface ParameterRow {
-  readonly name: string;
+  readonly name: ParameterName;
   readonly value: string;
   readonly default: string;
   readonly min: string;
@@ -14,18 +20,26 @@ export interface ParameterRow {
 
 export async function listParameters(client: WorkflowClient): Promise<readonly ParameterRow[]> {
   const isFast = (await client.parameter("fastPeriods")) === 1;
-  const rows: ParameterRow[] = [];
-  for (const name of PARAMETER_NAMES) {
-    const { defaultValue, max } = parameterOf(name);
-    rows.push({
-      name,
-      value: formatParameter(await client.parameter(name)),
-      default: formatParameter(defaultValue),
-      min: formatParameter(parameterMin(name, isFast)),
-      max: formatParameter(max),
-    });
-  }
-  return rows;
+  return await Promise.all(PARAMETER_NAMES.map((name) => parameterRow(client, name, isFast)));
+}
+
+export async function readParameter(client: WorkflowClient, name: ParameterName): Promise<ParameterRow> {
+  return await parameterRow(client, name, (await client.parameter("fastPeriods")) === 1);
+}
+
+async function parameterRow(
+  client: WorkflowClient,
+  name: ParameterName,
+  isFast: boolean,
+): Promise<ParameterRow> {
+  const { defaultValue, max } = parameterOf(name);
+  return {
+    name,
+    value: formatParameter(await client.parameter(name)),
+    default: formatParameter(defaultValue),
+    min: formatParameter(parameterMin(name, isFast)),
+    max: formatParameter(max),
+  };
 }
 
 /** The action that sets a parameter to a value such as `72h` or `150`. */
@@ -34,7 +48,7 @@ export async function parameterAction(
   text: { readonly name: string; readonly value: string },
 ): Promise<Action> {
   const parsed = parseParameter(text.name, text.value, (await client.parameter("fastPeriods")) === 1);
-  const advice = "See `touchmark parameter list`.";
+  const advice = "The list of parameters shows each name and its bounds.";
   if (typeof parsed === "string") throw new InputError(parsed, advice);
   const { number, by } = parameterOf(parsed.name);
   if (by === "genesis")

@@ -1,11 +1,21 @@
 /** N-235: describes the action of a governance proposal in words. */
 import { bytesToHex } from "@touchmark/core";
-import { type Action, PARAMETER_NAMES, parameterOf } from "@touchmark/state";
+import { type Action, PARAMETER_NAMES, type ParameterName, parameterOf } from "@touchmark/state";
 import { formatParameter } from "../parameter-text.ts";
 import { timeToText } from "../time-text.ts";
 import type { WorkflowClient } from "./client.ts";
 import { participantName } from "./names.ts";
 import { operationName } from "./scopes.ts";
+
+/** Undefined unless the action sets a known parameter. */
+export function parameterChangeOf(
+  action: Action,
+): { readonly name: ParameterName; readonly value: string } | undefined {
+  if (action.kind === "fundBps") return { name: "fundBps", value: `${action.bps}` };
+  if (action.kind !== "params.set") return undefined;
+  const name = PARAMETER_NAMES.find((it) => parameterOf(it).number === action.parameter);
+  return name && { name, value: formatParameter(action.value.value) };
+}
 
 /** The name of the participant, parameter, currency, operation or version that the action affects. */
 export async function subjectOf(client: WorkflowClient, action: Action): Promise<string> {
@@ -13,9 +23,7 @@ export async function subjectOf(client: WorkflowClient, action: Action): Promise
   if ("operation" in action) return operationName(action.operation);
   switch (action.kind) {
     case "params.set":
-      return (
-        PARAMETER_NAMES.find((it) => parameterOf(it).number === action.parameter) ?? `${action.parameter}`
-      );
+      return parameterChangeOf(action)?.name ?? `${action.parameter}`;
     case "fundBps":
       return "fundBps";
     case "fund.spend":

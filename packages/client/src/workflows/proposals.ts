@@ -19,7 +19,7 @@ import { op } from "../transaction.ts";
 import { digestOfSource } from "../transfer/file-source.ts";
 import type { WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
-import type { KeyRequestOf } from "./key-requests.ts";
+import { type KeyRequestOf, parseKeyRequest, verifyKeyRequest } from "./key-requests.ts";
 import { type Found, participantName, resolve } from "./names.ts";
 import { describeAction, subjectOf } from "./proposal-text.ts";
 import type { Run } from "./run.ts";
@@ -35,15 +35,15 @@ type ProposalId = Id<"prop">;
 /** G-2: suspended validators count towards the size of the set, but cannot vote. */
 async function electorate(client: WorkflowClient) {
   const { current = [] } = (await client.get(validatorSet, SINGLETON_KEY)) ?? {};
-  const voters: Id<"acct">[] = [];
-  for (const key of current) {
-    const record = await client.get(validators, key);
-    if (record !== undefined && record.suspendedAt === undefined) voters.push(record.participant);
-  }
+  const records = await Promise.all(current.map((key) => client.get(validators, key)));
+  const voters = records.flatMap((it) =>
+    it !== undefined && it.suspendedAt === undefined ? [it.participant] : [],
+  );
   return { size: current.length, voters };
 }
 
-async function isVoter(client: WorkflowClient): Promise<boolean> {
+/** Whether the caller operates a validator, and can therefore open proposals. */
+export async function isVoter(client: WorkflowClient): Promise<boolean> {
   const me = await client.me();
   return (await electorate(client)).voters.some((it) => equalBytes(it, me));
 }
@@ -188,7 +188,7 @@ async function submitProposal(
     if (pending !== undefined)
       throw new InputError(
         "a proposal of this kind is already pending for this subject",
-        `See \`touchmark proposal show ${idToText("prop", pending)}\`.`,
+        `Vote on ${idToText("prop", pending)}, or wait until it has ended.`,
         "DUPLICATE",
       );
     // Short of the limit, in case this clock is ahead of the validators' clocks.
@@ -220,7 +220,7 @@ export async function voteOnProposal(client: WorkflowClient, input: VoteInput): 
     if (!isPendingProposal(record))
       throw new InputError(
         `the proposal is ${record.status}, so voting has ended`,
-        "See `touchmark proposal list`.",
+        "A validator's operator can open a new proposal.",
         "WRONG_STATUS",
       );
     if (!ACTION_RULES[record.action.kind].veto) await requireVoter(client);
@@ -253,4 +253,12 @@ export async function requestValidator(
   const participant = await client.me();
   const proof = await client.proofs.validatorKey(signer, participant);
   return { kind: "validator", participant, chainId: client.chainId, key: signer.publicKey, proof };
+}
+
+/** The action that adds the validator of a request. Throws unless the request is genuine. */
+export function validatorAction(client: WorkflowClient, json: unknown): Action {
+  const request = parseKeyRequest("validator", json);
+  verifyKeyRequest(client, request);
+  const { participant, key, proof } = request;
+  return { kind: "validator.add", participant, key, proof };
 }

@@ -27,6 +27,11 @@ export function operationNamed(name: string): number {
   );
 }
 
+/** L-18: the operations that a proposal can disable. */
+export function disableableOperations(): readonly string[] {
+  return registry.operations.filter((it) => it.alwaysAllowed !== true).map((it) => it.name);
+}
+
 export function operationName(number: number): string {
   return registry.operations.find((it) => it.number === number)?.name ?? `operation ${number}`;
 }

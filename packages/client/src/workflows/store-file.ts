@@ -99,7 +99,7 @@ async function checkQuota(client: WorkflowClient, name: string, size: number): P
   if (needed <= left) return;
   throw new InputError(
     `${name} needs ${formatSize(needed)} of storage quota, but you have ${formatSize(Math.max(0, left))} left`,
-    "Find files that you no longer need with `touchmark file list`, and run `touchmark file remove FILE`.",
+    "Remove files that you no longer need.",
     "STORAGE_QUOTA",
   );
 }

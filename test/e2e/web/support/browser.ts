@@ -116,3 +116,22 @@ export async function perform(button: Locator): Promise<void> {
     else if (!(await dialog.isVisible())) return;
   }
 }
+
+/** The card with this heading. */
+export function card(page: Page, title: string): Locator {
+  return page.locator(".card", { has: page.getByRole("heading", { name: title, exact: true }) });
+}
+
+/** Plays a dishonest node. A later call for the same URLs replaces an earlier one. */
+export async function alterResponses(
+  page: Page,
+  urls: string,
+  alter: (body: string) => string,
+): Promise<void> {
+  await page.route(urls, async (route) => {
+    const response = await route.fetch().catch(() => undefined);
+    // The page can close while one of its live reads is under way.
+    const body = await response?.text().catch(() => undefined);
+    if (response !== undefined && body !== undefined) await route.fulfill({ response, body: alter(body) });
+  });
+}

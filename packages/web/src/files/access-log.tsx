@@ -1,0 +1,104 @@
+import {
+  type AccessReason,
+  type FileRequest,
+  fileAccessLog,
+  type Id,
+  idToText,
+  type LoggedRequest,
+} from "@touchmark/client";
+import { ScrollText } from "lucide-preact";
+import { useClient } from "../account/account.ts";
+import { network } from "../network/network.ts";
+import { useLoad } from "../network/use-load.ts";
+import { ParticipantLink } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { Badge, type Tone } from "../ui/badge.tsx";
+import { Card } from "../ui/card.tsx";
+import { PagedRows } from "../ui/paged-rows.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { type Column, Table } from "../ui/table.tsx";
+import { Time } from "../ui/time.tsx";
+
+const REASONS: Readonly<Record<AccessReason["kind"], string>> = {
+  owner: "As the owner",
+  grant: "With a grant",
+  licence: "Under a licence",
+  dispute: "To rule on a dispute",
+  contest: "To rule on a contest",
+  challenge: "To rule on a challenge",
+};
+
+/** F-7: only the first request under a licence has an outcome. */
+const OUTCOMES: Readonly<Partial<Record<FileRequest["status"], readonly [string, Tone]>>> = {
+  PENDING: ["Open to challenge", "info"],
+  CHALLENGED: ["Challenged", "warning"],
+  CONFIRMED: ["Confirmed", "success"],
+  REFUNDED: ["Challenge upheld", "danger"],
+};
+
+function Outcome({ request: { fee, status } }: { readonly request: FileRequest }) {
+  const [label, tone] = OUTCOMES[status] ?? [];
+  return (
+    <div class="row">
+      {fee === undefined ? <span class="muted">No fee</span> : <Money {...fee} />}
+      {tone && <Badge tone={tone}>{label}</Badge>}
+    </div>
+  );
+}
+
+const COLUMNS: readonly Column<LoggedRequest>[] = [
+  {
+    header: "Opened by",
+    cell: ({ record: { requester, reason, machine } }) => (
+      <>
+        <ParticipantLink id={requester} />
+        <div class="muted">
+          {REASONS[reason.kind]}
+          {machine && ", on a machine"}
+        </div>
+      </>
+    ),
+  },
+  { header: "Date", cell: (it) => <Time value={it.record.at} /> },
+  { header: "Fee", cell: (it) => <Outcome request={it.record} /> },
+];
+
+/** N-294: each entry is proven, and the page says that a node could still omit one. */
+export function AccessLog({ file, isOwner }: { readonly file: Id<"file">; readonly isOwner: boolean }) {
+  const client = useClient();
+  const load = useLoad(async () => (await fileAccessLog(client, { file })).toReversed(), [client], {
+    live: true,
+  });
+  const isPartial = !isOwner && network().access === "members";
+  const empty = (
+    <Empty
+      icon={ScrollText}
+      title={isPartial ? "You have not opened this file" : "Nobody has opened this file"}
+    >
+      Every request for its key is recorded on the ledger.
+    </Empty>
+  );
+  return (
+    <Card
+      title="Access log"
+      description="Each entry is verified. That the list is complete is this node's word."
+    >
+      <Loaded load={load}>
+        {(log) => (
+          <PagedRows items={log}>
+            {(rows) => (
+              <Table
+                label="Requests for the key"
+                columns={COLUMNS}
+                rows={rows}
+                keyOf={(it) => idToText("freq", it.id)}
+                empty={empty}
+              />
+            )}
+          </PagedRows>
+        )}
+      </Loaded>
+      {isPartial && <p class="muted small">Only the owner sees other participants' requests.</p>}
+    </Card>
+  );
+}

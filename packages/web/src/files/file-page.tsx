@@ -1,0 +1,195 @@
+import {
+  bytesToHex,
+  contentDigestOf,
+  defaultFileName,
+  equalBytes,
+  type FileDetails,
+  type FileUse,
+  fetchFile,
+  fileUseOf,
+  formatSize,
+  idToText,
+  mayReadFile,
+  readFileDetails,
+  removeFile,
+  shortId,
+  type WorkflowClient,
+} from "@touchmark/client";
+import { Download, Trash2 } from "lucide-preact";
+import { useLocation, useRoute } from "preact-iso";
+import { useClient, useMe } from "../account/account.ts";
+import { ActionButton } from "../account/action-controls.tsx";
+import { useLoad } from "../network/use-load.ts";
+import { fileTitle } from "../records/file-title.ts";
+import { parseId } from "../records/ids.ts";
+import { DesignLink, ParticipantLink } from "../records/links.tsx";
+import { Badge } from "../ui/badge.tsx";
+import { Card } from "../ui/card.tsx";
+import { Copyable } from "../ui/copyable.tsx";
+import { Details } from "../ui/details.tsx";
+import { download } from "../ui/download.ts";
+import { Notice } from "../ui/notice.tsx";
+import { Page } from "../ui/page.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { countOf } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
+import { AccessLog } from "./access-log.tsx";
+import { Readers } from "./readers.tsx";
+
+const BACK = { href: "/files", label: "Files" };
+const DIGEST_DIGITS_SHOWN = 12;
+
+interface FileView extends FileDetails {
+  readonly title: string;
+  readonly use: FileUse | undefined;
+  readonly canRead: boolean;
+}
+
+async function readView(
+  client: WorkflowClient,
+  text: string | undefined,
+  isSignedIn: boolean,
+): Promise<FileView> {
+  const file = await readFileDetails(client, parseId("file", text));
+  const [title, use, canRead] = await Promise.all([
+    fileTitle(client, file),
+    fileUseOf(client, file),
+    isSignedIn && (file.record.plainDigest === undefined || mayReadFile(client, file)),
+  ]);
+  return { ...file, title, use, canRead };
+}
+
+/** The bytes are saved only after all of them have matched the digest. */
+async function saveFile(client: WorkflowClient, { id }: FileView): Promise<void> {
+  const parts: BlobPart[] = [];
+  const save = async (bytes: AsyncIterable<Uint8Array>): Promise<void> => {
+    parts.length = 0;
+    for await (const chunk of bytes) parts.push(new Blob([Uint8Array.from(chunk)]));
+  };
+  const name = await defaultFileName(client, id);
+  await fetchFile(client, { file: id, save });
+  download(name, ...parts);
+}
+
+function About({ file: { id, record, owner, use } }: { readonly file: FileView }) {
+  const digest = bytesToHex(contentDigestOf(record));
+  return (
+    <Card title="Details">
+      <Details
+        items={[
+          ["Owner", <ParticipantLink id={owner} />],
+          ["Design", use && <DesignLink version={use.version} />],
+          ["Type", <bdi>{record.mediaType}</bdi>],
+          ["Size", formatSize(record.size)],
+          ["Stored", <Time value={record.registeredAt} />],
+          ["SHA-256", <Copyable text={digest} shown={`${digest.slice(0, DIGEST_DIGITS_SHOWN)}…`} />],
+          ["Id", <Copyable text={idToText("file", id)} shown={shortId("file", id)} />],
+        ]}
+      />
+    </Card>
+  );
+}
+
+function Storage({ file: { stored, threshold, custodians } }: { readonly file: FileView }) {
+  if (stored === undefined) return null;
+  const holders = custodians.map((it, index) => (
+    <>
+      {index > 0 && ", "}
+      <ParticipantLink id={it} />
+    </>
+  ));
+  return (
+    <Card title="Storage">
+      <Details
+        items={[
+          ["Copies", `On ${countOf(stored.copies, "validator")}, as this node reports`],
+          ["Key held by", threshold !== undefined && holders],
+          ["Key release", threshold !== undefined && `Needs ${threshold} of ${custodians.length}`],
+        ]}
+      />
+      {stored.copies < stored.required && (
+        <Notice tone="warning" title="The file has too few copies">
+          It needs {countOf(stored.required, "copy", "copies")} to be safe. Its upload may not have finished.
+        </Notice>
+      )}
+    </Card>
+  );
+}
+
+function Actions({ file, isOwner }: { readonly file: FileView; readonly isOwner: boolean }) {
+  const { route } = useLocation();
+  const { use, canRead } = file;
+  return (
+    <>
+      {isOwner && use?.role === undefined && (
+        <ActionButton
+          icon={Trash2}
+          title="Remove the file"
+          success="You removed the file."
+          run={(client) => removeFile(client, { file: file.id })}
+          onDone={() => route("/files")}
+        >
+          Remove
+        </ActionButton>
+      )}
+      {canRead && (
+        <ActionButton
+          variant="primary"
+          icon={Download}
+          title="Download the file"
+          success="The download matches the digest on the ledger."
+          run={(client) => saveFile(client, file)}
+        >
+          Download
+        </ActionButton>
+      )}
+    </>
+  );
+}
+
+function LoadedFile({ file }: { readonly file: FileView }) {
+  const me = useMe();
+  const isOwner = me !== undefined && equalBytes(me.id, file.owner);
+  const isEncrypted = file.record.plainDigest !== undefined;
+  const isLive = file.record.status === "LIVE";
+  const badge = isLive ? (
+    <Badge tone={isEncrypted ? "info" : "neutral"}>{isEncrypted ? "Encrypted" : "Public"}</Badge>
+  ) : (
+    <Badge tone="danger">Removed</Badge>
+  );
+  return (
+    <Page
+      title={file.title}
+      badge={badge}
+      back={BACK}
+      actions={isLive && <Actions file={file} isOwner={isOwner} />}
+    >
+      <div class="with-aside">
+        <div class="stack">
+          {!isLive && (
+            <Notice tone="neutral">The owner removed this file, so the nodes no longer store it.</Notice>
+          )}
+          {isLive && <Readers file={file} isOwner={isOwner} />}
+          {isEncrypted && <AccessLog file={file.id} isOwner={isOwner} />}
+        </div>
+        <div class="stack">
+          <About file={file} />
+          <Storage file={file} />
+        </div>
+      </div>
+    </Page>
+  );
+}
+
+export function FilePage() {
+  const { params } = useRoute();
+  const client = useClient();
+  const isSignedIn = useMe() !== undefined;
+  const load = useLoad(() => readView(client, params["file"], isSignedIn), [client], { live: true });
+  if (load.status === "done") return <LoadedFile file={load.value} />;
+  return (
+    <Page title="File" back={BACK}>
+      <Loaded load={load}>{() => null}</Loaded>
+    </Page>
+  );
+}

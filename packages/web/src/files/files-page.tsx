@@ -1,0 +1,151 @@
+import {
+  equalBytes,
+  type FileRef,
+  formatSize,
+  idToText,
+  listFilesOf,
+  shortId,
+  storageUsage,
+} from "@touchmark/client";
+import { Files } from "lucide-preact";
+import { useLocation } from "preact-iso";
+import { type Me, useClient, useMe } from "../account/account.ts";
+import { SignedIn } from "../account/signed-in.tsx";
+import { useLoad } from "../network/use-load.ts";
+import { useCached } from "../records/cache.ts";
+import { fileTitle } from "../records/file-title.ts";
+import { Card } from "../ui/card.tsx";
+import { Page } from "../ui/page.tsx";
+import { PagedRows } from "../ui/paged-rows.tsx";
+import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
+import { type Column, Table } from "../ui/table.tsx";
+import { Tabs } from "../ui/tabs.tsx";
+import { Time } from "../ui/time.tsx";
+import { StorePrompt } from "./store-prompt.tsx";
+
+const MIB = 1_048_576;
+
+interface View {
+  readonly name: string;
+  readonly label: string;
+  readonly empty: readonly [title: string, text: string];
+  includes(isMine: boolean, isEncrypted: boolean): boolean;
+}
+
+const ENCRYPTED: View = {
+  name: "encrypted",
+  label: "Encrypted",
+  empty: [
+    "You have no encrypted files",
+    "Protected designs and private documents that you store appear here.",
+  ],
+  includes: (isMine, isEncrypted) => isMine && isEncrypted,
+};
+const VIEWS: readonly View[] = [
+  ENCRYPTED,
+  {
+    name: "public",
+    label: "Public",
+    empty: [
+      "You have no public files",
+      "Open designs, and the pictures and descriptions of your designs, appear here.",
+    ],
+    includes: (isMine, isEncrypted) => isMine && !isEncrypted,
+  },
+  {
+    name: "shared",
+    label: "Shared with me",
+    empty: [
+      "Nobody has shared a file with you",
+      "Files that you were granted, or have opened under a licence, appear here.",
+    ],
+    includes: (isMine) => !isMine,
+  },
+];
+
+function FileLink({ file }: { readonly file: FileRef }) {
+  const id = idToText("file", file.id);
+  const title = useCached(`file ${id} ${file.record.attachedTo?.kind}`, (client) => fileTitle(client, file));
+  if (title.status === "loading") return <LoadingText />;
+  return (
+    <a href={`/files/${id}`}>
+      <bdi>{title.status === "done" ? title.value : shortId("file", file.id)}</bdi>
+    </a>
+  );
+}
+
+const COLUMNS: readonly Column<FileRef>[] = [
+  { header: "File", cell: (it) => <FileLink file={it} /> },
+  { header: "Type", wideOnly: true, cell: (it) => <bdi class="muted">{it.record.mediaType}</bdi> },
+  { header: "Stored", wideOnly: true, cell: (it) => <Time value={it.record.registeredAt} /> },
+  { header: "Size", number: true, cell: (it) => formatSize(it.record.size) },
+];
+
+function StorageUse({ me }: { readonly me: Me }) {
+  const client = useClient();
+  const read = () => Promise.all([client.get(storageUsage, me.id), client.parameter("storageQuotaMiB")]);
+  return (
+    <Loaded load={useLoad(read, [client], { live: true })} loading={<LoadingText />}>
+      {([used = 0, quota]) => (
+        <p class="muted small">
+          You use {formatSize(used)} of your {formatSize(quota * MIB)}. This node lists the files, and each
+          file's page verifies its record.
+        </p>
+      )}
+    </Loaded>
+  );
+}
+
+function FileList({ me }: { readonly me: Me }) {
+  const client = useClient();
+  const { query } = useLocation();
+  const view = VIEWS.find((it) => it.name === query["show"]) ?? ENCRYPTED;
+  const load = useLoad(() => listFilesOf(client, me.id), [client], { live: true });
+  const isShown = ({ record }: FileRef) =>
+    view.includes(equalBytes(record.registrant, me.id), record.plainDigest !== undefined);
+  const empty = (
+    <Empty icon={Files} title={view.empty[0]}>
+      {view.empty[1]}
+    </Empty>
+  );
+  const tabs = VIEWS.map((it) => ({
+    href: `/files?show=${it.name}`,
+    label: it.label,
+    isCurrent: it === view,
+  }));
+  return (
+    <>
+      <Tabs label="Kinds of file" tabs={tabs} />
+      <Card>
+        <Loaded load={load}>
+          {(all) => (
+            <PagedRows key={view.name} items={all.filter(isShown)}>
+              {(rows) => (
+                <Table
+                  label="Files"
+                  columns={COLUMNS}
+                  rows={rows}
+                  keyOf={(it) => idToText("file", it.id)}
+                  empty={empty}
+                />
+              )}
+            </PagedRows>
+          )}
+        </Loaded>
+      </Card>
+      <StorageUse me={me} />
+    </>
+  );
+}
+
+export function FilesPage() {
+  return (
+    <Page
+      title="Files"
+      description="Choose who may read your files, and see who has opened them."
+      actions={useMe() && <StorePrompt />}
+    >
+      <SignedIn to="see your files">{(me) => <FileList me={me} />}</SignedIn>
+    </Page>
+  );
+}

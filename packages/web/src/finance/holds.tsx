@@ -1,0 +1,111 @@
+import {
+  type HoldPurpose,
+  idToText,
+  type ProvenHold,
+  readBalances,
+  readHolds,
+  unexplainedHeld,
+  type WorkflowClient,
+} from "@touchmark/client";
+import { useClient } from "../account/account.ts";
+import { useLoad } from "../network/use-load.ts";
+import { ParticipantLink } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { Card } from "../ui/card.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { PagedRows } from "../ui/paged-rows.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { type Column, Table } from "../ui/table.tsx";
+import { Time } from "../ui/time.tsx";
+import { PaidFor } from "./paid-for.tsx";
+
+const PURPOSES: Readonly<Record<HoldPurpose, readonly [name: string, outcome: string]>> = {
+  escrow: ["Order payment", "Paid out when the order settles"],
+  arbiterReserve: ["Reserve for an arbiter", "Returns to you unless an arbiter rules"],
+  makerBond: ["Maker's bond", "Returns to you if you deliver as agreed"],
+  rfqBudget: ["Budget for quotes", "Pays for the winning bid, and the rest returns"],
+  rfqDeposit: ["Deposit for quotes", "Returns to you unless you cancel after bids"],
+  bidDeposit: ["Bid deposit", "Becomes your bond if you win"],
+  jobRoyalties: ["Royalties for a job", "Paid as you make the units"],
+  accessFee: ["File access fee", "Paid to the owner after the challenge period"],
+  contestBond: ["Bond for a contest", "Returns to you unless the contest is dismissed"],
+  withheldRoyalties: ["Contested royalties", "Yours only if your contest is upheld"],
+  reportBond: ["Bond for a seal report", "Returns to you unless the seal is genuine"],
+  payment: ["Set aside for a payee", "Paid when the releaser decides"],
+  redemption: ["Payout to your bank", "Ends when the issuer confirms the payout"],
+};
+
+function Subject({ hold: { owner, record } }: { readonly hold: ProvenHold }) {
+  if (owner.kind === "object") return <PaidFor record={record} />;
+  return <ParticipantLink id={owner.kind === "parties" ? owner.payee : owner.issuer} />;
+}
+
+const COLUMNS: readonly Column<ProvenHold>[] = [
+  {
+    header: "Held for",
+    cell: (it) => (
+      <>
+        <div>{PURPOSES[it.purpose][0]}</div>
+        <Subject hold={it} />
+      </>
+    ),
+  },
+  {
+    header: "What happens next",
+    wideOnly: true,
+    cell: ({ purpose, until }) => (
+      <span class="muted">
+        {PURPOSES[purpose][1]}
+        {until !== undefined && (
+          <>
+            . Otherwise it returns on <Time value={until} />
+          </>
+        )}
+      </span>
+    ),
+  },
+  { header: "Amount", number: true, cell: (it) => <Money amount={it.left} currency={it.currency} /> },
+];
+
+/** N-290: the proven total shows whether the node's list is complete. */
+async function readReconciled(client: WorkflowClient) {
+  const [holds, balances] = await Promise.all([readHolds(client), readBalances(client)]);
+  const gaps = balances
+    .map((it) => ({ currency: it.currency, amount: unexplainedHeld(it, holds) }))
+    .filter((it) => it.amount > 0);
+  return { holds, gaps };
+}
+
+export function Holds() {
+  const client = useClient();
+  const load = useLoad(() => readReconciled(client), [client], { live: true });
+  return (
+    <Card
+      title="On hold"
+      description="This money is still yours, but you cannot spend it. Each amount is verified."
+    >
+      <Loaded load={load}>
+        {({ holds, gaps }) => (
+          <>
+            <PagedRows items={holds}>
+              {(rows) => (
+                <Table
+                  label="Holds"
+                  columns={COLUMNS}
+                  rows={rows}
+                  keyOf={(it) => idToText("hold", it.id)}
+                  empty={null}
+                />
+              )}
+            </PagedRows>
+            {gaps.map((it) => (
+              <Notice tone="warning" title="This list is incomplete">
+                The node did not list the holds for another <Money {...it} />.
+              </Notice>
+            ))}
+          </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}

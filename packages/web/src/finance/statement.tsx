@@ -1,0 +1,133 @@
+import {
+  bytesToHex,
+  type Movement,
+  type MovementReason,
+  type MovementsPage,
+  readMovements,
+} from "@touchmark/client";
+import { ArrowLeftRight } from "lucide-preact";
+import { useState } from "preact/hooks";
+import { type Me, useClient } from "../account/account.ts";
+import { useLoad } from "../network/use-load.ts";
+import { ParticipantLink } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { Button } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { type Column, Table } from "../ui/table.tsx";
+import { Time } from "../ui/time.tsx";
+import { PaidFor } from "./paid-for.tsx";
+
+const REASONS: Readonly<Record<MovementReason, string>> = {
+  transfer: "Transfer",
+  hold: "Payment from a hold",
+  mint: "Credited by the issuer",
+  burn: "Withdrawn from circulation",
+  redemption: "Paid out to your bank",
+  order: "Order",
+  inspection: "Inspection fee",
+  line: "Extra charge on an order",
+  arbiter: "Arbiter's fee",
+  bond: "Forfeited bond",
+  compensation: "Compensation for a cancelled request",
+  production: "Royalties for units made",
+  fund: "Community fund",
+  royalty: "Royalty",
+  kitFee: "Kit fee",
+  accessFee: "File access fee",
+};
+
+type Row = Movement & { readonly key: string };
+
+function Description({ row: { reason, amount, counterparty, record } }: { readonly row: Row }) {
+  return (
+    <>
+      <div>
+        {REASONS[reason]}
+        {counterparty && (
+          <>
+            {amount < 0 ? " to " : " from "}
+            <ParticipantLink id={counterparty} />
+          </>
+        )}
+      </div>
+      {record && <PaidFor record={record} />}
+    </>
+  );
+}
+
+function sourceOf({ txid, height }: Row): string {
+  return txid === undefined ? `/explorer/blocks/${height}` : `/explorer/transactions/${bytesToHex(txid)}`;
+}
+
+const COLUMNS: readonly Column<Row>[] = [
+  { header: "Description", cell: (it) => <Description row={it} /> },
+  {
+    header: "Date",
+    cell: (it) => (
+      <a class="muted" href={sourceOf(it)}>
+        <Time value={it.time} />
+      </a>
+    ),
+  },
+  {
+    header: "Amount",
+    number: true,
+    cell: ({ amount, currency }) => (
+      <span class={amount > 0 ? "money-in" : undefined}>
+        {amount > 0 ? "+" : "−"}
+        <Money amount={Math.abs(amount)} currency={currency} />
+      </span>
+    ),
+  },
+];
+
+function Movements({ page }: { readonly page: MovementsPage }) {
+  const rows = page.items.map((it, index) => ({ ...it, key: `${it.height}.${index}` }));
+  const empty = (
+    <Empty
+      icon={ArrowLeftRight}
+      title={page.next === undefined ? "No payments to show" : "No payments on this page"}
+    >
+      Transfers, settled orders, royalties and fees appear here.
+    </Empty>
+  );
+  return (
+    <>
+      <Table label="Payments" columns={COLUMNS} rows={rows} keyOf={(it) => it.key} empty={empty} />
+      {!page.isComplete && page.next === undefined && (
+        <p class="muted small">
+          This node does not keep the earliest blocks, so older payments may be missing.
+        </p>
+      )}
+    </>
+  );
+}
+
+/** N-291: the statement is one node's word, and says so. */
+export function Statement({ me }: { readonly me: Me }) {
+  const client = useClient();
+  const [cursors, setCursors] = useState<readonly string[]>([]);
+  const after = cursors.at(-1);
+  const read = () => readMovements(client.api, me.id, after === undefined ? {} : { after });
+  const load = useLoad(read, [client, after], { live: after === undefined });
+  const next = load.status === "done" ? load.value.next : undefined;
+  return (
+    <Card
+      title="Statement"
+      description="As this node reports it. Select a date to see the transaction or block."
+    >
+      <Loaded load={load}>{(page) => <Movements page={page} />}</Loaded>
+      {(after ?? next) !== undefined && (
+        <div class="row">
+          <Button small disabled={after === undefined} onClick={() => setCursors(cursors.slice(0, -1))}>
+            Newer
+          </Button>
+          <Button small disabled={next === undefined} onClick={() => next && setCursors([...cursors, next])}>
+            Older
+          </Button>
+        </div>
+      )}
+    </Card>
+  );
+}

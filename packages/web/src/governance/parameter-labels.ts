@@ -1,0 +1,95 @@
+/** The governance parameters in plain words. */
+import { formatPercent, formatSize, type ParameterName } from "@touchmark/client";
+import { countOf } from "../ui/text.ts";
+
+export const PARAMETER_GROUPS = {
+  orders: "Orders and quotes",
+  money: "Money",
+  designs: "Designs and files",
+  production: "Production and seals",
+  accounts: "Accounts and keys",
+  governance: "Governance",
+  transactions: "Transactions",
+} as const;
+
+type Unit = "basisPoints" | "minorUnits" | "mebibytes" | "switch";
+
+interface ParameterLabel {
+  readonly group: keyof typeof PARAMETER_GROUPS;
+  readonly label: string;
+  /** Absent for a duration or a plain count. */
+  readonly unit?: Unit;
+}
+
+export const PARAMETER_LABELS: Readonly<Record<ParameterName, ParameterLabel>> = {
+  deadlineMax: { group: "orders", label: "Furthest deadline of an order or request" },
+  windowMin: { group: "orders", label: "Shortest review window" },
+  windowMax: { group: "orders", label: "Longest review window" },
+  rulingTerm: { group: "orders", label: "Time for an arbiter to rule" },
+  settlementDelay: { group: "orders", label: "Delay before a ruling takes effect" },
+  lateBpsMax: { group: "orders", label: "Highest late penalty", unit: "basisPoints" },
+  revealMin: { group: "orders", label: "Shortest time to reveal sealed bids" },
+  reputationMinValue: {
+    group: "orders",
+    label: "Lowest order value that counts for reputation",
+    unit: "minorUnits",
+  },
+  fundBps: { group: "money", label: "Community fund's share of an order", unit: "basisPoints" },
+  holdMax: { group: "money", label: "Longest hold on money" },
+  redemptionTerm: { group: "money", label: "Time for an issuer to pay out" },
+  attestationMax: { group: "money", label: "Longest attestation of reserves" },
+  claimTerm: { group: "designs", label: "Time to register a claimed design" },
+  contestTerm: { group: "designs", label: "Time to decide a contest" },
+  contestBond: { group: "designs", label: "Lowest bond for a contest", unit: "minorUnits" },
+  storageQuotaMiB: { group: "designs", label: "Storage for each participant", unit: "mebibytes" },
+  challengeTerm: { group: "designs", label: "Time to challenge a file" },
+  calibrationMax: { group: "production", label: "Longest calibration" },
+  programmeMax: { group: "production", label: "Longest certification programme" },
+  applicationTerm: { group: "production", label: "Time to decide a programme application" },
+  accreditationMax: { group: "production", label: "Longest accreditation" },
+  lotWithdrawal: { group: "production", label: "Time to withdraw a new lot" },
+  proofAge: { group: "production", label: "Oldest block for a chip challenge" },
+  caseTerm: { group: "production", label: "Time to decide a seal report" },
+  reportBond: { group: "production", label: "Bond for a seal report", unit: "minorUnits" },
+  selfRegistration: { group: "accounts", label: "Anyone may register", unit: "switch" },
+  suspensionTerm: { group: "accounts", label: "Length of a registrar's suspension" },
+  sessionMax: { group: "accounts", label: "Longest session or delegation" },
+  rotationObjection: { group: "accounts", label: "Time in which a previous key can object" },
+  recoveryKeyDelay: { group: "accounts", label: "Delay before a new recovery key is active" },
+  recoveryDelay: { group: "accounts", label: "Delay before an account is recovered" },
+  recoverySecondDelay: { group: "accounts", label: "Delay of a recovery after an objection" },
+  recoveryCooldown: { group: "accounts", label: "Wait between two recoveries" },
+  proposalTerm: { group: "governance", label: "Longest voting period" },
+  parametersDelay: { group: "governance", label: "Delay before a parameter changes" },
+  roleDelay: { group: "governance", label: "Delay before a role or currency changes" },
+  versionDelay: { group: "governance", label: "Delay before a ledger version is scheduled" },
+  fundDelay: { group: "governance", label: "Delay before a decision that members can veto" },
+  window: { group: "transactions", label: "Longest validity of a transaction" },
+  skew: { group: "transactions", label: "Tolerance for a sender's clock" },
+  quotaOps: { group: "transactions", label: "Operations per participant in 20 seconds" },
+  unregisteredOps: { group: "transactions", label: "Operations of unregistered keys in 20 seconds" },
+  openObjectsMax: { group: "transactions", label: "Open records for each participant" },
+  fastPeriods: { group: "transactions", label: "Short waiting periods for testing", unit: "switch" },
+};
+
+const MIB = 1_048_576;
+const UNIT_FORMATS: Readonly<Record<Unit, (value: number) => string>> = {
+  basisPoints: formatPercent,
+  minorUnits: (it) => countOf(it, "minor unit"),
+  mebibytes: (it) => formatSize(it * MIB),
+  switch: (it) => (it === 1 ? "Yes" : "No"),
+};
+const DURATION_UNITS: Readonly<Record<string, string>> = { d: "day", h: "hour", m: "minute", s: "second" };
+
+/** Turns a value as the SDK writes it, such as `1d12h` or `150`, into "1 day 12 hours" or "1.5%". */
+export function parameterValueText(name: ParameterName, value: string): string {
+  const { unit } = PARAMETER_LABELS[name];
+  if (unit !== undefined) return UNIT_FORMATS[unit](Number(value));
+  const parts = [...value.matchAll(/(\d+)([a-z]*)/g)].map(([, count, suffix = ""]) => {
+    const word = DURATION_UNITS[suffix];
+    return word === undefined
+      ? `${Number(count).toLocaleString("en-GB")} ${suffix}`.trim()
+      : countOf(Number(count), word);
+  });
+  return parts.join(" ");
+}

@@ -1,0 +1,62 @@
+import { listParameters, type ParameterRow } from "@touchmark/client";
+import { useClient } from "../account/account.ts";
+import { useLoad } from "../network/use-load.ts";
+import { Card } from "../ui/card.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { type Column, Table } from "../ui/table.tsx";
+import { PARAMETER_GROUPS, PARAMETER_LABELS, parameterValueText } from "./parameter-labels.ts";
+import "./governance.css";
+
+const COLUMNS: readonly Column<ParameterRow>[] = [
+  {
+    header: "Parameter",
+    cell: ({ name }) => (
+      <>
+        <div>{PARAMETER_LABELS[name].label}</div>
+        <code class="muted">{name}</code>
+      </>
+    ),
+  },
+  {
+    header: "Value",
+    number: true,
+    cell: (it) => (
+      <>
+        <strong>{parameterValueText(it.name, it.value)}</strong>
+        {it.value !== it.default && (
+          <div class="muted">Default: {parameterValueText(it.name, it.default)}</div>
+        )}
+      </>
+    ),
+  },
+];
+
+export function Parameters() {
+  const client = useClient();
+  // Each parameter needs its own proof, which is too much to repeat for every block.
+  const load = useLoad(() => listParameters(client), [client]);
+  return (
+    <Loaded load={load}>
+      {(rows) => (
+        <>
+          <p class="muted small">
+            Each value is verified in this browser. A minor unit is a currency's smallest amount, such as a
+            cent.
+          </p>
+          <div class="parameter-groups">
+            {Object.entries(PARAMETER_GROUPS).map(([group, title]) => (
+              <Card title={title}>
+                <Table
+                  label={title}
+                  columns={COLUMNS}
+                  rows={rows.filter((it) => PARAMETER_LABELS[it.name].group === group)}
+                  keyOf={(it) => it.name}
+                />
+              </Card>
+            ))}
+          </div>
+        </>
+      )}
+    </Loaded>
+  );
+}

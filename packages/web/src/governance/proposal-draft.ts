@@ -1,0 +1,153 @@
+/** The kinds of proposal (G-5), the fields that each one needs, and how a filled-in form becomes a proposal. */
+import {
+  type Action,
+  blobSource,
+  Height,
+  type Id,
+  InputError,
+  openProposal,
+  operationNamed,
+  type ParameterName,
+  type ProposalInput,
+  parameterAction,
+  parseMoney,
+  proposeSpending,
+  type Role,
+  resolveParticipant,
+  validatorAction,
+  type WorkflowClient,
+} from "@touchmark/client";
+import { type DurationText, inDays, parseOptionalDuration } from "../ui/duration-field.tsx";
+
+/** `fundBps` is missing, because the form sets it like any other parameter. */
+export type ProposalKind = Exclude<Action["kind"], "fundBps">;
+
+export interface Draft {
+  readonly kind: ProposalKind;
+  readonly parameter: ParameterName;
+  readonly value: string;
+  readonly participant: string;
+  readonly role: Role;
+  readonly validFor: DurationText;
+  readonly currency: string;
+  readonly issuer: string;
+  readonly attestor: string;
+  readonly decimals: string;
+  readonly amount: string;
+  readonly operation: string;
+  readonly version: string;
+  readonly height: string;
+  readonly file: File | undefined;
+  readonly votingPeriod: DurationText;
+}
+
+export function emptyDraft(kind: ProposalKind): Draft {
+  const people = {
+    participant: "",
+    role: "arbiter",
+    validFor: inDays(""),
+    issuer: "",
+    attestor: "",
+  } as const;
+  const money = { currency: "", decimals: "2", amount: "" };
+  const ledger = { parameter: "fundBps", value: "", operation: "", version: "", height: "" } as const;
+  return { kind, ...people, ...money, ...ledger, file: undefined, votingPeriod: inDays("") };
+}
+
+export const KIND_LABELS: Readonly<Record<ProposalKind, string>> = {
+  "params.set": "Change a parameter",
+  "fund.spend": "Pay from the community fund",
+  "role.grant": "Grant a role",
+  "role.withdraw": "Withdraw a role",
+  "participant.suspend": "Suspend a participant",
+  "participant.reinstate": "Reinstate a participant",
+  "recovery.stop": "Stop the recovery of an account",
+  "arbiter.add": "Add an arbiter",
+  "arbiter.remove": "Remove an arbiter",
+  "validator.add": "Add a validator",
+  "validator.remove": "Remove a validator",
+  "currency.license": "Create a currency",
+  "currency.pause": "Pause a currency",
+  "currency.resume": "Resume a currency",
+  "kind.withdraw": "Disable an operation",
+  "kind.restore": "Enable an operation",
+  "version.activate": "Activate a ledger version",
+};
+
+const DECIMALS_MAX = 9;
+const VERSION_MAX = 65_535;
+const REQUEST_BYTES_MAX = 4_096;
+
+function integerOf(label: string, text: string, min: number, max: number): number {
+  const value = /^\d+$/.test(text.trim()) ? Number(text) : Number.NaN;
+  if (value >= min && value <= max) return value;
+  throw new InputError(`${label} is ${JSON.stringify(text)}`, `Enter a whole number from ${min} to ${max}.`);
+}
+
+function fileOf({ file }: Draft): File {
+  if (file === undefined) throw new InputError("no file is selected", "Choose a file.");
+  return file;
+}
+
+function jsonOf(file: File): Promise<unknown> {
+  const error = new InputError(
+    `${file.name} is not a validator request`,
+    "Ask the new operator for the request file.",
+  );
+  return new Response(file.slice(0, REQUEST_BYTES_MAX)).json().catch(() => Promise.reject(error));
+}
+
+async function actionOf(
+  client: WorkflowClient,
+  kind: Exclude<ProposalKind, "fund.spend">,
+  draft: Draft,
+): Promise<ProposalInput["action"]> {
+  const find = (text: string) => resolveParticipant(client, text.trim());
+  switch (kind) {
+    case "params.set":
+      return await parameterAction(client, { name: draft.parameter, value: draft.value.trim() });
+    case "role.grant": {
+      const validFor = parseOptionalDuration("Valid for", draft.validFor);
+      return { kind, participant: await find(draft.participant), role: draft.role, validFor };
+    }
+    case "role.withdraw":
+      return { kind, participant: await find(draft.participant), role: draft.role };
+    case "validator.add":
+      return validatorAction(client, await jsonOf(fileOf(draft)));
+    case "currency.license": {
+      const decimals = integerOf("the number of decimals", draft.decimals, 0, DECIMALS_MAX);
+      const [issuer, attestor] = await Promise.all([find(draft.issuer), find(draft.attestor)]);
+      return { kind, currency: draft.currency.trim().toUpperCase(), issuer, attestor, decimals };
+    }
+    case "currency.pause":
+    case "currency.resume":
+      return { kind, currency: (await client.currency(draft.currency)).code };
+    case "kind.withdraw":
+    case "kind.restore":
+      return { kind, operation: operationNamed(draft.operation) };
+    case "version.activate": {
+      const height = Height.of(integerOf("the height", draft.height, 1, Height.max));
+      return { kind, version: integerOf("the version", draft.version, 2, VERSION_MAX), height };
+    }
+    default:
+      return { kind, participant: await find(draft.participant) };
+  }
+}
+
+export async function proposeDraft(
+  client: WorkflowClient,
+  draft: Draft,
+): Promise<{ readonly proposal: Id<"prop"> }> {
+  const votingPeriod = parseOptionalDuration("Voting period", draft.votingPeriod);
+  if (draft.kind !== "fund.spend")
+    return await openProposal(client, { action: await actionOf(client, draft.kind, draft), votingPeriod });
+  const file = fileOf(draft);
+  const format = await client.currency(draft.currency);
+  return await proposeSpending(client, {
+    to: await resolveParticipant(client, draft.participant.trim()),
+    amount: parseMoney(draft.amount.trim(), format),
+    currency: format.code,
+    document: { source: blobSource(file), name: file.name },
+    votingPeriod,
+  });
+}

@@ -1,0 +1,37 @@
+import {
+  type Action,
+  describeAction,
+  type Proposal,
+  parameterChangeOf,
+  subjectOf,
+  type WorkflowClient,
+} from "@touchmark/client";
+import { Badge, type Tone } from "../ui/badge.tsx";
+import { PARAMETER_LABELS, parameterValueText } from "./parameter-labels.ts";
+
+/** A short title. The proposal's page also shows the full text that a vote signs. */
+export async function proposalTitle(client: WorkflowClient, action: Action): Promise<string> {
+  const change = parameterChangeOf(action);
+  if (change !== undefined)
+    return `Set “${PARAMETER_LABELS[change.name].label}” to ${parameterValueText(change.name, change.value)}`;
+  if (action.kind === "validator.add")
+    return `Add a validator operated by ${await subjectOf(client, action)}`;
+  return await describeAction(
+    client,
+    action.kind === "role.grant" ? { ...action, until: undefined } : action,
+  );
+}
+
+const STATUSES: Readonly<Record<Proposal["status"], readonly [string, Tone]>> = {
+  OPEN: ["Voting", "info"],
+  PASSED: ["Passed", "warning"],
+  EXECUTED: ["Carried out", "success"],
+  REJECTED: ["Rejected", "neutral"],
+  VETOED: ["Vetoed", "danger"],
+  FAILED: ["Failed", "danger"],
+};
+
+export function ProposalBadge({ status }: Pick<Proposal, "status">) {
+  const [label, tone] = STATUSES[status];
+  return <Badge tone={tone}>{label}</Badge>;
+}

@@ -1,0 +1,93 @@
+import {
+  type Found,
+  idToText,
+  isPendingProposal,
+  listProposals,
+  type Proposal,
+  proposals,
+  shortId,
+} from "@touchmark/client";
+import { Landmark } from "lucide-preact";
+import { useClient } from "../account/account.ts";
+import { useLoad } from "../network/use-load.ts";
+import { useCached } from "../records/cache.ts";
+import { ParticipantLink } from "../records/links.tsx";
+import { Card } from "../ui/card.tsx";
+import { PagedRows } from "../ui/paged-rows.tsx";
+import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
+import { type Column, Table } from "../ui/table.tsx";
+import { Time } from "../ui/time.tsx";
+import { ProposalBadge, proposalTitle } from "./proposal-labels.tsx";
+
+type Row = Found<"prop", Proposal>;
+
+/** N-293: the title comes from the proven record, so a node cannot disguise a proposal. */
+function ProposalLink({ id }: Pick<Row, "id">) {
+  const text = idToText("prop", id);
+  const title = useCached(`proposal ${text}`, async (client) =>
+    proposalTitle(client, (await client.require(proposals, id)).action),
+  );
+  if (title.status === "loading") return <LoadingText />;
+  return (
+    <a href={`/governance/${text}`}>
+      <bdi>{title.status === "done" ? title.value : shortId("prop", id)}</bdi>
+    </a>
+  );
+}
+
+function Timing({ record: { status, closesAt, executesAt, openedAt } }: Pick<Row, "record">) {
+  const pending =
+    status === "OPEN" ? (["Closes", closesAt] as const) : (["Takes effect", executesAt] as const);
+  const [label, time = openedAt] = status === "OPEN" || status === "PASSED" ? pending : ["Opened"];
+  return (
+    <span class="muted">
+      {label} <Time value={time} relative />
+    </span>
+  );
+}
+
+const COLUMNS: readonly Column<Row>[] = [
+  { header: "Proposal", cell: (it) => <ProposalLink id={it.id} /> },
+  { header: "Proposed by", wideOnly: true, cell: (it) => <ParticipantLink id={it.record.proposer} /> },
+  { header: "Timing", wideOnly: true, cell: (it) => <Timing record={it.record} /> },
+  { header: "Status", number: true, cell: (it) => <ProposalBadge status={it.record.status} /> },
+];
+
+const EMPTY = (
+  <Empty icon={Landmark} title="No proposals yet">
+    When a validator's operator proposes a change, you can follow the vote here.
+  </Empty>
+);
+
+/** Pending proposals come first. */
+export function ProposalList() {
+  const client = useClient();
+  const load = useLoad(() => listProposals(client), [client], { live: true });
+  const rank = (it: Row) => Number(!isPendingProposal(it.record));
+  return (
+    <Card>
+      <Loaded load={load}>
+        {(all) => (
+          <>
+            <PagedRows items={all.toSorted((a, b) => rank(a) - rank(b))}>
+              {(rows) => (
+                <Table
+                  label="Proposals"
+                  columns={COLUMNS}
+                  rows={rows}
+                  keyOf={(it) => idToText("prop", it.id)}
+                  empty={EMPTY}
+                />
+              )}
+            </PagedRows>
+            {all.length > 0 && (
+              <p class="muted small">
+                This node lists the proposals. Each proposal's page verifies its status and votes.
+              </p>
+            )}
+          </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}

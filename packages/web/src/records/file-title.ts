@@ -1,0 +1,33 @@
+import {
+  type Attachment,
+  extensionOf,
+  type FileRef,
+  fileUseOf,
+  idToText,
+  shortId,
+  versionTitle,
+  type WorkflowClient,
+} from "@touchmark/client";
+import { cached } from "./cache.ts";
+
+const ROLE_NAMES: Readonly<Record<Attachment["role"], string>> = {
+  content: "design file",
+  representation: "other format",
+  metadata: "description",
+  image: "picture",
+  terms: "licence terms",
+  process: "process description",
+  settings: "kit settings",
+  report: "kit report",
+};
+
+/** The ledger stores no file names, so a file is named after its design, or else by its type and id. */
+export async function fileTitle(client: WorkflowClient, file: FileRef): Promise<string> {
+  const use = await fileUseOf(client, file);
+  if (use === undefined) return `${shortId("file", file.id)}.${extensionOf(file.record.mediaType)}`;
+  const { version, role } = use;
+  const title = await cached(client, `title ${idToText("vers", version)}`, () =>
+    versionTitle(client, version),
+  );
+  return `${title}: ${role === undefined ? "replaced file" : ROLE_NAMES[role]}`;
+}
