@@ -1,11 +1,9 @@
 import {
   bytesToHex,
   contentDigestOf,
-  defaultFileName,
   equalBytes,
   type FileDetails,
   type FileUse,
-  fetchFile,
   fileUseOf,
   formatSize,
   idToText,
@@ -23,11 +21,11 @@ import { useLoad } from "../network/use-load.ts";
 import { fileTitle } from "../records/file-title.ts";
 import { parseId } from "../records/ids.ts";
 import { DesignLink, ParticipantLink } from "../records/links.tsx";
+import { saveFile } from "../records/save-file.ts";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
-import { download } from "../ui/download.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
@@ -57,18 +55,6 @@ async function readView(
     isSignedIn && (file.record.plainDigest === undefined || mayReadFile(client, file)),
   ]);
   return { ...file, title, use, canRead };
-}
-
-/** The bytes are saved only after all of them have matched the digest. */
-async function saveFile(client: WorkflowClient, { id }: FileView): Promise<void> {
-  const parts: BlobPart[] = [];
-  const save = async (bytes: AsyncIterable<Uint8Array>): Promise<void> => {
-    parts.length = 0;
-    for await (const chunk of bytes) parts.push(new Blob([Uint8Array.from(chunk)]));
-  };
-  const name = await defaultFileName(client, id);
-  await fetchFile(client, { file: id, save });
-  download(name, ...parts);
 }
 
 function About({ file: { id, record, owner, use } }: { readonly file: FileView }) {
@@ -138,7 +124,7 @@ function Actions({ file, isOwner }: { readonly file: FileView; readonly isOwner:
           icon={Download}
           title="Download the file"
           success="The download matches the digest on the ledger."
-          run={(client) => saveFile(client, file)}
+          run={(client) => saveFile(client, file.id)}
         >
           Download
         </ActionButton>

@@ -1,7 +1,8 @@
 import { type CurrencyBalance, readBalances } from "@touchmark/client";
 import { ShieldCheck, Wallet } from "lucide-preact";
-import { type Me, useClient } from "../account/account.ts";
+import { type Me, useClient, useMe } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";
+import { TestMoneyButton } from "../membership/test-money.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { Money } from "../records/money.tsx";
 import { Badge } from "../ui/badge.tsx";
@@ -95,10 +96,12 @@ function Balances({ me }: { readonly me: Me }) {
 }
 
 export function BalancesPage() {
+  const participant = useMe();
   return (
     <Page
       title="Balances"
       description="Your money on the ledger, and the payments that you have made and received."
+      actions={participant && <TestMoneyButton me={participant} />}
     >
       <SignedIn to="see your balances">{(me) => <Balances me={me} />}</SignedIn>
     </Page>

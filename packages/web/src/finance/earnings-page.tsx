@@ -126,7 +126,7 @@ function Report({ earnings, format: { code, decimals }, range }: ReportProps) {
 
 async function readWithFormats(client: WorkflowClient, me: Me) {
   const earnings = await readEarnings(client.api, me.id);
-  const codes = [...new Set(earnings.items.map((it) => it.currency))].sort();
+  const codes = [...new Set(earnings.items.map((it) => it.currency))].sort((a, b) => a.localeCompare(b));
   return { ...earnings, formats: await Promise.all(codes.map((it) => client.currency(it))) };
 }
 
