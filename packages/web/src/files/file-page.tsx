@@ -1,6 +1,7 @@
 import {
   bytesToHex,
   contentDigestOf,
+  defaultFileName,
   equalBytes,
   type FileDetails,
   type FileUse,
@@ -124,7 +125,7 @@ function Actions({ file, isOwner }: { readonly file: FileView; readonly isOwner:
           icon={Download}
           title="Download the file"
           success="The download matches the digest on the ledger."
-          run={(client) => saveFile(client, file.id)}
+          run={async (client) => saveFile(client, file.id, await defaultFileName(client, file.id))}
         >
           Download
         </ActionButton>
