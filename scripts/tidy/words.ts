@@ -65,8 +65,8 @@ const UNFINISHED: readonly BannedWord[] = [
   },
   {
     name: "vague",
-    // `placeholder=` is the HTML attribute.
-    pattern: /\b(?:place(?:holder)s?(?!=)|simpl(?:ified))\b/i,
+    // `placeholder=` is the HTML attribute, and `::placeholder` is its CSS selector.
+    pattern: /\b(?:(?<!::)place(?:holder)s?(?!=)|simpl(?:ified))\b/i,
     advice: "describe exactly what is left out",
     appliesTo: isHandWritten,
     isAllowedInCodeSpans: true,

@@ -77,7 +77,7 @@ test("N-288 a search opens a record by the start of its id, and says when it fin
   const bob = idToText("acct", await (await clientOf("bob")).me());
   const page = await open("/explorer/validators");
   await page.getByText("This node", { exact: true }).waitFor();
-  await search(page, "<b>no such thing</b>");
+  await search(page, "<b>no such record</b>");
   await page.getByText("Nothing found").waitFor();
   await search(page, bob.slice(0, 14));
   await page.getByRole("heading", { level: 1, name: /bob/i }).waitFor();
@@ -93,7 +93,7 @@ test("N-289 the API reference sends a GET request and shows the response or the 
   await page.getByText("/v1/currencies/{code}", { exact: true }).click();
   for (const [code, expected] of [
     ["EUR", '"decimals": 2'],
-    ["XXX", "404 RECORD_NOT_FOUND"],
+    ["ZZZ", "404 RECORD_NOT_FOUND"],
   ] as const) {
     await page.getByLabel("code", { exact: true }).fill(code);
     await page.getByRole("button", { name: "Send request" }).click();

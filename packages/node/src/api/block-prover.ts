@@ -78,7 +78,7 @@ export class BlockProver {
     return low;
   }
 
-  txids(from: number, limit: number): TxidsProofResponse {
+  txids(from: number, limit = PAGE_MAX): TxidsProofResponse {
     const blocks: TxidsProofResponse["blocks"][number][] = [];
     const txids: Txid[] = [];
     for (const header of this.headersFrom(from, limit)) {

@@ -1,4 +1,4 @@
-import type { ActivityPeriod, ActivityResponse } from "@touchmark/client";
+import { type ActivityPeriod, type ActivityResponse, DAY, HOUR, MINUTE } from "@touchmark/client";
 import { Card } from "../ui/card.tsx";
 import { TimeChart } from "../ui/chart.tsx";
 import { countOf } from "../ui/text.ts";
@@ -6,14 +6,26 @@ import { dateOf } from "../ui/time.tsx";
 import { formatNanos, NANOS_PER_MS } from "./format.ts";
 
 export const PERIODS = [
-  { value: "5m", label: "Last 5 minutes" },
-  { value: "1h", label: "Last hour" },
-  { value: "24h", label: "Last 24 hours" },
-] as const satisfies readonly { readonly value: ActivityPeriod; readonly label: string }[];
+  { value: "5m", label: "Last 5 minutes", length: 5n * MINUTE },
+  { value: "1h", label: "Last hour", length: HOUR },
+  { value: "24h", label: "Last 24 hours", length: DAY },
+] as const satisfies readonly {
+  readonly value: ActivityPeriod;
+  readonly label: string;
+  readonly length: bigint;
+}[];
 
 const MINUTE_MS = 60_000;
 const TO_THE_SECOND = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" });
 const TO_THE_MINUTE = new Intl.DateTimeFormat("en-GB", { timeStyle: "short" });
+
+/** The time that the figures cover. */
+export function coverageOf({ items, step }: ActivityResponse, period: ActivityPeriod): string {
+  const chosen = PERIODS.find((it) => it.value === period);
+  return chosen !== undefined && BigInt(items.length) * step >= chosen.length
+    ? chosen.label
+    : "Since the node started";
+}
 
 /** The number of transactions in the whole period, and their mean latency in nanoseconds. */
 export function totalsOf({ items }: ActivityResponse) {

@@ -30,7 +30,7 @@ function SearchBox() {
           type="search"
           required
           aria-label="Search the ledger"
-          placeholder="Id, block height, transaction or name"
+          placeholder="Id, block, transaction or name"
           value={text}
           onInput={(event) => setText(event.currentTarget.value)}
         />

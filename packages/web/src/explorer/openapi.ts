@@ -2,7 +2,7 @@
 
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
-export interface ApiParameter {
+interface ApiParameter {
   readonly name: string;
   readonly isInPath: boolean;
   readonly isRequired: boolean;
@@ -103,11 +103,11 @@ function escaped(value: string): string {
   return encodeURIComponent(value.toWellFormed()).replaceAll("'", "%27");
 }
 
-/** The path and query of a request. A path parameter without a value keeps its placeholder. */
+/** The path and query of a request. A path parameter without a value keeps its name in braces. */
 export function requestPath({ path, parameters }: ApiRoute, values: ReadonlyMap<string, string>): string {
   const filled = path.replaceAll(
     /\{(\w+)\}/g,
-    (placeholder, name: string) => escaped(values.get(name) ?? "") || placeholder,
+    (braced, name: string) => escaped(values.get(name) ?? "") || braced,
   );
   const query = parameters.flatMap(({ name, isInPath }) => {
     const value = values.get(name) ?? "";

@@ -18,7 +18,7 @@ import { Select } from "../ui/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
-import { ActivityCharts, PERIODS, totalsOf } from "./activity-charts.tsx";
+import { ActivityCharts, coverageOf, PERIODS, totalsOf } from "./activity-charts.tsx";
 import { ExplorerPage } from "./explorer-page.tsx";
 import { formatCount, formatNanos } from "./format.ts";
 import { BlockTable, TransactionTable } from "./tables.tsx";
@@ -44,7 +44,7 @@ interface FiguresProps {
 
 function Figures({ status, activity, period }: FiguresProps) {
   const totals = activity && totalsOf(activity);
-  const during = PERIODS.find((it) => it.value === period)?.label;
+  const during = activity && coverageOf(activity, period);
   const latency = totals?.latency === undefined ? "–" : formatNanos(totals.latency);
   const loading = <LoadingText />;
   return (

@@ -105,7 +105,9 @@ function Refusal({ receipt, claimed: { failure } }: TransactionDetails) {
       <p>
         None of its operations took effect. The code is <code>{code}</code>.
       </p>
-      {details.length > 0 && <p>Details from this node, not verified: {details.join(", ")}.</p>}
+      {details.length > 0 && (
+        <p>Details from this node, not verified, with any amounts in minor units: {details.join(", ")}.</p>
+      )}
     </Notice>
   );
 }

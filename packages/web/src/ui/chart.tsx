@@ -5,7 +5,7 @@ import { Table } from "./table.tsx";
 import "uplot/dist/uPlot.min.css";
 import "./chart.css";
 
-export interface ChartSeries {
+interface ChartSeries {
   readonly label: string;
   readonly kind: "bars" | "line";
   /** One value for each time. Undefined leaves a gap. */
