@@ -6,6 +6,7 @@ import { Dialog } from "../ui/dialog.tsx";
 import { Form } from "../ui/fields.tsx";
 import { ErrorNotice } from "../ui/states.tsx";
 import { showToast } from "../ui/toasts.tsx";
+import { useSubmit } from "../ui/use-submit.ts";
 
 interface LocalPromptProps {
   readonly buttonLabel: string;
@@ -20,39 +21,36 @@ interface LocalPromptProps {
 
 /** Like `ActionPrompt`, for a change to this browser's storage, which signs nothing. */
 export function LocalPrompt(props: LocalPromptProps) {
-  const { buttonLabel, title, submitLabel, success, run, variant, small, children } = props;
-  const [state, setState] = useState<"closed" | "open" | "working" | { readonly error: unknown }>("closed");
-  const close = () => setState("closed");
-  const submit = async (): Promise<void> => {
-    setState("working");
-    try {
-      await run();
-      close();
-      showToast(success);
-    } catch (error) {
-      setState({ error });
-    }
-    refreshPages();
-  };
+  const [isOpen, setOpen] = useState(false);
   return (
     <>
-      <Button variant={variant} small={small} onClick={() => setState("open")}>
-        {buttonLabel}
+      <Button variant={props.variant} small={props.small} onClick={() => setOpen(true)}>
+        {props.buttonLabel}
       </Button>
-      {state !== "closed" && (
-        <Dialog title={title} onClose={close}>
-          <Form onSubmit={submit}>
-            {children}
-            {typeof state === "object" && <ErrorNotice error={state.error} />}
-            <div class="dialog-actions">
-              <Button onClick={close}>Cancel</Button>
-              <Button submit variant={variant ?? "primary"} disabled={state === "working"}>
-                {submitLabel}
-              </Button>
-            </div>
-          </Form>
-        </Dialog>
-      )}
+      {isOpen && <LocalDialog {...props} close={() => setOpen(false)} />}
     </>
+  );
+}
+
+function LocalDialog(props: LocalPromptProps & { readonly close: () => void }) {
+  const { title, submitLabel, success, run, variant = "primary", children, close } = props;
+  const { submit, isBusy, error } = useSubmit(async () => {
+    await run().finally(refreshPages);
+    close();
+    showToast(success);
+  });
+  return (
+    <Dialog title={title} onClose={close}>
+      <Form onSubmit={submit}>
+        {children}
+        {error !== undefined && <ErrorNotice error={error} />}
+        <div class="dialog-actions">
+          <Button onClick={close}>Cancel</Button>
+          <Button submit variant={variant} disabled={isBusy}>
+            {submitLabel}
+          </Button>
+        </div>
+      </Form>
+    </Dialog>
   );
 }
