@@ -1,25 +1,27 @@
 /** Machine keys and chips that are stored in the browser, the workshop, and what an owner does with a unit. */
 import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import {
   bytesToHex,
   changeMachine,
-  type Id,
   DEFAULT_CHIP_TYPE,
   encryptKeyFile,
+  type Id,
   idToText,
   issueSeals,
+  machines,
   newChipRecord,
   newKey,
   offerMachine,
   readOrderProduction,
   registerMachine,
+  resolve,
   SoftwareChip,
   signerOf,
   units,
 } from "@touchmark/client";
 import { openChips } from "@touchmark/client/native";
-import { join } from "node:path";
 import { must } from "@touchmark/core";
 import type { Locator, Page } from "playwright-core";
 import { expect, inject, onTestFinished, test } from "vitest";
@@ -39,7 +41,7 @@ const STORED_KEYS = `(async () => {
   return ids.map((id, at) => [id, keys[at].privateKey.extractable]);
 })()`;
 
-/** Other tests rely on max having only one printer. */
+/** Other tests rely on max having only its one printer. */
 function retireAfterTest(machine: Id<"mach">): void {
   onTestFinished(async () => await changeMachine(await clientOf("max"), { machine, action: "retire" }));
 }
@@ -50,7 +52,9 @@ async function loadFile(scope: Page | Locator, name: string, text: string): Prom
   const page = opener.page();
   const dialog = page.getByRole("dialog");
   await opener.click();
-  await dialog.getByLabel(/ files?$/).setInputFiles({ name: "a.json", mimeType: "text/plain", buffer: Buffer.from(text) });
+  await dialog
+    .getByLabel(/ files?$/)
+    .setInputFiles({ name: "a.json", mimeType: "text/plain", buffer: Buffer.from(text) });
   await dialog.getByRole("button", { name: "Load", exact: true }).click();
   await dialog.getByRole("alert").or(page.locator("body:not(:has(dialog))")).waitFor();
   if (!(await dialog.isVisible())) return undefined;
@@ -100,7 +104,8 @@ test("N-281 a chip travels from the maker's browser to the buyer's, and an old c
 
   const cy = await clientOf("cy");
   const unit = must((await readOrderProduction(cy, order)).units[0], "a unit");
-  await maker.goto(`/units/check/${idToText("seal", must(unit.seals[0], "a seal").seal)}`);
+  const checkPath = `/units/check/${idToText("seal", must(unit.seals[0], "a seal").seal)}`;
+  await maker.goto(checkPath);
   await maker.getByRole("heading", { name: "Load the chip" }).waitFor();
 
   const buyer = await open(path, { as: "cy" });
@@ -109,7 +114,12 @@ test("N-281 a chip travels from the maker's browser to the buyer's, and an old c
   await press(buyer, "Scan, receive and pay");
   await buyer.goto("/units");
   await (await itemWith(buyer, unit.record.serial)).getByRole("link", { name: "Check the chip" }).click();
+  const secondTab = await buyer.context().newPage();
+  await secondTab.goto(checkPath);
+  await settled(secondTab);
   expect(await checkChip(buyer)).toBe("Genuine item");
+  expect(await checkChip(secondTab)).toBe("Genuine item");
+  await secondTab.close();
 
   await buyer.goto("/units");
   const card = await itemWith(buyer, unit.record.serial);
@@ -157,6 +167,8 @@ test("the workshop registers, calibrates and accepts machines, moves material an
   await page.getByLabel("Type").selectOption("instrument");
   await page.getByRole("button", { name: "Cancel" }).click();
   await submitForm(page, "Register a machine", { Model: "CMM 7", "Serial number": gauge });
+  const registered = await resolve(await clientOf("max"), machines, gauge);
+  retireAfterTest(registered.id);
   await actAs(page, "auditor");
   await submitForm(page, "Record a calibration", { Instrument: gauge, Standard: "DEV-1" });
 
@@ -176,7 +188,9 @@ test("the workshop registers, calibrates and accepts machines, moves material an
   await submitForm(await itemWith(page, material), "Transfer", { Recipient: "max", Quantity: "1.5" });
   await actAs(page, "max");
   await press(await itemWith(page, material), "Accept");
-  expect(await (await itemWith(page, material)).filter({ hasText: "In stock" }).innerText()).toMatch(/1\.5\skg/);
+  expect(await (await itemWith(page, material)).filter({ hasText: "In stock" }).innerText()).toMatch(
+    /1\.5\skg/,
+  );
 
   await page.goto("/workshop/offers/new");
   await page.getByLabel("Search designs").fill("Cabinet hinge");

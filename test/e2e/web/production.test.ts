@@ -1,7 +1,14 @@
 /** An order from its first job to the buyer's chip check, with the devnet's machines and chips. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { bytesToHex, checkSeal, chipOf, idToText, ownFabricators, readOrderProduction } from "@touchmark/client";
+import {
+  bytesToHex,
+  checkSeal,
+  chipOf,
+  idToText,
+  ownFabricators,
+  readOrderProduction,
+} from "@touchmark/client";
 import { openChips } from "@touchmark/client/native";
 import { must } from "@touchmark/core";
 import { expect, inject, test } from "vitest";
@@ -38,7 +45,11 @@ test("N-280 an order is made, inspected, sealed and received, and the browser an
 
   const production = await readOrderProduction(cy, order);
   const unit = must(production.units[0], "a unit");
-  expect([production.order.status, unit.record.serial, unit.record.quality]).toEqual(["SETTLED", title, "PASS"]);
+  expect([production.order.status, unit.record.serial, unit.record.quality]).toEqual([
+    "SETTLED",
+    title,
+    "PASS",
+  ]);
   const seal = must(unit.seals[0], "a seal");
   const chip = chipOf(seal, await openChips(join(inject("devnet").home, "chips")));
   expect((await checkSeal(cy, { seal: seal.seal, chip })).isPresent).toBe(true);

@@ -1,7 +1,7 @@
 /** The parts of a design's page about ordering it: the price, the royalty split and makers' offers. */
 import { DAY, equalBytes, findOffers, idToText } from "@touchmark/client";
 import { Factory, MessageSquareQuote, ShoppingCart } from "lucide-preact";
-import { useClient } from "../account/account.ts";
+import { useClient, useMe } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { DesignLink, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
@@ -87,8 +87,13 @@ export function Offers({ idText, offers }: OffersProps) {
       You can still order at a price that you agree with a maker, or request quotes.
     </Empty>
   );
+  const publish = useMe()?.roles.includes("maker") && (
+    <ButtonLink small href={`/workshop/offers/new?design=${idText}`}>
+      Offer to make this
+    </ButtonLink>
+  );
   return (
-    <Card title="Offers from makers">
+    <Card title="Offers from makers" actions={publish}>
       <Loaded load={offers}>
         {(rows) => (
           <Table

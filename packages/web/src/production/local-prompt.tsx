@@ -24,7 +24,11 @@ export function LocalPrompt(props: LocalPromptProps) {
   const [isOpen, setOpen] = useState(false);
   return (
     <>
-      <Button variant={props.variant} small={props.small} onClick={() => setOpen(true)}>
+      <Button
+        variant={props.variant === "danger" ? "quiet" : props.variant}
+        small={props.small}
+        onClick={() => setOpen(true)}
+      >
         {props.buttonLabel}
       </Button>
       {isOpen && <LocalDialog {...props} close={() => setOpen(false)} />}

@@ -16,9 +16,9 @@ import { parseList } from "../ui/form-input.ts";
 import { newMachineKey } from "./machine-keys.ts";
 
 const MACHINE_TYPES = [
-  { value: "fabricator", label: "Fabricator, which makes units" },
-  { value: "instrument", label: "Instrument, which measures them" },
-  { value: "reader", label: "Reader, which scans seals" },
+  { value: "fabricator", label: "Fabricator" },
+  { value: "instrument", label: "Measuring instrument" },
+  { value: "reader", label: "Seal reader" },
 ] as const;
 
 export function RegisterMachine() {

@@ -23,7 +23,7 @@ import { TwoLines } from "./labels.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
 import { Calibrate, RegisterMachine } from "./machine-forms.tsx";
 import { hasMachineKey, newMachineKey } from "./machine-keys.ts";
-import { isMe, ListingNote, useLinked } from "./own-records.tsx";
+import { isMe, useProven } from "./own-records.tsx";
 import { Workshop } from "./workshop.tsx";
 
 type Row = Found<"mach", Machine>;
@@ -71,11 +71,12 @@ function Machines({ me }: { readonly me: Me }) {
       Register a printer to make orders, or a measuring instrument to inspect them.
     </Empty>
   );
+  const fits = (it: Machine) => (isMe(me, it.owner) || isMe(me, it.offer)) && it.status !== "RETIRED";
   return (
-    <Loaded load={useLinked(machines, me)}>
-      {({ rows, isComplete }) => {
+    <Loaded load={useProven(machines, me, fits)}>
+      {(rows) => {
         const offered = rows.filter(({ record }) => isMe(me, record.offer));
-        const own = rows.filter(({ record }) => isMe(me, record.owner) && record.status !== "RETIRED");
+        const own = rows.filter(({ record }) => isMe(me, record.owner));
         return (
           <>
             {offered.length > 0 && (
@@ -103,7 +104,6 @@ function Machines({ me }: { readonly me: Me }) {
                 empty={empty}
               />
             </Card>
-            <ListingNote isComplete={isComplete} />
           </>
         );
       }}

@@ -24,7 +24,7 @@ import { Empty, Loaded } from "../ui/states.tsx";
 import type { Column } from "../ui/table.tsx";
 import { dateOf } from "../ui/time.tsx";
 import { familiarUnit, OfferPrice, quantityText, TwoLines } from "./labels.tsx";
-import { isMe, ListingNote, useLinked } from "./own-records.tsx";
+import { isMe, useProven } from "./own-records.tsx";
 import { useTransferFields } from "./transfer-fields.tsx";
 import { Workshop } from "./workshop.tsx";
 
@@ -34,29 +34,18 @@ export function MaterialsPage() {
   return <Workshop>{(me) => <Materials me={me} />}</Workshop>;
 }
 
-const LOT_COLUMNS: readonly Column<Row>[] = [
-  {
-    header: "Material",
-    cell: ({ id, record }) => (
-      <TwoLines
-        first={record.class}
-        second={<a href={`/explorer/records/${idToText("lot", id)}`}>{shortId("lot", id)}</a>}
-      />
-    ),
-  },
-  {
-    header: "Quantity",
-    cell: ({ record: { left, reserved, unit } }) => (
-      <TwoLines
-        first={quantityText(left, unit)}
-        second={reserved > 0 && `${quantityText(reserved, unit)} reserved`}
-      />
-    ),
-  },
-];
+const LOT_COLUMN: Column<Row> = {
+  header: "Material",
+  cell: ({ id, record }) => (
+    <TwoLines
+      first={`${quantityText(record.left, record.unit)} of ${record.class}`}
+      second={<a href={`/explorer/records/${idToText("lot", id)}`}>{shortId("lot", id)}</a>}
+    />
+  ),
+};
 
 const STOCK_COLUMNS: readonly Column<Row>[] = [
-  ...LOT_COLUMNS,
+  LOT_COLUMN,
   {
     header: "Origin",
     wideOnly: true,
@@ -67,7 +56,7 @@ const STOCK_COLUMNS: readonly Column<Row>[] = [
 ];
 
 const OFFERED_COLUMNS: readonly Column<Row>[] = [
-  ...LOT_COLUMNS,
+  LOT_COLUMN,
   {
     header: "From",
     cell: ({ record }) => (
@@ -115,12 +104,14 @@ function Materials({ me }: { readonly me: Me }) {
         : "When a supplier offers you a lot, you can accept it here."}
     </Empty>
   );
+  const fits = (it: Lot) =>
+    (isMe(me, it.owner) || isMe(me, it.offer?.to)) && it.left > 0 && it.status !== "WITHDRAWN";
   return (
-    <Loaded load={useLinked(lots, me)}>
-      {({ rows, isComplete }) => {
+    <Loaded load={useProven(lots, me, fits)}>
+      {(rows) => {
         const offered = rows.filter(({ record }) => isMe(me, record.offer?.to));
         const stock = rows
-          .filter(({ record }) => isMe(me, record.owner) && record.left > 0 && record.status !== "WITHDRAWN")
+          .filter(({ record }) => isMe(me, record.owner))
           .sort((a, b) => Number(b.record.registeredAt - a.record.registeredAt));
         return (
           <>
@@ -142,7 +133,6 @@ function Materials({ me }: { readonly me: Me }) {
                 empty={empty}
               />
             </Card>
-            <ListingNote isComplete={isComplete} />
           </>
         );
       }}
@@ -150,13 +140,18 @@ function Materials({ me }: { readonly me: Me }) {
   );
 }
 
-function LotStatus({ lot: { isBlocked, offer, bestBefore } }: { readonly lot: Lot }) {
+function LotStatus({ lot: { isBlocked, offer, bestBefore, reserved, unit } }: { readonly lot: Lot }) {
   if (isBlocked) return <Badge tone="danger">Blocked</Badge>;
   if (offer !== undefined)
     return <TwoLines first={<Badge tone="info">Offered</Badge>} second={<ParticipantLink id={offer.to} />} />;
   if (bestBefore !== undefined && dateOf(bestBefore) <= new Date())
     return <Badge tone="warning">Expired</Badge>;
-  return <Badge tone="success">In stock</Badge>;
+  return (
+    <TwoLines
+      first={<Badge tone="success">In stock</Badge>}
+      second={reserved > 0 && `${quantityText(reserved, unit)} reserved`}
+    />
+  );
 }
 
 function LotActions({ id: lot, record }: Row) {

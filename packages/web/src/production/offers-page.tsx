@@ -1,6 +1,6 @@
 import {
   designVersions,
-  durationToText,
+  durationInWords,
   type Found,
   idToText,
   type Offer,
@@ -40,7 +40,7 @@ const COLUMNS: readonly Column<Row>[] = [
       />
     ),
   },
-  { header: "Lead time", wideOnly: true, cell: ({ record }) => durationToText(record.leadTime) },
+  { header: "Lead time", wideOnly: true, cell: ({ record }) => durationInWords(record.leadTime) },
   { header: "Expires", wideOnly: true, cell: ({ record }) => <Time value={record.until} relative /> },
   { header: "Units left", number: true, wideOnly: true, cell: ({ record }) => record.qtyLeft },
   {

@@ -48,7 +48,14 @@ export function ProductionPanel({ order }: Pick<PanelProps, "order">) {
 const UNIT_COLUMNS: readonly Column<SealedUnit>[] = [
   {
     header: "Unit and passport",
-    cell: ({ id, record }) => <PassportLink unit={id} serial={record.serial} />,
+    cell: ({ id, record, seals }) => (
+      <div class="row">
+        <PassportLink unit={id} serial={record.serial} />
+        {seals.map((it) => (
+          <HandOverChip uid={it.record.uid} />
+        ))}
+      </div>
+    ),
   },
   { header: "Inspection", cell: ({ record }) => <QualityBadge status={record.quality} /> },
   {
@@ -57,10 +64,7 @@ const UNIT_COLUMNS: readonly Column<SealedUnit>[] = [
       <div class="row">
         {seals.length === 0 && <Badge>No seal</Badge>}
         {seals.map(({ record }) => (
-          <>
-            <SealBadge status={record.status} />
-            <HandOverChip uid={record.uid} />
-          </>
+          <SealBadge status={record.status} />
         ))}
       </div>
     ),
@@ -79,7 +83,11 @@ function Production({ order, production }: PanelProps) {
   const { units, jobs } = production;
   const { terms, status } = production.order;
   const isMine = (party: Id<"acct">) => me !== undefined && equalBytes(party, me.id);
-  const steps = productionSteps(production).filter((it) => isMine(it.by) || !it.isOptional);
+  // The viewer's required steps come first, and its optional ones next.
+  const rank = (it: ProductionStep) => (isMine(it.by) ? Number(it.isOptional === true) : 2);
+  const steps = productionSteps(production)
+    .filter((it) => isMine(it.by) || !it.isOptional)
+    .sort((a, b) => rank(a) - rank(b));
   if (steps.length === 0 && units.length === 0 && jobs.length === 0) return null;
   const downloads = isMine(terms.maker) && (status === "ACCEPTED" || status === "MAKING") && (
     <>

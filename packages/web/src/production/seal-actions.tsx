@@ -3,6 +3,7 @@ import { attachSeals, equalBytes, findBlankSeals, type SealedUnit, type UnitSeal
 import type { ComponentChildren } from "preact";
 import { useClient } from "../account/account.ts";
 import { ActionButton } from "../account/action-controls.tsx";
+import { isDevnet } from "../network/devnet.ts";
 import { useLoad } from "../network/use-load.ts";
 import type { ButtonStyle } from "../ui/button.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
@@ -36,6 +37,7 @@ export function AttachSeals({
         count < units.length ? (
           <MissingChips>
             You need {countOf(units.length - count, "more blank seal")} from a seal issuer.
+            {isDevnet() && " On the devnet, act as sealer and issue some in the workshop."}
           </MissingChips>
         ) : (
           <ActionButton
@@ -68,7 +70,7 @@ export function WithChips({ seals, children }: WithChipsProps) {
         const missing = scanned.filter(({ record }) => !found.some((it) => equalBytes(it.uid, record.uid)));
         if (missing.length === 0) return children;
         return (
-          <MissingChips>Load the {countOf(missing.length, "chip")} that came with the delivery.</MissingChips>
+          <MissingChips>{countOf(missing.length, "chip")} must be loaded before you can scan.</MissingChips>
         );
       }}
     </Loaded>

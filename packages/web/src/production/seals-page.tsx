@@ -87,8 +87,8 @@ function Seals({ me }: { readonly me: Me }) {
     </>
   );
   const description = isDevnet()
-    ? "Software chips stand in for the chips in seals. On the devnet, all participants share one stock."
-    : "Software chips stand in for the chips in seals. They are lost if you clear this browser's data.";
+    ? "Software chips simulate the chips in seals. On the devnet, all participants share one stock."
+    : "Software chips simulate the chips in seals. They are lost if you clear this browser's data.";
   const empty = (
     <Empty icon={Nfc} title="No seals in stock">
       Ask a seal issuer for blank seals, and load their chip files here.

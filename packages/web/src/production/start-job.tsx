@@ -168,8 +168,8 @@ function LotChoice({ material: { class: name, unit, min, max }, lots, isChosen, 
         .filter((it) => it.record.class === name)
         .map((lot) => (
           <Checkbox
-            label={`Lot ${shortId("lot", lot.id)}`}
-            hint={`${quantityText(freeIn(lot), unit)} available`}
+            label={`${quantityText(freeIn(lot), unit)} in stock`}
+            hint={shortId("lot", lot.id)}
             value={isChosen(lot)}
             onChange={(value) => onChange(lot.id, value)}
           />

@@ -4,11 +4,15 @@ import {
   changeUnit,
   type Found,
   flagUnit,
+  getIfReadable,
+  type Id,
   idToText,
   offerUnit,
   orders,
   sealsOnUnits,
   type Unit,
+  type UnitSeal,
+  units,
   type WorkflowClient,
 } from "@touchmark/client";
 import { Nfc } from "lucide-preact";
@@ -39,25 +43,27 @@ const RIGHTS = {
   custody: "Custody only",
 } as const;
 
-export function UnitCard({ unit, me }: UnitProps) {
+/** The list is the node's word, so each card proves its unit before it offers an action on it. */
+export function UnitCard({ id, me }: { readonly id: Id<"unit">; readonly me: Me }) {
   const client = useClient();
-  const { id, record } = unit;
-  const { serial, version, maker, owner, custodian, quality, flag, offer } = record;
-  // Each seal event advances the unit's `seq`.
-  const seals = useLoad(() => sealsOnUnits(client, [id]), [client, record.seq]);
-  const sealBadges = (
-    <Loaded load={seals} loading={<LoadingText />}>
-      {(found) =>
-        found.length === 0 ? (
-          <Badge>No seal</Badge>
-        ) : (
-          found.map((it) => <SealBadge status={it.record.status} />)
-        )
-      }
-    </Loaded>
-  );
+  const read = () => Promise.all([client.require(units, id), sealsOnUnits(client, [id])]);
+  const load = useLoad(read, [client, idToText("unit", id)], { live: true });
   return (
     <li class="card unit-card">
+      <Loaded load={load}>
+        {([record, seals]) => <ProvenUnit unit={{ id, record }} seals={seals} me={me} />}
+      </Loaded>
+    </li>
+  );
+}
+
+function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly UnitSeal[] }) {
+  const { id, record } = unit;
+  const { serial, version, maker, owner, custodian, quality, flag, offer } = record;
+  const sealBadges =
+    seals.length === 0 ? <Badge>No seal</Badge> : seals.map((it) => <SealBadge status={it.record.status} />);
+  return (
+    <>
       <div class="unit-heading">
         <DesignImage version={version} />
         <div>
@@ -86,20 +92,21 @@ export function UnitCard({ unit, me }: UnitProps) {
         <ButtonLink small href={`/p/${idToText("unit", id)}`} label={`Passport of ${serial}`}>
           Passport
         </ButtonLink>
-        {seals.status === "done" &&
-          seals.value.map(({ seal, record: { status, uid, slot } }) => (
-            <>
-              {status === "ACTIVE" && (
-                <ButtonLink small icon={Nfc} href={`/units/check/${idToText("seal", seal)}`}>
-                  Check the chip{seals.value.length > 1 && ` (${slot})`}
-                </ButtonLink>
-              )}
-              <HandOverChip uid={uid} />
-            </>
-          ))}
+        {seals.map(({ seal, record: { status, uid, slot } }) => (
+          <>
+            {status === "ACTIVE" && (
+              <ButtonLink small icon={Nfc} href={`/units/check/${idToText("seal", seal)}`}>
+                Check the chip{seals.length > 1 && ` (${slot})`}
+              </ButtonLink>
+            )}
+            <HandOverChip uid={uid} />
+          </>
+        ))}
+      </div>
+      <div class="row">
         <HolderActions unit={unit} me={me} />
       </div>
-    </li>
+    </>
   );
 }
 
@@ -109,8 +116,8 @@ function HolderActions({ unit, me }: UnitProps) {
   const isInOrder = status === "MADE" && order !== undefined;
   const isHandledByOrder = useLoad(async () => {
     if (!isInOrder) return false;
-    const record = await client.require(orders, order);
-    if (record.status === "SETTLED" || record.status === "CANCELLED") return false;
+    const record = await getIfReadable(client, orders, order);
+    if (record === undefined || record.status === "SETTLED" || record.status === "CANCELLED") return false;
     return record.shippedAt !== undefined || (offer === undefined && isMe(me, record.terms.maker));
   }, [client, unit.record.seq]);
   return (
@@ -217,7 +224,6 @@ function Flag({ unit: { id: unit, record } }: Pick<UnitProps, "unit">) {
   return (
     <ActionPrompt
       small
-      variant="quiet"
       buttonLabel="Report missing"
       title={`Report ${record.serial} as missing`}
       success="The passport now shows a warning."

@@ -7,7 +7,7 @@ import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
 import { Paged } from "../ui/paged.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
-import { isMe, ListingNote, useLinked } from "./own-records.tsx";
+import { INCOMPLETE, isMe, useLinked } from "./own-records.tsx";
 import { UnitCard } from "./unit-card.tsx";
 import "./production.css";
 
@@ -27,7 +27,7 @@ function UnitGrid({ rows, me }: { readonly rows: readonly Row[]; readonly me: Me
       {(shown) => (
         <ul class="unit-grid">
           {shown.map((unit) => (
-            <UnitCard key={idToText("unit", unit.id)} unit={unit} me={me} />
+            <UnitCard key={idToText("unit", unit.id)} id={unit.id} me={me} />
           ))}
         </ul>
       )}
@@ -71,7 +71,7 @@ function Units({ me }: { readonly me: Me }) {
               </>
             )}
             {held.length > 0 && <UnitGrid rows={held} me={me} />}
-            <ListingNote isComplete={isComplete} />
+            {!isComplete && <p class="muted small">{INCOMPLETE}</p>}
           </>
         );
       }}

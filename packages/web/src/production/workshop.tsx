@@ -18,7 +18,7 @@ const TABS = [
 export function Workshop({ children }: { readonly children: (me: Me) => ComponentChildren }) {
   const { path } = useLocation();
   return (
-    <Page title="Workshop" description="Your equipment, stock, prices and production jobs.">
+    <Page title="Workshop" description="Your equipment, stock, prices and jobs.">
       <Tabs label="Workshop" tabs={TABS.map((it) => ({ ...it, isCurrent: it.href === path }))} />
       <SignedIn to="see your workshop">{children}</SignedIn>
     </Page>

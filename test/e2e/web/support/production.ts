@@ -38,7 +38,14 @@ export async function acceptedOrder(makerName: string, terms: OrderTerms): Promi
     tolerances: parseTolerances("bore=10mm±0.05mm"),
   });
   const maker = await clientOf(makerName);
-  const deal = { version, maker: await maker.me(), qty: 1, currency: "EUR", unitPrice: Amount.of(2_000), terms };
+  const deal = {
+    version,
+    maker: await maker.me(),
+    qty: 1,
+    currency: "EUR",
+    unitPrice: Amount.of(2_000),
+    terms,
+  };
   const { order } = await placeOrder(await clientOf("cy"), deal);
   await acceptOrder(maker, { order });
   return { order, version, title, path: `/orders/${idToText("ordr", order)}` };
@@ -66,5 +73,8 @@ export async function checkChip(page: Page): Promise<string> {
   await page.getByRole("button", { name: "Check the chip" }).click();
   await page.getByRole("button", { name: "Sign", exact: true }).click();
   await page.waitForURL(/\/p\/seal1/);
-  return await page.getByText(/^(?:Genuine (?:item|record)|Not verified)$|clone|tamper/i).first().innerText();
+  return await page
+    .getByText(/^(?:Genuine (?:item|record)|Not verified)$|clone|tamper/i)
+    .first()
+    .innerText();
 }
