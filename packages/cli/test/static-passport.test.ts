@@ -1,6 +1,5 @@
 import { createHash } from "node:crypto";
-import { trustPoint } from "@touchmark/client";
-import { fromJson, isRejection } from "@touchmark/core";
+import { fromJson, isRejection, trustPoint } from "@touchmark/client";
 import { expect, test } from "vitest";
 import { staticPassportHtml } from "../src/common/static-passport.ts";
 

@@ -1,12 +1,16 @@
 /** N-254: builds the static passport from the installed web package. A node could supply a page that lies. */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { STATIC_CONFIG_ID, type StaticPassportConfig, staticPassportConfig, toJson } from "@touchmark/client";
 import { usageError } from "./errors.ts";
 
 /** The web package is next to the CLI package, in a clone and in an installation. */
-const BUILT_PAGE = join(import.meta.dirname, "../../../web/dist/static");
+const BUILT_PAGE = join(
+  dirname(fileURLToPath(new URL("./static-passport.ts", import.meta.url))),
+  "../../../web/dist/static",
+);
 
 interface PageCode {
   readonly script: string;

@@ -24,10 +24,7 @@ export function SourcePicker({ node, onNode, onFile }: SourcePickerProps) {
   };
   return (
     <div class="screen-only">
-      <Card
-        title="Source of the records"
-        description="This page verifies the records, whoever supplies them."
-      >
+      <Card title="Source of the records" description="This page verifies the records from any source.">
         <div class="columns">
           <Form onSubmit={submit}>
             <TextField

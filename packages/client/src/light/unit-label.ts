@@ -1,8 +1,8 @@
 /** N-256: a unit's printable label. The passport and `touchmark unit label` both make it here. */
 import { type Id, idToText } from "@touchmark/core";
 import { encode } from "uqr";
-import type { PassportDesign, Product } from "./light/passport-product.ts";
-import { shortId } from "./short-id.ts";
+import { shortId } from "../short-id.ts";
+import type { PassportDesign, Product } from "./passport-product.ts";
 
 export interface UnitLabel {
   /** The address in the QR code. See `passportUrl`. */
