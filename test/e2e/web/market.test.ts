@@ -16,7 +16,7 @@ import { must } from "@touchmark/core";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { asciiStl, BOX_TRIANGLES } from "../../../packages/client/test/catalogue/models.ts";
-import { actAs, perform, settled, useBrowser } from "./support/browser.ts";
+import { perform, settled, useBrowser } from "./support/browser.ts";
 import { clientOf } from "./support/devnet.ts";
 
 const open = useBrowser();
@@ -108,7 +108,7 @@ test("N-273 N-272 a dropped file is published without sending its plaintext, and
     await page.getByLabel(label, { exact: true }).fill(value);
   await perform(page.getByRole("button", { name: "Publish", exact: true }));
   await page.getByAltText(`Picture of ${title}`).waitFor();
-  await page.getByText("Width: 9.8 mm to 10.2 mm").waitFor();
+  await page.getByText(/Width: 9.8 ?mm to 10.2 ?mm/).waitFor();
 
   const wasSent = (text: string) =>
     sent.some((it) => it.includes(text) || it.includes(Buffer.from(text).toString("hex")));
@@ -119,10 +119,9 @@ test("N-273 N-272 a dropped file is published without sending its plaintext, and
   const balance = async () =>
     must(await max.get(balances, { account: await max.me(), currency: "EUR" }), "a balance").free;
   const before = await balance();
-  await actAs(page, "max");
-  const saved = await downloaded(page, () =>
-    perform(page.getByRole("button", { name: "Download", exact: true })),
-  );
+  const makersPage = await open(page.url(), { as: "max" });
+  const button = makersPage.getByRole("button", { name: "Download", exact: true });
+  const saved = await downloaded(makersPage, () => perform(button));
   expect(saved.toString()).toBe(content);
   expect(before - (await balance())).toBe(75);
 });

@@ -41,7 +41,7 @@ export function OrderCard({ id, idText, page: { version, royalties }, offers }: 
             </p>
             <p class="muted small">
               {cheapest
-                ? "For one unit, including the royalty."
+                ? "Per unit, including the royalty."
                 : "Agree a price with a maker, or ask several for quotes."}
             </p>
           </div>

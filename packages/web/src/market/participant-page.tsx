@@ -112,7 +112,7 @@ function TrackRecord({
         <p class="muted small">Each organisation counts once, however many orders it had.</p>
       </div>
       <div class="columns track-record">
-        <Stat label={`${others} with a completed order`} value={completed} />
+        <Stat label={side === "maker" ? "Buyers served" : "Makers used"} value={completed} />
         {side === "maker" && <Stat label="Buyers with a late delivery" value={late} />}
         <Stat label={`${others} with a dispute`} value={disputed} note={`${ruledAgainst} won a ruling`} />
         {side === "maker" && (

@@ -54,8 +54,8 @@ export function usePublishFiles() {
   const photos = useLoad(() => checkImages(photoFiles), [photoFiles]);
   const picture = usesPicture ? valueOfLoad(model)?.picture : undefined;
   const images = [...(valueOfLoad(photos) ?? []), ...(picture === undefined ? [] : [picture])];
-  const isReady = file !== undefined && model.status === "done" && photos.status === "done";
-  return { file, choose, model, photos, setPhotoFiles, usesPicture, setUsesPicture, images, isReady };
+  const isBlocked = model.status !== "done" || photos.status !== "done";
+  return { file, choose, model, photos, setPhotoFiles, usesPicture, setUsesPicture, images, isBlocked };
 }
 
 interface FilesProps {

@@ -132,7 +132,7 @@ function PublishForm({
       title="Publish the design"
       success="Your design is published."
       submitLabel="Publish"
-      disabled={!files.isReady}
+      disabled={files.isBlocked}
       run={publish}
       onDone={({ version }) => route(`/designs/${idToText("vers", version)}`)}
     >

@@ -5,9 +5,9 @@ import { Button, ButtonLink } from "../ui/button.tsx";
 
 const DISMISSED = "touchmark.welcome-dismissed";
 const STEPS = [
-  { icon: PencilRuler, title: "Designers publish", text: "They earn a royalty on every unit made." },
+  { icon: PencilRuler, title: "Designers publish", text: "They earn a royalty on every unit." },
   { icon: Factory, title: "Makers produce", text: "Your payment is held until delivery." },
-  { icon: BadgeCheck, title: "Anyone can verify", text: "Each product has a passport with its history." },
+  { icon: BadgeCheck, title: "Anyone can verify", text: "Each product has its own passport." },
 ];
 
 /** Introduces the marketplace to a visitor, until it is dismissed. */
