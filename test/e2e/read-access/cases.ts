@@ -222,7 +222,7 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
     ["GET /v1/search/designs", caseOf(ANYONE, "/v1/search/designs", { evidence: must(design, "a design") })],
     ...["holds", "movements", "earnings"].map((name): readonly [string, Case] => {
       const pathOf = (party: string) => `/v1/balances/${world.account(party)}/${name}`;
-      const more = ["ada", "mia", "moe", "ivo"].map(pathOf);
+      const more = ["ben", "mia", "moe", "ivo"].map(pathOf);
       return [`GET /v1/balances/{id}/${name}`, caseOf(PARTY_KEY, pathOf("cy"), { evidence: "items", more })];
     }),
     [
