@@ -192,7 +192,7 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
     [
       "GET /v1/transactions",
       caseOf(FILTERED, `/v1/transactions?height=${paymentHeight}`, {
-        party: "bob",
+        party: "alice",
         evidence: '"pay.transfer"',
         more: heights.map((it) => `/v1/transactions?height=${it}`),
       }),
