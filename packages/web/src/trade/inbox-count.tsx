@@ -1,10 +1,13 @@
-import { valueOfLoad } from "../network/use-load.ts";
+import { readInbox } from "@touchmark/client";
+import { useClient } from "../account/account.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { Badge } from "../ui/badge.tsx";
-import { useInbox } from "./use-inbox.ts";
 
 /** The number of items in the inbox, for the navigation. */
 export function InboxCount() {
-  const count = valueOfLoad(useInbox())?.items.length ?? 0;
+  const client = useClient();
+  const inbox = useLoad(async () => readInbox(client.api, await client.me()), [client], { live: true });
+  const count = valueOfLoad(inbox)?.items.length ?? 0;
   if (count === 0) return null;
   return (
     <Badge tone="info">

@@ -1,4 +1,6 @@
-import type { InboxAction, InboxItem } from "@touchmark/client";
+import { type InboxAction, type InboxItem, idToText, units, type WorkflowClient } from "@touchmark/client";
+import { cached } from "../records/cache.ts";
+import { parseId } from "../records/ids.ts";
 
 /** `ID` stands for the record's id. Actions on orders and RFQs link to their record's page. */
 const PAGES: Readonly<Partial<Record<InboxAction, string>>> = {
@@ -14,8 +16,15 @@ const PAGES: Readonly<Partial<Record<InboxAction, string>>> = {
 };
 
 /** N-277: the page on which an item can be resolved. Undefined if only the CLI can resolve it. */
-export function inboxLink({ action, record }: Pick<InboxItem, "action" | "record">): string | undefined {
+export async function inboxLink(
+  client: WorkflowClient,
+  { action, record }: InboxItem,
+): Promise<string | undefined> {
   if (action.startsWith("order.")) return `/orders/${record}`;
   if (action.startsWith("rfq.")) return `/rfqs/${record}`;
-  return PAGES[action]?.replace("ID", record);
+  if (action !== "unit.replace") return PAGES[action]?.replace("ID", record);
+  const unit = await cached(client, `unit of order ${record}`, () =>
+    client.get(units, parseId("unit", record)),
+  );
+  return unit?.order && `/orders/${idToText("ordr", unit.order)}`;
 }

@@ -1,4 +1,10 @@
-import { type InboxItem, inboxCommands, inboxSummary } from "@touchmark/client";
+import {
+  type InboxItem,
+  inboxCommands,
+  inboxSummary,
+  readInbox,
+  type WorkflowClient,
+} from "@touchmark/client";
 import {
   Bell,
   ChevronRight,
@@ -10,7 +16,9 @@ import {
   MessageSquareQuote,
   Package,
 } from "lucide-preact";
+import { useClient } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";
+import { useLoad } from "../network/use-load.ts";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { Notice } from "../ui/notice.tsx";
@@ -18,7 +26,6 @@ import { Page } from "../ui/page.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
 import { inboxLink } from "./inbox-links.ts";
-import { useInbox } from "./use-inbox.ts";
 import "./trade.css";
 
 /** By the first word of the action. */
@@ -32,10 +39,17 @@ const ICONS: Readonly<Record<string, LucideIcon>> = {
   proposal: Landmark,
 };
 
-function Item({ item }: { readonly item: InboxItem }) {
-  const { action, name, deadline, otherwise } = item;
+type LinkedItem = InboxItem & { readonly href: string | undefined };
+
+async function readLinkedInbox(client: WorkflowClient) {
+  const { items, isComplete } = await readInbox(client.api, await client.me());
+  const linked = items.map(async (it) => ({ ...it, href: await inboxLink(client, it) }));
+  return { items: await Promise.all(linked), isComplete };
+}
+
+function Item({ item }: { readonly item: LinkedItem }) {
+  const { action, name, deadline, otherwise, href } = item;
   const Icon = ICONS[action.split(".")[0] ?? ""] ?? Bell;
-  const href = inboxLink(item);
   const title = (
     <>
       {inboxSummary(action)}
@@ -52,12 +66,14 @@ function Item({ item }: { readonly item: InboxItem }) {
       <div>
         <strong>{href === undefined ? title : <a href={href}>{title}</a>}</strong>
         <p class="muted small">
-          {deadline !== undefined && (
+          {deadline === undefined ? (
+            otherwise
+          ) : (
             <>
-              Due <Time relative value={deadline} />. After that:{" "}
+              Due <Time relative value={deadline} />. After that,{" "}
+              {otherwise.replace(/^./, (it) => it.toLowerCase())}
             </>
           )}
-          {otherwise}
         </p>
         {href === undefined && (
           <div class="stack-tight small disclosed">
@@ -76,8 +92,10 @@ function Item({ item }: { readonly item: InboxItem }) {
 }
 
 function InboxList() {
+  const client = useClient();
+  const inbox = useLoad(() => readLinkedInbox(client), [client], { live: true });
   return (
-    <Loaded load={useInbox()}>
+    <Loaded load={inbox}>
       {({ items, isComplete }) => (
         <>
           {!isComplete && (

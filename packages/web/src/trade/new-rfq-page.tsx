@@ -19,10 +19,11 @@ import { DesignLink } from "../records/links.tsx";
 import { TermsFields } from "../records/terms-fields.tsx";
 import { Card } from "../ui/card.tsx";
 import { DurationField } from "../ui/duration-field.tsx";
-import { Checkbox, FileField, RadioGroup, TextField } from "../ui/fields.tsx";
+import { Checkbox, RadioGroup, TextField } from "../ui/fields.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { type Bind, useForm } from "../ui/use-form.ts";
+import { AttachmentField } from "./attachment-field.tsx";
 import { INITIAL_RFQ_FORM, PERIOD_LABELS, type RfqForm, rfqInputOf } from "./rfq-form.ts";
 
 const BIDDING = [
@@ -121,7 +122,7 @@ function NewRfqForm({ version, currency, royalty }: RequestedDesign) {
             required
             {...bind("due")}
           />
-          <FileField
+          <AttachmentField
             label="Instructions for the maker"
             hint={DOCUMENT_HINT}
             onChange={bind("configuration").onChange}
@@ -131,7 +132,7 @@ function NewRfqForm({ version, currency, royalty }: RequestedDesign) {
       <BiddingCard bind={bind} />
       <Card title="Terms of the order">
         <TermsFields currency={currency.code} {...bind("terms")}>
-          <FileField label="Contract" hint={DOCUMENT_HINT} onChange={bind("contract").onChange} />
+          <AttachmentField label="Contract" hint={DOCUMENT_HINT} onChange={bind("contract").onChange} />
         </TermsFields>
       </Card>
     </ActionForm>

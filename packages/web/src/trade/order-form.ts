@@ -13,13 +13,13 @@ import {
   type OrderInput,
   parseMoney,
   participantName,
+  resolveParticipant,
   SEARCH_PAGE_MAX,
   searchMakers,
   type Version,
   versionTitle,
   type WorkflowClient,
 } from "@touchmark/client";
-import { parseId } from "../records/ids.ts";
 import { DEFAULT_TERMS, lacksInspector, readTermsForm, type TermsForm } from "../records/terms-fields.tsx";
 import { type DurationText, inDays, parseDuration } from "../ui/duration-field.tsx";
 import { hashFiles, parseQuantity } from "./form-values.ts";
@@ -35,7 +35,7 @@ export interface OrderChoices {
   readonly currency: CurrencyFormat;
   /** Cheapest first, each with its maker's verified name. */
   readonly offers: readonly (Found<"offr", Offer> & { readonly makerName: string })[];
-  /** The node's suggestions. The summary shows the verified name of the chosen one. */
+  /** The node's word, and empty unless it can list them all. The summary shows the chosen maker's verified name. */
   readonly makers: readonly { readonly value: string; readonly label: string }[];
 }
 
@@ -46,7 +46,7 @@ export async function readOrderChoices(client: WorkflowClient, id: Id<"vers">): 
     client.require(designs, version.design),
     client.currency(version.currency),
     findOffers(client, { version: id, qty: 1 }),
-    searchMakers(client.api, { limit: SEARCH_PAGE_MAX }),
+    listMakers(client, me),
   ]);
   const named = offers
     .filter(({ record }) => !equalBytes(record.maker, me))
@@ -58,13 +58,20 @@ export async function readOrderChoices(client: WorkflowClient, id: Id<"vers">): 
     owner,
     currency,
     offers: await Promise.all(named),
-    makers: makers.items
-      .filter((it) => !equalBytes(it.maker, me))
-      .map(({ maker, name, country }) => {
-        const value = idToText("acct", maker);
-        return { value, label: `${name ?? value}${country && ` (${country})`}` };
-      }),
+    makers,
   };
+}
+
+async function listMakers({ api }: WorkflowClient, me: Id<"acct">): Promise<OrderChoices["makers"]> {
+  // Ordering does not depend on the node's index.
+  const page = await searchMakers(api, { limit: SEARCH_PAGE_MAX }).catch(() => undefined);
+  if (page === undefined || page.next !== undefined) return [];
+  return page.items
+    .filter((it) => !equalBytes(it.maker, me))
+    .map(({ maker, name, country }) => {
+      const value = idToText("acct", maker);
+      return { value, label: `${name ?? value}${country && ` (${country})`}` };
+    });
 }
 
 export interface OrderForm {
@@ -84,7 +91,8 @@ export function initialOrderForm(
   { offers, makers }: OrderChoices,
   query: Readonly<Record<string, string>>,
 ): OrderForm {
-  const maker = makers.find((it) => it.value === query["maker"])?.value ?? "";
+  const linked = query["maker"] ?? "";
+  const maker = makers.length === 0 || makers.some((it) => it.value === linked) ? linked : "";
   const offer =
     offers.find((it) => idToText("offr", it.id) === query["offer"]) ??
     offers.find((it) => maker === "" || idToText("acct", it.record.maker) === maker);
@@ -124,13 +132,13 @@ export async function orderInputOf(
   const deal = offer
     ? { offer: offer.id, maker: offer.record.maker }
     : {
-        maker: parseId("acct", form.maker),
+        maker: await resolveParticipant(client, form.maker.trim()),
         unitPrice: parseMoney(form.price.trim(), currency),
         dueIn: parseDuration(DUE_LABEL, form.due),
       };
   const terms = termsOf(form);
   const [[contract], [configuration]] = await Promise.all([
-    hashFiles(terms.preset === "offered" ? [] : form.contract),
+    hashFiles(form.contract),
     hashFiles(form.configuration),
   ]);
   return {

@@ -3,6 +3,7 @@ import {
   acceptOrder,
   confirmOrder,
   declineOrder,
+  finalDeadline,
   leaveOrder,
   type Order,
   type OrderParty,
@@ -61,14 +62,13 @@ function Actions({ view }: { readonly view: OrderView }) {
   if (status === "DELIVERED" && party === "buyer")
     return (
       <div class="row">
-        {view.order.received.length === view.units.length && (
+        {view.canSkipScans && (
           <ActionButton
-            variant={view.order.terms.releaseSeal ? undefined : "primary"}
-            title="Release the payment"
+            title="Pay without scanning the seals"
             success="You released the payment."
             run={(client) => confirmOrder(client, { order })}
           >
-            {view.order.terms.releaseSeal ? "Pay without scanning" : "Release the payment"}
+            Pay without scanning
           </ActionButton>
         )}
         <DisputePrompt view={view} />
@@ -128,7 +128,14 @@ export function NextStep({ view }: { readonly view: OrderView }) {
         <div>
           <Heading view={view} by={next.by} />
           <p class="muted small">
-            The deadline is <Time value={order.until} />. After that, {next.otherwise}.
+            {order.until === finalDeadline(order.terms) ? (
+              <>
+                Due <Time value={order.terms.dueAt} />. The final deadline
+              </>
+            ) : (
+              "The deadline"
+            )}{" "}
+            is <Time value={order.until} />. After that, {next.otherwise}.
           </p>
         </div>
         <Actions view={view} />

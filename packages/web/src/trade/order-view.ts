@@ -7,6 +7,7 @@ import {
   type OrderParty,
   partyIn,
   readOrderPage,
+  sealsOnUnits,
   type WorkflowClient,
 } from "@touchmark/client";
 
@@ -20,6 +21,8 @@ export interface OrderView extends OrderPage {
   readonly canLeave: boolean;
   /** The viewer is the maker, and must get a licence from the design's owner. */
   readonly lacksLicence: boolean;
+  /** The viewer is the buyer, has all units, and could pay without scanning their seals. */
+  readonly canSkipScans: boolean;
 }
 
 export async function readOrderView(
@@ -31,12 +34,23 @@ export async function readOrderView(
   const { order } = page;
   const party = partyIn(order, viewer);
   const isUnstarted = party === "maker" && (order.status === "PLACED" || order.status === "ACCEPTED");
-  const [title, challenge, lacksLicence] = await Promise.all([
+  const hasAllUnits =
+    party === "buyer" && order.status === "DELIVERED" && order.received.length === order.units.length;
+  const [title, seals, challenge, lacksLicence] = await Promise.all([
     describeGoods(client, order.terms),
+    hasAllUnits ? sealsOnUnits(client, order.units) : [],
     isUnstarted && order.status === "ACCEPTED" ? findUpheldChallenge(client, order) : undefined,
     isUnstarted && order.licence === undefined && needsLicenceGrant(client, order.terms, id),
   ]);
-  return { ...page, id, title, party, canLeave: challenge !== undefined, lacksLicence };
+  return {
+    ...page,
+    id,
+    title,
+    party,
+    canLeave: challenge !== undefined,
+    lacksLicence,
+    canSkipScans: seals.length > 0,
+  };
 }
 
 export function isBuyerOrMaker({ party }: OrderView): boolean {

@@ -6,13 +6,15 @@ import { SignedIn } from "../account/signed-in.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
 import { Money } from "../records/money.tsx";
+import { ParticipantField } from "../records/participant-field.tsx";
 import { TermsFields } from "../records/terms-fields.tsx";
 import { Card } from "../ui/card.tsx";
 import { DurationField } from "../ui/duration-field.tsx";
-import { FileField, Form, RadioGroup, Select, TextField } from "../ui/fields.tsx";
+import { Form, RadioGroup, Select, TextField } from "../ui/fields.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { type Bind, useForm } from "../ui/use-form.ts";
+import { AttachmentField } from "./attachment-field.tsx";
 import {
   chosenOffer,
   DUE_LABEL,
@@ -34,7 +36,9 @@ function offerOption({ id, makerName, record }: OrderChoices["offers"][number]) 
     hint: (
       <>
         <Money amount={unitPrice} currency={agreement.currency} /> each, within {durationInWords(leadTime)}.{" "}
-        {qtyLeft} available.{firm && " Accepted at once."}
+        {qtyLeft} available.{agreement.releaseSeal && " Sealed."}
+        {agreement.releaseInspection && " Inspected."}
+        {firm && " Accepted at once."}
       </>
     ),
   };
@@ -60,12 +64,22 @@ function MakerFields({ choices, bind }: { readonly choices: OrderChoices; readon
       )}
       {bind("offer").value === OWN_PRICE && (
         <>
-          <Select
-            label="Maker"
-            required
-            options={[{ value: "", label: "Choose a maker" }, ...makers]}
-            {...bind("maker")}
-          />
+          {makers.length === 0 ? (
+            <ParticipantField
+              label="Maker"
+              hint="The maker's name."
+              required
+              withRole="maker"
+              {...bind("maker")}
+            />
+          ) : (
+            <Select
+              label="Maker"
+              required
+              options={[{ value: "", label: "Choose a maker" }, ...makers]}
+              {...bind("maker")}
+            />
+          )}
           <div class="columns">
             <TextField
               label="Price per unit"
@@ -105,7 +119,7 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
           <Card title="What you need">
             <div class="columns">
               <TextField label="Quantity" required inputMode="numeric" {...bind("quantity")} />
-              <FileField
+              <AttachmentField
                 label="Instructions for the maker"
                 hint="Optional, such as a colour or a size. Stored encrypted."
                 onChange={bind("configuration").onChange}
@@ -119,7 +133,7 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
               currency={offer?.record.agreement.currency ?? choices.currency.code}
               hasOffer={offer !== undefined}
             >
-              <FileField
+              <AttachmentField
                 label="Contract"
                 hint="Stored encrypted, for the maker and the arbiters."
                 onChange={bind("contract").onChange}

@@ -9,7 +9,6 @@ import { TextField } from "../ui/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Time } from "../ui/time.tsx";
 import { useForm } from "../ui/use-form.ts";
-import { Notes } from "./payouts.tsx";
 import type { RfqView } from "./rfq-view.ts";
 
 const DUE_LABEL = "Deliver within";
@@ -141,7 +140,7 @@ export function RfqNextStep({ view }: { readonly view: RfqView }) {
       )}
       {unmetCriteria.length > 0 && (
         <Notice tone="warning" title="You do not seem to meet the buyer's criteria">
-          <Notes notes={unmetCriteria} />
+          The buyer requires: {unmetCriteria.join("; ")}.
         </Notice>
       )}
     </Card>

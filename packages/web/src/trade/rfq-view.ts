@@ -37,7 +37,8 @@ export async function readRfqView(
   const [page, title, matches, best] = await Promise.all([
     readRfqPage(client, { id, record: rfq }),
     describeGoods(client, rfq.agreement),
-    bidder && matchMakers(client.api, id, { maker: bidder, include: "all" }).catch(ignoreDenial),
+    // Bidding does not depend on the node's index.
+    bidder && matchMakers(client.api, id, { maker: bidder, include: "all" }).catch(() => undefined),
     isOpen && rfq.bidding.kind === "open" ? client.api.bestPrice(id).catch(ignoreDenial) : undefined,
   ]);
   return {

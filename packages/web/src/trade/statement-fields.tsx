@@ -1,7 +1,8 @@
 /** N-223: a message with files, which only the buyer, the maker and the arbiters can read. */
 import { type Id, PARTY_DOCUMENTS_MAX, type Statement } from "@touchmark/client";
-import { FileField, TextArea } from "../ui/fields.tsx";
+import { TextArea } from "../ui/fields.tsx";
 import type { Bind } from "../ui/use-form.ts";
+import { AttachmentField } from "./attachment-field.tsx";
 import { hashFiles } from "./form-values.ts";
 
 export interface StatementForm {
@@ -30,7 +31,7 @@ export function StatementFields({
         hint="Stored encrypted, for the buyer, the maker and the arbiters."
         {...bind("text")}
       />
-      <FileField
+      <AttachmentField
         label="Files"
         multiple
         hint={`Optional. Up to ${PARTY_DOCUMENTS_MAX - 1} photos or documents.`}
