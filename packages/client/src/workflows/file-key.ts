@@ -20,6 +20,7 @@ import { InputError } from "../errors.ts";
 import type { AsyncSigner } from "../keys.ts";
 import { op } from "../transaction.ts";
 import type { WorkflowClient } from "./client.ts";
+import { quotedTitle } from "./design-lookup.ts";
 import {
   type Entitlement,
   type FileRef,
@@ -104,7 +105,9 @@ async function confirmAccess(
   fee: FileRecord["fee"],
   takesLicence: boolean,
 ): Promise<void> {
-  const title = `${takesLicence ? "Take a licence for one unit, and read" : "Read"} ${shortId("file", id)}`;
+  const subject = record.attachedTo;
+  const design = subject?.kind === "version" ? ` of ${await quotedTitle(client, subject.id)}` : "";
+  const title = `${takesLicence ? "Take a licence for one unit, and read" : "Read"} ${shortId("file", id)}${design}`;
   const owner = await participantName(client, await fileOwnerOf(client, record));
   const notes = [`${owner} will see your request in the file's access log.`];
   if (fee === undefined)
@@ -118,9 +121,7 @@ async function confirmAccess(
       "Add money to your account, then repeat the command.",
       "INSUFFICIENT_FUNDS",
     );
-  notes.push(
-    "You pay once. If the file is unavailable or wrong, `touchmark file challenge` can get the fee back.",
-  );
+  notes.push("You pay once. If the file is unavailable or wrong, a challenge can get the fee back.");
   await client.confirm({ title, lines: [{ label: `You pay ${owner} (access fee)`, value }], notes });
 }
 

@@ -123,7 +123,12 @@ function Licences({
         { header: "Design", cell: (it) => <DesignLink version={it.record.version} /> },
         { header: "Maker", cell: (it) => <ParticipantLink id={it.record.grantee} /> },
         { header: "Ends", wideOnly: true, cell: (it) => <Time value={it.record.until} relative /> },
-        { header: "Units made", number: true, cell: ({ record }) => `${record.used} of ${record.quota}` },
+        {
+          header: "Units made",
+          wideOnly: true,
+          number: true,
+          cell: ({ record }) => `${record.used} of ${record.quota}`,
+        },
         {
           header: "Action",
           number: true,

@@ -60,18 +60,16 @@ export function TermsFields(form: SectionProps & { readonly currencies: readonly
           required
           label="Royalty per unit"
           inputMode="decimal"
-          example="2.50"
           unit={currency}
-          hint="Paid for every unit made. It can be 0."
+          hint="For example 2.50, or 0 for none."
           {...form.bind("price")}
         />
         {policy !== "open" && (
           <TextField
             label="Access fee"
             inputMode="decimal"
-            example="0"
             unit={currency}
-            hint="Each maker pays it once for the file."
+            hint="Optional. Each maker pays it once."
             {...form.bind("accessFee")}
           />
         )}
@@ -122,9 +120,8 @@ export function ProductionFields(form: SectionProps & { readonly isMeasured: boo
         <TextField
           label="Size tolerance (±)"
           inputMode="decimal"
-          example="0.2"
           unit="mm"
-          hint="It applies to the model's width, depth and height."
+          hint="For example 0.2. It applies to the model's width, depth and height."
           {...form.bind("sizeDeviation")}
         />
       )}
