@@ -38,10 +38,6 @@ export class KeyFileError extends Error {
   }
 }
 
-export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 /** The code of a Node system error, such as ENOENT. */
 export function errnoOf(error: unknown): unknown {
   return error instanceof Error && "code" in error ? error.code : undefined;

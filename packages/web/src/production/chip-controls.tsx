@@ -28,8 +28,8 @@ export function LoadChips({
       run={load}
     >
       <p>
-        A software chip is a file that simulates the chip in a seal. Delete the file after you load it: if
-        two copies of a chip answer, the ledger marks the seal as cloned.
+        A software chip is a file that simulates the chip in a seal. Delete the file after you load it: if two
+        copies of a chip answer, the ledger marks the seal as cloned.
       </p>
       <FileField label="Chip files" accept=".json" multiple required onChange={setFiles} />
     </LocalPrompt>

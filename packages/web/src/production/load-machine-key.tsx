@@ -19,7 +19,7 @@ export function LoadMachineKey({ machine, small }: LoadMachineKeyProps) {
   return (
     <LocalPrompt
       small={small}
-      buttonLabel="Load machine key"
+      buttonLabel={small ? "Load key" : "Load machine key"}
       title={`Load the key of ${machine.serial}`}
       submitLabel="Load"
       success="This browser can now sign for the machine."
