@@ -27,7 +27,7 @@ export async function textFile(run: Run, text: string): Promise<HashedFile> {
   return await hashFile({ source: bytesSource(bytes), name: "statement.txt", mediaType: "text/plain" });
 }
 
-/** The message in a text file, without the reference that `textFile` added. */
+/** The message of a statement, without the reference that `textFile` added. */
 export function messageOf(text: string): string {
   return text.replace(/\n\nReference: [0-9a-f]+\n$/, "");
 }
