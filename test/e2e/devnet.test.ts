@@ -77,6 +77,7 @@ afterAll(async () => {
 test("N-96 N-99 the demo orders payments identically on four nodes and follows a product from design to delivery", () => {
   expect(network.out()).toContain("All 4 nodes agree on the order");
   expect(network.out()).toMatch(/Verified all \d+ events/);
+  expect(network.out()).toContain(`Passport     ${url}/p/unit1`);
 });
 
 /** One command per command group, and text that its output must contain. */

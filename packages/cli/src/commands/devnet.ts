@@ -1,8 +1,9 @@
 import { join } from "node:path";
-import { idToText, shortId, systemTimer } from "@touchmark/client";
+import { type Id, idToText, shortId, systemTimer } from "@touchmark/client";
 import { type Command, Option } from "commander";
-import { usageError } from "../common/errors.ts";
+import { toCliError, usageError } from "../common/errors.ts";
 import { parseInteger, withExample } from "../common/flags.ts";
+import type { Output } from "../common/output.ts";
 import { type GlobalOptions, Session, type SessionOf } from "../common/session.ts";
 import { withTask } from "../common/task.ts";
 import { Actors } from "../devnet/actors.ts";
@@ -137,13 +138,18 @@ async function runDevnet(
     out.note(...nodes.apis.map(({ url }, index) => `  Node ${index} API: ${url}`));
     const selection = saveNetwork(session, devnet);
     if (!signal.aborted) await setUp(actors);
-    if (demo !== undefined && !signal.aborted)
-      await withOperatorApis(devnet, nodes.apis, async (apis) => {
-        const runner = { actors, apis, out };
-        await runPaymentsDemo(runner);
-        if (demo === true && !signal.aborted) await runManufacturingDemo(runner);
-      });
-    printWelcome(session, devnet, selection);
+    const unit = await runDemos(out, actors, nodes, demo).catch((error: unknown) => {
+      // N-99: users may have changed what the demo needs, and their network must still start.
+      const failure = exit === true || signal.aborted ? undefined : toCliError(error);
+      if (failure === undefined) throw error;
+      out.note(
+        "",
+        `The demo stopped: ${failure.message}.`,
+        `To start again from an empty ledger, delete ${directory}.`,
+      );
+      return undefined;
+    });
+    printWelcome(session, devnet, { selection, unit });
     if (exit !== true) await watch(session, nodes, signal);
     nodes.failed.throwIfAborted();
   } catch (error) {
@@ -158,6 +164,22 @@ async function runDevnet(
   }
   await nodes.stop();
   out.note("", STOPPED);
+}
+
+/** Returns the unit that the manufacturing demo made, if it ran. */
+async function runDemos(
+  out: Output,
+  actors: Actors,
+  nodes: NodeProcesses,
+  demo: DevnetOptions["demo"],
+): Promise<Id<"unit"> | undefined> {
+  const { devnet, signal } = actors;
+  if (demo === undefined || signal.aborted) return undefined;
+  return await withOperatorApis(devnet, nodes.apis, async (apis) => {
+    const runner = { actors, apis, out };
+    await runPaymentsDemo(runner);
+    return demo === true && !signal.aborted ? await runManufacturingDemo(runner) : undefined;
+  });
 }
 
 /** Shows a status line until interrupted. */

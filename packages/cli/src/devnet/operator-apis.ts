@@ -13,11 +13,11 @@ const SOCKET_RETRIES_MAX = 100;
  * N-169: the demo reports on every participant, so in members mode it reads as each node's operator. The API
  * keys are revoked afterwards.
  */
-export async function withOperatorApis(
+export async function withOperatorApis<T>(
   devnet: Devnet,
   anonymous: readonly Api[],
-  use: (apis: readonly Api[]) => Promise<void>,
-): Promise<void> {
+  use: (apis: readonly Api[]) => Promise<T>,
+): Promise<T> {
   if (devnet.access === "public") return await use(anonymous);
   const name = `demo-${randomUUID()}`;
   const send = (index: number, kind: string) => sendAdminRequest(nodeHome(devnet, index), { kind, name });
@@ -35,7 +35,7 @@ export async function withOperatorApis(
     throw new CliError("DEMO_FAILED", EXIT.network, `node ${index} did not issue an API key`, advice);
   };
   try {
-    await use(await Promise.all(anonymous.map((_, index) => connect(index))));
+    return await use(await Promise.all(anonymous.map((_, index) => connect(index))));
   } finally {
     // A node that has stopped keeps the key's digest, but the key itself ends with this process.
     await Promise.allSettled(anonymous.map((_, index) => send(index, "apiKeyRevoke")));

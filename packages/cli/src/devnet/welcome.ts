@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { type Id, passportUrl } from "@touchmark/client";
 import { Networks } from "../common/networks.ts";
 import { objectOf } from "../common/output.ts";
 import type { Session } from "../common/session.ts";
@@ -24,16 +25,20 @@ export function saveNetwork({ root, networks }: Session, devnet: Devnet): string
   return networks.inUse === NETWORK ? undefined : `touchmark network use ${NETWORK}`;
 }
 
-/** Lists the participants and the first commands to try. */
-export function printWelcome({ out }: Session, devnet: Devnet, selection: string | undefined): void {
+interface Welcome {
+  /** From `saveNetwork`. */
+  readonly selection: string | undefined;
+  /** The unit that the demo made. */
+  readonly unit: Id<"unit"> | undefined;
+}
+
+/** Lists the participants, the first commands to try and the pages to open. */
+export function printWelcome({ out }: Session, devnet: Devnet, { selection, unit }: Welcome): void {
+  const url = apiUrl(devnet, 0);
   out.note(
     "",
     "Participants. Act as one of them with --as NAME:",
     ...listedParticipants(devnet.validators).map(({ name, about }) => `  ${name.padEnd(12)}${about}`),
-    "",
-    "In a browser, open:",
-    `  Marketplace  ${apiUrl(devnet, 0)}/`,
-    `  Explorer     ${apiUrl(devnet, 0)}/explorer`,
     "",
     "In another terminal, try:",
     ...(selection === undefined ? [] : [`  ${selection}`]),
@@ -41,6 +46,11 @@ export function printWelcome({ out }: Session, devnet: Devnet, selection: string
     "",
     "To run a follower:",
     "  touchmark devnet follow",
+    "",
+    "In a browser, open:",
+    `  Marketplace  ${url}/`,
+    ...(unit === undefined ? [] : [`  Passport     ${passportUrl(url, unit)}`]),
+    `  Explorer     ${url}/explorer`,
   );
   if (devnet.access === "members")
     out.note("", "Private records need sign-in: pass --as NAME when you read.");

@@ -135,3 +135,9 @@ export async function alterResponses(
     if (response !== undefined && body !== undefined) await route.fulfill({ response, body: alter(body) });
   });
 }
+
+/** By how many pixels the page is wider than the window, once charts have adapted to its size. */
+export function overflowOf(page: Page): Promise<number> {
+  return page.evaluate(`new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))
+    .then(() => document.documentElement.scrollWidth - document.documentElement.clientWidth)`);
+}

@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { Actors, existingDevnet } from "@touchmark/cli";
-import type { WorkflowClient } from "@touchmark/client";
+import type { Signer, WorkflowClient } from "@touchmark/client";
 import { inject } from "vitest";
 
 const TOUCHMARK = join(import.meta.dirname, "../../../../packages/cli/src/main.ts");
@@ -17,5 +17,14 @@ export async function touchmark<T = Record<string, string>>(...args: readonly st
 
 /** A client that runs workflows as a devnet participant. It is much faster than the CLI. */
 export function clientOf(name: string): Promise<WorkflowClient> {
-  return new Actors(existingDevnet(inject("devnet").home), new AbortController().signal).as(name);
+  return actors().as(name);
+}
+
+/** A key in the devnet's key store, such as a machine's. */
+export function signerNamed(name: string): Promise<Signer> {
+  return actors().signer(name);
+}
+
+function actors(): Actors {
+  return new Actors(existingDevnet(inject("devnet").home), new AbortController().signal);
 }

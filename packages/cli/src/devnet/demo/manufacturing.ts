@@ -21,9 +21,9 @@ const STARTING_BALANCE = Amount.of(30_000);
 
 /**
  * N-99: the manufacturing demo. It follows an order from design to delivery, then checks the payouts and
- * verifies one unit's digital thread.
+ * verifies one unit's digital thread. Returns that unit.
  */
-export async function runManufacturingDemo(demo: Demo): Promise<void> {
+export async function runManufacturingDemo(demo: Demo): Promise<Id<"unit">> {
   demo.out.note(
     "",
     "== Manufacturing ==",
@@ -62,7 +62,10 @@ export async function runManufacturingDemo(demo: Demo): Promise<void> {
   );
   await step("Deliver; Cy scans the chips, which releases the payment", () => handOver(actors, order, chips));
   await checkPayouts(demo, before);
-  await showThread(demo, units);
+  const [unit] = units;
+  if (unit === undefined) throw mismatchError("no units were produced");
+  await showThread(demo, unit);
+  return unit;
 }
 
 type Balances = ReadonlyMap<string, number>;
@@ -90,9 +93,7 @@ async function checkPayouts(demo: Demo, before: Balances): Promise<void> {
 }
 
 /** Verifies a unit's digital thread with a light client that trusts only the genesis. */
-async function showThread(demo: Demo, units: readonly Id<"unit">[]): Promise<void> {
-  const [unit] = units;
-  if (unit === undefined) throw mismatchError("no units were produced");
+async function showThread(demo: Demo, unit: Id<"unit">): Promise<void> {
   const { api } = await demo.actors.as("cy");
   const lines = await new ThreadFormatter(api, demo.actors.trusted).lines(unit);
   demo.out.note(

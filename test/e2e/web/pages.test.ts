@@ -1,0 +1,192 @@
+/** Checks every page for accessibility and layout. Set TOUCHMARK_SCREENSHOTS to a directory to keep pictures of them. */
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import {
+  Amount,
+  bytesSource,
+  bytesToHex,
+  idToText,
+  orders,
+  proposeSpending,
+  resolveVersion,
+  rfqs,
+  sealsOnUnits,
+  versionFiles,
+} from "@touchmark/client";
+import { equalBytes, must } from "@touchmark/core";
+import axe from "axe-core";
+import type { Page } from "playwright-core";
+import { beforeAll, expect, test } from "vitest";
+import { DESKTOP, overflowOf, PHONE, settled, useBrowser } from "./support/browser.ts";
+import { clientOf } from "./support/devnet.ts";
+
+const open = useBrowser();
+const { TOUCHMARK_SCREENSHOTS } = process.env;
+const SOURCE = join(import.meta.dirname, "../../../packages/web/src");
+
+/** The paths to open as each participant. A visitor has no name. */
+const PAGES: Readonly<Record<string, readonly string[]>> = {
+  "": [
+    "/",
+    "/designs/:version",
+    "/makers",
+    "/participants/:account",
+    "/join",
+    "/sign-in",
+    "/orders",
+    "/p/:unit",
+    "/p/unknown",
+    "/unknown",
+  ],
+  cy: [
+    "/designs/:version/order",
+    "/orders",
+    "/orders/:order",
+    "/rfqs",
+    "/rfqs/new?design=:version",
+    "/rfqs/:rfq",
+    "/inbox",
+    "/balances",
+    "/units",
+    "/units/check/:seal",
+    "/account",
+  ],
+  ben: ["/publish", "/my/designs", "/earnings", "/files", "/files/:file"],
+  mia: [
+    "/workshop",
+    "/workshop/materials",
+    "/workshop/seals",
+    "/workshop/offers",
+    "/workshop/offers/new",
+    "/workshop/jobs",
+  ],
+  registrar: ["/registrar"],
+  "operator-0": [
+    "/governance",
+    "/governance/:proposal",
+    "/explorer",
+    "/explorer/blocks",
+    "/explorer/blocks/:height",
+    "/explorer/transactions",
+    "/explorer/transactions/:txid",
+    "/explorer/validators",
+    "/explorer/records/:id",
+    "/explorer/search?q=hinge",
+    "/explorer/api",
+  ],
+};
+
+/** axe checks the first two, which cover both widths and both themes. */
+const VIEWS = [
+  { name: "desktop-light", size: DESKTOP, colorScheme: "light" },
+  { name: "phone-dark", size: PHONE, colorScheme: "dark" },
+  { name: "desktop-dark", size: DESKTOP, colorScheme: "dark" },
+  { name: "phone-light", size: PHONE, colorScheme: "light" },
+] as const;
+const AXE_VIEWS = 2;
+
+let parameters: Readonly<Record<string, string>> = {};
+
+/** Finds the demo's records, and opens a proposal. */
+beforeAll(async () => {
+  const client = await clientOf("operator-0");
+  const { id: version } = await resolveVersion(client, "Long cabinet hinge");
+  const settledOrders = await client.api.list(orders, { status: "SETTLED", limit: 1_000 });
+  const order = must(
+    settledOrders.items.find((it) => equalBytes(it.record.terms.version, version)),
+    "the demo's order",
+  );
+  const unit = must(order.record.units[0], "a unit");
+  const [seal] = await sealsOnUnits(client, [unit]);
+  const [rfq] = (await client.api.list(rfqs, { status: "AWARDED" })).items;
+  const file = (await versionFiles(client, version)).find((it) => it.role === "content");
+  const document = { name: "reasons.txt", source: bytesSource(Buffer.from(`A workshop on ${Date.now()}`)) };
+  const spending = { to: order.record.terms.maker, amount: Amount.of(100), currency: "EUR", document };
+  const { proposal } = await proposeSpending(client, spending);
+  const block = must(
+    (await client.api.blocks()).items.find((it) => it.transactions > 0),
+    "a block",
+  );
+  const [transaction] = (await client.api.block(block.height)).transactions;
+  parameters = {
+    version: idToText("vers", version),
+    account: idToText("acct", order.record.terms.maker),
+    order: idToText("ordr", order.id),
+    id: idToText("ordr", order.id),
+    unit: idToText("unit", unit),
+    seal: idToText("seal", must(seal, "a seal").seal),
+    rfq: idToText("rfq", must(rfq, "an RFQ").id),
+    file: idToText("file", must(file, "a file").file),
+    proposal: idToText("prop", proposal),
+    height: `${block.height}`,
+    txid: bytesToHex(must(transaction, "a transaction").txid),
+  };
+});
+
+async function seriousViolations(page: Page): Promise<readonly string[]> {
+  await page.evaluate(`if (window.axe === undefined) { ${axe.source} }`);
+  const { violations } = await page.evaluate<axe.AxeResults>("axe.run({ resultTypes: ['violations'] })");
+  return violations
+    .filter(({ impact }) => impact === "serious" || impact === "critical")
+    .flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html}`));
+}
+
+test("the list of pages has every route of the app", () => {
+  const listed = Object.values(PAGES).flatMap((paths) => paths.map((it) => it.split("?")[0]));
+  const routes = globSync(join(SOURCE, "*/routes.ts")).flatMap((file) =>
+    [...readFileSync(file, "utf8").matchAll(/path: "(.*?)"/g)].map(([, path]) => path),
+  );
+  expect(routes).toContain("/");
+  expect(routes.filter((it) => !listed.includes(it))).toEqual([]);
+});
+
+test.each(Object.keys(PAGES))(
+  "the pages of %j have no error, no serious axe violation and no sideways scrolling",
+  async (name) => {
+    const page = await open("/", name === "" ? {} : { as: name });
+    for (const pattern of PAGES[name] ?? []) {
+      await page.goto(pattern.replaceAll(/:(\w+)/g, (_, key) => must(parameters[key], key)));
+      await settled(page);
+      if (!pattern.endsWith("/unknown"))
+        expect.soft(await page.getByRole("alert").allInnerTexts(), pattern).toEqual([]);
+      for (const [index, view] of VIEWS.slice(
+        0,
+        TOUCHMARK_SCREENSHOTS === undefined ? AXE_VIEWS : undefined,
+      ).entries()) {
+        const label = `${name || "visitor"} ${pattern} ${view.name}`;
+        await page.setViewportSize(view.size);
+        await page.emulateMedia({ colorScheme: view.colorScheme });
+        if (index < AXE_VIEWS) expect.soft(await seriousViolations(page), label).toEqual([]);
+        expect.soft(await overflowOf(page), label).toBe(0);
+        if (TOUCHMARK_SCREENSHOTS !== undefined)
+          await page.screenshot({
+            path: join(TOUCHMARK_SCREENSHOTS, `${label.replaceAll(/\W+/g, "-")}.png`),
+            fullPage: true,
+          });
+      }
+    }
+  },
+);
+
+test("a keyboard user skips the navigation, opens a dialog, and returns to its button", async () => {
+  const page = await open("/balances", { as: "cy" });
+  await settled(page);
+  const focused = page.locator(":focus");
+  await page.keyboard.press("Tab");
+  expect(await focused.innerText()).toBe("Skip to content");
+  for (const key of ["Enter", "Tab"]) await page.keyboard.press(key);
+  const opener = await page.locator("main button:focus").innerText();
+  await page.keyboard.press("Enter");
+  await page.locator("dialog :focus").waitFor();
+  expect(await seriousViolations(page)).toEqual([]);
+  await page.keyboard.press("Escape");
+  await page.getByRole("dialog").waitFor({ state: "detached" });
+  expect(await focused.innerText()).toBe(opener);
+});
+
+test("axe reports a planted violation", async () => {
+  const page = await open("/unknown");
+  await settled(page);
+  await page.evaluate("document.querySelector('main').append(document.createElement('button'))");
+  expect(await seriousViolations(page)).toEqual(["button-name: <button></button>"]);
+});
