@@ -21,7 +21,7 @@ import {
   versionFiles,
   WorkflowClient,
 } from "@touchmark/client";
-import { must } from "@touchmark/core";
+import { must, portableHasher } from "@touchmark/core";
 import { beforeAll, expect, inject, test } from "vitest";
 import { overflowOf, PHONE, settled, useBrowser } from "./support/browser.ts";
 import { clientOf, signerNamed } from "./support/devnet.ts";
@@ -68,7 +68,7 @@ async function plantRecords() {
   };
   const { version } = await publishDesign(attacker, {
     file: { ...html, name: "<img src=x id=planted>.html" },
-    images: [{ name: "cover.png", source: disguisedSvg() }],
+    images: [{ name: "cover.png", source: disguisedSvg(), digest: portableHasher.sha256(Buffer.from(SVG)) }],
     title: TITLE,
     description: DESCRIPTION,
     tags: ["<img src=x id=planted>"],

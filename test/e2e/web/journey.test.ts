@@ -41,10 +41,11 @@ test("a newcomer joins, publishes a design, has it made, sealed and delivered, a
   await press(page, "Publish");
 
   await follow(/^Order$/);
-  await page.getByLabel("Maker", { exact: true }).selectOption({ label: "mia" });
+  const makers = page.getByLabel("Maker", { exact: true });
+  await makers.selectOption({ label: await makers.getByRole("option", { name: /^mia\b/ }).innerText() });
   await fill("Price per unit", "20");
   await page.getByRole("radio", { name: /^Sealed and inspected/ }).check();
-  await page.getByLabel("Inspector", { exact: true }).selectOption({ label: "ivo" });
+  await fill("Inspector", "ivo");
   await press(page, "Review the order");
   await page.getByRole("heading", { name: "Waiting for mia to accept" }).waitFor();
 

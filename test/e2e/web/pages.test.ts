@@ -104,7 +104,7 @@ beforeAll(async () => {
   const spending = { to: order.record.terms.maker, amount: Amount.of(100), currency: "EUR", document };
   const { proposal } = await proposeSpending(client, spending);
   const block = must(
-    (await client.api.blocks()).items.find((it) => it.transactions > 0),
+    (await client.api.blocks()).items.find((it) => it.transactionCount > 0),
     "a block",
   );
   const [transaction] = (await client.api.block(block.height)).transactions;

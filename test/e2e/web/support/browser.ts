@@ -92,7 +92,7 @@ async function useLatestBuild(context: BrowserContext): Promise<void> {
 /** Uses the devnet's switcher. */
 export async function actAs(page: Page, name: string): Promise<void> {
   await page.getByLabel("Act as").selectOption(name);
-  await page.getByRole("link", { name: "Inbox" }).waitFor();
+  await page.getByRole("button", { name: `Account menu for ${name}`, exact: true }).waitFor();
 }
 
 /** Waits until the page has rendered and nothing on it is loading. */
