@@ -117,7 +117,7 @@ export function publicKeyOfFile({ publicKey }: KeyFile): Uint8Array {
   return bytesOf(publicKey);
 }
 
-/** Returns the key or an error code. A modified file cannot be told apart from a wrong passphrase. */
+/** Returns the key or an error code. A modified file gives the same error as a wrong passphrase. */
 export async function decryptKeyFile(
   { secret, publicKey }: KeyFile,
   passphrase: string,

@@ -10,7 +10,6 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { type RunningDevnet, startMembersDevnet } from "../devnet-process.ts";
 import { perform, useBrowser } from "./support/browser.ts";
 import { PASSPHRASE, performWithPassphrase } from "./support/membership.ts";
-import { buildWebApp } from "./support/setup.ts";
 
 /** More than one chunk of the spool. */
 const FILE_BYTES = 5_000_000;
@@ -20,7 +19,6 @@ const home = mkdtempSync(join(tmpdir(), "touchmark-web-members-"));
 let devnet: RunningDevnet;
 
 beforeAll(async () => {
-  buildWebApp();
   devnet = await startMembersDevnet(home);
 });
 
