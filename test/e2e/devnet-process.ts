@@ -1,6 +1,8 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { existingDevnet } from "@touchmark/cli";
 import { claimPorts } from "../support/ports.ts";
 
 const TOUCHMARK = join(import.meta.dirname, "../../packages/cli/src/main.ts");
@@ -27,7 +29,8 @@ export async function startDevnetWith(
   home: string,
   flags: readonly string[],
 ): Promise<RunningDevnet> {
-  const portBase = await claimPorts();
+  // A devnet that resumes keeps its ports.
+  const portBase = existsSync(join(home, "devnet.json")) ? existingDevnet(home).portBase : await claimPorts();
   const fixed = ["--home", home, "--port-base", `${portBase}`, "--validators", "1"];
   const child = spawn(process.execPath, [script, "devnet", ...fixed, ...flags], {
     stdio: ["ignore", "pipe", "inherit"],
