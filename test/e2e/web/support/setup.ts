@@ -14,7 +14,7 @@ declare module "vitest" {
 
 const BUILD_SCRIPT = join(import.meta.dirname, "../../../../scripts/web.ts");
 
-export function buildWebApp(): void {
+function buildWebApp(): void {
   execFileSync(process.execPath, [BUILD_SCRIPT, "build"], { stdio: "inherit" });
 }
 
