@@ -75,7 +75,7 @@ test("N-290 a balance that a node alters is not shown", async () => {
   await alterResponses(page, `**/v1/proofs/${bytesToHex(key)}`, inflate);
   await page.getByRole("link", { name: "Balances" }).click();
   await page.getByRole("alert").waitFor();
-  expect(await page.getByText("Verified in this browser").count()).toBe(0);
+  expect(await page.getByRole("region", { name: "EUR balance" }).count()).toBe(0);
 });
 
 /** Sums the payments to a participant in the ledger's events, without the index. */

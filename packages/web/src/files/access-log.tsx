@@ -2,11 +2,15 @@ import {
   type AccessReason,
   type FileRequest,
   fileAccessLog,
+  fileRequests,
   type Id,
   idToText,
   type LoggedRequest,
+  PAGE_MAX,
+  type WorkflowClient,
 } from "@touchmark/client";
 import { ScrollText } from "lucide-preact";
+import type { ComponentChildren } from "preact";
 import { useClient } from "../account/account.ts";
 import { network } from "../network/network.ts";
 import { useLoad } from "../network/use-load.ts";
@@ -63,12 +67,37 @@ const COLUMNS: readonly Column<LoggedRequest>[] = [
   { header: "Fee", cell: (it) => <Outcome request={it.record} /> },
 ];
 
+async function fingerprintOf({ api }: WorkflowClient, file: Id<"file">): Promise<string> {
+  const { items } = await api.list(fileRequests, { of: idToText("file", file), limit: PAGE_MAX });
+  return items.map((it) => it.record.statusAt).join();
+}
+
+function Entries({ file, empty }: { readonly file: Id<"file">; readonly empty: ComponentChildren }) {
+  const client = useClient();
+  return (
+    <Loaded load={useLoad(() => fileAccessLog(client, { file }), [client])}>
+      {(log) => (
+        <PagedRows items={log.toReversed()}>
+          {(rows) => (
+            <Table
+              label="Requests for the key"
+              columns={COLUMNS}
+              rows={rows}
+              keyOf={(it) => idToText("freq", it.id)}
+              empty={empty}
+            />
+          )}
+        </PagedRows>
+      )}
+    </Loaded>
+  );
+}
+
 /** N-294: each entry is proven, and the page says that a node could still omit one. */
 export function AccessLog({ file, isOwner }: { readonly file: Id<"file">; readonly isOwner: boolean }) {
   const client = useClient();
-  const load = useLoad(async () => (await fileAccessLog(client, { file })).toReversed(), [client], {
-    live: true,
-  });
+  // Each entry needs a proof, so the log is read again only when the node's list changes.
+  const listed = useLoad(() => fingerprintOf(client, file), [client], { live: true });
   const isPartial = !isOwner && network().access === "members";
   const empty = (
     <Empty
@@ -81,23 +110,9 @@ export function AccessLog({ file, isOwner }: { readonly file: Id<"file">; readon
   return (
     <Card
       title="Access log"
-      description="Each entry is verified. That the list is complete is this node's word."
+      description="Each entry is verified. A dishonest node could still leave one out."
     >
-      <Loaded load={load}>
-        {(log) => (
-          <PagedRows items={log}>
-            {(rows) => (
-              <Table
-                label="Requests for the key"
-                columns={COLUMNS}
-                rows={rows}
-                keyOf={(it) => idToText("freq", it.id)}
-                empty={empty}
-              />
-            )}
-          </PagedRows>
-        )}
-      </Loaded>
+      <Loaded load={listed}>{(it) => <Entries key={it} file={file} empty={empty} />}</Loaded>
       {isPartial && <p class="muted small">Only the owner sees other participants' requests.</p>}
     </Card>
   );

@@ -24,7 +24,7 @@ function BalanceCard({ balance }: { readonly balance: CurrencyBalance }) {
         <div class="row">
           <h2>{currency}</h2>
           <Badge tone="success">
-            <ShieldCheck size={13} /> Verified in this browser
+            <ShieldCheck size={13} /> Verified
           </Badge>
         </div>
         {canSend && <TransferPrompt balance={balance} />}
@@ -79,7 +79,7 @@ function BalanceCards({ balances }: { readonly balances: readonly CurrencyBalanc
       {owned.map((it) => (
         <BalanceCard key={it.currency} balance={it} />
       ))}
-      {owned.some((it) => it.held > 0) && <Holds />}
+      {owned.some((it) => it.held > 0) && <Holds balances={owned} />}
     </>
   );
 }

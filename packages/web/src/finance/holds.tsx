@@ -1,8 +1,8 @@
 import {
+  type CurrencyBalance,
   type HoldPurpose,
   idToText,
   type ProvenHold,
-  readBalances,
   readHolds,
   unexplainedHeld,
   type WorkflowClient,
@@ -67,18 +67,23 @@ const COLUMNS: readonly Column<ProvenHold>[] = [
   { header: "Amount", number: true, cell: (it) => <Money amount={it.left} currency={it.currency} /> },
 ];
 
-/** N-290: the proven total shows whether the node's list is complete. */
-async function readReconciled(client: WorkflowClient) {
-  const [holds, balances] = await Promise.all([readHolds(client), readBalances(client)]);
+/** Keeps the statement within reach. */
+const ROWS_AT_FIRST = 6;
+
+/** N-290: the proven totals show whether the node's list is complete. */
+async function readReconciled(client: WorkflowClient, balances: readonly CurrencyBalance[]) {
+  const holds = await readHolds(client);
   const gaps = balances
     .map((it) => ({ currency: it.currency, amount: unexplainedHeld(it, holds) }))
     .filter((it) => it.amount > 0);
-  return { holds, gaps };
+  return { holds: holds.toSorted((a, b) => a.record.localeCompare(b.record) || b.left - a.left), gaps };
 }
 
-export function Holds() {
+export function Holds({ balances }: { readonly balances: readonly CurrencyBalance[] }) {
   const client = useClient();
-  const load = useLoad(() => readReconciled(client), [client], { live: true });
+  // Each hold needs a proof, so they are read again only when a balance changes.
+  const amounts = balances.map((it) => `${it.free} ${it.held}`).join();
+  const load = useLoad(() => readReconciled(client, balances), [client, amounts]);
   return (
     <Card
       title="On hold"
@@ -87,7 +92,7 @@ export function Holds() {
       <Loaded load={load}>
         {({ holds, gaps }) => (
           <>
-            <PagedRows items={holds}>
+            <PagedRows first={ROWS_AT_FIRST} items={holds}>
               {(rows) => (
                 <Table
                   label="Holds"

@@ -73,14 +73,14 @@ function Justification({ view: { record, document } }: { readonly view: View }) 
 }
 
 function About({ view }: { readonly view: View }) {
-  const { id, record, effect, current } = view;
+  const { id, record, title, effect, current } = view;
   const { action, status, proposer, openedAt, closesAt, executesAt } = record;
   const subject = action.kind === "fund.spend" ? action.to : "participant" in action && action.participant;
   return (
     <Card title="Details">
       <Details
         items={[
-          ["Exact effect", <bdi>{effect}</bdi>],
+          ["Exact effect", effect !== title && <bdi>{effect}</bdi>],
           ["Current value", current && parameterValueText(current.name, current.value)],
           ["Concerns", subject && <ParticipantLink id={subject} />],
           ["Justification", action.kind === "fund.spend" && <Justification view={view} />],

@@ -6,19 +6,23 @@ const PAGE_ITEMS = 20;
 
 interface PagedRowsProps<T> {
   readonly items: readonly T[];
+  /** The number of rows at first. */
+  readonly first?: number;
   /** It must not call hooks. Render a component instead. */
   readonly children: (shown: readonly T[]) => ComponentChildren;
 }
 
-/** Shows a long list a page at a time, because each row may read proofs. */
-export function PagedRows<T>({ items, children }: PagedRowsProps<T>) {
-  const [count, setCount] = useState(PAGE_ITEMS);
+/** Like `ShowMore`, for a table. It shows a page at a time, because each row may read proofs. */
+export function PagedRows<T>({ items, first = PAGE_ITEMS, children }: PagedRowsProps<T>) {
+  const [count, setCount] = useState(first);
   return (
     <>
       {children(items.slice(0, count))}
       {items.length > count && (
         <div>
-          <Button onClick={() => setCount(count + PAGE_ITEMS)}>Show more</Button>
+          <Button small onClick={() => setCount(count + PAGE_ITEMS)}>
+            Show more ({items.length - count} left)
+          </Button>
         </div>
       )}
     </>
