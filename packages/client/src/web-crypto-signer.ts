@@ -1,21 +1,21 @@
 /** N-261: Ed25519 keys that WebCrypto holds. A script can sign with such a key, but cannot read it. */
-import { hexToBytes, type SecretKey } from "@touchmark/core";
+import { assert, hexToBytes, type SecretKey } from "@touchmark/core";
 import { type AsyncSigner, signerOf } from "./keys.ts";
 
 /** IndexedDB can store this object as it is. */
 export interface WebCryptoKey {
   readonly publicKey: Uint8Array;
-  readonly privateKey: CryptoKey;
+  /** A `CryptoKey`. Node's type declarations have no global type of that name. */
+  readonly privateKey: Parameters<typeof crypto.subtle.sign>[1];
 }
 
 const ED25519 = { name: "Ed25519" } as const;
 
 export async function newWebCryptoKey(): Promise<WebCryptoKey> {
   const isExtractable = false;
-  const { publicKey, privateKey } = await crypto.subtle.generateKey(ED25519, isExtractable, [
-    "sign",
-    "verify",
-  ]);
+  const pair = await crypto.subtle.generateKey(ED25519, isExtractable, ["sign", "verify"]);
+  assert("privateKey" in pair, "Ed25519 keys come in pairs");
+  const { publicKey, privateKey } = pair;
   return { publicKey: new Uint8Array(await crypto.subtle.exportKey("raw", publicKey)), privateKey };
 }
 
