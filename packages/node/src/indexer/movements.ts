@@ -147,14 +147,12 @@ const unitDues: PaymentsOf = (it, state) => {
 const royalties: PaymentsOf = (it) => {
   const version = it.id("vers", "version");
   const common = { currency: it.text("currency"), version, record: idToText("vers", version) };
-  return it
-    .each("payees")
-    .map((share) => ({
-      ...common,
-      reason: "royalty",
-      to: share.account("payee"),
-      amount: share.number("amount"),
-    }));
+  return it.each("payees").map((share) => ({
+    ...common,
+    reason: "royalty",
+    to: share.account("payee"),
+    amount: share.number("amount"),
+  }));
 };
 
 const kitFee: PaymentsOf = (it, state) => {
