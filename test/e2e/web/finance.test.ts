@@ -109,7 +109,7 @@ test("N-292 a designer's earnings equal what the ledger paid, in the total, the 
     .waitFor();
   await card(page, "Over time").getByText("Show as a table").click();
   for (const title of ["Over time", "By design"]) {
-    const cells = card(page, title).locator("td:last-child");
+    const cells = card(page, title).locator(".table td:last-child");
     await cells.first().waitFor();
     await settled(page);
     expect((await cells.allInnerTexts()).reduce((sum, it) => sum + Number(it.replace(/\D/g, "")), 0)).toBe(

@@ -17,6 +17,7 @@ import { Empty, Loaded } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { PaidFor } from "./paid-for.tsx";
+import "./finance.css";
 
 const REASONS: Readonly<Record<MovementReason, string>> = {
   transfer: "Transfer",
@@ -31,7 +32,7 @@ const REASONS: Readonly<Record<MovementReason, string>> = {
   bond: "Forfeited bond",
   compensation: "Compensation for a cancelled request",
   production: "Royalties for units made",
-  fund: "Community fund",
+  fund: "Community fund payment",
   royalty: "Royalty",
   kitFee: "Kit fee",
   accessFee: "File access fee",
@@ -44,7 +45,7 @@ function Description({ row: { reason, amount, counterparty, record } }: { readon
     <>
       <div>
         {REASONS[reason]}
-        {counterparty && (
+        {counterparty && (reason !== "fund" || amount < 0) && (
           <>
             {amount < 0 ? " to " : " from "}
             <ParticipantLink id={counterparty} />
@@ -60,16 +61,27 @@ function sourceOf({ txid, height }: Row): string {
   return txid === undefined ? `/explorer/blocks/${height}` : `/explorer/transactions/${bytesToHex(txid)}`;
 }
 
+function DateLink({ row }: { readonly row: Row }) {
+  return (
+    <a class="muted" href={sourceOf(row)}>
+      <Time value={row.time} />
+    </a>
+  );
+}
+
 const COLUMNS: readonly Column<Row>[] = [
-  { header: "Description", cell: (it) => <Description row={it} /> },
   {
-    header: "Date",
+    header: "Description",
     cell: (it) => (
-      <a class="muted" href={sourceOf(it)}>
-        <Time value={it.time} />
-      </a>
+      <>
+        <Description row={it} />
+        <div class="statement-date">
+          <DateLink row={it} />
+        </div>
+      </>
     ),
   },
+  { header: "Date", wideOnly: true, cell: (it) => <DateLink row={it} /> },
   {
     header: "Amount",
     number: true,
