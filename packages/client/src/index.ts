@@ -148,7 +148,7 @@ export type { TokenNeed, TokenSource } from "./authorizer.ts";
 export { type RetryTimer, systemTimer } from "./backoff.ts";
 export * from "./block-proof-schemas.ts";
 export type { Point } from "./catalogue/geometry.ts";
-export { IMAGE_BYTES_MAX, imageMediaType } from "./catalogue/image.ts";
+export { IMAGE_BYTES_MAX, imageBlob, imageMediaType } from "./catalogue/image.ts";
 export { MESH_TRIANGLES_MAX, type Mesh } from "./catalogue/mesh.ts";
 export * from "./catalogue/metadata.ts";
 export * from "./catalogue/read-model.ts";

@@ -38,6 +38,9 @@ test("a newcomer joins, publishes a design, has it made, sealed and delivered, a
   await fill("Minimum weight", "5");
   await fill("Maximum weight", "9");
   await fill("Size tolerance (±)", "0.2");
+  await page.getByRole("button", { name: "Publish", exact: true }).click();
+  await page.getByRole("dialog").getByText("2.50 EUR").waitFor();
+  await page.getByRole("dialog").getByRole("button", { name: "Cancel" }).click();
   await press(page, "Publish");
 
   await follow(/^Order$/);

@@ -174,7 +174,8 @@ test("a keyboard user skips the navigation, opens a dialog, and returns to its b
   const focused = page.locator(":focus");
   await page.keyboard.press("Tab");
   expect(await focused.innerText()).toBe("Skip to content");
-  for (const key of ["Enter", "Tab"]) await page.keyboard.press(key);
+  // The first button on the page gives test money, and the second opens the dialog.
+  for (const key of ["Enter", "Tab", "Tab"]) await page.keyboard.press(key);
   const opener = await page.locator("main button:focus").innerText();
   await page.keyboard.press("Enter");
   await page.locator("dialog :focus").waitFor();

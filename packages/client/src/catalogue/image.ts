@@ -1,5 +1,5 @@
 import { InputError } from "../errors.ts";
-import type { FileSource } from "../transfer/file-source.ts";
+import { bytesSource, type FileSource } from "../transfer/file-source.ts";
 import type { DesignImage } from "./metadata.ts";
 import { readRange } from "./read-range.ts";
 
@@ -20,4 +20,9 @@ export async function imageMediaType(name: string, source: FileSource): Promise<
     `${name} is not a PNG, JPEG, WebP or GIF image`,
     "Convert it to one of these formats.",
   );
+}
+
+/** N-271: the type comes from the first bytes, because the designer controls the stated one. */
+export async function imageBlob(name: string, bytes: Uint8Array): Promise<Blob> {
+  return new Blob([Uint8Array.from(bytes)], { type: await imageMediaType(name, bytesSource(bytes)) });
 }

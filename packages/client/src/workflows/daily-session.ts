@@ -6,13 +6,14 @@ import { findRelated } from "./related.ts";
 import { operationNamed } from "./scopes.ts";
 
 /**
- * No spending limit bounds an operation that gives away or destroys a design, unit, lot or file, that rules on
- * a dispute or that certifies. Those are left out, so they need the participant's key.
+ * No spending limit bounds an operation that gives away or destroys a design, unit, lot or file, that grants a
+ * licence, changes a royalty, chooses a bid, rules on a dispute or certifies. Those are left out, so they need the
+ * participant's key. `file.grant` stays, because an order shares its documents with it.
  */
 export const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
-  design: ["claim", "register", "revise", "reprice", "addRepresentation", "approveRemix", "accept"],
-  kit: ["publish", "reprice"],
-  licence: ["grant", "take"],
+  design: ["claim", "register", "revise", "addRepresentation", "approveRemix", "accept"],
+  kit: ["publish"],
+  licence: ["take"],
   file: ["register", "attach", "grant", "revoke", "restrict", "setFee", "request", "challenge"],
   offer: ["publish", "withdraw", "take"],
   order: [
@@ -27,7 +28,7 @@ export const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
     "note",
     "useLicence",
   ],
-  rfq: ["publish", "bid", "commit", "reveal", "choose", "cancel"],
+  rfq: ["publish", "bid", "commit", "reveal", "cancel"],
   job: ["open", "produce", "inspect", "close"],
   lot: ["register", "split", "merge", "accept"],
   unit: ["accept", "install", "note"],

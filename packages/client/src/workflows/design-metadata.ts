@@ -1,11 +1,10 @@
 /** N-215: reads a version's catalogue files and checks them against the proven digests. No sign-in is needed. */
 import { equalBytes, type Id, isRejection } from "@touchmark/core";
 import { type Attachment, attachments } from "@touchmark/state";
-import { IMAGE_BYTES_MAX, imageMediaType } from "../catalogue/image.ts";
+import { IMAGE_BYTES_MAX, imageBlob } from "../catalogue/image.ts";
 import { type DesignMetadata, METADATA_BYTES_MAX, parseMetadata } from "../catalogue/metadata.ts";
 import { ApiError } from "../errors.ts";
 import { readAttachment } from "../light/attachments.ts";
-import { bytesSource } from "../transfer/file-source.ts";
 import type { WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
 
@@ -53,12 +52,10 @@ export function imagesAmong(
   );
 }
 
-/** N-271: downloads an image. Its type comes from its first bytes, because the designer controls the stated one. */
+/** N-271: downloads an image. Throws if it is not a raster image. */
 export async function readImage(client: CatalogueReader, image: Attachment): Promise<Blob | undefined> {
   const bytes = await readAttachment(client, image, IMAGE_BYTES_MAX);
-  if (bytes === undefined) return undefined;
-  const type = await imageMediaType(shortId("file", image.file), bytesSource(bytes));
-  return new Blob([Uint8Array.from(bytes)], { type });
+  return bytes && (await imageBlob(shortId("file", image.file), bytes));
 }
 
 /** A version's verified title, or its short id if it has none. */

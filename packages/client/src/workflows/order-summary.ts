@@ -78,7 +78,7 @@ export async function describeTerms(
     carrier !== undefined && `${await name(carrier)} transports the units.`,
     `The payment is released when the buyer ${releaseAction(terms)}, or ${durationInWords(terms.window)} after delivery.`,
     `Late delivery costs the maker ${formatPercent(lateBpsPerDay)} per day, up to ${formatPercent(lateCapBps)}. Its bond is ${await client.money(terms.bond, currency)}.`,
-    `${await name(terms.arbiter)} decides a dispute for ${await client.money(terms.arbiterFee, currency)}. The backup is ${await name(terms.backupArbiter)}.`,
+    `A ruling on a dispute costs ${await client.money(terms.arbiterFee, currency)}. Arbiters: ${await name(terms.arbiter)}, then ${await name(terms.backupArbiter)}.`,
     !equalBytes(terms.termsDigest, ZERO_DIGEST) && "A contract document also applies.",
   ];
   return sentences.filter((it) => it !== false);

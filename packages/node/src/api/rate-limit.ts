@@ -19,6 +19,8 @@ export function routeClassOf({ method, path, query }: Pick<Route, "method" | "pa
   if (path === "/v1/auth/token") return "search";
   // A count of copies sends a request to every peer.
   if (path === "/v1/files/{id}/copies") return "search";
+  // Earnings are added up over all of an account's payments.
+  if (path === "/v1/balances/{id}/earnings") return "search";
   if (method === "POST") return "submit";
   return "limit" in query || path.startsWith("/v1/proofs/") ? "search" : "read";
 }

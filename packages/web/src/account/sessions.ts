@@ -17,7 +17,7 @@ import { switchTo } from "./account.ts";
 import { runAction } from "./action.tsx";
 import { type Connection, connect } from "./connection.ts";
 import type { StoredKey } from "./database.ts";
-import { removeKey, updateKey } from "./stored-keys.ts";
+import { removeKey, storedKeys, updateKey } from "./stored-keys.ts";
 
 export type SessionLimits = Pick<ScopeInput, "limits" | "validFor">;
 
@@ -52,6 +52,8 @@ export async function signIn(stored: StoredKey, { limits, unlocked, onDone }: Si
   if (connection === undefined)
     throw new InputError("this key is not registered yet", "Ask a registrar to approve your application.");
   const run = async (client: WorkflowClient) => {
+    // Without a session to grant, nothing else would ask for the passphrase.
+    if (limits === undefined) await client.signer();
     const session = limits && (await newWebCryptoKey().catch(unsupported));
     if (limits !== undefined && session !== undefined) {
       const signer = webCryptoSigner(session);
@@ -74,7 +76,10 @@ export async function signIn(stored: StoredKey, { limits, unlocked, onDone }: Si
   await runAction(connection, { title: "Sign in", success, run, onDone: finish }, unlocked);
 }
 
-/** The session key is deleted even if the network cannot be reached to revoke it. */
+/**
+ * The session key is deleted even if the network cannot be reached to revoke it. So are the session keys of
+ * participants who signed in earlier, because the browser then looks signed out.
+ */
 async function endSession(client: WorkflowClient, stored: StoredKey): Promise<void> {
   await revokeStoredSession(client, stored).catch((error: unknown) => {
     if (error instanceof InputError && error.code === "CANCELLED") throw error;
@@ -82,7 +87,7 @@ async function endSession(client: WorkflowClient, stored: StoredKey): Promise<vo
       "The session could not be revoked on the network. Its key has been deleted from this browser.",
     );
   });
-  await updateKey(stored, { session: undefined });
+  for (const key of storedKeys.value) await updateKey(key, { session: undefined });
 }
 
 export function signOut(connection: Connection, stored: StoredKey): Promise<void> {

@@ -2,9 +2,10 @@ import { Height } from "@touchmark/client";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
 import { Card } from "../ui/card.tsx";
+import { Pager } from "../ui/search-query.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { ExplorerPage } from "./explorer-page.tsx";
-import { PAGE_ROWS, Pager, usePageCursor } from "./pager.tsx";
+import { PAGE_ROWS, usePageCursor } from "./paging.ts";
 import { BlockTable } from "./tables.tsx";
 
 export function BlocksPage() {

@@ -1,6 +1,5 @@
 /** The fields that each kind of proposal needs. */
 import {
-  currencies,
   disableableOperations,
   PARAMETER_NAMES,
   parameterOf,
@@ -11,6 +10,7 @@ import {
 import type { ComponentType } from "preact";
 import { useClient } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useCurrencyCodes } from "../records/currencies.ts";
 import { ParticipantField } from "../records/participant-field.tsx";
 import { DurationField } from "../ui/duration-field.tsx";
 import { FileField, Select, TextField } from "../ui/fields.tsx";
@@ -105,9 +105,7 @@ function optionsOf(values: readonly string[]) {
 }
 
 function Currency({ draft, change }: FieldsProps) {
-  const client = useClient();
-  const page = valueOfLoad(useLoad(() => client.api.list(currencies), [client]));
-  const options = optionsOf(page?.items.map((it) => it.id) ?? []);
+  const options = optionsOf(valueOfLoad(useCurrencyCodes()) ?? []);
   return (
     <Select
       label="Currency"

@@ -2,15 +2,15 @@ import { DESIGN_SORTS, parseMoney, searchDesigns, type WorkflowClient } from "@t
 import { Box, Search, SearchX, Upload, X } from "lucide-preact";
 import { useClient } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useCurrencyCodes } from "../records/currencies.ts";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Form, Select, TextField } from "../ui/fields.tsx";
 import { Page } from "../ui/page.tsx";
+import { Pager, type Query, useSearchForm, useSearchQuery } from "../ui/search-query.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
-import { useCurrencyCodes } from "./currencies.ts";
 import { DESIGNS_PER_PAGE, DesignGrid, LoadingGrid } from "./design-grid.tsx";
 import { POLICIES, policyOf } from "./policies.tsx";
-import { Pager, type Query, useSearchForm, useSearchQuery } from "./search-query.tsx";
 import { Welcome } from "./welcome.tsx";
 
 const SORTS = [

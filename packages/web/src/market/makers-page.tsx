@@ -8,11 +8,11 @@ import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Form, TextField } from "../ui/fields.tsx";
 import { Page } from "../ui/page.tsx";
+import { Pager, useSearchForm, useSearchQuery } from "../ui/search-query.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { countOf } from "../ui/text.ts";
 import { capabilitiesOf } from "./capabilities.ts";
 import { regionName } from "./places.ts";
-import { Pager, useSearchForm, useSearchQuery } from "./search-query.tsx";
 import "./market.css";
 
 const MAKERS_PER_PAGE = 12;

@@ -20,6 +20,7 @@ import { Card, Stat } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
 import { Page } from "../ui/page.tsx";
+import { Pager, useSearchQuery } from "../ui/search-query.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { Table } from "../ui/table.tsx";
 import { humanize } from "../ui/text.ts";
@@ -27,7 +28,6 @@ import { Time } from "../ui/time.tsx";
 import { capabilitiesOf } from "./capabilities.ts";
 import { DESIGNS_PER_PAGE, DesignGrid } from "./design-grid.tsx";
 import { regionName } from "./places.ts";
-import { Pager, useSearchQuery } from "./search-query.tsx";
 
 interface ParticipantView {
   readonly id: Id<"acct">;
@@ -114,9 +114,17 @@ function TrackRecord({
       <div class="columns track-record">
         <Stat label={side === "maker" ? "Buyers served" : "Makers used"} value={completed} />
         {side === "maker" && <Stat label="Buyers with a late delivery" value={late} />}
-        <Stat label={`${others} with a dispute`} value={disputed} note={`${ruledAgainst} won a ruling`} />
+        <Stat
+          label={`${others} with a dispute`}
+          value={disputed}
+          note={ruledAgainst > 0 && `${ruledAgainst} of them won a ruling`}
+        />
         {side === "maker" && (
-          <Stat label="Inspectors that passed a unit" value={passed} note={`${failed} failed one`} />
+          <Stat
+            label="Inspectors that passed a unit"
+            value={passed}
+            note={failed > 0 && `${failed} failed a unit`}
+          />
         )}
       </div>
     </section>

@@ -17,6 +17,7 @@ import { useClient } from "../account/account.ts";
 import { ActionForm } from "../account/action-controls.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useCurrencyCodes } from "../records/currencies.ts";
 import { parseId } from "../records/ids.ts";
 import { Money } from "../records/money.tsx";
 import { Card } from "../ui/card.tsx";
@@ -26,11 +27,10 @@ import { Empty, Loaded } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 import { useForm } from "../ui/use-form.ts";
 import { withDuplicateAdvice } from "./advice.ts";
-import { useCurrencyCodes } from "./currencies.ts";
 import { DesignRow } from "./design-lineage.tsx";
 import { ListingFields, ProductionFields, TermsFields } from "./publish-fields.tsx";
 import { FileFields, usePublishFiles } from "./publish-files.tsx";
-import { INITIAL_VALUES, optionsOf, type PublishValues } from "./publish-values.ts";
+import { INITIAL_VALUES, optionsOf, type PublishValues, summaryOf } from "./publish-values.ts";
 
 type Parent = Found<"vers", Version>;
 
@@ -114,9 +114,11 @@ function PublishForm({
   const publish = async (client: WorkflowClient) => {
     if (files.file === undefined) throw new InputError("no file was chosen", "Choose the design file.");
     const currency = await client.currency(values.currency);
+    const options = optionsOf(values, currency, isMeasured);
+    await client.confirm(summaryOf(values, options, currency));
     // N-273: the workflow encrypts a protected file before the first byte of it leaves the browser.
     const publishing = publishDesign(client, {
-      ...optionsOf(values, currency, isMeasured),
+      ...options,
       file: files.file,
       currency: currency.code,
       images: files.images.map((it, at) => ({

@@ -2,13 +2,18 @@
 import {
   type CurrencyFormat,
   type DesignOptions,
+  formatMoney,
+  formatShare,
+  InputError,
   parseMaterial,
   parseMoney,
   parseShare,
   parseTolerances,
   REMIX_BPS_DEFAULT,
+  type Summary,
   type Version,
 } from "@touchmark/client";
+import { POLICIES, REMIX_RULES } from "./policies.tsx";
 
 /** A dimension that an inspector measures, in millimetres. */
 export interface DimensionValues {
@@ -53,7 +58,14 @@ export function optionsOf(
 ): DesignOptions {
   const { title, description, policy, remix, material, gramsMin, gramsMax, sizeDeviation, dimensions } =
     values;
-  const amountOf = (text: string) => (text.trim() === "" ? undefined : parseMoney(text.trim(), currency));
+  const amountOf = (label: string, text: string) => {
+    try {
+      return parseMoney(text.trim(), currency);
+    } catch (error) {
+      throw error instanceof InputError ? new InputError(`${label}: ${error.message}`, error.advice) : error;
+    }
+  };
+  const hasFee = policy !== "open" && values.accessFee.trim() !== "";
   const tolerances = [
     ...(isMeasured && sizeDeviation.trim() !== "" ? [`±${sizeDeviation.trim()}mm`] : []),
     ...dimensions.map((it) => `${it.name}=${it.nominal.trim()}mm±${it.deviation.trim()}mm`),
@@ -62,11 +74,33 @@ export function optionsOf(
     ...{ title, description, policy, remix },
     tags: values.tags.split(",").filter((it) => it.trim() !== ""),
     licence: values.licence || undefined,
-    price: parseMoney(values.price.trim(), currency),
-    accessFee: policy === "open" ? undefined : amountOf(values.accessFee),
+    price: amountOf("Royalty per unit", values.price),
+    accessFee: hasFee ? amountOf("Access fee", values.accessFee) : undefined,
     remixBps: remix === "none" ? undefined : parseShare(`${values.remixPercent.trim()}%`),
     materials:
       material.trim() === "" ? [] : [parseMaterial(`${material}=${gramsMin.trim()}g..${gramsMax.trim()}g`)],
     tolerances: tolerances.flatMap(parseTolerances),
+  };
+}
+
+/** Publishing takes several transactions, and the first one shows only a digest. This covers all of them. */
+export function summaryOf(
+  { title, policy, remix }: PublishValues,
+  { price, accessFee, remixBps }: DesignOptions,
+  currency: CurrencyFormat,
+): Summary {
+  const lines = {
+    Access: POLICIES.find((it) => it.value === policy)?.label,
+    "Royalty per unit": formatMoney(price ?? 0, currency),
+    "Access fee": accessFee === undefined ? undefined : formatMoney(accessFee, currency),
+    "Who may remix": REMIX_RULES.find((it) => it.value === remix)?.label,
+    "Your share of a remix": remixBps === undefined ? undefined : formatShare(remixBps),
+  };
+  return {
+    title: `Publish ${title}`,
+    lines: Object.entries(lines).flatMap(([label, value]) => (value === undefined ? [] : [{ label, value }])),
+    notes: [
+      "You sign a claim to the file first. Further transactions store the files and register these terms.",
+    ],
   };
 }

@@ -140,7 +140,7 @@ function Rows({ rows, me }: { readonly rows: readonly Row[]; readonly me: Me }) 
     },
     { header: "Country", wideOnly: true, cell: (it) => countryName(it.record.country) },
     { header: "Roles", wideOnly: true, cell: (it) => <RoleBadges roles={rolesOf(it)} /> },
-    { header: "Status", cell: (it) => <StatusBadge status={it.record.status} /> },
+    { header: "Status", wideOnly: true, cell: (it) => <StatusBadge status={it.record.status} /> },
     { header: "Actions", number: true, cell: (it) => <Actions row={it} me={me} /> },
   ];
   return (

@@ -33,7 +33,8 @@ export function RemoveKeyButton({ stored }: { readonly stored: StoredKey }) {
           <Form onSubmit={remove}>
             <p>
               You will need the backup and its passphrase to sign in again. The backup does not contain
-              unfinished tasks or the secrets of sealed bids, so reveal your bids first.
+              unfinished tasks or the secrets of sealed bids, so reveal your bids first. Machine keys and
+              chips stay in this browser until you clear its data.
             </p>
             <div>
               <Button icon={Download} onClick={() => downloadBackup(stored)}>

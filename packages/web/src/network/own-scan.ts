@@ -25,6 +25,6 @@ export function takeOwnScan(seal: Id<"seal">): ChipChallenge | undefined {
   const stored = sessionStorage.getItem(keyOf(seal));
   if (stored === null) return undefined;
   sessionStorage.removeItem(keyOf(seal));
-  if (stored === FAILED) return { kind: "failed", detail: "the chip is not the one in this seal" };
+  if (stored === FAILED) return { kind: "failed", detail: "the chip gave a wrong or late answer" };
   return { kind: "executed", height: Number(stored) };
 }

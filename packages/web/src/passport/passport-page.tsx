@@ -43,6 +43,7 @@ export function PassportPage({ site, request }: { readonly site: Site; readonly 
       </div>
       {state.status === "loading" && (
         <Card>
+          <p class="muted">The product's details and certificates have not been verified yet.</p>
           <Loading lines={6} />
         </Card>
       )}

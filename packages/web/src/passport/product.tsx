@@ -3,6 +3,7 @@ import {
   designTitle,
   IMAGE_BYTES_MAX,
   idToText,
+  imageBlob,
   type PassportSource,
   type Product,
   type RelatedUnit,
@@ -55,9 +56,7 @@ function Picture({ product, source }: { readonly product: Product; readonly sour
     if (image === undefined) return setPicture({ problem: "No picture" });
     const url = source
       .file(image, IMAGE_BYTES_MAX)
-      .then(
-        (bytes) => bytes && URL.createObjectURL(new Blob([new Uint8Array(bytes)], { type: image.mediaType })),
-      );
+      .then(async (bytes) => bytes && URL.createObjectURL(await imageBlob("the picture", bytes)));
     url.then(
       (it) => setPicture(it === undefined ? { problem: "The picture is not available" } : { url: it }),
       () => setPicture({ problem: "The picture could not be verified" }),

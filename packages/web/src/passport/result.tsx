@@ -129,7 +129,12 @@ function Verdict({ authenticity, failure, isFromFile }: ResultProps) {
     const title = isFromFile ? "Genuine record when saved" : "Genuine record";
     return (
       <Banner tone="success" icon={ShieldCheck} title={isPresent ? "Genuine item" : title}>
-        <p>Your browser verified this product's records, and found no warning.</p>
+        <p>Your browser found no cloned or opened seal, no theft report and no blocked material.</p>
+        {authenticity.unitRecord?.quality === "FAIL" && (
+          <p>
+            <strong>This unit failed its inspection.</strong>
+          </p>
+        )}
       </Banner>
     );
   }

@@ -83,7 +83,7 @@ export function Timeline({ events }: { readonly events: readonly PassportEvent[]
       {withheld > 0 && (
         <p class="muted small">
           <Lock size={12} /> The details of {countOf(withheld, "event")}, such as owners and prices, are
-          private and withheld. The kind and time of every event are verified, and none is missing.
+          private and withheld. The kind and time of each event are verified.
         </p>
       )}
     </Card>

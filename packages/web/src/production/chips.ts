@@ -16,10 +16,11 @@ import {
   sealUids,
   type WorkflowClient,
 } from "@touchmark/client";
+import { DURABLE } from "../account/database.ts";
 import { isDevnet } from "../network/devnet.ts";
 import { download } from "../ui/download.ts";
 import { devnetChipNamed, devnetChips } from "./devnet-chips.ts";
-import { DURABLE, equipmentStore, type StoredChip } from "./equipment-store.ts";
+import { equipmentStore, type StoredChip } from "./equipment-store.ts";
 
 const CHIP_FILE_BYTES_MAX = 4_096;
 

@@ -20,9 +20,6 @@ interface Schema extends DBSchema {
 
 const SCHEMA_VERSION = 1;
 
-/** A counter or key must be on disk before the ledger sees it. */
-export const DURABLE = { durability: "strict" } as const;
-
 let opened: Promise<IDBPDatabase<Schema>> | undefined;
 
 export function equipmentStore(): Promise<IDBPDatabase<Schema>> {

@@ -17,8 +17,9 @@ import {
   type WebCryptoKey,
   webCryptoSigner,
 } from "@touchmark/client";
+import { DURABLE } from "../account/database.ts";
 import { callDevnet, isDevnet } from "../network/devnet.ts";
-import { DURABLE, equipmentStore } from "./equipment-store.ts";
+import { equipmentStore } from "./equipment-store.ts";
 
 async function storeKey(key: WebCryptoKey): Promise<AsyncSigner> {
   const transaction = (await equipmentStore()).transaction("machineKeys", "readwrite", DURABLE);

@@ -1,5 +1,4 @@
 import {
-  currencies,
   DAY,
   Duration,
   parseMoney,
@@ -9,7 +8,7 @@ import {
 } from "@touchmark/client";
 import { useState } from "preact/hooks";
 import { valueOfLoad } from "../network/use-load.ts";
-import { useCached } from "../records/cache.ts";
+import { useCurrencyCodes } from "../records/currencies.ts";
 import { ParticipantField } from "../records/participant-field.tsx";
 import { Select, TextField } from "../ui/fields.tsx";
 
@@ -20,10 +19,7 @@ export function useTransferFields() {
   const [to, setTo] = useState("");
   const [price, setPrice] = useState("");
   const [chosen, setChosen] = useState<string>();
-  const listed = useCached("currency codes", async ({ api }) =>
-    (await api.list(currencies)).items.map((it) => it.id),
-  );
-  const codes = valueOfLoad(listed) ?? [];
+  const codes = valueOfLoad(useCurrencyCodes()) ?? [];
   const code = chosen ?? codes[0];
   const parse = async (client: WorkflowClient): Promise<TransferOffer> => {
     const currency = price.trim() === "" ? undefined : await client.currency(code);

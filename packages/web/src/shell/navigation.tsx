@@ -11,6 +11,7 @@ import {
   MessageSquareQuote,
   Package,
   PencilRuler,
+  ScanLine,
   TrendingUp,
   UserCheck,
   Wallet,
@@ -42,18 +43,15 @@ const WORKSPACE: readonly Item[] = [
   { href: "/orders", label: "Orders", icon: ClipboardList },
   { href: "/units", label: "My products", icon: Package },
   { href: "/my/designs", alsoAt: "/publish", label: "My designs", icon: PencilRuler, roles: ["designer"] },
-  {
-    href: "/workshop",
-    label: "Workshop",
-    icon: Wrench,
-    roles: ["maker", "supplier", "sealIssuer", "auditor"],
-  },
+  // An inspector needs the workshop too, and has no role.
+  { href: "/workshop", label: "Workshop", icon: Wrench },
   { href: "/registrar", label: "Applications", icon: UserCheck, roles: ["registrar"] },
   { href: "/balances", label: "Balances", icon: Wallet },
   { href: "/earnings", label: "Earnings", icon: TrendingUp },
   { href: "/files", label: "Files", icon: Files },
 ];
 const NETWORK: readonly Item[] = [
+  { href: "/p/", label: "Check a product", icon: ScanLine },
   { href: "/governance", label: "Governance", icon: Landmark },
   { href: "/explorer", label: "Explorer", icon: Blocks },
 ];

@@ -78,7 +78,9 @@ function Item({ item }: { readonly item: LinkedItem }) {
         {href === undefined && (
           <div class="stack-tight small disclosed">
             <p class="muted">
-              Use the command line for this. Replace words in capitals with your own values.
+              Use the command line for this.
+              {inboxCommands(item).some((it) => /[A-Z]{2}/.test(it)) &&
+                " Replace words in capitals with your own values."}
             </p>
             {inboxCommands(item).map((command) => (
               <Copyable text={`touchmark ${command}`} />

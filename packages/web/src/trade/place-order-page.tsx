@@ -11,6 +11,7 @@ import { TermsFields } from "../records/terms-fields.tsx";
 import { Card } from "../ui/card.tsx";
 import { DurationField } from "../ui/duration-field.tsx";
 import { Form, RadioGroup, Select, TextField } from "../ui/fields.tsx";
+import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { type Bind, useForm } from "../ui/use-form.ts";
@@ -102,6 +103,9 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
   const start = useAction();
   const [form, bind] = useForm(initialOrderForm(choices, query));
   const offer = chosenOffer(choices, form);
+  const linked = query["offer"];
+  const isLinkedOfferGone =
+    linked !== undefined && !choices.offers.some((it) => idToText("offr", it.id) === linked);
   const place = () =>
     start({
       title: "Place the order",
@@ -114,6 +118,12 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
       <div class="with-aside">
         <div class="stack">
           <Card title="Who makes it">
+            {isLinkedOfferGone && (
+              <Notice tone="warning" title="The offer that you chose is no longer available">
+                If you were interrupted while ordering, check <a href="/orders">your orders</a> before you
+                order again.
+              </Notice>
+            )}
             <MakerFields choices={choices} bind={bind} />
           </Card>
           <Card title="What you need">

@@ -2,7 +2,7 @@
 
 import { useEffect, useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
-import { ButtonLink } from "../ui/button.tsx";
+import { ButtonLink } from "./button.tsx";
 
 export type Query = Readonly<Record<string, string | undefined>>;
 

@@ -1,6 +1,6 @@
 import { currencies } from "@touchmark/client";
 import type { Load } from "../network/use-load.ts";
-import { useCached } from "../records/cache.ts";
+import { useCached } from "./cache.ts";
 
 /** The codes of the network's currencies. */
 export function useCurrencyCodes(): Load<readonly string[]> {
