@@ -9,7 +9,7 @@ import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type RunningDevnet, startMembersDevnet } from "../devnet-process.ts";
 import { perform, useBrowser } from "./support/browser.ts";
-import { PASSPHRASE, performWithPassphrase } from "./support/membership.ts";
+import { PASSPHRASE, performWithPassphrase, restoreKey } from "./support/membership.ts";
 
 /** More than one chunk of the spool. */
 const FILE_BYTES = 5_000_000;
@@ -43,11 +43,7 @@ async function freeBalance(client: WorkflowClient): Promise<number> {
 async function signIn(name: string, path: string): Promise<Page> {
   const page = await open(path, { origin: devnet.url });
   await page.getByRole("main").getByRole("link", { name: "Sign in" }).click();
-  await page.getByLabel("Backup file").setInputFiles(join(home, "keys", `${name}.json`));
-  await page.getByLabel("Repeat the passphrase").fill(PASSPHRASE);
-  await page.getByLabel("Passphrase", { exact: true }).fill(PASSPHRASE);
-  await page.getByLabel("Spending limit in EUR").fill("10");
-  await perform(button(page, "Restore and sign in"));
+  await restoreKey(page, join(home, "keys", `${name}.json`), "10");
   await page.waitForURL(path);
   return page;
 }

@@ -17,7 +17,7 @@ import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { perform, settled, useBrowser } from "./support/browser.ts";
 import { clientOf } from "./support/devnet.ts";
-import { apply, PASSPHRASE, performWithPassphrase } from "./support/membership.ts";
+import { apply, PASSPHRASE, performWithPassphrase, withoutDevnetService } from "./support/membership.ts";
 
 const open = useBrowser();
 
@@ -125,11 +125,7 @@ test("N-265 a task waits for another tab, and resends the step that was signed b
 
 test("N-267 a network without a devnet service has no switcher, whatever the browser has stored", async () => {
   const page = await open("/account", { as: "cy" });
-  await page.route("**/web.json", async (route) => {
-    const { devnetService: _, ...json } = await (await route.fetch()).json();
-    await route.fulfill({ json });
-  });
-  await page.reload();
+  await withoutDevnetService(page);
   await settled(page);
   await page.getByText("Sign in to manage your account").waitFor();
   expect(await page.getByLabel("Act as").count()).toBe(0);

@@ -1,80 +1,15 @@
 /** Checks every page for accessibility and layout. Set TOUCHMARK_SCREENSHOTS to a directory to keep pictures of them. */
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import {
-  Amount,
-  bytesSource,
-  bytesToHex,
-  idToText,
-  orders,
-  proposeSpending,
-  resolveVersion,
-  rfqs,
-  sealsOnUnits,
-  versionFiles,
-} from "@touchmark/client";
-import { equalBytes, must } from "@touchmark/core";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
 import { beforeAll, expect, test } from "vitest";
 import { DESKTOP, overflowOf, PHONE, settled, useBrowser } from "./support/browser.ts";
-import { clientOf } from "./support/devnet.ts";
+import { demoPaths, PAGES } from "./support/pages.ts";
 
 const open = useBrowser();
 const { TOUCHMARK_SCREENSHOTS } = process.env;
 const SOURCE = join(import.meta.dirname, "../../../packages/web/src");
-
-/** The paths to open as each participant. A visitor has no name. */
-const PAGES: Readonly<Record<string, readonly string[]>> = {
-  "": [
-    "/",
-    "/designs/:version",
-    "/makers",
-    "/participants/:account",
-    "/join",
-    "/sign-in",
-    "/orders",
-    "/p/:unit",
-    "/p/unknown",
-    "/unknown",
-  ],
-  cy: [
-    "/designs/:version/order",
-    "/orders",
-    "/orders/:order",
-    "/rfqs",
-    "/rfqs/new?design=:version",
-    "/rfqs/:rfq",
-    "/inbox",
-    "/balances",
-    "/units",
-    "/units/check/:seal",
-    "/account",
-  ],
-  ben: ["/publish", "/my/designs", "/earnings", "/files", "/files/:file"],
-  mia: [
-    "/workshop",
-    "/workshop/materials",
-    "/workshop/seals",
-    "/workshop/offers",
-    "/workshop/offers/new",
-    "/workshop/jobs",
-  ],
-  registrar: ["/registrar"],
-  "operator-0": [
-    "/governance",
-    "/governance/:proposal",
-    "/explorer",
-    "/explorer/blocks",
-    "/explorer/blocks/:height",
-    "/explorer/transactions",
-    "/explorer/transactions/:txid",
-    "/explorer/validators",
-    "/explorer/records/:id",
-    "/explorer/search?q=hinge",
-    "/explorer/api",
-  ],
-};
 
 /** axe checks the first two, which cover both widths and both themes. */
 const VIEWS = [
@@ -85,42 +20,10 @@ const VIEWS = [
 ] as const;
 const AXE_VIEWS = 2;
 
-let parameters: Readonly<Record<string, string>> = {};
+let pathOf: (pattern: string) => string;
 
-/** Finds the demo's records, and opens a proposal. */
 beforeAll(async () => {
-  const client = await clientOf("operator-0");
-  const { id: version } = await resolveVersion(client, "Long cabinet hinge");
-  const settledOrders = await client.api.list(orders, { status: "SETTLED", limit: 1_000 });
-  const order = must(
-    settledOrders.items.find((it) => equalBytes(it.record.terms.version, version)),
-    "the demo's order",
-  );
-  const unit = must(order.record.units[0], "a unit");
-  const [seal] = await sealsOnUnits(client, [unit]);
-  const [rfq] = (await client.api.list(rfqs, { status: "AWARDED" })).items;
-  const file = (await versionFiles(client, version)).find((it) => it.role === "content");
-  const document = { name: "reasons.txt", source: bytesSource(Buffer.from(`A workshop on ${Date.now()}`)) };
-  const spending = { to: order.record.terms.maker, amount: Amount.of(100), currency: "EUR", document };
-  const { proposal } = await proposeSpending(client, spending);
-  const block = must(
-    (await client.api.blocks()).items.find((it) => it.transactionCount > 0),
-    "a block",
-  );
-  const [transaction] = (await client.api.block(block.height)).transactions;
-  parameters = {
-    version: idToText("vers", version),
-    account: idToText("acct", order.record.terms.maker),
-    order: idToText("ordr", order.id),
-    id: idToText("ordr", order.id),
-    unit: idToText("unit", unit),
-    seal: idToText("seal", must(seal, "a seal").seal),
-    rfq: idToText("rfq", must(rfq, "an RFQ").id),
-    file: idToText("file", must(file, "a file").file),
-    proposal: idToText("prop", proposal),
-    height: `${block.height}`,
-    txid: bytesToHex(must(transaction, "a transaction").txid),
-  };
+  pathOf = await demoPaths();
 });
 
 async function seriousViolations(page: Page): Promise<readonly string[]> {
@@ -145,7 +48,7 @@ test.each(Object.keys(PAGES))(
   async (name) => {
     const page = await open("/", name === "" ? {} : { as: name });
     for (const pattern of PAGES[name] ?? []) {
-      await page.goto(pattern.replaceAll(/:(\w+)/g, (_, key) => must(parameters[key], key)));
+      await page.goto(pathOf(pattern));
       await settled(page);
       if (!pattern.endsWith("/unknown"))
         expect.soft(await page.getByRole("alert").allInnerTexts(), pattern).toEqual([]);

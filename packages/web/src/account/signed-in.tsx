@@ -1,8 +1,8 @@
 import { KeyRound } from "lucide-preact";
 import type { ComponentChildren } from "preact";
-import { useLocation } from "preact-iso";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
+import { signInLink } from "../ui/sign-in-link.ts";
 import { Empty } from "../ui/states.tsx";
 import { type Me, useMe } from "./account.ts";
 
@@ -16,16 +16,13 @@ interface SignedInProps {
 /** Renders its content for a participant, and asks a visitor to sign in. */
 export function SignedIn({ to, children }: SignedInProps) {
   const me = useMe();
-  const { path } = useLocation();
   if (me !== undefined) return <>{children(me)}</>;
   const actions = (
     <>
       <ButtonLink variant="primary" href="/join">
         Join the network
       </ButtonLink>
-      <ButtonLink href={`/sign-in?${new URLSearchParams({ next: path + location.search })}${location.hash}`}>
-        Sign in
-      </ButtonLink>
+      <ButtonLink href={signInLink()}>Sign in</ButtonLink>
     </>
   );
   return (

@@ -3,7 +3,7 @@ import { SearchX } from "lucide-preact";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { Empty, ErrorNotice } from "../ui/states.tsx";
+import { Empty, LoadFailure } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 
 interface NotFoundProps {
@@ -34,7 +34,7 @@ export function undefinedIfMissing(error: unknown): undefined {
 /** N-287: a response that fails verification replaces the whole page. */
 export function LookupFailure({ error, reload }: { readonly error: unknown; readonly reload: () => void }) {
   if (!(error instanceof ClientError && error.code === "UNPROVEN"))
-    return <ErrorNotice error={error} onRetry={reload} />;
+    return <LoadFailure error={error} onRetry={reload} />;
   return (
     <Notice tone="danger" title="Not verified">
       <p>

@@ -1,5 +1,4 @@
 import {
-  ApiError,
   entityOfId,
   fetchProof,
   isCurrencyCode,
@@ -7,7 +6,7 @@ import {
   readRecordDetails,
   verifyProofFile,
 } from "@touchmark/client";
-import { Download, Lock } from "lucide-preact";
+import { Download } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
@@ -22,7 +21,7 @@ import { Copyable } from "../ui/copyable.tsx";
 import { download } from "../ui/download.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, ErrorNotice, Loading } from "../ui/states.tsx";
+import { ErrorNotice, Loading } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 import { LookupFailure, NotFound } from "./lookup-failure.tsx";
 import { recordKindOf } from "./record-kind.ts";
@@ -85,18 +84,6 @@ function RecordCards({ id, record }: { readonly id: string; readonly record: Rec
   );
 }
 
-function Failure({ error, reload }: { readonly error: unknown; readonly reload: () => void }) {
-  if (!(error instanceof ApiError && error.status === 403))
-    return <LookupFailure error={error} reload={reload} />;
-  return (
-    <Card>
-      <Empty icon={Lock} title="You cannot read this record">
-        It is private to its parties, or it does not exist.
-      </Empty>
-    </Card>
-  );
-}
-
 export function RecordPage() {
   const client = useClient();
   const id = useRoute().params["id"] ?? "";
@@ -126,7 +113,7 @@ export function RecordPage() {
       }
     >
       {load.status === "loading" && <Loading />}
-      {load.status === "failed" && <Failure {...load} />}
+      {load.status === "failed" && <LookupFailure {...load} />}
       {load.status === "done" && !record && (
         <NotFound
           title={isValid ? "There is no such record" : "This is not a valid id"}

@@ -21,6 +21,7 @@ import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import { download } from "../ui/download.ts";
 import { Notice } from "../ui/notice.tsx";
+import { signInLink } from "../ui/sign-in-link.ts";
 import { ErrorNotice, Loaded, LoadingText } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 import { useSubmit } from "../ui/use-submit.ts";
@@ -68,7 +69,7 @@ export function DesignFile({ page: { version, metadata, files, content } }: Desi
       )}
       {attached && !isOpen && me === undefined && (
         <p class="muted small">
-          Makers can <a href="/sign-in">sign in</a> to get the file. You do not need it to order.
+          Makers can <a href={signInLink()}>sign in</a> to get the file. You do not need it to order.
         </p>
       )}
       {terms && <PublicDownload file={terms} name="licence" label="Download the licence text" />}

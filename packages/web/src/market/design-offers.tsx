@@ -1,5 +1,5 @@
 /** The parts of a design's page about ordering it: the price, the royalty split and makers' offers. */
-import { DAY, equalBytes, findOffers, idToText } from "@touchmark/client";
+import { DAY, equalBytes, findOffers, idToText, ignoreDenial } from "@touchmark/client";
 import { Factory, MessageSquareQuote, ShoppingCart } from "lucide-preact";
 import { useClient, useMe } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
@@ -7,15 +7,16 @@ import { DesignLink, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
+import { Empty, Loaded, LoadingText, SignInNotice } from "../ui/states.tsx";
 import { Table } from "../ui/table.tsx";
 import { countOf } from "../ui/text.ts";
 import type { DesignView } from "./design-view.ts";
 import { regionName } from "./places.ts";
 
+/** The value is undefined if the node shows offers only to members. */
 export function useOffers({ id, idText }: DesignView) {
   const client = useClient();
-  return useLoad(() => findOffers(client, { version: id, qty: 1 }), [client, idText]);
+  return useLoad(() => findOffers(client, { version: id, qty: 1 }).catch(ignoreDenial), [client, idText]);
 }
 
 interface OffersProps extends DesignView {
@@ -95,39 +96,43 @@ export function Offers({ idText, offers }: OffersProps) {
   return (
     <Card title="Offers from makers" actions={publish}>
       <Loaded load={offers}>
-        {(rows) => (
-          <Table
-            label="Offers"
-            rows={rows}
-            keyOf={(it) => idToText("offr", it.id)}
-            empty={empty}
-            columns={[
-              { header: "Maker", cell: (it) => <ParticipantLink id={it.record.maker} /> },
-              { header: "Made in", wideOnly: true, cell: (it) => regionName(it.record.region) },
-              { header: "Machine", wideOnly: true, cell: (it) => it.record.machineModel },
-              {
-                header: "Lead time",
-                cell: (it) => countOf(Math.ceil(Number(it.record.leadTime) / Number(DAY)), "day"),
-              },
-              {
-                header: "Unit price",
-                number: true,
-                cell: ({ record }) => (
-                  <Money amount={record.unitPrice} currency={record.agreement.currency} />
-                ),
-              },
-              {
-                header: "Action",
-                number: true,
-                cell: (it) => (
-                  <ButtonLink small href={`/designs/${idText}/order?offer=${idToText("offr", it.id)}`}>
-                    Choose
-                  </ButtonLink>
-                ),
-              },
-            ]}
-          />
-        )}
+        {(rows) =>
+          rows === undefined ? (
+            <SignInNotice to="see makers' prices" />
+          ) : (
+            <Table
+              label="Offers"
+              rows={rows}
+              keyOf={(it) => idToText("offr", it.id)}
+              empty={empty}
+              columns={[
+                { header: "Maker", cell: (it) => <ParticipantLink id={it.record.maker} /> },
+                { header: "Made in", wideOnly: true, cell: (it) => regionName(it.record.region) },
+                { header: "Machine", wideOnly: true, cell: (it) => it.record.machineModel },
+                {
+                  header: "Lead time",
+                  cell: (it) => countOf(Math.ceil(Number(it.record.leadTime) / Number(DAY)), "day"),
+                },
+                {
+                  header: "Unit price",
+                  number: true,
+                  cell: ({ record }) => (
+                    <Money amount={record.unitPrice} currency={record.agreement.currency} />
+                  ),
+                },
+                {
+                  header: "Action",
+                  number: true,
+                  cell: (it) => (
+                    <ButtonLink small href={`/designs/${idText}/order?offer=${idToText("offr", it.id)}`}>
+                      Choose
+                    </ButtonLink>
+                  ),
+                },
+              ]}
+            />
+          )
+        }
       </Loaded>
     </Card>
   );

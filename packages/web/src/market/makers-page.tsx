@@ -1,5 +1,6 @@
-import { type FoundMaker, idToText, searchMakers } from "@touchmark/client";
+import { type FoundMaker, type Id, idToText, ignoreDenial, PAGE_MAX, searchMakers } from "@touchmark/client";
 import { Factory, MapPin, Search } from "lucide-preact";
+import type { ComponentChildren } from "preact";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
@@ -9,7 +10,7 @@ import { Card } from "../ui/card.tsx";
 import { Form, TextField } from "../ui/fields.tsx";
 import { Page } from "../ui/page.tsx";
 import { Pager, useSearchForm, useSearchQuery } from "../ui/search-query.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { Empty, Loaded, SignInNotice } from "../ui/states.tsx";
 import { countOf } from "../ui/text.ts";
 import { capabilitiesOf } from "./capabilities.ts";
 import { regionName } from "./places.ts";
@@ -31,8 +32,9 @@ export function MakersPage() {
       region: region?.toUpperCase(),
       after: query["after"],
       limit: MAKERS_PER_PAGE,
-    });
+    }).catch(ignoreDenial);
   }, [client, url]);
+  if (found.status === "done" && found.value === undefined) return <MakerNames />;
   const empty = (
     <Card>
       <Empty
@@ -62,25 +64,59 @@ export function MakersPage() {
         </Form>
       </search>
       <Loaded load={found}>
-        {({ items, next }) => (
-          <>
-            {items.length === 0 ? (
-              empty
-            ) : (
-              <ul class="maker-grid plain-list" aria-label="Makers">
-                {items.map((it) => (
-                  <MakerCard key={idToText("acct", it.maker)} {...it} />
-                ))}
-              </ul>
-            )}
-            <div class="row-between">
-              <Pager next={next} />
-              {items.length > 0 && (
-                <p class="muted small">
-                  This list comes from the node's index. Each maker's page is verified.
-                </p>
+        {(page) =>
+          page && (
+            <>
+              {page.items.length === 0 ? (
+                empty
+              ) : (
+                <ul class="maker-grid plain-list" aria-label="Makers">
+                  {page.items.map((it) => (
+                    <MakerCard key={idToText("acct", it.maker)} {...it} />
+                  ))}
+                </ul>
               )}
-            </div>
+              <div class="row-between">
+                <Pager next={page.next} />
+                {page.items.length > 0 && (
+                  <p class="muted small">
+                    This list comes from the node's index. Each maker's page is verified.
+                  </p>
+                )}
+              </div>
+            </>
+          )
+        }
+      </Loaded>
+    </Page>
+  );
+}
+
+/** N-295: in members mode, a visitor can read who the makers are, but not their machines. */
+function MakerNames() {
+  const client = useClient();
+  const { after } = useSearchQuery().query;
+  const found = useLoad(async () => {
+    const { items, next } = await client.api.participants({ limit: PAGE_MAX, ...(after && { after }) });
+    const makers = items.filter(
+      ({ record: { status, roles } }) =>
+        status === "VERIFIED" &&
+        roles.some(({ role, until }) => role === "maker" && (until === undefined || until >= client.now())),
+    );
+    return { makers, next };
+  }, [client, after]);
+  return (
+    <Page title="Makers" description="Verified workshops.">
+      <SignInNotice to="search makers' machines and track records" />
+      <Loaded load={found}>
+        {({ makers, next }) => (
+          <>
+            <ul class="maker-grid plain-list" aria-label="Makers">
+              {makers.map(({ id, record }) => (
+                <MakerTile key={idToText("acct", id)} id={id} name={record.name} places={[record.country]} />
+              ))}
+            </ul>
+            <Pager next={next} />
           </>
         )}
       </Loaded>
@@ -88,9 +124,19 @@ export function MakersPage() {
   );
 }
 
-function MakerCard({ maker, name, machines, completed, late, disputed }: FoundMaker) {
-  const distinct = (values: readonly string[]) => [...new Set(values)];
-  const problems = [late > 0 && `${late} had a late delivery`, disputed > 0 && `${disputed} had a dispute`];
+function distinct(values: readonly string[]): readonly string[] {
+  return [...new Set(values)];
+}
+
+interface MakerTileProps {
+  readonly id: Id<"acct">;
+  readonly name: string | undefined;
+  /** Region codes. */
+  readonly places: readonly string[];
+  readonly children?: ComponentChildren;
+}
+
+function MakerTile({ id, name, places, children }: MakerTileProps) {
   return (
     <li class="card maker-card">
       <div class="maker-heading">
@@ -99,13 +145,22 @@ function MakerCard({ maker, name, machines, completed, late, disputed }: FoundMa
         </span>
         <div>
           <h2>
-            <ParticipantLink id={maker} />
+            <ParticipantLink id={id} />
           </h2>
           <p class="muted small">
-            <MapPin size={13} /> {distinct(machines.map((it) => regionName(it.region))).join(", ")}
+            <MapPin size={13} /> {distinct(places.map((it) => regionName(it))).join(", ")}
           </p>
         </div>
       </div>
+      {children}
+    </li>
+  );
+}
+
+function MakerCard({ maker, name, machines, completed, late, disputed }: FoundMaker) {
+  const problems = [late > 0 && `${late} had a late delivery`, disputed > 0 && `${disputed} had a dispute`];
+  return (
+    <MakerTile id={maker} name={name} places={machines.map((it) => it.region)}>
       <div class="row">
         {distinct(machines.flatMap((it) => capabilitiesOf(it.tags))).map((it) => (
           <Badge tone="info">{it}</Badge>
@@ -122,6 +177,6 @@ function MakerCard({ maker, name, machines, completed, late, disputed }: FoundMa
           .filter(Boolean)
           .join(" · ")}
       </p>
-    </li>
+    </MakerTile>
   );
 }

@@ -1,6 +1,7 @@
 import {
   type Id,
   idToText,
+  ignoreDenial,
   type Participant,
   type Profile,
   participantName,
@@ -21,7 +22,7 @@ import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
 import { Page } from "../ui/page.tsx";
 import { Pager, useSearchQuery } from "../ui/search-query.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { Empty, Loaded, SignInNotice } from "../ui/states.tsx";
 import { Table } from "../ui/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
@@ -62,7 +63,7 @@ export function ParticipantPage() {
 
 function Sections({ id, record }: ParticipantView) {
   const client = useClient();
-  const profile = useLoad(() => readProfile(client, id), [client, id]);
+  const profile = useLoad(() => readProfile(client, id).catch(ignoreDenial), [client, id]);
   const roles = record.roles
     .filter(({ until }) => until === undefined || until >= client.now())
     .map((it) => it.role);
@@ -80,16 +81,20 @@ function Sections({ id, record }: ParticipantView) {
         />
       </Card>
       <Loaded load={profile}>
-        {(it) => (
-          <>
-            {(roles.includes("maker") || it.asMaker) && <TrackRecord side="maker" record={it.asMaker} />}
-            {it.asBuyer && <TrackRecord side="buyer" record={it.asBuyer} />}
-            {it.machines.length > 0 && <Machines machines={it.machines} />}
-            {(it.qualifications.length > 0 || it.machines.length > 0) && (
-              <Certificates qualifications={it.qualifications} />
-            )}
-          </>
-        )}
+        {(it) =>
+          it === undefined ? (
+            <SignInNotice to="see track records, machines and certificates" />
+          ) : (
+            <>
+              {(roles.includes("maker") || it.asMaker) && <TrackRecord side="maker" record={it.asMaker} />}
+              {it.asBuyer && <TrackRecord side="buyer" record={it.asBuyer} />}
+              {it.machines.length > 0 && <Machines machines={it.machines} />}
+              {(it.qualifications.length > 0 || it.machines.length > 0) && (
+                <Certificates qualifications={it.qualifications} />
+              )}
+            </>
+          )
+        }
       </Loaded>
       <Designs id={id} isDesigner={roles.includes("designer")} />
     </>

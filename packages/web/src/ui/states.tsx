@@ -1,10 +1,11 @@
 /** The loading, empty and error states. */
-import { LoaderCircle, type LucideIcon } from "lucide-preact";
+import { KeyRound, LoaderCircle, Lock, type LucideIcon } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import type { Load } from "../network/use-load.ts";
 import { Button, ButtonLink } from "./button.tsx";
 import { CodeText } from "./code-text.tsx";
 import { Notice } from "./notice.tsx";
+import { signInLink } from "./sign-in-link.ts";
 import { capitalize } from "./text.ts";
 
 export function Spinner() {
@@ -51,14 +52,48 @@ function fieldOf(error: unknown, name: string): unknown {
   return error instanceof Error ? Reflect.get(error, name) : undefined;
 }
 
+interface ErrorProps {
+  readonly error: unknown;
+  readonly onRetry?: () => void;
+}
+
+/** Stands in for a part of a page that only members can read. `to` completes "Sign in to". */
+export function SignInNotice({ to }: { readonly to: string }) {
+  return (
+    <Notice>
+      <a href={signInLink()}>Sign in</a> to {to}. This node shows them only to members.
+    </Notice>
+  );
+}
+
+/** N-295: a node in members mode denies many reads, which is a result and not an error. */
+export function LoadFailure(props: ErrorProps) {
+  const signIn = (
+    <ButtonLink variant="primary" href={signInLink()}>
+      Sign in
+    </ButtonLink>
+  );
+  if (fieldOf(props.error, "status") === UNAUTHORIZED)
+    return (
+      <Empty icon={KeyRound} title="Sign in to see this" actions={signIn}>
+        This node does not show it to visitors.
+      </Empty>
+    );
+  if (fieldOf(props.error, "code") === "ACCESS_DENIED")
+    return (
+      <Empty icon={Lock} title="You cannot see this">
+        It is private to its parties, or it does not exist.
+      </Empty>
+    );
+  return <ErrorNotice {...props} />;
+}
+
 /** Shows an error with the SDK's advice. */
-export function ErrorNotice({ error, onRetry }: { readonly error: unknown; readonly onRetry?: () => void }) {
+export function ErrorNotice({ error, onRetry }: ErrorProps) {
   if (fieldOf(error, "status") === UNAUTHORIZED)
     return (
-      <Notice title="Only members can see this">
-        <ButtonLink small href="/sign-in">
-          Sign in
-        </ButtonLink>
+      <Notice tone="danger" title="You are not signed in to this node">
+        Your session may have ended. <a href={signInLink()}>Sign in</a>, then try again.
       </Notice>
     );
   const advice = String(fieldOf(error, "advice") ?? "");
@@ -94,6 +129,6 @@ interface LoadedProps<T> {
 
 /** Renders the value of `useLoad`, or its loading or error state. */
 export function Loaded<T>({ load, loading = <Loading />, children }: LoadedProps<T>) {
-  if (load.status === "failed") return <ErrorNotice error={load.error} onRetry={load.reload} />;
+  if (load.status === "failed") return <LoadFailure error={load.error} onRetry={load.reload} />;
   return <>{load.status === "done" ? children(load.value) : loading}</>;
 }

@@ -16,8 +16,8 @@ export async function touchmark<T = Record<string, string>>(...args: readonly st
 }
 
 /** A client that runs workflows as a devnet participant. It is much faster than the CLI. */
-export function clientOf(name: string): Promise<WorkflowClient> {
-  return actors().as(name);
+export function clientOf(name: string, home?: string): Promise<WorkflowClient> {
+  return actors(home).as(name);
 }
 
 /** A key in the devnet's key store, such as a machine's. */
@@ -25,6 +25,6 @@ export function signerNamed(name: string): Promise<Signer> {
   return actors().signer(name);
 }
 
-function actors(): Actors {
-  return new Actors(existingDevnet(inject("devnet").home), new AbortController().signal);
+function actors(home = inject("devnet").home): Actors {
+  return new Actors(existingDevnet(home), new AbortController().signal);
 }

@@ -36,3 +36,21 @@ export async function join(page: Page, name: string, roles: readonly string[] = 
   await performWithPassphrase(page.getByRole("button", { name: "Sign in", exact: true }));
   await page.getByText(`Welcome, ${name}`).waitFor();
 }
+
+/** Starts on /sign-in, and restores an unencrypted key file of the CLI. `limit` is the session's, in EUR. */
+export async function restoreKey(page: Page, file: string, limit: string): Promise<void> {
+  await page.getByLabel("Backup file").setInputFiles(file);
+  await page.getByLabel("Repeat the passphrase").fill(PASSPHRASE);
+  await page.getByLabel("Passphrase", { exact: true }).fill(PASSPHRASE);
+  await page.getByLabel("Spending limit in EUR").fill(limit);
+  await perform(page.getByRole("button", { name: "Restore and sign in", exact: true }));
+}
+
+/** Reloads the page as if its node belonged to a real network. */
+export async function withoutDevnetService(page: Page): Promise<void> {
+  await page.route("**/web.json", async (route) => {
+    const { devnetService: _, ...json } = await (await route.fetch()).json();
+    await route.fulfill({ json });
+  });
+  await page.reload();
+}

@@ -25,9 +25,9 @@ export interface TestOrder {
 }
 
 /** An order by cy for one unit of a new, encrypted design with one tolerance. The maker has accepted it. */
-export async function acceptedOrder(makerName: string, terms: OrderTerms): Promise<TestOrder> {
+export async function acceptedOrder(makerName: string, terms: OrderTerms, home?: string): Promise<TestOrder> {
   const title = `Bushing ${randomUUID().slice(0, 8)}`;
-  const { version } = await publishDesign(await clientOf("ada"), {
+  const { version } = await publishDesign(await clientOf("ada", home), {
     file: { name: "bushing.step", source: bytesSource(new TextEncoder().encode(title)) },
     title,
     policy: "licensed",
@@ -37,7 +37,7 @@ export async function acceptedOrder(makerName: string, terms: OrderTerms): Promi
     materials: [parseMaterial("PLA=10g..20g")],
     tolerances: parseTolerances("bore=10mm±0.05mm"),
   });
-  const maker = await clientOf(makerName);
+  const maker = await clientOf(makerName, home);
   const deal = {
     version,
     maker: await maker.me(),
@@ -46,7 +46,7 @@ export async function acceptedOrder(makerName: string, terms: OrderTerms): Promi
     unitPrice: Amount.of(2_000),
     terms,
   };
-  const { order } = await placeOrder(await clientOf("cy"), deal);
+  const { order } = await placeOrder(await clientOf("cy", home), deal);
   await acceptOrder(maker, { order });
   return { order, version, title, path: `/orders/${idToText("ordr", order)}` };
 }

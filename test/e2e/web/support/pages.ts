@@ -1,0 +1,104 @@
+/** Every page of the app, with the records of the demo. */
+import {
+  Amount,
+  bytesSource,
+  bytesToHex,
+  idToText,
+  orders,
+  proposeSpending,
+  resolveVersion,
+  rfqs,
+  sealsOnUnits,
+  versionFiles,
+} from "@touchmark/client";
+import { equalBytes, must } from "@touchmark/core";
+import { clientOf } from "./devnet.ts";
+
+/** The paths to open as each participant. A visitor has no name. */
+export const PAGES: Readonly<Record<string, readonly string[]>> = {
+  "": [
+    "/",
+    "/designs/:version",
+    "/makers",
+    "/participants/:account",
+    "/join",
+    "/sign-in",
+    "/orders",
+    "/p/:unit",
+    "/p/unknown",
+    "/unknown",
+  ],
+  cy: [
+    "/designs/:version/order",
+    "/orders",
+    "/orders/:order",
+    "/rfqs",
+    "/rfqs/new?design=:version",
+    "/rfqs/:rfq",
+    "/inbox",
+    "/balances",
+    "/units",
+    "/units/check/:seal",
+    "/account",
+  ],
+  ben: ["/publish", "/my/designs", "/earnings", "/files", "/files/:file"],
+  mia: [
+    "/workshop",
+    "/workshop/materials",
+    "/workshop/seals",
+    "/workshop/offers",
+    "/workshop/offers/new",
+    "/workshop/jobs",
+  ],
+  registrar: ["/registrar"],
+  "operator-0": [
+    "/governance",
+    "/governance/:proposal",
+    "/explorer",
+    "/explorer/blocks",
+    "/explorer/blocks/:height",
+    "/explorer/transactions",
+    "/explorer/transactions/:txid",
+    "/explorer/validators",
+    "/explorer/records/:id",
+    "/explorer/search?q=hinge",
+    "/explorer/api",
+  ],
+};
+
+/** Finds the demo's records, and opens a proposal. Returns a function that fills in the parameters of a path. */
+export async function demoPaths(home?: string): Promise<(pattern: string) => string> {
+  const client = await clientOf("cy", home);
+  const { id: version } = await resolveVersion(client, "Long cabinet hinge");
+  const settledOrders = await client.api.list(orders, { status: "SETTLED", limit: 1_000 });
+  const order = must(
+    settledOrders.items.find((it) => equalBytes(it.record.terms.version, version)),
+    "the demo's order",
+  );
+  const unit = must(order.record.units[0], "a unit");
+  const [seal] = await sealsOnUnits(client, [unit]);
+  const [rfq] = (await client.api.list(rfqs, { status: "AWARDED" })).items;
+  const file = (await versionFiles(client, version)).find((it) => it.role === "content");
+  const document = { name: "reasons.txt", source: bytesSource(Buffer.from(`A workshop on ${Date.now()}`)) };
+  const spending = { to: order.record.terms.maker, amount: Amount.of(100), currency: "EUR", document };
+  const { proposal } = await proposeSpending(await clientOf("operator-0", home), spending);
+  const block = must(
+    (await client.api.blocks()).items.find((it) => it.transactionCount > 0),
+    "a block",
+  );
+  const [transaction] = (await client.api.block(block.height)).transactions;
+  const parameters: Readonly<Record<string, string>> = {
+    version: idToText("vers", version),
+    account: idToText("acct", order.record.terms.maker),
+    order: idToText("ordr", order.id),
+    id: idToText("ordr", order.id),
+    unit: idToText("unit", unit),
+    seal: idToText("seal", must(seal, "a seal").seal),
+    rfq: idToText("rfq", must(rfq, "an RFQ").id),
+    file: idToText("file", must(file, "a file").file),
+    proposal: idToText("prop", proposal),
+    height: `${block.height}`,
+    txid: bytesToHex(must(transaction, "a transaction").txid),
+  };
+  return (pattern) => pattern.replaceAll(/:(\w+)/g, (_, key) => must(parameters[key], key));
+}
