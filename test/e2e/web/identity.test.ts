@@ -120,7 +120,7 @@ test("N-265 a task waits for another tab, and resends the step that was signed b
     first.getByText("was interrupted").waitFor(),
   ]);
   expect(resent.postDataBuffer()).toEqual(signed);
-  await second.getByText("The roles were changed.").waitFor();
+  await second.getByRole("dialog").getByText("This finished your earlier attempt").waitFor();
 });
 
 test("N-267 a network without a devnet service has no switcher, whatever the browser has stored", async () => {

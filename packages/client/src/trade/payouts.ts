@@ -75,7 +75,7 @@ function arbiterFeeOf({ ruling, terms }: Order): Amount {
 }
 
 /** The payments to third parties that have already left the escrow. */
-function paidFees({ terms, isInspectionPaid, shippedAt, deliveredAt }: Order): readonly OrderPayout[] {
+export function paidFees({ terms, isInspectionPaid, shippedAt, deliveredAt }: Order): readonly OrderPayout[] {
   const lines = terms.lines.filter(
     ({ when }) => (when === "shipped" ? shippedAt : deliveredAt) !== undefined,
   );

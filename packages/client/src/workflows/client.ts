@@ -147,7 +147,8 @@ export class WorkflowClient {
   private account: Id<"acct"> | undefined;
   /** The height of the last step. Reads never return older state. */
   private minHeight = 0;
-  private hasResumed = false;
+  /** Whether a step had already been signed by an earlier, interrupted call. */
+  hasResumed = false;
 
   constructor(options: WorkflowOptions) {
     const { apis, trusted, store = memoryStore(), signal = new AbortController().signal } = options;

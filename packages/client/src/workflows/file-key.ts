@@ -121,7 +121,7 @@ async function confirmAccess(
       "Add money to your account, then repeat the command.",
       "INSUFFICIENT_FUNDS",
     );
-  notes.push("You pay once. If the file is unavailable or wrong, a challenge can get the fee back.");
+  notes.push("You pay once. If the file is unavailable or wrong, you can ask an arbiter for a refund.");
   await client.confirm({ title, lines: [{ label: `You pay ${owner} (access fee)`, value }], notes });
 }
 

@@ -17,7 +17,7 @@ import {
 } from "@touchmark/state";
 import { InputError } from "../errors.ts";
 import { durationInWords } from "../time-text.ts";
-import { type OrderPayout, payoutTotal, settlementPayouts } from "../trade/payouts.ts";
+import { type OrderPayout, paidFees, payoutTotal, settlementPayouts } from "../trade/payouts.ts";
 import { op } from "../transaction.ts";
 import type { Summary, WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
@@ -165,9 +165,15 @@ export async function describeSettlement(
       ruling.voidUnits.map(async (it) => (await client.get(publicUnits, it))?.serial),
     );
     notes.push(`The buyer does not pay for: ${serials.join(", ")}.`);
+    notes.push("Those that the buyer has received are scrapped. This cannot be undone.");
   }
   if (order.ruling !== undefined)
     notes.push(await describeArbiterFee(client, order.terms, ruling.feeOnBuyerBps));
+  const fees = payoutTotal(paidFees(order));
+  if (fees > 0)
+    notes.push(
+      `Fees of ${await client.money(fees, currency)} have already been paid to the inspector or others, and are not refunded.`,
+    );
   notes.push("The rest of the maker's bond and the buyer's arbiter reserve is returned.");
   return {
     lines: [

@@ -22,7 +22,7 @@ test("N-71 unknown paths, methods and parameters are rejected with specific code
   const { url } = await startNode();
   for (const path of ["/", "/v1", "/v1/", "/v2/status", "/v1/status/", "/v1/Status", "/v1/blocks/1/2"])
     expect(await problem(call(url, path))).toBe("404 ROUTE_NOT_FOUND");
-  const rejected = await call(url, "/v1/transactions");
+  const rejected = await call(url, "/v1/auth/token");
   expect(rejected).toMatchObject({ status: 405, body: { code: "METHOD_NOT_ALLOWED" } });
   expect(rejected.headers.get("allow")).toBe("POST");
   expect(await call(url, "/v1/blocks?limt=3")).toMatchObject({

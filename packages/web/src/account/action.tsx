@@ -32,10 +32,14 @@ export interface Action<T> {
 export type ActionStep =
   | { readonly kind: "working"; readonly progress: Progress; readonly stop: () => void }
   | { readonly kind: "review"; readonly review: Review; readonly answer: (isApproved: boolean) => void }
+  /** The task only finished an earlier one. */
+  | { readonly kind: "resumed" }
   | { readonly kind: "failed"; readonly error: unknown };
 
 interface ShownAction {
   readonly title: string;
+  /** The name of the participant that acts. */
+  readonly actor: string;
   readonly step: ActionStep;
   /** The operations that the task has signed so far. */
   readonly signed: readonly Op[];
@@ -76,16 +80,23 @@ function keysOf({ key, client }: Connection, unlocked: AsyncSigner | undefined):
 
 class Task {
   private readonly title: string;
+  private readonly actor: string;
   private readonly stopped = new AbortController();
   private signed: readonly Op[] = [];
   private isAsking = false;
+  private client: WorkflowClient | undefined;
 
-  constructor(title: string) {
+  constructor(title: string, actor: string) {
     this.title = title;
+    this.actor = actor;
+  }
+
+  get hasOnlyResumed(): boolean {
+    return this.client?.hasResumed === true && this.signed.length === 0;
   }
 
   show(step: ActionStep): void {
-    shownAction.value = { title: this.title, step, signed: this.signed };
+    shownAction.value = { title: this.title, actor: this.actor, step, signed: this.signed };
   }
 
   private progress(progress: Progress): void {
@@ -129,7 +140,8 @@ class Task {
     const signer = new TaskSigner(keysOf(connection, unlocked), (review) => this.ask(review));
     const start = (): Promise<T> => {
       this.progress({ message: "Preparing" });
-      return work(this.clientOf(connection, signer));
+      this.client = this.clientOf(connection, signer);
+      return work(this.client);
     };
     this.progress({ message: "Preparing" });
     try {
@@ -168,12 +180,14 @@ export async function runAction<T>(
   { title, success, run, onDone }: Action<T>,
   unlocked?: AsyncSigner,
 ): Promise<void> {
-  const task = new Task(title);
+  const task = new Task(title, connection?.record.name ?? "you");
   try {
     if (connection === undefined)
       throw new InputError("you are not signed in", "Sign in, then try again.", "SIGN_IN_REQUIRED");
     const result = await task.run(connection, run, unlocked);
-    closeAction();
+    // N-265: a user who meant to pay a second time must learn that this did not happen.
+    if (task.hasOnlyResumed) task.show({ kind: "resumed" });
+    else closeAction();
     showToast(success);
     onDone?.(result);
   } catch (error) {

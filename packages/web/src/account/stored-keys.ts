@@ -74,7 +74,11 @@ export function sessionSigner(publicKey: string): AsyncSigner | undefined {
 export async function unlockKey(file: KeyFile, passphrase: string): Promise<SecretKey> {
   const secret = await decryptKeyFile(file, passphrase);
   if (secret === "KEY_PASSPHRASE")
-    throw new InputError("the passphrase is wrong", "Check it and try again.", secret);
+    throw new InputError(
+      "the passphrase is wrong",
+      "Check it and try again. A damaged backup gives the same error.",
+      secret,
+    );
   if (secret === "KEY_FILE_FORMAT") throw new InputError("the key is damaged", "Use another backup.", secret);
   return secret;
 }

@@ -32,7 +32,11 @@ export function RestoreForm({ onDone }: { readonly onDone: () => void }) {
     setFile(chosen && (parseKeyFile(text) ?? "invalid"));
   };
   const restore = async () => {
-    if (typeof file !== "object") throw new InputError("no key file is chosen", "Choose your backup.");
+    if (typeof file !== "object")
+      throw new InputError(
+        "the file is damaged, or is not a key file",
+        "Choose another copy of your backup.",
+      );
     // N-263: decrypting first stops a damaged file from replacing a good key.
     const secret = await unlockKey(file, passphrase.text);
     const encrypted = isKeyFileEncrypted(file)

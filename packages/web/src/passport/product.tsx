@@ -36,6 +36,12 @@ const QUALITIES: Readonly<Record<Product["unit"]["quality"], readonly [string, T
   CONCESSION: ["Accepted with a defect", "warning"],
 };
 
+/** The ledger passes every unit of a design that has no tolerances. */
+function qualityOf({ unit, design }: Product): readonly [string, Tone] {
+  const isUnmeasured = unit.quality === "PASS" && design.record.characteristics.length === 0;
+  return isUnmeasured ? ["Inspected without measurements", "neutral"] : QUALITIES[unit.quality];
+}
+
 const SEAL_TONES: Readonly<Record<string, Tone>> = {
   ACTIVE: "success",
   SUSPECT: "danger",
@@ -98,7 +104,7 @@ export function ProductCard({
           <h2 class="product-title">{designTitle(design)}</h2>
           <div class="row">
             {isCompromised && <Badge tone="danger">Your item may not match this record</Badge>}
-            {[STATUSES[unit.status], QUALITIES[unit.quality]].map(([text, tone]) => (
+            {[STATUSES[unit.status], qualityOf(product)].map(([text, tone]) => (
               <Badge tone={tone}>{text}</Badge>
             ))}
           </div>

@@ -23,12 +23,15 @@ export function stepText(step: ProductionStep, production: OrderProduction): Ste
     case "openJob":
       return {
         task: `make ${countOf(step.qty, "unit")}`,
-        help: "Choose the machine and the material. Both appear in each unit's passport.",
+        help: "Choose the machine, and a lot for each material that the design lists. They appear in each unit's passport.",
       };
     case "startJob":
       return { task: "start the job", help: "The machine signs the start with its own key." };
     case "finishJob":
-      return { task: "finish the job", help: "Record the serial numbers and the material that was used." };
+      return {
+        task: "finish the job",
+        help: "Record the serial numbers, and how much of any listed material was used.",
+      };
     case "inspect":
       return {
         task: `inspect ${units}`,

@@ -50,7 +50,7 @@ const PRESETS = [
   {
     value: "inspected",
     label: "Sealed and inspected",
-    hint: "An independent inspector also measures each unit before it ships.",
+    hint: "An independent inspector also measures each unit against the design's tolerances. If the design has none, every unit passes.",
   },
 ] as const;
 const REVIEW_LABEL = "Time to dispute after delivery";

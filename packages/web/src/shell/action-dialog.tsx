@@ -1,5 +1,5 @@
 /** N-260: shows the task that `useAction` runs. */
-import type { Op, Progress, Summary } from "@touchmark/client";
+import { type Op, type Progress, type Summary, TransactionError } from "@touchmark/client";
 import { KeyRound } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
@@ -12,6 +12,7 @@ import { Details } from "../ui/details.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { Form, TextField } from "../ui/fields.tsx";
+import { Notice } from "../ui/notice.tsx";
 import { ErrorNotice, Spinner } from "../ui/states.tsx";
 import { capitalize, countOf } from "../ui/text.ts";
 import { useSubmit } from "../ui/use-submit.ts";
@@ -82,7 +83,11 @@ function SummaryView({ summary: { title, lines, notes = [] } }: { readonly summa
   );
 }
 
-function ReviewStep({ review, answer }: Extract<ActionStep, { readonly kind: "review" }>) {
+function ReviewStep({
+  review,
+  answer,
+  actor,
+}: Extract<ActionStep, { readonly kind: "review" }> & { readonly actor: string }) {
   const { summaries, ops, signedBy, passphrase } = review;
   const [text, setText] = useState("");
   const { submit, isBusy, error } = useSubmit(async () => {
@@ -109,8 +114,14 @@ function ReviewStep({ review, answer }: Extract<ActionStep, { readonly kind: "re
       {error !== undefined && <ErrorNotice error={error} />}
       <p class="signed-by muted small">
         <KeyRound size={16} />
-        Signed with {SIGNERS[signedBy]}. Any further steps of this task follow without asking, unless they
-        move money or need your passphrase.
+        <span>
+          You sign as{" "}
+          <strong>
+            <bdi>{actor}</bdi>
+          </strong>
+          , with {SIGNERS[signedBy]}. Any further steps of this task follow without asking, unless they move
+          money or need your passphrase.
+        </span>
       </p>
       <div class="dialog-actions">
         <Button onClick={() => answer(false)}>Cancel</Button>
@@ -143,23 +154,31 @@ function keyOf(step: ActionStep): unknown {
 export function ActionDialog() {
   useEffect(reportInterruptedAction, []);
   if (shownAction.value === undefined) return null;
-  const { title, step, signed } = shownAction.value;
+  const { title, actor, step, signed } = shownAction.value;
   const dismiss = (): void => {
     if (step.kind === "review") step.answer(false);
-    if (step.kind === "failed") closeAction();
+    if (step.kind === "failed" || step.kind === "resumed") closeAction();
   };
   return (
     <Dialog class="action-dialog" title={title} onClose={dismiss}>
       <Focused key={keyOf(step)}>
         {step.kind === "review" ? (
-          <ReviewStep {...step} />
+          <ReviewStep {...step} actor={actor} />
         ) : (
           <>
-            {step.kind === "working" ? (
-              <ProgressView progress={step.progress} />
-            ) : (
-              <ErrorNotice error={step.error} />
+            {step.kind === "working" && <ProgressView progress={step.progress} />}
+            {step.kind === "resumed" && (
+              <Notice tone="warning" title="This finished your earlier attempt">
+                You had already signed this task before an interruption. It has taken effect once. To do it a
+                second time, start it again.
+              </Notice>
             )}
+            {step.kind === "failed" && <ErrorNotice error={step.error} />}
+            {step.kind === "failed" &&
+              step.error instanceof TransactionError &&
+              step.error.outcome.kind === "failed" && (
+                <p class="muted small">The last transaction had no effect, and moved no money.</p>
+              )}
             <Operations label="Signed so far" ops={signed} isOpen={false} />
             <div class="dialog-actions">
               {step.kind === "working" ? (

@@ -34,7 +34,7 @@ function Payment({ view }: { readonly view: OrderView }) {
       description={
         isOpen
           ? "Who receives what if every unit is delivered on time."
-          : "What each party received when the order ended."
+          : "What each party received for this order in total."
       }
     >
       <dl class="amounts">

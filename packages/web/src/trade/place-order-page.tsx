@@ -101,11 +101,11 @@ function MakerFields({ choices, bind }: { readonly choices: OrderChoices; readon
 function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
   const { query, route } = useLocation();
   const start = useAction();
-  const [form, bind] = useForm(initialOrderForm(choices, query));
-  const offer = chosenOffer(choices, form);
-  const linked = query["offer"];
-  const isLinkedOfferGone =
-    linked !== undefined && !choices.offers.some((it) => idToText("offr", it.id) === linked);
+  const [entered, bind] = useForm(initialOrderForm(choices, query));
+  const offer = chosenOffer(choices, entered);
+  const form = offer === undefined ? { ...entered, offer: OWN_PRICE } : entered;
+  const isGone = (text = OWN_PRICE) =>
+    text !== OWN_PRICE && !choices.offers.some((it) => idToText("offr", it.id) === text);
   const place = () =>
     start({
       title: "Place the order",
@@ -118,7 +118,7 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
       <div class="with-aside">
         <div class="stack">
           <Card title="Who makes it">
-            {isLinkedOfferGone && (
+            {[query["offer"], entered.offer].some(isGone) && (
               <Notice tone="warning" title="The offer that you chose is no longer available">
                 If you were interrupted while ordering, check <a href="/orders">your orders</a> before you
                 order again.
@@ -159,7 +159,9 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
 
 function LoadedForm({ version }: { readonly version: string }) {
   const client = useClient();
-  const choices = useLoad(() => readOrderChoices(client, parseId("vers", version)), [version]);
+  const choices = useLoad(() => readOrderChoices(client, parseId("vers", version)), [version], {
+    live: true,
+  });
   return <Loaded load={choices}>{(it) => <PlaceOrderForm choices={it} />}</Loaded>;
 }
 

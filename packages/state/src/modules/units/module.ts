@@ -119,7 +119,7 @@ export const accept = operation({
   fields: { unit: unitId, what: offeredRight, price: priceSchema },
   who: "The offer's receiver",
   description:
-    "Accept an offered unit and pay for it in one step. `what` and `price` must match the offer. When a buyer accepts an order's last unit, the order is delivered.",
+    "Accept an offered unit, and pay its price if the offer has one. `what` and `price` must match the offer. When a buyer accepts an order's last unit, the order is delivered.",
   // AMOUNT_ZERO is not listed, because `unit.offer` refuses a price of zero.
   codes: ["TERMS_CHANGED", ...SELLABLE_CODES, ...HOLDING_CODES],
   events: [accepted, transferred, offerLapsed, ...ORDER_HOOK_EVENTS],
