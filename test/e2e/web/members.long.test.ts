@@ -69,7 +69,7 @@ test("N-295 a visitor reads the catalogue, makers and passports, and is asked to
   await page.locator(".model-viewer canvas").waitFor();
 });
 
-test("N-295 a member is told that other participants' records are private", async () => {
+test("N-295 a member sees that other participants' records are private", async () => {
   const page = await openAs("alice");
   for (const pattern of ["/orders/:order", "/rfqs/:rfq", "/explorer/records/:id"])
     expect.soft(await textOf(page, pattern), pattern).toContain("It is private to its parties");

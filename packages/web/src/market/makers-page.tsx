@@ -106,7 +106,7 @@ function MakerNames() {
     return { makers, next };
   }, [client, after]);
   return (
-    <Page title="Makers" description="Verified workshops.">
+    <Page title="Makers" description="This list comes from the node. Each maker's page is verified.">
       <SignInNotice to="search makers' machines and track records" />
       <Loaded load={found}>
         {({ makers, next }) => (
