@@ -1,7 +1,7 @@
-import { writeFileSync } from "node:fs";
+import { statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ApiError, ClientError } from "@touchmark/client";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { EXIT } from "../src/index.ts";
 import { Latencies } from "../src/load/latencies.ts";
 import { chooseKeyAndNode, parseMix } from "../src/load/load-mix.ts";
@@ -128,23 +128,35 @@ test("N-128 keys without an account are skipped, or are an error if named with -
   expect(named.err).toContain("unregistered");
 });
 
+/** Interrupts a command once the stub node has received a transaction from it. */
+async function interruptWhileRunning(...argv: readonly string[]) {
+  const ledgerSize = () =>
+    statSync(join(user.directory, "stub-ledger.txt"), { throwIfNoEntry: false })?.size ?? 0;
+  const [before, stop] = [ledgerSize(), new AbortController()];
+  const running = user.runIn({ interrupted: stop.signal }, ...argv);
+  await vi.waitUntil(() => ledgerSize() > before, { timeout: 60_000 });
+  stop.abort();
+  return await running;
+}
+
 test("N-128 an interrupted run prints a partial report and does not pass", async () => {
   const stop = new AbortController();
   const run = new LoadRun({ ...plan, rate: 100, concurrency: 2, ms: 60_000, stopped: stop.signal });
   const hangs = new Promise<never>((_, reject) => {
     stop.signal.addEventListener("abort", () => reject(new ClientError("ABORTED", "a node")));
   });
-  const running = run.run((seq) => (seq < 5 ? Promise.resolve("ok") : hangs));
-  setTimeout(() => stop.abort(), 200);
-  await running;
+  await run.run((seq) => {
+    if (seq < 5) return Promise.resolve("ok");
+    setTimeout(() => stop.abort());
+    return hangs;
+  });
   expect([run.results, run.isInterrupted]).toEqual([new Map([["ok", 5]]), true]);
 
-  const interrupted = AbortSignal.timeout(300);
   const load = ["load", "--currency", "EUR", "--seconds", "60", "--rate", "10", "--json"];
-  const { code, out } = await user.runIn({ interrupted }, ...load);
+  const { code, out } = await interruptWhileRunning(...load);
   expect(code).toBe(EXIT.missed);
   expect(JSON.parse(out)).toMatchObject({ missed: [expect.stringContaining("interrupted")] });
-  const text = await user.runIn({ interrupted: AbortSignal.timeout(300) }, ...load.slice(0, -1));
+  const text = await interruptWhileRunning(...load.slice(0, -1));
   expect(text.out).toContain("MISSED: interrupted");
 });
 

@@ -34,6 +34,7 @@ class MembersNode {
     if (pathname === "/v1/auth/token") return this.signIn();
     if (pathname === "/v1/validators") return Response.json({ epoch: 0, items: [] });
     if (pathname === "/v1/transactions") return Response.json({ txid: ZERO, status: "received" });
+    if (token !== undefined && pathname === "/v1/clocks") return Response.json({ time: "5", items: [] });
     if (token !== undefined)
       return pathname === "/v1/events" ? this.events(token) : Response.json({ items: [] });
     if (pathname === "/v1/clocks") return problem(401, "SIGN_IN_REQUIRED");
