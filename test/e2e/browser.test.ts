@@ -1,12 +1,9 @@
-import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { idToText } from "@touchmark/client";
 import { afterEach, expect, onTestFinished, test } from "vitest";
 import { bundleClient } from "../../scripts/bundle-client.ts";
+import { launchChromium } from "../support/chromium.ts";
 import { Cluster } from "./cluster.ts";
 
 afterEach(() => Cluster.stopAll());
@@ -54,29 +51,6 @@ async function servePage(task: object) {
   return { url: `http://127.0.0.1:${typeof address === "object" ? address?.port : 0}/`, result };
 }
 
-/** Set CHROMIUM if the browser is not on the PATH. */
-const { CHROMIUM = "chromium" } = process.env;
-
-/** Opens the URL in headless Chromium with background networking disabled. */
-function browse(url: string): void {
-  const directory = mkdtempSync(join(tmpdir(), "touchmark-browser-"));
-  const quiet = ["--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-sync"];
-  const first = [
-    "--headless",
-    "--no-first-run",
-    "--disable-component-update",
-    `--user-data-dir=${directory}`,
-  ];
-  // Chromium does not start as root with its sandbox enabled.
-  const root = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
-  const browser = spawn(CHROMIUM, [...first, ...quiet, ...root, url], { stdio: "ignore" });
-  onTestFinished(async () => {
-    browser.kill();
-    await once(browser, "exit");
-    rmSync(directory, { recursive: true, force: true, maxRetries: 9 });
-  });
-}
-
 test("N-87, N-129 a page in a real browser pays and verifies state against the genesis", async () => {
   const cluster = await Cluster.start("--api-cors-origins", "*");
   await cluster.mint();
@@ -84,6 +58,8 @@ test("N-87, N-129 a page in a real browser pays and verifies state against the g
   const to = idToText("acct", genesis.idOf(cluster.party(1)));
   // Seed 100 is the key of the first party in TestNetwork.
   const page = await servePage({ url: cluster.network.urlOf(0), genesis: genesis.json, seed: 100, to });
-  browse(page.url);
+  const browser = await launchChromium();
+  onTestFinished(() => browser.close());
+  await (await browser.newPage()).goto(page.url);
   expect(JSON.parse(await page.result)).toEqual({ kind: "ok", name: "Party 1" });
 });

@@ -1,12 +1,11 @@
 /** Drives the web app in Chromium. */
-import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { extname, join } from "node:path";
-import { type Browser, type BrowserContext, chromium, type Locator, type Page } from "playwright-core";
+import type { Browser, BrowserContext, Locator, Page } from "playwright-core";
 import { afterAll, expect, inject, onTestFinished } from "vitest";
+import { launchChromium } from "../../../support/chromium.ts";
 
-/** Set CHROMIUM if the browser is not on the PATH. */
-const { CHROMIUM = "chromium", TOUCHMARK_WEB_DEVNET } = process.env;
+const { TOUCHMARK_WEB_DEVNET } = process.env;
 const BUILT_APP = join(import.meta.dirname, "../../../../packages/web/dist");
 /** Only catches a page that hangs, so it leaves room for a slow host. */
 const TIMEOUT_MS = 60_000;
@@ -26,7 +25,7 @@ export function useBrowser(): (path: string, options?: OpenOptions) => Promise<P
   let launched: Promise<Browser> | undefined;
   afterAll(async () => await (await launched)?.close());
   return async (path, { as, origin = inject("devnet").url } = {}) => {
-    launched ??= launch();
+    launched ??= launchChromium();
     const context = await (await launched).newContext({
       baseURL: origin,
       viewport: DESKTOP,
@@ -46,11 +45,6 @@ export function useBrowser(): (path: string, options?: OpenOptions) => Promise<P
     await page.goto(path);
     return page;
   };
-}
-
-function launch(): Promise<Browser> {
-  const executablePath = execFileSync("sh", ["-c", 'command -v "$0"', CHROMIUM], { encoding: "utf8" }).trim();
-  return chromium.launch({ executablePath });
 }
 
 /** N-248: every test fails on an uncaught exception, a blocked script, a script's alert or a request to another host. */

@@ -1,0 +1,16 @@
+import { existsSync } from "node:fs";
+import { delimiter, resolve } from "node:path";
+import { type Browser, chromium } from "playwright-core";
+
+/** The headless shell is the same engine without the browser's own interface, so it uses less CPU. */
+const NAMES = ["chromium-headless-shell", "chromium"];
+
+/** Set CHROMIUM to the browser's name or path if it is not found. */
+export function launchChromium(): Promise<Browser> {
+  const { CHROMIUM, PATH = "" } = process.env;
+  const executablePath = (CHROMIUM === undefined ? NAMES : [CHROMIUM])
+    .flatMap((name) => PATH.split(delimiter).map((directory) => resolve(directory, name)))
+    .find((path) => existsSync(path));
+  if (executablePath === undefined) throw new Error("Chromium was not found. Install it, or set CHROMIUM.");
+  return chromium.launch({ executablePath });
+}
