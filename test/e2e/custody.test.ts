@@ -102,7 +102,7 @@ function send(client: WorkflowClient, operation: Op) {
 }
 
 function pidOfNode(at: number): number {
-  const { stdout } = spawnSync("pgrep", ["-f", `start --home ${join(home, `node-${at}`)}$`], {
+  const { stdout } = spawnSync("pgrep", ["-f", `start --home ${join(home, `node-${at}`)} `], {
     encoding: "utf8",
   });
   return Number(must(/^\d+$/.exec(stdout.trim())?.[0], "one process"));

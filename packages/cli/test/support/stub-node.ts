@@ -9,6 +9,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     home: { type: "string" },
+    "web-devnet-service": { type: "string" },
     genesis: { type: "string" },
     "ledger-secret": { type: "string" },
     "validator-key": { type: "string" },
