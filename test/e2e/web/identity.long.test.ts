@@ -95,6 +95,8 @@ test("N-265 an encrypted upload resumes from the spool after a reload", async ()
   await choose();
   // The registration was signed before the reload, so there is nothing to review.
   await button(page, "Continue").click();
+  await page.getByText("This finished your earlier attempt").waitFor();
+  await button(page, "Close").click();
   const [saved] = await Promise.all([page.waitForEvent("download"), perform(button(page, "Download"))]);
   expect(readFileSync(await saved.path()).equals(buffer)).toBe(true);
 });
