@@ -3,7 +3,6 @@ import {
   Duration,
   Height,
   idSchema,
-  integer,
   list,
   Nanos,
   optional,
@@ -12,7 +11,7 @@ import {
   txidSchema,
   type ValueOf,
 } from "@touchmark/core";
-import { choice, OPS_MAX } from "@touchmark/state";
+import { choice, countSchema, OPS_MAX } from "@touchmark/state";
 import { pageOf, TRANSACTION_STATUSES } from "./api-schemas.ts";
 import type { Api, CallOptions, PageOptions } from "./http.ts";
 
@@ -20,8 +19,6 @@ export const TRANSACTIONS_PAGE_MAX = 100;
 export const ACTIVITY_PERIODS = ["5m", "1h", "24h"] as const;
 export type ActivityPeriod = (typeof ACTIVITY_PERIODS)[number];
 const ACTIVITY_INTERVALS_MAX = 100;
-
-const count = integer(0, Number.MAX_SAFE_INTEGER);
 
 const transactionSummary = tuple({
   txid: txidSchema,
@@ -39,8 +36,8 @@ export type TransactionsResponse = ValueOf<typeof transactionsResponse>;
 
 const activityInterval = tuple({
   start: Nanos.schema,
-  blocks: count,
-  transactions: count,
+  blocks: countSchema,
+  transactions: countSchema,
   /** From the consensus timestamp until the node saw the block final. Absent without transactions. */
   latency: optional(tuple({ mean: Duration.schema, max: Duration.schema })),
 });

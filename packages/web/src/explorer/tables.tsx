@@ -1,4 +1,4 @@
-/** The tables of blocks and transactions. Their rows are the node's word, and each links to a page with proofs. */
+/** The tables of blocks and transactions. Their rows are not verified, and each links to a page with proofs. */
 import { type BlockSummary, bytesToHex, idToText, type TransactionSummary } from "@touchmark/client";
 import { ArrowLeftRight, Blocks } from "lucide-preact";
 import { kindTitle } from "../records/operation-view.tsx";

@@ -79,7 +79,7 @@ function NameCell(row: Row) {
 
 function lagOf({ clock }: Row): string {
   if (clock?.blocksBehind === undefined) return "–";
-  return clock.blocksBehind === 0 ? "In step" : countOf(clock.blocksBehind, "block");
+  return clock.blocksBehind === 0 ? "Up to date" : countOf(clock.blocksBehind, "block");
 }
 
 const COLUMNS: readonly Column<Row>[] = [

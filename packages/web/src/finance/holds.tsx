@@ -67,7 +67,7 @@ const COLUMNS: readonly Column<ProvenHold>[] = [
   { header: "Amount", number: true, cell: (it) => <Money amount={it.left} currency={it.currency} /> },
 ];
 
-/** Keeps the statement within reach. */
+/** Keeps the list short, so that the statement below it is easy to find. */
 const ROWS_AT_FIRST = 6;
 
 /** N-290: the proven totals show whether the node's list is complete. */

@@ -116,7 +116,7 @@ function Movements({ page }: { readonly page: MovementsPage }) {
   );
 }
 
-/** N-291: the statement is one node's word, and says so. */
+/** N-291: the statement is not verified, and says so. */
 export function Statement({ me }: { readonly me: Me }) {
   const client = useClient();
   const [cursors, setCursors] = useState<readonly string[]>([]);

@@ -34,7 +34,7 @@ async function findDesigns(client: WorkflowClient, { q, tag, policy, sort, max, 
   });
 }
 
-/** N-274: the results are the node's word, so nothing here is signed. */
+/** N-274: the results are not verified, so nothing here is signed. */
 export function CataloguePage() {
   const client = useClient();
   const { query, url, linkTo } = useSearchQuery();

@@ -113,13 +113,13 @@ function Challenge({ id, seal, chip }: Subject) {
     );
   return (
     <Card
-      title="The chip is within reach"
+      title="The chip is available"
       description="The ledger verifies the chip's answer, and adds your check to the unit's history."
     >
       <Notice>
         This is a software chip.{" "}
         {isDevnet()
-          ? "On the devnet, every participant can reach it."
+          ? "On the devnet, every participant can use it."
           : "The check shows that you hold its file, not the item itself."}
       </Notice>
       <div>

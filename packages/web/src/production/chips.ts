@@ -1,4 +1,4 @@
-/** N-281: the software chips within reach. Two copies of a chip look like a clone, so a chip moves between holders. */
+/** N-281: the software chips that the page can use. Two copies of a chip look like a clone, so a chip moves between holders. */
 import {
   admitChipRecord,
   bytesToHex,
@@ -66,7 +66,7 @@ export async function chipsInReach(): Promise<readonly SealChip[]> {
   return [...held, ...(isDevnet() ? await devnetChips() : [])];
 }
 
-/** A new chip, or the one that was created under this name before. On a devnet, every participant can reach it. */
+/** A new chip, or the one that was created under this name before. On a devnet, every participant can use it. */
 export async function chipNamed(name: string): Promise<SealChip> {
   if (isDevnet()) return await devnetChipNamed(name);
   const record =

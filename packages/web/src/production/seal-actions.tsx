@@ -59,7 +59,7 @@ interface WithChipsProps {
   readonly children: ComponentChildren;
 }
 
-/** Renders its content once the chip of every seal is within reach. */
+/** Renders its content once the chip of every seal is available. */
 export function WithChips({ seals, children }: WithChipsProps) {
   const chips = useLoad(chipsInReach, [], { live: true });
   // Verifiers report the responses of an attested chip.

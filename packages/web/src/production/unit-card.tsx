@@ -43,7 +43,7 @@ const RIGHTS = {
   custody: "Custody only",
 } as const;
 
-/** The list is the node's word, so each card proves its unit before it offers an action on it. */
+/** The list is not verified, so each card proves its unit before it offers an action on it. */
 export function UnitCard({ id, me }: { readonly id: Id<"unit">; readonly me: Me }) {
   const client = useClient();
   const read = () => Promise.all([client.require(units, id), sealsOnUnits(client, [id])]);

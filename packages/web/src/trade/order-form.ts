@@ -35,7 +35,7 @@ export interface OrderChoices {
   readonly currency: CurrencyFormat;
   /** Cheapest first, each with its maker's verified name. */
   readonly offers: readonly (Found<"offr", Offer> & { readonly makerName: string })[];
-  /** The node's word, and empty unless it can list them all. The summary shows the chosen maker's verified name. */
+  /** Not verified, and empty unless the node can list them all. The summary shows the chosen maker's verified name. */
   readonly makers: readonly { readonly value: string; readonly label: string }[];
 }
 

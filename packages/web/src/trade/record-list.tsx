@@ -1,4 +1,4 @@
-/** The parts that the lists of orders and of RFQs share. A list is the node's word, and moves no money. */
+/** The parts that the lists of orders and of RFQs share. A list is not verified, and moves no money. */
 import type { Id } from "@touchmark/client";
 import type { ComponentChildren } from "preact";
 import { DesignImage } from "../records/design-image.tsx";

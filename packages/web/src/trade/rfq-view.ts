@@ -20,7 +20,7 @@ export interface RfqView extends RfqPage {
   readonly ownBid: Bid | undefined;
   /** The viewer is a maker, and bidding is open. */
   readonly isBidder: boolean;
-  /** These two are the node's word. The ledger checks every bid itself. */
+  /** These two are not verified. The ledger checks every bid itself. */
   readonly unmetCriteria: readonly string[];
   readonly lowestPrice: number | undefined;
 }
