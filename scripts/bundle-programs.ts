@@ -3,7 +3,6 @@
  * resolving and loading modules, once for each thread. Starting from bundles takes less than half the time.
  */
 import { globSync } from "node:fs";
-import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { build, type Plugin } from "rolldown";
@@ -22,10 +21,10 @@ const keepLocations: Plugin = {
   name: "keep-locations",
   resolveId: {
     filter: { id: NATIVE_PACKAGES },
-    handler: (id, importer = ROOT) => ({
-      id: pathToFileURL(createRequire(importer).resolve(id)).href,
-      external: true,
-    }),
+    async handler(id, importer) {
+      const resolved = await this.resolve(id, importer);
+      return resolved && { id: pathToFileURL(resolved.id).href, external: true };
+    },
   },
   // The code finds its workers and the web app relative to its source files.
   transform: {
@@ -37,7 +36,7 @@ const keepLocations: Plugin = {
   },
 };
 
-export default async function bundlePrograms(): Promise<void> {
+export async function setup(): Promise<void> {
   const entryPoints = globSync(ENTRY_POINTS, { cwd: ROOT }).map((it) => join(ROOT, it));
   await build({
     input: Object.fromEntries(entryPoints.map((it) => [bundleNameOf(it), it])),
