@@ -116,7 +116,7 @@ function genesisParticipants(): Pick<GenesisBody, "participants" | "arbiters"> {
   return { participants, arbiters };
 }
 
-function settingsOf(seed: number, { registry, createEngine }: PlantedFault): LedgerSettings {
+export function settingsOf(seed: number, { registry, createEngine }: PlantedFault): LedgerSettings {
   const prng = new Prng(seed).fork("settings");
   const parameters = [
     REPORT_BOND,
