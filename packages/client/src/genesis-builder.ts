@@ -20,6 +20,7 @@ import {
   genesisSchema,
   type LedgerSecret,
   ledgerSecretDigest,
+  SUPPORTED_VERSION,
 } from "@touchmark/state";
 
 export interface PlannedParticipant {
@@ -91,6 +92,7 @@ export function buildGenesis(plan: GenesisPlan): BuiltGenesis {
     arbiters: (plan.arbiters ?? []).map((it) => it.publicKey),
     parameters: plan.parameters ?? [],
     secretDigest: plan.secret && ledgerSecretDigest(portableHasher, plan.name, plan.secret),
+    ledgerVersion: SUPPORTED_VERSION,
   };
   const digest = genesisDigest(hashing, body);
   const indexByKey = new Map(body.participants.map(({ key }, at) => [bytesToKey(key), at]));

@@ -6,6 +6,7 @@
  * complete draft is therefore the genesis, and nodes reject an incomplete one.
  */
 import {
+  added,
   binary,
   bytesToKey,
   type Digest,
@@ -45,6 +46,7 @@ import {
   ledgerSecretDigest,
   parameterOf,
   parameterValueSchema,
+  SUPPORTED_VERSION,
 } from "@touchmark/state";
 import { ClientError } from "./errors.ts";
 import { newKey, signerOf } from "./keys.ts";
@@ -78,6 +80,7 @@ const draftSchema = tuple({
     arbiters: list(key, 0, ENTRIES_MAX),
     parameters: list(tuple({ number: integer(1, 65_535), value: parameterValueSchema }), 0, ENTRIES_MAX),
     secretDigest: optional(digestSchema),
+    ledgerVersion: added(2, integer(2, SUPPORTED_VERSION)),
   }),
   proofs: list(binary(SIGNATURE_BYTES), 0, 3 * ENTRIES_MAX),
 });
@@ -141,6 +144,7 @@ export class GenesisDraft {
       ...{ name, time, parameters, participants: [], validators: [], arbiters: [], fund: fund.publicKey },
       currencies: currencyList.map((it) => ({ ...it, issuer: undefined, attestor: undefined })),
       secretDigest: secret && ledgerSecretDigest(portableHasher, name, secret),
+      ledgerVersion: SUPPORTED_VERSION,
     };
     const draft = GenesisDraft.parse(toJson(draftSchema, { body, proofs: [] }));
     const legalDigest = portableHasher.sha256(utf8ToBytes(`community fund of ${name}`));

@@ -30,7 +30,13 @@ export { type Share, split } from "./engine/split.ts";
 export { diffStores, headOf, type StateCode, type StateHead, StateStore } from "./engine/state-store.ts";
 export * from "./engine/transaction.ts";
 export { validatorSet, validators } from "./engine/validators.ts";
-export { firstUnsupportedVersion, SUPPORTED_VERSION, versionAt, versions } from "./engine/versions.ts";
+export {
+  firstUnsupportedVersion,
+  requiredVersion,
+  SUPPORTED_VERSION,
+  versionAt,
+  versions,
+} from "./engine/versions.ts";
 export { CHANGES_MAX, ChangeList } from "./merkle/changes.ts";
 export {
   CHUNK_LEAVES_MAX,

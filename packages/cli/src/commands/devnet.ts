@@ -7,6 +7,7 @@ import type { Output } from "../common/output.ts";
 import { type GlobalOptions, Session, type SessionOf } from "../common/session.ts";
 import { withTask } from "../common/task.ts";
 import { Actors } from "../devnet/actors.ts";
+import { DEMOS } from "../devnet/demo/all.ts";
 import { runManufacturingDemo } from "../devnet/demo/manufacturing.ts";
 import { runPaymentsDemo } from "../devnet/demo/payments.ts";
 import {
@@ -30,6 +31,7 @@ const PORT_BASE_MIN = 1_024;
 const PORT_BASE_MAX = 65_000;
 const DEFAULT_GIFT = "1000";
 const STOPPED = "The network has stopped.";
+const DEMO_NAMES = Object.keys(DEMOS).join(", ");
 const STATUS_INTERVAL_MS = 1_000;
 
 interface DevnetOptions {
@@ -56,7 +58,7 @@ export function addDevnetCommand(
         ACCESS_MODES,
       ),
     )
-    .option("--demo [name]", "Run all demos, or only the one named (payments)")
+    .option("--demo [name]", `Run the manufacturing demo, or the one named: ${DEMO_NAMES}`)
     .option("--exit", "Stop after startup and any demo")
     .action(async (options: DevnetOptions, command: Command) => {
       const session = sessionOf(command);
@@ -117,8 +119,8 @@ async function runDevnet(
   { validators, portBase, access, demo, exit }: DevnetOptions,
 ) {
   const { io, out } = session;
-  if (typeof demo === "string" && demo !== "payments")
-    throw usageError(`unknown demo ${demo}`, "Use --demo or --demo payments.");
+  if (typeof demo === "string" && !Object.hasOwn(DEMOS, demo))
+    throw usageError(`unknown demo ${demo}`, `Use --demo alone, or with one of: ${DEMO_NAMES}.`);
   const devnet = await openDevnet(io, {
     directory,
     access,
@@ -177,7 +179,7 @@ async function runDemos(
   if (demo === undefined || signal.aborted) return undefined;
   return await withOperatorApis(devnet, nodes.apis, async (apis) => {
     const runner = { actors, apis, out };
-    await runPaymentsDemo(runner);
+    await (typeof demo === "string" ? DEMOS[demo] : runPaymentsDemo)?.(runner);
     return demo === true && !signal.aborted ? await runManufacturingDemo(runner) : undefined;
   });
 }

@@ -36,6 +36,7 @@ export {
   type VariantOf,
   variant,
 } from "./tuple.ts";
+export { type AddedField, added, extended } from "./versioned.ts";
 export { Writer } from "./writer.ts";
 
 /** Reused across calls, because allocating a buffer costs more than a typical encoding. */
@@ -75,6 +76,14 @@ export function withEncoded<T, R>(schema: Schema<T>, value: T, use: (bytes: Uint
   return withWriter((writer) => {
     encodeTo(writer, schema, value);
     return use(writer.bytes.subarray(0, writer.offset));
+  });
+}
+
+/** W-31: the first format version that can represent a trusted value. */
+export function versionOf<T>(schema: Schema<T>, value: T): number {
+  return withWriter((writer) => {
+    encodeTo(writer, schema, value);
+    return writer.version;
   });
 }
 

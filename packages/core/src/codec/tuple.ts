@@ -15,7 +15,14 @@ import type { Writer } from "./writer.ts";
 
 export type Fields = Readonly<Record<string, Schema<unknown>>>;
 
-export type TupleOf<F extends Fields> = { readonly [Name in keyof F]: ValueOf<F[Name]> };
+interface Added {
+  readonly isAdded: true;
+}
+
+/** Added fields (W-31) are optional properties, so code that predates them still compiles. */
+export type TupleOf<F extends Fields> = {
+  readonly [Name in keyof F as F[Name] extends Added ? never : Name]: ValueOf<F[Name]>;
+} & { readonly [Name in keyof F as F[Name] extends Added ? Name : never]?: ValueOf<F[Name]> };
 
 /** An object whose fields are incomplete or not yet validated. */
 type RawObject = Record<string, unknown>;
@@ -29,6 +36,10 @@ function requireObject(writer: Writer, value: unknown): RawObject {
   return isObject(value) && (!writer.isUntrusted || isPlain(value)) ? value : fail("CODEC_TYPE");
 }
 
+function fieldOf(writer: Writer, value: RawObject, name: string): unknown {
+  return writer.isUntrusted ? ownField(value, name) : value[name];
+}
+
 /**
  * V8 switches an object to a hash table ("dictionary mode") when more fields than this are added under
  * computed names. Such an object is six times as large and permanently slower to read.
@@ -38,6 +49,8 @@ const FAST_PROPERTIES_MAX = 12;
 /** The fields of a tuple or of one variant kind, in declaration order. */
 class FieldList {
   private readonly fields: readonly { readonly name: string; readonly schema: Schema<unknown> }[];
+  /** W-31: the number of fields that precede the added fields. */
+  private readonly minLength: number;
   readonly maxBytes: number;
   readonly shapes: FieldShapes;
   /** A template with every field present. Copies of it stay out of dictionary mode. */
@@ -52,36 +65,54 @@ class FieldList {
       this.fields.every((field) => /^[a-z]/i.test(field.name)),
       "field names must start with a letter",
     );
+    this.minLength = this.fields.filter((field) => !("isAdded" in field.schema)).length;
+    assert(
+      this.fields.slice(this.minLength).every((field) => "isAdded" in field.schema),
+      "added fields must come last",
+    );
     this.maxBytes = this.fields.reduce((sum, field) => sum + field.schema.maxBytes, 0);
-  }
-
-  get length(): number {
-    return this.fields.length;
   }
 
   /** Creates the object that `read` fills. */
   createTarget(): RawObject {
-    return this.length > FAST_PROPERTIES_MAX ? { ...this.template } : {};
+    return this.fields.length > FAST_PROPERTIES_MAX ? { ...this.template } : {};
   }
 
-  read(reader: Reader, target: RawObject): void {
+  /** Reads `length` fields, which is the number that the list header announced. */
+  read(reader: Reader, target: RawObject, length: number): void {
+    if (length < this.minLength || length > this.fields.length) fail("CODEC_LENGTH");
     let currentField = "";
+    let remaining = length;
     try {
       for (const { name, schema } of this.fields) {
+        if (remaining-- === 0) break;
         currentField = name;
         target[name] = schema.read(reader);
       }
     } catch (thrown) {
       failAt(thrown, `.${currentField}`);
     }
+    // W-31: a trailing nil would be a second encoding of the same value.
+    if (length > this.minLength && target[currentField] === undefined) fail("CODEC_LENGTH");
   }
 
-  write(writer: Writer, value: RawObject): void {
+  /** The number of fields to write. `validate` decodes its output, so a getter cannot make it inconsistent. */
+  lengthOf(writer: Writer, value: RawObject): number {
+    if (this.minLength === this.fields.length) return this.minLength;
+    const last = this.fields.findLastIndex(
+      ({ name }, index) => index < this.minLength || fieldOf(writer, value, name) !== undefined,
+    );
+    return last + 1;
+  }
+
+  write(writer: Writer, value: RawObject, length: number): void {
     let currentField = "";
+    let remaining = length;
     try {
       for (const { name, schema } of this.fields) {
+        if (remaining-- === 0) break;
         currentField = name;
-        schema.write(writer, writer.isUntrusted ? ownField(value, name) : value[name]);
+        schema.write(writer, fieldOf(writer, value, name));
       }
     } catch (thrown) {
       failAt(thrown, `.${currentField}`);
@@ -100,17 +131,17 @@ export function tuple<const F extends Fields>(fields: F): Schema<TupleOf<F>> {
     maxBytes: HEADER_BYTES_MAX + list.maxBytes,
     shape: { kind: "tuple", fields: list.shapes },
     read(reader) {
-      if (reader.listLength() !== list.length) fail("CODEC_LENGTH");
       const value = list.createTarget();
-      list.read(reader, value);
+      list.read(reader, value, reader.listLength());
       // biome-ignore lint/nursery/noUnsafeTypeAssertion: each field was read by its own schema
       return value as TupleOf<F>;
     },
     write(writer, value) {
       const object = requireObject(writer, value);
       if (writer.isUntrusted) rejectUnknownFields(object, (name) => list.has(name));
-      writer.listLength(list.length);
-      list.write(writer, object);
+      const length = list.lengthOf(writer, object);
+      writer.listLength(length);
+      list.write(writer, object, length);
     },
   });
 }
@@ -153,22 +184,22 @@ export function variant<const K extends Kinds>(kinds: K): Schema<VariantOf<K>> {
       if (length === 0) fail("CODEC_LENGTH");
       const kind = byNumber[reader.integer()];
       if (kind === undefined) return fail("CODEC_UNKNOWN_KIND");
-      if (length !== kind.list.length + 1) fail("CODEC_LENGTH");
       const value: RawObject = { kind: kind.name };
-      kind.list.read(reader, value);
+      kind.list.read(reader, value, length - 1);
       // biome-ignore lint/nursery/noUnsafeTypeAssertion: each field was read by this kind's schema
       return value as VariantOf<K>;
     },
     write(writer, value) {
       const object = requireObject(writer, value);
-      const name = writer.isUntrusted ? ownField(object, "kind") : object["kind"];
+      const name = fieldOf(writer, object, "kind");
       const kind = typeof name === "string" ? byName.get(name) : undefined;
       if (kind === undefined) return fail("CODEC_UNKNOWN_KIND");
       if (writer.isUntrusted)
         rejectUnknownFields(object, (other) => other === "kind" || kind.list.has(other));
-      writer.listLength(kind.list.length + 1);
+      const length = kind.list.lengthOf(writer, object);
+      writer.listLength(length + 1);
       writer.integer(kind.number);
-      kind.list.write(writer, object);
+      kind.list.write(writer, object, length);
     },
   });
 }

@@ -16,6 +16,8 @@ export class Writer {
   offset = 0;
   /** Set by `validate`: the value is untrusted, so schemas apply the stricter checks in `untrusted.ts`. */
   isUntrusted = false;
+  /** W-31: the first format version that can represent everything written since the last reset. */
+  version = 1;
 
   /** Returns a copy of the output and resets the writer. */
   finish(): Uint8Array {
@@ -28,6 +30,7 @@ export class Writer {
   reset(): void {
     this.offset = 0;
     this.isUntrusted = false;
+    this.version = 1;
     if (this.bytes.length > RETAINED_BYTES_MAX) this.bytes = new Uint8Array(INITIAL_BYTES);
   }
 

@@ -14,6 +14,7 @@ import {
   Nanos,
   type TupleOf,
   u64ToBytes,
+  versionOf,
 } from "@touchmark/core";
 import { delegations, type Scope, sessions } from "../records/identity.ts";
 import {
@@ -38,6 +39,7 @@ import {
 import { EVENTS_MAX } from "./receipt.ts";
 import { catchRefusal, type Refusal, refuse } from "./refusal.ts";
 import type { Named, Registry, TimerKey } from "./registry.ts";
+import { SUPPORTED_VERSION, versionOfNumber } from "./versions.ts";
 
 /** Timer changes made by a transaction or timer. They reach the timer queue only if it succeeds. */
 export interface TimerChanges {
@@ -49,6 +51,7 @@ export class RunContext implements Context {
   readonly chain: Chain;
   height: Height = Height.of(0);
   epoch: Epoch = Epoch.of(0);
+  version = 1;
   now: Nanos = Nanos.of(0n);
   opIndex = 0;
   events: Named[] = [];
@@ -135,6 +138,10 @@ export class RunContext implements Context {
   }
 
   put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V): void {
+    if (this.version < SUPPORTED_VERSION) {
+      const format = Math.max(versionOf(keyspace.key, key), versionOf(keyspace.value, value));
+      this.assertActive(keyspace.name, Math.max(versionOfNumber("record", keyspace.number), format));
+    }
     this.overlay.put(keyspace, key, value);
   }
 
@@ -155,13 +162,23 @@ export class RunContext implements Context {
     );
     // L-15: refuse here, because exceeding the limit would otherwise fail later when the receipt is encoded.
     if (this.events.length === EVENTS_MAX) refuse("OVERFLOW", { events: EVENTS_MAX });
-    this.events.push({ kind: event.name, ...fields });
+    const value = { kind: event.name, ...fields };
+    if (this.version < SUPPORTED_VERSION) {
+      const format = versionOf(event.schema, value);
+      this.assertActive(event.name, Math.max(versionOfNumber("handler", event.number), format));
+    }
+    this.events.push(value);
   }
 
   setTimer<const F extends Fields>(timer: TimerName<F>, due: Nanos, fields: TupleOf<F>): void {
     // L-10: a timer in the past would have to run before the transaction that set it.
     if (due <= this.now) refuse("DEADLINE_PASSED", { due, now: this.now });
     const { key, value } = this.timerEntry(timer.name, due, fields);
+    if (this.version < SUPPORTED_VERSION) {
+      const { number } = this.registry.timer(timer.name);
+      const format = versionOf(this.registry.timerSchema, value);
+      this.assertActive(timer.name, Math.max(versionOfNumber("handler", number), format));
+    }
     if (this.overlay.get(this.registry.timerSpace, key) !== undefined) return;
     this.overlay.put(this.registry.timerSpace, key, value);
     this.timersSet.push(key);
@@ -207,7 +224,12 @@ export class RunContext implements Context {
   }
 
   operationOf(number: number): Operation | undefined {
-    return this.registry.operations.find((it) => it.number === number);
+    return this.registry.operations.find((it) => it.number === number && it.since <= this.version);
+  }
+
+  /** L-42: older binaries would compute another state root, so stopping is safer than continuing. */
+  assertActive(name: string, since: number): void {
+    assert(since <= this.version, `${name} needs ledger version ${since}, but ${this.version} is active`);
   }
 
   /**

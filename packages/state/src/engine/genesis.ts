@@ -6,6 +6,7 @@
  * because participant ids are derived from the body's digest.
  */
 import {
+  added,
   binary,
   bytesToHex,
   bytesToKey,
@@ -19,6 +20,7 @@ import {
   encode,
   equalBytes,
   type Hasher,
+  Height,
   type Id,
   integer,
   isRejection,
@@ -66,6 +68,7 @@ import { MemoryStore, type Write } from "../store/store.ts";
 import { type Chain, chainDigest } from "./module.ts";
 import { indexName } from "./participant-names.ts";
 import { validatorSet, validators } from "./validators.ts";
+import { SUPPORTED_VERSION, versionOfNumber, versions } from "./versions.ts";
 
 const PARTICIPANTS_MAX = 1_024;
 const CURRENCIES_MAX = 64;
@@ -112,6 +115,8 @@ export const genesisBody = tuple({
   ),
   /** L-30: the digest of the ledger secret. A public chain has none. */
   secretDigest: optional(digestSchema),
+  /** L-18: the ledger version at height 0. Absent for version 1. */
+  ledgerVersion: added(2, integer(2, SUPPORTED_VERSION)),
 });
 export type GenesisBody = ValueOf<typeof genesisBody>;
 
@@ -267,7 +272,8 @@ function validateParameters(body: GenesisBody): GenesisCode | undefined {
   const isFast = overrides.get(parameterOf("fastPeriods").number) === 1;
   const areValid = body.parameters.every(({ number, value }) => {
     const name = PARAMETER_NAMES.find((it) => parameterOf(it).number === number);
-    return name !== undefined && isParameterValue(name, value, isFast);
+    const isActive = versionOfNumber("record", number) <= (body.ledgerVersion ?? 1);
+    return name !== undefined && isActive && isParameterValue(name, value, isFast);
   });
   const conflict = findParameterConflict((name) => {
     const { number, defaultValue } = parameterOf(name);
@@ -332,6 +338,8 @@ function writeState({ hasher }: GenesisPorts, body: GenesisBody, digest: Digest,
     overlay.put(currencies, code, newCurrency(idOf(issuer), idOf(attestor), decimals));
   }
   for (const { number, value } of body.parameters) overlay.put(parameters, number, value);
+  if (body.ledgerVersion !== undefined)
+    overlay.put(versions, SINGLETON_KEY, [{ version: body.ledgerVersion, from: Height.of(0) }]);
   for (const { key, participant, encryptionKey } of body.validators) {
     const record = {
       participant: idOf(participant),

@@ -73,6 +73,8 @@ export interface Context {
   readonly chain: Chain;
   readonly height: Height;
   readonly epoch: Epoch;
+  /** L-18: the ledger version of this block. A changed rule applies only from the version that changes it. */
+  readonly version: number;
   /** The transaction's consensus timestamp. In a timer, the due time, even if the timer runs late (L-10). */
   readonly now: Nanos;
   /** The id of the running transaction or timer. */
@@ -118,7 +120,7 @@ export interface Context {
    * "dryRun" mode the step is always rolled back, and its events do not have to be declared.
    */
   attempt(run: () => void, mode: "apply" | "dryRun"): Refusal | undefined;
-  /** Ignore a result whose `since` version is not active yet, because older nodes lack that operation. */
+  /** Undefined for an operation of a later ledger version, because older binaries do not know it. */
   operationOf(number: number): Operation | undefined;
 }
 

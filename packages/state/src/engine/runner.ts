@@ -10,7 +10,7 @@ import {
   type SignedItem,
   subtractNanos,
 } from "@touchmark/core";
-import type { RefusalCode } from "../records/all.ts";
+import { REFUSALS, type RefusalCode } from "../records/all.ts";
 import { keys } from "../records/identity.ts";
 import type { Overlay } from "../store/overlay.ts";
 import { type Actor, checkPermission, payerOf, resolveActor } from "./actor.ts";
@@ -23,7 +23,7 @@ import { COMMON_CODES, catchRefusal, Refusal, refuse } from "./refusal.ts";
 import type { Named, Registry, TimerKey } from "./registry.ts";
 import type { TimerQueue } from "./timer-queue.ts";
 import type { Transaction } from "./transaction.ts";
-import { isWithdrawn, versionAt } from "./versions.ts";
+import { isWithdrawn, requiredVersion, SUPPORTED_VERSION, versionAt, versionOfNumber } from "./versions.ts";
 
 interface RunnerDependencies {
   readonly overlay: Overlay;
@@ -83,7 +83,6 @@ const COMMON: ReadonlySet<RefusalCode> = new Set(COMMON_CODES);
 export class Runner {
   private readonly deps: RunnerDependencies;
   private readonly collector: SignatureCollector;
-  private version = 1;
 
   constructor(deps: RunnerDependencies) {
     this.deps = deps;
@@ -95,9 +94,9 @@ export class Runner {
     for (const it of [context, this.collector.context]) {
       it.height = height;
       it.epoch = epoch;
+      // L-18: the version is fixed for the whole block.
+      it.version = versionAt(overlay, height);
     }
-    // L-18: the version is fixed for the whole block.
-    this.version = versionAt(overlay, height);
   }
 
   /** The number of state reads made by the last transaction or timer. */
@@ -193,14 +192,17 @@ export class Runner {
     const code = this.checkOperation(operation, op, actor);
     if (code !== undefined) return new Refusal(code, {});
     context.beginOperation(opIndex, operation.events);
-    const refusal = runHandler(operation, () => operation.run(context, op));
+    const refusal = runHandler(context, operation, () => operation.run(context, op));
     context.endOperation(baseCost(operation));
     return refusal;
   }
 
   private checkOperation(operation: Operation, op: Named, actor: Actor): RefusalCode | undefined {
-    const { overlay } = this.deps;
-    if (operation.since > this.version) return "KIND_NOT_ACTIVE";
+    const { overlay, registry, context } = this.deps;
+    // The second check encodes the operation, so a chain at the latest version skips it.
+    if (operation.since > context.version) return "KIND_NOT_ACTIVE";
+    if (context.version < SUPPORTED_VERSION && requiredVersion(registry, op) > context.version)
+      return "KIND_NOT_ACTIVE";
     // L-18: a vote cannot disable the always-allowed operations, which let participants recover their money.
     if (operation.alwaysAllowed !== true && isWithdrawn(overlay, operation.number)) return "KIND_WITHDRAWN";
     return checkPermission(overlay, actor, operation, op);
@@ -216,7 +218,7 @@ export class Runner {
     const mark = overlay.mark();
     context.begin(key.id, key.due, undefined);
     context.beginOperation(0, definition.events);
-    const refusal = runHandler(definition, () => definition.run(context, value));
+    const refusal = runHandler(context, definition, () => definition.run(context, value));
     if (refusal === undefined) this.applyTimerChanges();
     else overlay.revert(mark);
     overlay.commit();
@@ -236,6 +238,7 @@ export class Runner {
 
 /** L-6: runs a handler and returns its refusal, which must be one that the handler declares. */
 function runHandler(
+  context: RunContext,
   { name, codes }: Pick<Operation | TimerDefinition, "name" | "codes">,
   run: () => void,
 ): Refusal | undefined {
@@ -243,6 +246,13 @@ function runHandler(
   if (refusal === undefined) return undefined;
   const { code } = refusal;
   assert(COMMON.has(code) || codes.includes(code), `${name} refused with ${code}, which it does not declare`);
+  if (context.version < SUPPORTED_VERSION) {
+    const { number } = must(
+      REFUSALS.find((it) => it.code === code),
+      "the number of a refusal code",
+    );
+    context.assertActive(code, versionOfNumber("handler", number));
+  }
   return refusal;
 }
 

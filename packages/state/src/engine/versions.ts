@@ -2,14 +2,34 @@
  * L-18: the ledger version in force at each height, and the operations that a vote has withdrawn (disabled).
  */
 
-import { Height, integer, list, tuple, type ValueOf } from "@touchmark/core";
+import { Height, integer, list, tuple, type ValueOf, versionOf } from "@touchmark/core";
 import { ENGINE_KEYSPACES } from "../records/engine.ts";
 import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA, type StateView } from "../store/keyspace.ts";
+import type { Named, Registry } from "./registry.ts";
 
 const VERSION_MAX = 65_535;
 
 /** The newest ledger version that this binary supports. It must not execute newer blocks (N-41). */
-export const SUPPORTED_VERSION = 1;
+export const SUPPORTED_VERSION = 2;
+
+/**
+ * L-40: where each version's numbers start. `handler` covers timers, events and refusal codes, and `record`
+ * covers keyspaces and parameters. Lower numbers belong to earlier versions.
+ */
+const FIRST_NUMBERS = [{ version: 2, handler: 1_200, record: 200 }] as const;
+
+/** L-40: the ledger version that introduced a number. */
+export function versionOfNumber(range: "handler" | "record", number: number): number {
+  return FIRST_NUMBERS.findLast((it) => it[range] <= number)?.version ?? 1;
+}
+
+/** L-41: the first ledger version that supports the operation with these field values. */
+export function requiredVersion(
+  registry: Pick<Registry, "operation" | "operationSchema">,
+  op: Named,
+): number {
+  return Math.max(registry.operation(op.kind).since, versionOf(registry.operationSchema, op));
+}
 
 /** The most version activations stored, counting the one in force and the scheduled ones. */
 export const ACTIVATIONS_MAX = 16;
@@ -18,8 +38,8 @@ const WITHDRAWN_MAX = 1_024;
 const activation = tuple({ version: integer(1, VERSION_MAX), from: Height.schema });
 
 /**
- * The activation in force and the scheduled ones, in ascending order. Version 1 applies from genesis and has
- * no entry.
+ * The activation in force and the scheduled ones, in ascending order. Version 1 has no entry. A chain that
+ * starts at a later version has an activation from height 0.
  */
 export const versions = keyspace(
   "versions",

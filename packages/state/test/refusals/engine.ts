@@ -2,7 +2,7 @@ import { DAY, MINUTE, must, Nanos, toId } from "@touchmark/core";
 import { isDelegable } from "../../src/engine/actor.ts";
 import { DEFAULT_VIA, type Module, type Operation, type Via } from "../../src/engine/module.ts";
 import { createRegistry, type Named } from "../../src/engine/registry.ts";
-import { withdrawn } from "../../src/engine/versions.ts";
+import { SUPPORTED_VERSION, withdrawn } from "../../src/engine/versions.ts";
 import { MODULES, registry } from "../../src/modules/all.ts";
 import { parameters } from "../../src/records/parameters.ts";
 import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
@@ -73,10 +73,10 @@ function allowsSessions(operation: Operation): boolean {
   return allowsVia(operation, "session") && isDelegable(operation.name);
 }
 
-/** The standard modules, with every operation requiring version 2. */
+/** The standard modules, with every operation requiring a version that is not active. */
 const laterModules: readonly Module[] = MODULES.map(({ operations, ...rest }) => ({
   ...rest,
-  operations: Object.fromEntries(Object.entries(operations).map(([name, it]) => [name, { ...it, since: 2 }])),
+  operations: Object.fromEntries(Object.entries(operations).map(([name, it]) => [name, { ...it, since: SUPPORTED_VERSION + 1 }])),
 }));
 const laterRegistry = createRegistry(laterModules);
 

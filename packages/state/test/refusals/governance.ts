@@ -157,10 +157,10 @@ const INVALID_ACTIONS: Partial<Record<RefusalCode, (ledger: Ledger) => Action>> 
   PARAMETERS_CONFLICT: () => set(23, 30n * DAY),
   PARAMETER_NOT_SETTABLE: () => ({ kind: "params.set", parameter: 63, value: { kind: "number", value: 5 } }),
   VERSION_ORDER: (it) => {
-    enact(it, { kind: "version.activate", version: 2, height: Height.of(1_000) });
-    return { kind: "version.activate", version: 2, height: Height.of(2_000) };
+    enact(it, { kind: "version.activate", version: 100, height: Height.of(1_000) });
+    return { kind: "version.activate", version: 100, height: Height.of(2_000) };
   },
-  HEIGHT_PASSED: () => ({ kind: "version.activate", version: 2, height: Height.of(1) }),
+  HEIGHT_PASSED: () => ({ kind: "version.activate", version: 100, height: Height.of(1) }),
   NOT_WITHDRAWABLE: () => ({ kind: "kind.withdraw", operation: 1000 }),
 };
 

@@ -5,6 +5,7 @@ import {
   genesisEntryDigest,
   genesisSchema,
 } from "../../src/engine/genesis.ts";
+import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
 import { toLedgerSecret } from "../../src/merkle/ledger-secret.ts";
 import type { Role } from "../../src/records/identity.ts";
 import { digestOf, keyOf, signerOf } from "./parties.ts";
@@ -65,6 +66,7 @@ export function genesisBodyOf(changes: Partial<GenesisBody> = {}): GenesisBody {
     arbiters: [keyOf("Arb"), keyOf("Backup")],
     parameters: [],
     secretDigest: undefined,
+    ledgerVersion: SUPPORTED_VERSION,
     ...changes,
   };
 }
@@ -94,4 +96,12 @@ export function genesisOf(body: GenesisBody): Genesis {
 
 export function genesisBytesOf(changes: Partial<GenesisBody> = {}): Uint8Array {
   return encode(genesisSchema, genesisOf(genesisBodyOf(changes)));
+}
+
+/** Genesis changes for a chain that starts at ledger version 1. */
+export const AT_VERSION_1: Partial<GenesisBody> = { ledgerVersion: undefined };
+
+/** A cache key for genesis changes. A field that is set to undefined differs from one that is left out. */
+export function genesisName(changes: Partial<GenesisBody>): string {
+  return JSON.stringify(changes, (_, value) => (typeof value === "bigint" ? `${value}` : (value ?? null)));
 }

@@ -28,7 +28,7 @@ import { registry as ledgerRegistry, type Op } from "../../src/modules/all.ts";
 import { keys } from "../../src/records/identity.ts";
 import { type Keyspace, storeKey } from "../../src/store/keyspace.ts";
 import { MemoryStore, viewOf, type Write } from "../../src/store/store.ts";
-import { genesisBytesOf, SECRET } from "./genesis.ts";
+import { genesisBytesOf, genesisName, SECRET } from "./genesis.ts";
 import { digestOf, keyOf } from "./parties.ts";
 import { SumCommitment } from "./sum-commitment.ts";
 import { type Coverage, noteBlock } from "./transition-table.ts";
@@ -63,7 +63,7 @@ const initial = new Map<string, ReturnType<typeof initialStateOf>>();
 
 /** Cached, because building a genesis takes forty signatures. */
 function initialOf(ports: Omit<Chain, "chainId" | "secret">, genesis: Partial<GenesisBody>) {
-  const name = JSON.stringify(genesis, (_, value) => (typeof value === "bigint" ? `${value}` : value));
+  const name = genesisName(genesis);
   const state = initial.get(name) ?? initialStateOf(ports, genesisBytesOf(genesis));
   initial.set(name, state);
   if (isRejection(state)) throw new Error(`genesis: ${state}`);

@@ -10,7 +10,7 @@ import { keyHashOf, type StateRoot, valueHashOf } from "../../src/merkle/digest.
 import { entrySalt } from "../../src/merkle/entry-hasher.ts";
 import { StateTree } from "../../src/merkle/tree.ts";
 import { TreeCommitment } from "../../src/store/commitment.ts";
-import { genesisBytesOf, SECRET } from "../support/genesis.ts";
+import { genesisBytesOf, genesisName, SECRET } from "../support/genesis.ts";
 import { digestOf } from "../support/parties.ts";
 import type { Change } from "./lifecycles.ts";
 import { WalkStore } from "./store.ts";
@@ -40,7 +40,7 @@ const initialStates = new Map<string, InitialState>();
 
 /** Cached, because building a genesis takes forty signatures in slow portable code. */
 export function cachedInitialState(genesis: Partial<GenesisBody>): InitialState {
-  const name = JSON.stringify(genesis, (_, value) => (typeof value === "bigint" ? `${value}` : value));
+  const name = genesisName(genesis);
   const state = initialStates.get(name) ?? initialStateOf(PORTS, genesisBytesOf(genesis));
   if (isRejection(state)) throw new Error(`invalid genesis: ${state.code}`);
   initialStates.set(name, state);

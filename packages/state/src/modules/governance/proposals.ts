@@ -23,7 +23,7 @@ import { includesId, requireWithin, withoutId } from "../../engine/checks.ts";
 import { type Context, type EventDefinition, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { type Member, readMembers, readValidatorSet } from "../../engine/validators.ts";
-import { ACTIVATIONS_MAX, isWithdrawn, versionAt, versions, withdrawn } from "../../engine/versions.ts";
+import { ACTIVATIONS_MAX, isWithdrawn, versionOfNumber, versions, withdrawn } from "../../engine/versions.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { currencyCode } from "../../records/fields.ts";
 import {
@@ -119,6 +119,8 @@ function putParameter(ctx: Context, name: ParameterName, value: StoredParameter)
 
 /** Executes `params.set`. Refuses parameters that are fixed at genesis or have their own kind of proposal. */
 function setParameter(ctx: Context, number: number, value: StoredParameter): void {
+  // L-40: older binaries do not know the parameters of later versions.
+  check(versionOfNumber("record", number) <= ctx.version, "NOT_FOUND");
   const name = PARAMETER_NAMES.find((it) => parameterOf(it).number === number) ?? refuse("NOT_FOUND");
   check(parameterOf(name).by === "params.set", "PARAMETER_NOT_SETTABLE");
   putParameter(ctx, name, value);
@@ -143,8 +145,7 @@ function activateVersion(ctx: Context, version: number, height: Height): void {
 
 function withdrawKind(ctx: Context, number: number): void {
   const target = ctx.operationOf(number);
-  // Treat operations of future ledger versions as unknown, so that old and new binaries get the same result.
-  if (target === undefined || target.since > versionAt(ctx, ctx.height)) return refuse("NOT_FOUND");
+  if (target === undefined) return refuse("NOT_FOUND");
   check(target.alwaysAllowed !== true, "NOT_WITHDRAWABLE");
   check(!isWithdrawn(ctx, number), "WRONG_STATUS", { reason: "the operation is already disabled" });
   const numbers = [...(ctx.get(withdrawn, SINGLETON_KEY) ?? []), number].sort((a, b) => a - b);

@@ -16,6 +16,7 @@ import {
 } from "../../../src/records/parameters.ts";
 import { currencies } from "../../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
+import { AT_VERSION_1 } from "../../support/genesis.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
@@ -257,7 +258,7 @@ describe("participants", () => {
 
 describe("versions and withdrawn operations", () => {
   test("L-18 a version applies from its height, and is scheduled at least seven days after the vote", () => {
-    const ledger = new Ledger();
+    const ledger = new Ledger({ genesis: AT_VERSION_1 });
     const height = Height.of(40);
     const id = pass(ledger, { kind: "version.activate", version: 2, height });
     ledger.wait(7n * DAY - 1n);
@@ -269,7 +270,7 @@ describe("versions and withdrawn operations", () => {
   });
 
   test("L-18 old activations are pruned, and the number of pending ones is capped", () => {
-    const ledger = new Ledger();
+    const ledger = new Ledger({ genesis: AT_VERSION_1 });
     let version = 1;
     const activate = (height: number): Action => {
       return { kind: "version.activate", version: ++version, height: Height.of(height) };
@@ -284,7 +285,7 @@ describe("versions and withdrawn operations", () => {
   });
 
   test("L-18 an activation needs a higher version and a later height that has not passed", () => {
-    const ledger = new Ledger();
+    const ledger = new Ledger({ genesis: AT_VERSION_1 });
     const activate = (version: number, height: number): Action => ({
       kind: "version.activate",
       version,
@@ -321,7 +322,7 @@ describe("versions and withdrawn operations", () => {
       operations: Object.fromEntries(toyRegistry.operations.map((it) => [it.name, it])),
       timers: toyRegistry.timers,
     };
-    const ledger = new Ledger({ registry: createRegistry([...MODULES, toy]) });
+    const ledger = new Ledger({ genesis: AT_VERSION_1, registry: createRegistry([...MODULES, toy]) });
     const future = ledger.registry.operation("toy.future").number;
     expect(openingCode(ledger, { kind: "kind.withdraw", operation: future })).toBe("NOT_FOUND");
     ledger.plant(versions, SINGLETON_KEY, [{ version: 2, from: Height.of(1) }]);
