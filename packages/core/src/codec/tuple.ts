@@ -19,10 +19,15 @@ interface Added {
   readonly isAdded: true;
 }
 
+/** One object type instead of an intersection, which is much slower to check in a large union. */
+type Merged<T> = { [Name in keyof T]: T[Name] };
+
 /** Added fields (W-31) are optional properties, so code that predates them still compiles. */
-export type TupleOf<F extends Fields> = {
-  readonly [Name in keyof F as F[Name] extends Added ? never : Name]: ValueOf<F[Name]>;
-} & { readonly [Name in keyof F as F[Name] extends Added ? Name : never]?: ValueOf<F[Name]> };
+export type TupleOf<F extends Fields> = Merged<
+  { readonly [Name in keyof F as F[Name] extends Added ? never : Name]: ValueOf<F[Name]> } & {
+    readonly [Name in keyof F as F[Name] extends Added ? Name : never]?: ValueOf<F[Name]>;
+  }
+>;
 
 /** An object whose fields are incomplete or not yet validated. */
 type RawObject = Record<string, unknown>;
