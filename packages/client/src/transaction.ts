@@ -35,11 +35,14 @@ import type { AsyncSigner } from "./keys.ts";
 
 const schema = envelopeSchema(registry);
 
-export type OpOf<Kind extends Op["kind"]> = Extract<Op, { readonly kind: Kind }>;
+/** A lookup is far quicker to type-check than `Extract` over all operations. */
+type OpByKind = { readonly [Each in Op as Each["kind"]]: Each };
+
+export type OpOf<Kind extends Op["kind"]> = OpByKind[Kind];
 export type FieldsOf<Kind extends Op["kind"]> = Omit<OpOf<Kind>, "kind">;
 
 /** N-82: creates an operation whose fields are checked at compile time. */
-export function op<Kind extends Op["kind"]>(kind: Kind, fields: FieldsOf<Kind>): OpOf<Kind> {
+export function op<Kind extends Op["kind"]>(kind: Kind, fields: NoInfer<FieldsOf<Kind>>): NoInfer<OpOf<Kind>> {
   const operation: unknown = { ...fields, kind };
   assert(isOpOf(kind, operation), "operation has the wrong kind");
   return operation;
