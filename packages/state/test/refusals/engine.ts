@@ -76,7 +76,9 @@ function allowsSessions(operation: Operation): boolean {
 /** The standard modules, with every operation requiring a version that is not active. */
 const laterModules: readonly Module[] = MODULES.map(({ operations, ...rest }) => ({
   ...rest,
-  operations: Object.fromEntries(Object.entries(operations).map(([name, it]) => [name, { ...it, since: SUPPORTED_VERSION + 1 }])),
+  operations: Object.fromEntries(
+    Object.entries(operations).map(([name, it]) => [name, { ...it, since: SUPPORTED_VERSION + 1 }]),
+  ),
 }));
 const laterRegistry = createRegistry(laterModules);
 

@@ -1,0 +1,102 @@
+import { AssertionFailed, added, Height, integer, Nanos, tuple } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { type Context, event, operation, timer } from "../../src/engine/module.ts";
+import { refuse } from "../../src/engine/refusal.ts";
+import { createRegistry } from "../../src/engine/registry.ts";
+import { versionOfNumber, versions } from "../../src/engine/versions.ts";
+import { registry as ledgerRegistry } from "../../src/modules/all.ts";
+import { REFUSALS } from "../../src/records/all.ts";
+import { PARAMETER_NAMES, parameterOf } from "../../src/records/parameters.ts";
+import { keyspace, SINGLETON_KEY } from "../../src/store/keyspace.ts";
+import { openingCode } from "../modules/governance/support.ts";
+import { AT_VERSION_1 } from "../support/genesis.ts";
+import { codeOf, Ledger } from "../support/ledger.ts";
+
+const small = integer(0, 100);
+const grown = { size: small, colour: added(2, small) } as const;
+const oldSpace = keyspace("lots", 40, small, tuple(grown), "public");
+const newSpace = keyspace("new", 200, small, small, "public");
+const oldEvent = event("toy.old", 1, grown, "public");
+const newEvent = event("toy.new", 1_200, {}, "public");
+const oldTimer = timer({ name: "toy.old", number: 1, fields: grown, description: "–", run: () => undefined });
+const newTimer = timer({ ...oldTimer, name: "toy.new", number: 1_200 });
+const newCodes = REFUSALS.filter((it) => it.number >= 1_200).map((it) => it.code);
+
+/** A ledger whose only operation, from version 1, runs `body`. */
+function ledgerRunning(body: (ctx: Context) => void, genesis = AT_VERSION_1) {
+  const run = operation({
+    name: "toy.run",
+    number: 1,
+    since: 1,
+    fields: { box: tuple(grown) },
+    who: "Anyone",
+    description: "–",
+    codes: newCodes,
+    events: [oldEvent, newEvent],
+    run: body,
+  });
+  const toy = { name: "toy", operations: { "toy.run": run }, timers: [oldTimer, newTimer] };
+  const ledger = new Ledger({ genesis, registry: createRegistry([toy]) });
+  const send = (box: object = { size: 1 }) =>
+    codeOf(ledger.sendAny({ by: "Cy", ops: [{ kind: "toy.run", box }] }));
+  return { ledger, send };
+}
+
+test("L-41 an old operation with a new field is refused until the field's version is active", () => {
+  const seen: number[] = [];
+  const { ledger, send } = ledgerRunning((ctx) => seen.push(ctx.version));
+  ledger.plant(versions, SINGLETON_KEY, [{ version: 2, from: Height.of(3) }]);
+  expect([send(), send({ size: 1, colour: 0 }), send({ size: 1, colour: 0 })]).toEqual([
+    "ok",
+    "KIND_NOT_ACTIVE",
+    "ok",
+  ]);
+  expect(seen).toEqual([1, 2]);
+});
+
+const soon = (ctx: Context) => Nanos.of(ctx.now + 1n);
+const NEW_OUTPUTS: Readonly<Record<string, (ctx: Context) => void>> = {
+  "a new keyspace": (ctx) => ctx.put(newSpace, 1, 1),
+  "a new record field": (ctx) => ctx.put(oldSpace, 1, { size: 1, colour: 1 }),
+  "a new event": (ctx) => ctx.emit(newEvent, {}),
+  "a new event field": (ctx) => ctx.emit(oldEvent, { size: 1, colour: 1 }),
+  "a new timer": (ctx) => ctx.setTimer(newTimer, soon(ctx), { size: 1 }),
+  "a new timer field": (ctx) => ctx.setTimer(oldTimer, soon(ctx), { size: 1, colour: 1 }),
+  "a new refusal code": () => refuse(newCodes[0] ?? "NOT_FOUND"),
+};
+
+test.each(Object.entries(NEW_OUTPUTS))("L-42 using %s at version 1 stops the engine", (_, body) => {
+  expect(() => ledgerRunning(body).send()).toThrow(AssertionFailed);
+  expect(() => ledgerRunning(body, {}).send()).not.toThrow();
+});
+
+test("L-42 version 1 can write old values of extended formats", () => {
+  const { send } = ledgerRunning((ctx) => {
+    ctx.put(oldSpace, 1, { size: 1 });
+    ctx.emit(oldEvent, { size: 1 });
+    ctx.setTimer(oldTimer, soon(ctx), { size: 1 });
+  });
+  expect(send()).toBe("ok");
+});
+
+test("L-40 every operation has a number from the range of its version", () => {
+  const misplaced = ledgerRegistry.operations.filter(
+    (it) => it.since !== versionOfNumber("handler", it.number),
+  );
+  expect(misplaced.map((it) => it.name)).toEqual([]);
+});
+
+test("L-40 a parameter of version 2 cannot be set at version 1, by vote or in the genesis", () => {
+  const [{ number, defaultValue } = parameterOf("window")] = PARAMETER_NAMES.map(parameterOf).filter(
+    (it) => it.number >= 200,
+  );
+  const value =
+    typeof defaultValue === "number"
+      ? ({ kind: "number", value: defaultValue } as const)
+      : ({ kind: "duration", value: defaultValue } as const);
+  const action = { kind: "params.set", parameter: number, value } as const;
+  expect(openingCode(new Ledger({ genesis: AT_VERSION_1 }), action)).toBe("NOT_FOUND");
+  expect(openingCode(new Ledger(), action)).toBe("ok");
+  const parameters = [{ number, value }];
+  expect(() => new Ledger({ genesis: { ...AT_VERSION_1, parameters } })).toThrow("GENESIS_PARAMETER");
+});
