@@ -8,7 +8,7 @@ import { registry as ledgerRegistry } from "../../src/modules/all.ts";
 import { REFUSALS } from "../../src/records/all.ts";
 import { PARAMETER_NAMES, parameterOf } from "../../src/records/parameters.ts";
 import { keyspace, SINGLETON_KEY } from "../../src/store/keyspace.ts";
-import { openingCode } from "../modules/governance/support.ts";
+import { open } from "../modules/governance/support.ts";
 import { AT_VERSION_1 } from "../support/genesis.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 
@@ -95,8 +95,8 @@ test("L-40 a parameter of version 2 cannot be set at version 1, by vote or in th
       ? ({ kind: "number", value: defaultValue } as const)
       : ({ kind: "duration", value: defaultValue } as const);
   const action = { kind: "params.set", parameter: number, value } as const;
-  expect(openingCode(new Ledger({ genesis: AT_VERSION_1 }), action)).toBe("NOT_FOUND");
-  expect(openingCode(new Ledger(), action)).toBe("ok");
+  expect(codeOf(open(new Ledger({ genesis: AT_VERSION_1 }), "Reg", action))).toBe("NOT_FOUND");
+  expect(codeOf(open(new Ledger(), "Reg", action))).toBe("ok");
   const parameters = [{ number, value }];
   expect(() => new Ledger({ genesis: { ...AT_VERSION_1, parameters } })).toThrow("GENESIS_PARAMETER");
 });
