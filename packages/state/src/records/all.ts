@@ -11,6 +11,7 @@ import { kitsManifest } from "./kits.ts";
 import { licencesManifest } from "./licences.ts";
 import { type Entity, isLinked, type Manifest } from "./manifest.ts";
 import { materialsManifest } from "./materials.ts";
+import { metersManifest } from "./meters.ts";
 import { ordersManifest } from "./orders.ts";
 import { paymentsManifest } from "./payments.ts";
 import { reputationManifest } from "./reputation.ts";
@@ -27,6 +28,7 @@ export * from "./identity.ts";
 export * from "./kits.ts";
 export * from "./licences.ts";
 export * from "./materials.ts";
+export * from "./meters.ts";
 export * from "./orders.ts";
 export * from "./payments.ts";
 export * from "./reputation.ts";
@@ -48,6 +50,7 @@ const ALL = [
   rfqsManifest,
   fabricationManifest,
   unitsManifest,
+  metersManifest,
   sealsManifest,
   governanceManifest,
   reputationManifest,
