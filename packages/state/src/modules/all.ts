@@ -19,6 +19,7 @@ import { identityModule } from "./identity/module.ts";
 import { kitsModule } from "./kits/module.ts";
 import { licencesModule } from "./licences/module.ts";
 import { materialsModule } from "./materials/module.ts";
+import { metersModule } from "./meters/module.ts";
 import { ordersModule } from "./orders/module.ts";
 import { paymentsModule } from "./payments/module.ts";
 import { rfqsModule } from "./rfqs/module.ts";
@@ -29,7 +30,7 @@ import { unitsModule } from "./units/module.ts";
  * Every module of the ledger. A directory under `modules/` may import only the ones listed before it here:
  *
  * identity, payments, unit-lifecycle, certification, materials, designs, kits, licences, files, reputation,
- * job-lifecycle, orders, rfqs, fabrication, units, seals, governance.
+ * job-lifecycle, orders, rfqs, fabrication, units, meters, seals, governance.
  *
  * `unit-lifecycle`, `job-lifecycle` and `reputation` have no operations. They hold the transitions that several
  * modules trigger. Any module may import any file in `records/`.
@@ -48,6 +49,7 @@ export const MODULES = [
   sealsModule,
   fabricationModule,
   unitsModule,
+  metersModule,
   governanceModule,
 ] as const;
 

@@ -29,6 +29,7 @@ import { requireAccredited, requireIndependent } from "../identity/guards.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { certified } from "../unit-lifecycle/events.ts";
 import { holdersOf } from "../unit-lifecycle/transitions.ts";
+import { requireServiceable, SERVICEABLE_CODES } from "../unit-lifecycle/usage.ts";
 import { requireStandardsBody } from "./standing.ts";
 
 const certificateIssued = event(
@@ -67,7 +68,7 @@ export const issue = operation({
   who: "An accredited certifier or laboratory",
   description:
     "Certify that a design version, kit, lot, unit or machine passed or failed a standard. You must be independent of its owner, makers and authors. The standard must not be withdrawn. For a machine, `encryptionKey` names an X25519 key that only the machine holds.",
-  codes: ["NOT_ACCREDITED", "STANDARD_NOT_CURRENT", "LIST_FULL"],
+  codes: ["NOT_ACCREDITED", "STANDARD_NOT_CURRENT", "LIST_FULL", ...SERVICEABLE_CODES],
   events: [certificateIssued, certified],
   objects: (fields) => [fields.subject.id],
   since: 1,
@@ -138,6 +139,7 @@ function attachCertificate(
   id: Id<"cert">,
 ): void {
   if (subject.kind === "unit") {
+    if (result === "PASS") requireServiceable(ctx, subject.id);
     emitUnitEvent(ctx, certified, { unit: subject.id, certificate: id, verdict: result });
     const existing = ctx.get(unitCertificates, subject.id) ?? [];
     if (result === "PASS") ctx.put(unitCertificates, subject.id, withCertificate(ctx, existing, id));

@@ -3,7 +3,7 @@
  * too. They compare times directly, so they are correct even if an expiry timer has not run yet.
  */
 
-import type { Id, Nanos } from "@touchmark/core";
+import { equalBytes, type Id, type Nanos } from "@touchmark/core";
 import { isSameId, requireActing } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import {
@@ -15,7 +15,7 @@ import {
   type Standard,
   standards,
 } from "../../records/certification.ts";
-import { type Participant, participants } from "../../records/identity.ts";
+import { machines, type Participant, participants } from "../../records/identity.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { requireRole } from "../identity/guards.ts";
 
@@ -77,4 +77,14 @@ export function certificateStatusOf(
 function endOf({ revokedBy, until }: Certificate, now: Nanos): "REVOKED" | "EXPIRED" | undefined {
   if (revokedBy !== undefined) return "REVOKED";
   return until !== undefined && now > until ? "EXPIRED" : undefined;
+}
+
+/** The certificate, if it is a valid pass for an active machine of the acting participant. */
+export function ownMachineCertificate(ctx: Context, id: Id<"cert">): Certificate | undefined {
+  const certificate = ctx.require(certificates, id);
+  const { subject, verdict } = certificate;
+  if (subject.kind !== "machine" || verdict !== "PASS") return undefined;
+  const { owner, status } = ctx.require(machines, subject.id);
+  const isValid = status === "ACTIVE" && certificateStatus(ctx, id, ctx.now) === "VALID";
+  return isValid && equalBytes(owner, ctx.acting) ? certificate : undefined;
 }

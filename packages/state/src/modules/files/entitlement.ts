@@ -5,7 +5,6 @@ import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
-import { type Certificate, certificates } from "../../records/certification.ts";
 import { contests, designVersions } from "../../records/designs.ts";
 import {
   type AccessReason,
@@ -14,10 +13,9 @@ import {
   fileRequests,
   hasFileGrant,
 } from "../../records/files.ts";
-import { machines } from "../../records/identity.ts";
 import { licences } from "../../records/licences.ts";
 import { currentArbiter, orders } from "../../records/orders.ts";
-import { certificateStatus } from "../certification/standing.ts";
+import { ownMachineCertificate } from "../certification/standing.ts";
 import { requireRole } from "../identity/guards.ts";
 import { isLicenceFree } from "../licences/module.ts";
 
@@ -112,14 +110,4 @@ function requireRestrictionMet(
   // The maker can replace a machine's signing key with its own, but only a certifier can name this key.
   if (restriction.kind === "machine")
     check(isSameId(certificate.encryptionKey, recipient), "RECIPIENT_MISMATCH");
-}
-
-/** The certificate, if it is a valid pass for an active machine of the acting participant. */
-function ownMachineCertificate(ctx: Context, id: Id<"cert">): Certificate | undefined {
-  const certificate = ctx.require(certificates, id);
-  const { subject, verdict } = certificate;
-  if (subject.kind !== "machine" || verdict !== "PASS") return undefined;
-  const { owner, status } = ctx.require(machines, subject.id);
-  const isValid = status === "ACTIVE" && certificateStatus(ctx, id, ctx.now) === "VALID";
-  return isValid && equalBytes(owner, ctx.acting) ? certificate : undefined;
 }

@@ -24,6 +24,7 @@ import { orders } from "../../records/orders.ts";
 import { sealId, uidSchema } from "../../records/seals.ts";
 import { offeredRight, serialText, slotName, unitId, units } from "../../records/units.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
+import { METER_THREAD_EVENTS } from "./meter-events.ts";
 
 const seal = { seal: sealId } as const;
 const sealOnUnit = { ...seal, unit: unitId } as const;
@@ -251,6 +252,7 @@ export const THREAD_EVENTS: readonly EventDefinition[] = [
   ...[offered, accepted, rescinded, offerLapsed, pledged, released, flagged],
   ...[installed, partInstalled, removed, partRemoved, conditionReported, fingerprinted, noted],
   ...[attached, activated, proven, tampered, suspected, cleared, suspended, resumed, sealRetired],
+  ...METER_THREAD_EVENTS,
 ];
 
 /** Encodes these events exactly as the registry does. */

@@ -1,7 +1,7 @@
 /** Checks and transitions on units that several modules share. See docs/spec/modules/units.md. */
 
 import { assert, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
-import { isSameId, requireActing, requireWithin } from "../../engine/checks.ts";
+import { isSameId, requireWithin } from "../../engine/checks.ts";
 import { type Context, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
@@ -21,6 +21,7 @@ import {
   scrapped,
   sealRetired,
 } from "./events.ts";
+import { endAccrual } from "./usage.ts";
 
 export const offerExpires = timer({
   name: "unit.offerExpires",
@@ -90,9 +91,9 @@ export function requireSellable({ status, flag, lien }: Unit): void {
   check(lien === undefined, "UNIT_PLEDGED");
 }
 
-export function requireOwnUnit(ctx: Context, id: Id<"unit">): Unit {
+export function requireOwnUnit(ctx: Context, id: Id<"unit">, owner = ctx.acting): Unit {
   const unit = requireUnit(ctx, id);
-  requireActing(ctx, holdersOf(ctx, unit).owner);
+  check(equalBytes(holdersOf(ctx, unit).owner, owner), "NOT_YOURS");
   check(unit.status === "MADE" || unit.status === "LIVE", "WRONG_STATUS", { expected: "MADE or LIVE" });
   return unit;
 }
@@ -151,6 +152,7 @@ export function releasePart(ctx: Context, from: Id<"unit">, id: Id<"unit">): voi
   const part = ctx.require(units, id);
   const slot = must(part.slot, "the slot of an installed part");
   const holders = holdersOf(ctx, part);
+  endAccrual(ctx, id, from);
   changeUnit(ctx, id, { parent: undefined, slot: undefined, status: "LIVE", ...holders });
   emitUnitEvent(ctx, removed, { unit: id, from, slot, ...holders });
   emitUnitEvent(ctx, partRemoved, { unit: from, part: id, slot });

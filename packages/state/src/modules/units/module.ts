@@ -4,7 +4,7 @@
  * An assembly is a unit in which other units, its parts, are installed.
  */
 
-import { digestSchema, equalBytes, type Id, Nanos, optional, text } from "@touchmark/core";
+import { digestSchema, equalBytes, type Id, Nanos, optional, type TupleOf, text } from "@touchmark/core";
 import { fromNow, includesId, isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, type Module, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -58,6 +58,7 @@ import {
   sealRetired,
   VOID_UNIT_EVENTS,
 } from "../unit-lifecycle/events.ts";
+import { inspectionRequired } from "../unit-lifecycle/meter-events.ts";
 import {
   endOffer,
   heightOf,
@@ -74,6 +75,7 @@ import {
   SELLABLE_CODES,
   voidUnit,
 } from "../unit-lifecycle/transitions.ts";
+import { checkCondition, SERVICEABLE_CODES, startAccrual } from "../unit-lifecycle/usage.ts";
 
 // U-2: transfers of ownership, custody or both, by offer and acceptance. Payment and transfer happen in one
 // step. Only a LIVE unit can be sold, because only then are its royalties paid.
@@ -183,8 +185,8 @@ function isDeliveryOffer(ctx: Context, { order: id, maker }: Unit, to: Id<"acct"
 // has no owner or custodian of its own, so an assembly of any size is transferred in constant time.
 
 /** An offered or shipped assembly cannot be modified: it must stay as its receiver expects it. */
-function requireModifiableAssembly(ctx: Context, id: Id<"unit">): Unit {
-  const assembly = requireOwnUnit(ctx, id);
+function requireModifiableAssembly(ctx: Context, id: Id<"unit">, owner: Id<"acct">): Unit {
+  const assembly = requireOwnUnit(ctx, id, owner);
   check(assembly.offer === undefined, "WRONG_STATUS", { reason: "the assembly is on offer" });
   // Modifying a pledged unit would change the collateral.
   check(assembly.lien === undefined, "UNIT_PLEDGED");
@@ -197,44 +199,63 @@ function qualityAfterChange({ status, quality, owner, maker }: Unit): Unit["qual
   return (status === "MADE" || isSameId(owner, maker)) && quality !== "FAIL" ? "NONE" : quality;
 }
 
-const install = operation({
+const installFields = { unit: unitId, into: unitId, slot: slotName } as const;
+
+export const install = operation({
   name: "unit.install",
   number: 803,
-  fields: { unit: unitId, into: unitId, slot: slotName },
+  fields: installFields,
   who: "The owner of both units",
   description:
     "Install a LIVE unit in a free slot of another unit with the same custodian. Neither may be offered or pledged. An unsold assembly must then be inspected again.",
-  codes: [...SELLABLE_CODES, "CUSTODY_MISMATCH", "SLOT_TAKEN", "LIST_FULL", "ASSEMBLY_TOO_DEEP"],
+  codes: [
+    ...SELLABLE_CODES,
+    "CUSTODY_MISMATCH",
+    "SLOT_TAKEN",
+    "LIST_FULL",
+    "ASSEMBLY_TOO_DEEP",
+    ...SERVICEABLE_CODES,
+  ],
   events: [installed, partInstalled, offerLapsed],
   objects: ({ unit, into }) => [unit, into],
   since: 1,
-  run(ctx, { unit: id, into, slot }) {
-    check(!equalBytes(id, into), "DUPLICATE");
-    const part = requireOwnUnit(ctx, id);
-    requireSellable(part);
-    check(part.offer === undefined, "WRONG_STATUS", { reason: "the part is on offer" });
-    const assembly = requireModifiableAssembly(ctx, into);
-    // Otherwise the part's custodian would lose custody without consent.
-    check(isSameId(part.custodian, assembly.custodian), "CUSTODY_MISMATCH");
-    const { children } = assembly;
-    check(!children.some((it) => it.slot === slot), "SLOT_TAKEN");
-    const max = assembly.status === "MADE" ? MADE_CHILDREN_MAX : CHILDREN_MAX;
-    check(children.length < max, "LIST_FULL", { max });
-    const height = Math.max(assembly.height, part.height + 1);
-    check(height <= ASSEMBLY_DEPTH_MAX, "ASSEMBLY_TOO_DEEP");
-    changeUnit(ctx, into, {
-      children: [...children, { unit: id, slot }],
-      height,
-      quality: qualityAfterChange(assembly),
-    });
-    const noHolders = { owner: undefined, custodian: undefined };
-    changeUnit(ctx, id, { parent: into, slot, status: "INSTALLED", ...noHolders });
-    emitUnitEvent(ctx, installed, { unit: id, into, slot });
-    emitUnitEvent(ctx, partInstalled, { unit: into, part: id, slot });
+  run(ctx, fields) {
+    installUnit(ctx, ctx.acting, fields);
   },
 });
 
-const remove = operation({
+/** Installs a part for `owner`, who must own both units. A service organisation can act for the owner (MT-10). */
+export function installUnit(
+  ctx: Context,
+  owner: Id<"acct">,
+  { unit: id, into, slot }: TupleOf<typeof installFields>,
+): void {
+  check(!equalBytes(id, into), "DUPLICATE");
+  const part = requireOwnUnit(ctx, id, owner);
+  requireSellable(part);
+  check(part.offer === undefined, "WRONG_STATUS", { reason: "the part is on offer" });
+  const assembly = requireModifiableAssembly(ctx, into, owner);
+  // Otherwise the part's custodian would lose custody without consent.
+  check(isSameId(part.custodian, assembly.custodian), "CUSTODY_MISMATCH");
+  const { children } = assembly;
+  check(!children.some((it) => it.slot === slot), "SLOT_TAKEN");
+  const max = assembly.status === "MADE" ? MADE_CHILDREN_MAX : CHILDREN_MAX;
+  check(children.length < max, "LIST_FULL", { max });
+  const height = Math.max(assembly.height, part.height + 1);
+  check(height <= ASSEMBLY_DEPTH_MAX, "ASSEMBLY_TOO_DEEP");
+  startAccrual(ctx, id, into);
+  changeUnit(ctx, into, {
+    children: [...children, { unit: id, slot }],
+    height,
+    quality: qualityAfterChange(assembly),
+  });
+  const noHolders = { owner: undefined, custodian: undefined };
+  changeUnit(ctx, id, { parent: into, slot, status: "INSTALLED", ...noHolders });
+  emitUnitEvent(ctx, installed, { unit: id, into, slot });
+  emitUnitEvent(ctx, partInstalled, { unit: into, part: id, slot });
+}
+
+export const remove = operation({
   name: "unit.remove",
   number: 804,
   fields: { unit: unitId },
@@ -245,19 +266,23 @@ const remove = operation({
   events: [removed, partRemoved, offerLapsed],
   objects: (fields) => [fields.unit],
   since: 1,
-  run(ctx, { unit: id }) {
-    const { parent } = ctx.require(units, id);
-    if (parent === undefined) return refuse("WRONG_STATUS", { reason: "the unit is not installed" });
-    const assembly = requireModifiableAssembly(ctx, parent);
-    const children = assembly.children.filter((it) => !equalBytes(it.unit, id));
-    changeUnit(ctx, parent, {
-      children,
-      height: heightOf(ctx, children),
-      quality: qualityAfterChange(assembly),
-    });
-    releasePart(ctx, parent, id);
+  run(ctx, { unit }) {
+    removeUnit(ctx, ctx.acting, unit);
   },
 });
+
+export function removeUnit(ctx: Context, owner: Id<"acct">, id: Id<"unit">): void {
+  const { parent } = ctx.require(units, id);
+  if (parent === undefined) return refuse("WRONG_STATUS", { reason: "the unit is not installed" });
+  const assembly = requireModifiableAssembly(ctx, parent, owner);
+  const children = assembly.children.filter((it) => !equalBytes(it.unit, id));
+  changeUnit(ctx, parent, {
+    children,
+    height: heightOf(ctx, children),
+    quality: qualityAfterChange(assembly),
+  });
+  releasePart(ctx, parent, id);
+}
 
 // U-4: units that failed inspection. U-5: paying overdue royalties, scrapping and retiring.
 
@@ -504,7 +529,7 @@ const condition = operation({
   description:
     "Record the minimum and maximum of a condition, such as temperature, over a past period. The unit must not be retired or scrapped.",
   codes: ["INVALID_BOUNDS", "MACHINE_UNSUITABLE"],
-  events: [conditionReported],
+  events: [conditionReported, inspectionRequired],
   by: ["machine"],
   objects: (fields) => [fields.unit],
   since: 1,
@@ -521,6 +546,7 @@ const condition = operation({
     });
     const report = { measured, in: measuredIn, min, max, from, to, digest };
     emitUnitEvent(ctx, conditionReported, { unit: id, machine, ...report });
+    checkCondition(ctx, id, report);
   },
 });
 
