@@ -1,0 +1,47 @@
+/** State invariants of usage records and service records (MT-5, MT-7, MT-10). */
+import { bytesToHex, type Id, must } from "@touchmark/core";
+import { isSameId } from "../../src/engine/checks.ts";
+import {
+  faultsOf,
+  METERS,
+  meterStateOf,
+  meterUsageOf,
+  servicePlans,
+  services,
+  type UnitFault,
+  unitUsage,
+  usageChainOf,
+} from "../../src/records/meters.ts";
+import { units } from "../../src/records/units.ts";
+import type { StateView } from "../../src/store/keyspace.ts";
+import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+
+export function meterViolations(reader: Reader): readonly string[] {
+  const view = viewOf(reader);
+  return [...readAll(reader, unitUsage)].flatMap(([id]) =>
+    [...usageViolations(view, id)].map((it) => `unit ${bytesToHex(id)}: ${it}`),
+  );
+}
+
+function* usageViolations(view: StateView, id: Id<"unit">): Iterable<string> {
+  const { parent, version, children } = must(view.get(units, id), "the unit of a usage record");
+  const chain = usageChainOf(view, id);
+  const [record] = chain;
+  for (const meter of METERS) {
+    const { total, unmetered } = meterStateOf(chain, meter);
+    if (total < 0 || unmetered < 0) yield `${meter} is negative`;
+    if (meterUsageOf(record, meter).servicedAt > total) yield `was serviced at more ${meter} than it has`;
+  }
+  if (record.installedAt !== undefined && parent === undefined) yield "has an installation time but no parent";
+  if (record.device !== undefined && view.get(servicePlans, version) === undefined) yield "has a device but no plan";
+  if (record.lastService !== undefined && !isSameId(view.get(services, record.lastService)?.unit, id))
+    yield "its last service record is for another unit";
+  // A plan that is newer than an installation can add faults, so only the summary's faults must be real.
+  const inParts = children.flatMap((it) => faultsOfUnit(view, it.unit));
+  for (const fault of faultsOf([{ ...record, inspection: undefined }, ...chain.slice(1)], undefined))
+    if (!inParts.includes(fault)) yield `the summary says ${fault}, but no part has that fault`;
+}
+
+function faultsOfUnit(view: StateView, id: Id<"unit">): readonly UnitFault[] {
+  return faultsOf(usageChainOf(view, id), view.get(servicePlans, must(view.get(units, id), "a part").version));
+}
