@@ -8,6 +8,7 @@ import { FILES } from "./files.ts";
 import { GOVERNANCE } from "./governance.ts";
 import { LICENCES } from "./licences.ts";
 import { MATERIALS } from "./materials.ts";
+import { METERS } from "./meters.ts";
 import { ORDERS } from "./orders.ts";
 import { PARTICIPANTS } from "./participants.ts";
 import { PAYMENTS } from "./payments.ts";
@@ -31,5 +32,6 @@ export const CASES: readonly Case[] = [
   ...SEALS,
   ...FABRICATION,
   ...UNITS,
+  ...METERS,
   ...GOVERNANCE,
 ];

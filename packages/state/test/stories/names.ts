@@ -22,6 +22,7 @@ import {
 import { claimDigest } from "../../src/modules/designs/versions.ts";
 import { possessionDigest, profileSchema } from "../../src/modules/identity/key-registry.ts";
 import { consentDigest } from "../../src/modules/identity/participants.ts";
+import { meterReadingDigest } from "../../src/modules/meters/reading-digest.ts";
 import { bidCommitment } from "../../src/modules/rfqs/module.ts";
 import { isParameterName, parameterOf } from "../../src/records/parameters.ts";
 import { doubleVote, signedBatch } from "../modules/governance/support.ts";
@@ -132,11 +133,26 @@ export class Names {
         return doubleVote(this.ledger, first);
       case "batch":
         return signedBatch(this.ledger, first, { prev: digestOf(second), head: this.start });
+      case "reading":
+        return this.reading(first, second, more, fail);
       case "quote":
         return this.quote(first, second, more, fail);
       default:
         return this.chips.evaluate(define, first, args.slice(1)) ?? fail(`unknown function ${define}()`);
     }
+  }
+
+  /** MT-3: `reading(device key name, unit, device time, hours)`. */
+  private reading(
+    device: string,
+    name: string,
+    [time = "", hours]: readonly string[],
+    fail: Fail,
+  ): Uint8Array {
+    const unit = toId("unit", this.ids.get(name) ?? fail(`unknown unit "${name}"`));
+    const values = [{ meter: "hours", value: Number(hours) }] as const;
+    const digest = meterReadingDigest(this.ledger.chain, { unit, at: this.time(time, fail), values });
+    return signerOf(device).sign(digest);
   }
 
   /** R-3: `quote(bidder, request, price, due date)`. The salt is the digest of the bidder's name. */

@@ -16,6 +16,7 @@ import { identityActions } from "./actions/identity.ts";
 import { kitActions } from "./actions/kits.ts";
 import { licenceActions } from "./actions/licences.ts";
 import { materialActions } from "./actions/materials.ts";
+import { meterActions } from "./actions/meters.ts";
 import { orderActions } from "./actions/orders.ts";
 import { paymentActions } from "./actions/payments.ts";
 import { rfqActions } from "./actions/rfqs.ts";
@@ -39,6 +40,7 @@ const ALL_ACTIONS: ActionTable<Op["kind"]> = {
   ...sealActions,
   ...fabricationActions,
   ...unitActions,
+  ...meterActions,
   ...governanceActions,
 };
 
@@ -78,6 +80,7 @@ const THEMES: readonly ActionPicker[] = [
   new ActionPicker(materialActions, paymentActions, designActions, licenceActions),
   new ActionPicker(designActions, rfqActions, rfqActions, paymentActions),
   new ActionPicker(orderActions, kitActions, fabricationActions, unitActions, sealActions, sealActions),
+  new ActionPicker(designActions, fabricationActions, unitActions, meterActions, meterActions),
   FILE_THEME,
 ];
 const THEME_CHANCE = 0.7;

@@ -31,6 +31,7 @@ import { fileViolations } from "../invariants/files.ts";
 import { governanceViolations } from "../invariants/governance.ts";
 import { identityViolations } from "../invariants/identity.ts";
 import { materialViolations } from "../invariants/materials.ts";
+import { meterViolations } from "../invariants/meters.ts";
 import { orderViolations } from "../invariants/orders.ts";
 import { moneyViolations } from "../invariants/payments.ts";
 import { projectionViolations } from "../invariants/projections.ts";
@@ -63,6 +64,7 @@ export function violationsOf(store: WalkStore, registry: Registry): readonly Vio
     ...violationsNamed("identity", identityViolations(store, registry)),
     ...violationsNamed("fabrication", fabricationViolations(store)),
     ...violationsNamed("units", unitViolations(store)),
+    ...violationsNamed("meters", meterViolations(store)),
     ...violationsNamed("projections", projectionViolations(store)),
     ...violationsNamed("governance", governanceViolations(store)),
     ...violationsNamed("timers", timerViolations(store, registry)),

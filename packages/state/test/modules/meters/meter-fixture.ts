@@ -1,4 +1,15 @@
-import { Amount, DAY, Duration, HOUR, type Id, MINUTE, must, type Nanos, SECOND, toId } from "@touchmark/core";
+import {
+  Amount,
+  DAY,
+  Duration,
+  HOUR,
+  type Id,
+  MINUTE,
+  must,
+  type Nanos,
+  SECOND,
+  toId,
+} from "@touchmark/core";
 import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Named } from "../../../src/engine/registry.ts";
@@ -63,7 +74,7 @@ export class MeterFixture extends FabricationFixture {
     // The base class sends its setup before this class has a model.
     if (this.model === undefined) return receipt;
     for (const it of this.ledger.blocks.slice(this.observed).flatMap((block) => block.receipts))
-      expect(this.model.observe(it, it === receipt ? ops : [])).toEqual([]);
+      expect(this.model.observe(it, ops)).toEqual([]);
     this.observed = this.ledger.blocks.length;
     return receipt;
   }
@@ -157,7 +168,13 @@ export class MeterFixture extends FabricationFixture {
   }
 
   damageOp(unit: Unit, needsInspection = true): Named {
-    return { kind: "service.reportDamage", unit, reason: "hard landing", evidence: EVIDENCE, needsInspection };
+    return {
+      kind: "service.reportDamage",
+      unit,
+      reason: "hard landing",
+      evidence: EVIDENCE,
+      needsInspection,
+    };
   }
 
   unitCertificateOp(unit: Unit, verdict: "PASS" | "FAIL" = "PASS"): Named {

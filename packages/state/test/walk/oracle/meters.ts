@@ -69,12 +69,13 @@ export class MeterModel {
   private readonly plans = new Map<string, Plan>();
   private violations: string[] = [];
 
-  /** Returns the violations in one receipt. `ops` is empty for a timer. */
+  /** Returns the violations in one receipt. */
   observe(receipt: Receipt, named: readonly Named[]): readonly string[] {
     this.violations = [];
-    const ops = [...named] as Op[];
+    const ops = (receipt.kind === "timer" ? [] : [...named]) as Op[];
     const now = receipt.kind === "timer" ? receipt.due : receipt.time;
-    if (receipt.refusal?.opIndex === 0 && ops[0] !== undefined) this.checkRefusal(ops[0], receipt.refusal.code);
+    if (receipt.refusal?.opIndex === 0 && ops[0] !== undefined)
+      this.checkRefusal(ops[0], receipt.refusal.code);
     const next = <Kind extends Op["kind"]>(kind: Kind) =>
       ops.splice(
         ops.findIndex((it) => it.kind === kind),
@@ -103,7 +104,8 @@ export class MeterModel {
   private follow(unit: ModelUnit, event: Named, now: bigint): void {
     if (event.kind === "unit.installed") this.install(unit, this.units.get(show(event["into"])), now);
     if (event.kind === "unit.removed") this.remove(unit, now);
-    if (event.kind === "unit.certified" && event["verdict"] === "PASS") this.requireNoFault(unit, "certified");
+    if (event.kind === "unit.certified" && event["verdict"] === "PASS")
+      this.requireNoFault(unit, "certified");
     if (event.kind === "service.recorded" && ["inspection", "overhaul"].includes(String(event["work"])))
       unit.needsInspection = false;
     if (event.kind === "unit.conditionReported") {
@@ -114,7 +116,9 @@ export class MeterModel {
     }
     for (const { meter, value } of (event["totals"] as Values | undefined) ?? [])
       if (value !== (unit.total[meter] ?? 0))
-        this.violations.push(`MT-5 ${event.kind} of ${unit.id}: ${value} ${meter}, expected ${unit.total[meter]}`);
+        this.violations.push(
+          `MT-5 ${event.kind} of ${unit.id}: ${value} ${meter}, expected ${unit.total[meter]}`,
+        );
   }
 
   private install(unit: ModelUnit, parent: ModelUnit | undefined, now: bigint): void {
@@ -149,7 +153,9 @@ export class MeterModel {
         if (maxRate === undefined) return [];
         const rise = BigInt((shown(reading, meter) ?? 0) - (shown(earlier, meter) ?? 0));
         if (rise < 0n || reading.at <= earlier.at) return ["METER_ROLLBACK"];
-        return (rise - 1n) * maxRate.per > BigInt(maxRate.amount) * (reading.at - earlier.at) ? ["METER_TOO_FAST"] : [];
+        return (rise - 1n) * maxRate.per > BigInt(maxRate.amount) * (reading.at - earlier.at)
+          ? ["METER_TOO_FAST"]
+          : [];
       }),
     );
   }
@@ -157,8 +163,10 @@ export class MeterModel {
   private read(unit: ModelUnit, reading: Reading): void {
     const last = unit.readings.at(-1);
     const [refusal] = last === undefined ? ["METER_NOT_BOUND"] : this.readingRefusals(unit, reading);
-    if (refusal !== undefined) this.violations.push(`MT-3 reading of ${unit.id} succeeded, expected ${refusal}`);
-    for (const { meter, value } of reading.values) accrue(unit, "total", meter, value - (last ? (shown(last, meter) ?? 0) : 0));
+    if (refusal !== undefined)
+      this.violations.push(`MT-3 reading of ${unit.id} succeeded, expected ${refusal}`);
+    for (const { meter, value } of reading.values)
+      accrue(unit, "total", meter, value - (last ? (shown(last, meter) ?? 0) : 0));
     unit.readings.push(reading);
   }
 
@@ -190,7 +198,8 @@ export class MeterModel {
     const id = op.kind === "certificate.issue" ? op.subject.id : "unit" in op ? op.unit : undefined;
     const unit = this.units.get(show(id));
     if (unit === undefined) return;
-    const isFault = (op.kind === "unit.install" || op.kind === "certificate.issue") && FAULT_CODES.includes(code);
+    const isFault =
+      (op.kind === "unit.install" || op.kind === "certificate.issue") && FAULT_CODES.includes(code);
     const isReading = op.kind === "meter.submit" && (code === "METER_ROLLBACK" || code === "METER_TOO_FAST");
     if (!isFault && !isReading) return;
     const expected = op.kind === "meter.submit" ? this.readingRefusals(unit, op) : this.faults(unit, false);
@@ -200,7 +209,9 @@ export class MeterModel {
   /** MT-5, MT-6: sums the stored offsets and compares them with the model's absolute counters. */
   compare(state: StateEntries): readonly string[] {
     const records = new Map([...state.all(unitUsage)].map(([id, it]) => [show(id), it]));
-    const parents = new Map([...state.all(units)].map(([id, it]) => [show(id), it.parent && show(it.parent)]));
+    const parents = new Map(
+      [...state.all(units)].map(([id, it]) => [show(id), it.parent && show(it.parent)]),
+    );
     const stored = (id: string | undefined, meter: string, counter: "total" | "unmetered"): number => {
       if (id === undefined) return 0;
       const record = records.get(id);
@@ -215,7 +226,8 @@ export class MeterModel {
       for (const meter of METER_NAMES)
         for (const counter of ["total", "unmetered"] as const) {
           const [actual, expected] = [stored(unit.id, meter, counter), unit[counter][meter] ?? 0];
-          if (actual !== expected) differences.push(`MT-5 ${unit.id}: ${counter} ${meter} is ${actual}, expected ${expected}`);
+          if (actual !== expected)
+            differences.push(`MT-5 ${unit.id}: ${counter} ${meter} is ${actual}, expected ${expected}`);
         }
     }
     return differences;

@@ -16,6 +16,7 @@ import { IdentityModel } from "./identity.ts";
 import { endJob, jobEffect } from "./jobs.ts";
 import { followLicence } from "./licences.ts";
 import { expireLotOffer, lotEffect } from "./lots.ts";
+import { MeterModel } from "./meters.ts";
 import {
   type ExpectedEvent,
   isBefore,
@@ -74,6 +75,8 @@ const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
   "unit.rescind",
   "unit.scrap",
   "unit.release",
+  "meter.submit",
+  "service.revoke",
   "proposal.memberVote",
   "validator.ready",
   "validator.rotate",
@@ -113,6 +116,7 @@ const MODELLED_EVENTS = /^(?:pay|currency|lot|programme|fund)\./;
 export class Oracle {
   private model: Model;
   private readonly identities = new IdentityModel();
+  private readonly meters = new MeterModel();
   private readonly parameters = new ParameterModel();
   private readonly admission: AdmissionModel;
   private readonly actions = new Map<string, Action>();
@@ -147,7 +151,8 @@ export class Oracle {
 
   /** Lists the differences between the model and the state after the last observed block. */
   compare(state: StateEntries): readonly string[] {
-    return differences(this.model, state, this.hasDeferredTimers ? undefined : this.horizon);
+    const ranUntil = this.hasDeferredTimers ? undefined : this.horizon;
+    return [...differences(this.model, state, ranUntil), ...this.meters.compare(state)];
   }
 
   /** Returns the violations in a block. Call once per block, in order. */
@@ -157,6 +162,7 @@ export class Oracle {
     let last: Pick<ModelTimer, "due" | "id"> | undefined;
     for (const receipt of receipts) {
       const next = transactions[count];
+      this.violations.push(...this.meters.observe(receipt, next?.transaction.ops ?? []));
       if (receipt.kind === "timer") {
         const key = { due: receipt.due, id: show(receipt.id) };
         // L-10: timers run by due time, then by id, after transactions up to that time and before later ones.

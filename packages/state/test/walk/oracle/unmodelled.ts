@@ -74,7 +74,16 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
     "UNIT_PLEDGED",
     "CLOSED",
   ],
-  "certificate.issue": ["NOT_FOUND", "NOT_ACCREDITED", "STANDARD_NOT_CURRENT", "DUPLICATE", "KEY_INVALID"],
+  "certificate.issue": [
+    "NOT_FOUND",
+    "NOT_ACCREDITED",
+    "STANDARD_NOT_CURRENT",
+    "DUPLICATE",
+    "KEY_INVALID",
+    "LIFE_EXPIRED",
+    "LIFE_UNKNOWN",
+    "INSPECTION_REQUIRED",
+  ],
   "certificate.revoke": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS"],
 };
 

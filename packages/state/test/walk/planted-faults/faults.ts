@@ -14,6 +14,7 @@ import { identityModule } from "../../../src/modules/identity/module.ts";
 import { rotateKey } from "../../../src/modules/identity/participant-keys.ts";
 import { closeParticipant, suspendParticipant } from "../../../src/modules/identity/participants.ts";
 import { accept, register as registerLot, withdraw } from "../../../src/modules/materials/module.ts";
+import { submit as submitReading } from "../../../src/modules/meters/devices.ts";
 import { accept as acceptOrder } from "../../../src/modules/orders/placement.ts";
 import { approve } from "../../../src/modules/orders/proposals.ts";
 import { productionEnds } from "../../../src/modules/orders/settlement.ts";
@@ -29,6 +30,7 @@ import { contentDigests, designVersions } from "../../../src/records/designs.ts"
 import { memberVotes, openProposals, proposals } from "../../../src/records/governance.ts";
 import { accountUsage, keys, NO_USAGE, participants } from "../../../src/records/identity.ts";
 import { lots } from "../../../src/records/materials.ts";
+import { type UnitUsage, unitUsage } from "../../../src/records/meters.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { balances, currencies, holds } from "../../../src/records/payments.ts";
 import { bids, rfqs } from "../../../src/records/rfqs.ts";
@@ -431,6 +433,17 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
       const last = ctx.require(rfqs, fields.rfq).bids.at(-1);
       const deposit = last && ctx.require(bids, last).deposit;
       if (deposit !== undefined) releaseHold(ctx, deposit, Amount.of(1));
+    }),
+  ],
+  // MT-3: a reading may be lower than the previous one.
+  [
+    "meters-rollback",
+    withOperation(submitReading, (ctx, fields) => {
+      const forget = ({ device, ...rest }: UnitUsage) => ({
+        ...rest,
+        device: device && { ...device, meters: device.meters.map((it) => ({ ...it, value: 0 })) },
+      });
+      submitReading.run(withAlteredReads(ctx, unitUsage, forget), fields);
     }),
   ],
   // SE-3: two seals can be bound to the same slot.

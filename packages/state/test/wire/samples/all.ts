@@ -5,6 +5,7 @@ import { fileSamples } from "./files.ts";
 import { governanceSamples } from "./governance.ts";
 import { identitySamples } from "./identity.ts";
 import { materialsSamples } from "./materials.ts";
+import { meterSamples } from "./meters.ts";
 import { orderSamples } from "./orders.ts";
 import { paymentsSamples } from "./payments.ts";
 import { rfqSamples } from "./rfqs.ts";
@@ -25,5 +26,6 @@ export const SAMPLES: readonly Samples[] = [
   sealSamples,
   fabricationSamples,
   unitSamples,
+  meterSamples,
   governanceSamples,
 ];
