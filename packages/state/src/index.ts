@@ -97,6 +97,7 @@ export {
 } from "./modules/identity/key-registry.ts";
 export { consentDigest, TRADING_ROLES } from "./modules/identity/participants.ts";
 export { licenceCovers } from "./modules/licences/module.ts";
+export { materialShareOf } from "./modules/materials/shares.ts";
 export { meterReadingDigest } from "./modules/meters/reading-digest.ts";
 export { ORDER_PROPOSAL_STATUSES } from "./modules/orders/proposals.ts";
 export { PAY_IN_FULL, releasesMaker, settlementOf, shippingObstacles } from "./modules/orders/settlement.ts";

@@ -22,9 +22,11 @@ import { materialsModule } from "./materials/module.ts";
 import { metersModule } from "./meters/module.ts";
 import { ordersModule } from "./orders/module.ts";
 import { paymentsModule } from "./payments/module.ts";
+import { remanufactureModule } from "./remanufacture/module.ts";
 import { rfqsModule } from "./rfqs/module.ts";
 import { sealsModule } from "./seals/module.ts";
 import { unitsModule } from "./units/module.ts";
+import { warrantiesModule } from "./warranties/module.ts";
 
 /**
  * Every module of the ledger. A directory under `modules/` may import only the ones listed before it here:
@@ -51,6 +53,8 @@ export const MODULES = [
   unitsModule,
   metersModule,
   governanceModule,
+  remanufactureModule,
+  warrantiesModule,
 ] as const;
 
 type KindsOf<Ops extends Readonly<Record<string, Operation>>> = {

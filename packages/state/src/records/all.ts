@@ -1,4 +1,5 @@
 /** Lists every module's manifest and derives the ledger-wide tables. Conflicts fail at startup. */
+
 import { assert } from "@touchmark/core";
 import { certificationManifest } from "./certification.ts";
 import { designsManifest } from "./designs.ts";
@@ -14,10 +15,12 @@ import { materialsManifest } from "./materials.ts";
 import { metersManifest } from "./meters.ts";
 import { ordersManifest } from "./orders.ts";
 import { paymentsManifest } from "./payments.ts";
+import { remanufactureManifest } from "./remanufacture.ts";
 import { reputationManifest } from "./reputation.ts";
 import { rfqsManifest } from "./rfqs.ts";
 import { sealsManifest } from "./seals.ts";
 import { unitsManifest } from "./units.ts";
+import { warrantiesManifest } from "./warranties.ts";
 
 export * from "./certification.ts";
 export * from "./designs.ts";
@@ -31,10 +34,12 @@ export * from "./materials.ts";
 export * from "./meters.ts";
 export * from "./orders.ts";
 export * from "./payments.ts";
+export * from "./remanufacture.ts";
 export * from "./reputation.ts";
 export * from "./rfqs.ts";
 export * from "./seals.ts";
 export * from "./units.ts";
+export * from "./warranties.ts";
 
 const ALL = [
   engineManifest,
@@ -52,6 +57,8 @@ const ALL = [
   unitsManifest,
   metersManifest,
   sealsManifest,
+  remanufactureManifest,
+  warrantiesManifest,
   governanceManifest,
   reputationManifest,
 ] as const;

@@ -1,8 +1,19 @@
-import { boolean, idSchema, Nanos, optional, tuple, type ValueOf, variant } from "@touchmark/core";
+import {
+  Amount,
+  added,
+  boolean,
+  Duration,
+  idSchema,
+  Nanos,
+  optional,
+  tuple,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
 import { isAmong, recordParties } from "../store/visibility.ts";
 import { versionId } from "./designs.ts";
-import { choice, countSchema } from "./fields.ts";
+import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 
@@ -12,6 +23,29 @@ export const licenceSubject = variant({
   version: [1, { id: versionId }],
   kit: [2, { id: idSchema("kit") }],
 });
+
+/** RM-1: `used` counts the units of the period that began at `periodStart`, and `total` those of all periods. */
+const remanufactureTerms = tuple({
+  quota: countSchema,
+  period: Duration.schema,
+  periodStart: Nanos.schema,
+  used: countSchema,
+  total: countSchema,
+  currency: currencyCode,
+  royalty: Amount.schema,
+});
+export type RemanufactureTerms = ValueOf<typeof remanufactureTerms>;
+
+/** The period that contains `now`, and its used quota. Unused quota does not carry over. */
+export function remanufactureQuotaAt(
+  { period, periodStart, used }: RemanufactureTerms,
+  now: Nanos,
+): Pick<RemanufactureTerms, "periodStart" | "used"> {
+  const elapsed = now - periodStart;
+  return elapsed < period
+    ? { periodStart, used }
+    : { periodStart: Nanos.of(now - (elapsed % period)), used: 0 };
+}
 
 const licence = tuple({
   subject: licenceSubject,
@@ -34,6 +68,8 @@ const licence = tuple({
   testLeft: countSchema,
   until: Nanos.schema,
   status: choice(["ACTIVE", "REVOKED", "EXPIRED"]),
+  /** Set on a licence to remanufacture, whose `quota` of new units is zero. */
+  remanufacture: added(2, remanufactureTerms),
 });
 export type Licence = ValueOf<typeof licence>;
 export const licences = entity(

@@ -1,9 +1,11 @@
 /** Lot records. Their quantities account for all of a lot's material, whether left, used, moved or lost. */
 import {
   Amount,
+  added,
   boolean,
   digestSchema,
   idSchema,
+  integer,
   list,
   Nanos,
   optional,
@@ -29,6 +31,13 @@ export const priceSchema = optional(tuple({ currency: currencyCode, amount: Amou
 export type Price = ValueOf<typeof priceSchema>;
 
 const offer = tuple({ to: acct, price: priceSchema, until: Nanos.schema });
+
+const recyclingFields = {
+  /** RM-9: the recycled fraction of the material, in basis points. Absent if zero. */
+  recycledBps: added(2, integer(1, 10_000)),
+  /** RM-8: the unit whose recycling created this lot. Lots that are split or merged from it have `parents`. */
+  recycledFrom: added(2, idSchema("unit")),
+} as const;
 
 const lot = tuple({
   owner: acct,
@@ -60,6 +69,7 @@ const lot = tuple({
   /** B-2: also applies to an EXHAUSTED lot, whose material may be in units or in other lots. */
   isBlocked: boolean,
   status: choice(["OPEN", "OFFERED", "BLOCKED", "EXHAUSTED", "WITHDRAWN"]),
+  ...recyclingFields,
 });
 export type Lot = ValueOf<typeof lot>;
 
@@ -75,6 +85,7 @@ const publicLot = tuple({
   producedAt: Nanos.schema,
   bestBefore: optional(Nanos.schema),
   isBlocked: boolean,
+  ...recyclingFields,
 });
 export type PublicLot = ValueOf<typeof publicLot>;
 export const publicLots = keyspace("publicLots", 41, lotId, publicLot, "public");

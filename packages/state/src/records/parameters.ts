@@ -100,6 +100,12 @@ export const PARAMETERS = {
   proofAge: duration(120, 5n * MINUTE, [MINUTE, 5n * MINUTE]),
   caseTerm: duration(121, 14n * DAY, [DAY, 60n * DAY]),
   reportBond: count(122, 1_000, [0, Number.MAX_SAFE_INTEGER]),
+  // Remanufacture and warranties: 240 to 259.
+  /** RM-2: the full warranty term of a version whose service plan has none. */
+  defaultWarranty: duration(240, 365n * DAY, [DAY, 3_650n * DAY]),
+  coreReviewTerm: duration(241, 30n * DAY, [DAY, 90n * DAY]),
+  claimAnswerTerm: duration(242, 14n * DAY, [DAY, 60n * DAY]),
+  claimReviewTerm: duration(243, 30n * DAY, [DAY, 90n * DAY]),
   // Reputation: 130 to 139.
   reputationMinValue: count(130, 100, [0, Number.MAX_SAFE_INTEGER]),
   // Governance: 140 to 159.
@@ -166,6 +172,9 @@ export const WAITING_PERIODS: readonly DurationName[] = [
   "settlementDelay",
   "revealMin",
   "caseTerm",
+  "coreReviewTerm",
+  "claimAnswerTerm",
+  "claimReviewTerm",
   "parametersDelay",
   "roleDelay",
   "versionDelay",

@@ -1,5 +1,8 @@
 /** Unit records. A unit can be installed as a part (child) of another unit, which forms an assembly. */
 import {
+  Amount,
+  added,
+  Duration,
   digestSchema,
   idSchema,
   integer,
@@ -13,7 +16,7 @@ import {
 import { keyspace, type Member, withProjection } from "../store/keyspace.ts";
 import { canRead, isAmong, recordParties } from "../store/visibility.ts";
 import { versionId } from "./designs.ts";
-import { choice, countSchema } from "./fields.ts";
+import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 import { priceSchema } from "./materials.ts";
@@ -30,6 +33,11 @@ export const slotName = text(1, 32);
 export const serialText = text(1, 64);
 
 export const offeredRight = choice(["ownership", "custody", "both"]);
+
+/** RM-5: a deposit that the buyer pays on top of the price, and gets back for a used unit returned within `term`. */
+const coreCharge = tuple({ currency: currencyCode, amount: Amount.schema, term: Duration.schema });
+export type CoreCharge = ValueOf<typeof coreCharge>;
+export const coreChargeField = { coreCharge: added(2, coreCharge) } as const;
 
 const publicFields = {
   job: idSchema("job"),
@@ -75,7 +83,9 @@ const unit = tuple({
   market: text(0, 32),
   /** The financier to whom the unit is pledged. The unit cannot be sold until the lien is released. */
   lien: optional(acct),
-  offer: optional(tuple({ what: offeredRight, to: acct, price: priceSchema, until: Nanos.schema })),
+  offer: optional(
+    tuple({ what: offeredRight, to: acct, price: priceSchema, until: Nanos.schema, ...coreChargeField }),
+  ),
 });
 export type Unit = ValueOf<typeof unit>;
 const unitSpace = keyspace(

@@ -12,9 +12,11 @@ import { METERS } from "./meters.ts";
 import { ORDERS } from "./orders.ts";
 import { PARTICIPANTS } from "./participants.ts";
 import { PAYMENTS } from "./payments.ts";
+import { REMANUFACTURE } from "./remanufacture.ts";
 import { RFQS } from "./rfqs.ts";
 import { SEALS } from "./seals.ts";
 import { UNITS } from "./units.ts";
+import { WARRANTIES } from "./warranties.ts";
 
 /** Add a new module's cases here. */
 export const CASES: readonly Case[] = [
@@ -25,6 +27,8 @@ export const CASES: readonly Case[] = [
   ...MATERIALS,
   ...DESIGNS,
   ...LICENCES,
+  ...REMANUFACTURE,
+  ...WARRANTIES,
   ...FILES,
   ...PAYMENTS,
   ...ORDERS,

@@ -1,4 +1,5 @@
 /** Checks `expect` rows against the current state. */
+
 import { toId } from "@touchmark/core";
 import { validators } from "../../src/engine/validators.ts";
 import { certificateStatus } from "../../src/modules/certification/standing.ts";
@@ -14,9 +15,11 @@ import { lots } from "../../src/records/materials.ts";
 import { orders } from "../../src/records/orders.ts";
 import { parameters } from "../../src/records/parameters.ts";
 import * as payments from "../../src/records/payments.ts";
+import { coreDeposits, recycledContent, unitConditions } from "../../src/records/remanufacture.ts";
 import * as rfqs from "../../src/records/rfqs.ts";
 import { seals } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
+import { unhonouredWarranties, warrantyClaims } from "../../src/records/warranties.ts";
 import type { Keyspace } from "../../src/store/keyspace.ts";
 import type { Ledger } from "../support/ledger.ts";
 import {
@@ -67,6 +70,11 @@ function lookupsOf(ledger: Ledger, names: Names): Readonly<Record<string, Lookup
     version: byKey(designs.designVersions),
     contest: byKey(designs.contests),
     licence: byKey(licences),
+    condition: byKey(unitConditions),
+    recycledContent: valueByKey(recycledContent),
+    coreDeposit: byKey(coreDeposits),
+    warrantyClaim: byKey(warrantyClaims),
+    unhonoured: valueByKey(unhonouredWarranties),
     request: byKey(fileRequests),
     fileDigest: valueByKey(fileDigests),
     storedFile: valueByKey(storedFiles),

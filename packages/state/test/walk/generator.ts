@@ -1,6 +1,7 @@
 /**
  * Generates the transactions of a walk: picks operations by weight, groups them, and sometimes corrupts them.
  */
+
 import { addNanos, Duration, type Id, must, Nanos } from "@touchmark/core";
 import type { Named, Registry } from "../../src/engine/registry.ts";
 import type { Envelope } from "../../src/engine/transaction.ts";
@@ -19,9 +20,11 @@ import { materialActions } from "./actions/materials.ts";
 import { meterActions } from "./actions/meters.ts";
 import { orderActions } from "./actions/orders.ts";
 import { paymentActions } from "./actions/payments.ts";
+import { remanufactureActions } from "./actions/remanufacture.ts";
 import { rfqActions } from "./actions/rfqs.ts";
 import { sealActions } from "./actions/seals.ts";
 import { unitActions } from "./actions/units.ts";
+import { warrantyActions } from "./actions/warranties.ts";
 import { delegatedRoute, keyOwner, mutateOp, type Route, wrongRoute } from "./mutations.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "./world.ts";
 
@@ -32,6 +35,8 @@ const ALL_ACTIONS: ActionTable<Op["kind"]> = {
   ...materialActions,
   ...designActions,
   ...licenceActions,
+  ...remanufactureActions,
+  ...warrantyActions,
   ...fileActions,
   ...paymentActions,
   ...orderActions,
@@ -82,6 +87,14 @@ const THEMES: readonly ActionPicker[] = [
   new ActionPicker(orderActions, kitActions, fabricationActions, unitActions, sealActions, sealActions),
   new ActionPicker(designActions, fabricationActions, unitActions, meterActions, meterActions),
   FILE_THEME,
+  new ActionPicker(
+    fabricationActions,
+    unitActions,
+    remanufactureActions,
+    remanufactureActions,
+    warrantyActions,
+    warrantyActions,
+  ),
 ];
 const THEME_CHANCE = 0.7;
 

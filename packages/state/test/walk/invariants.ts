@@ -20,9 +20,11 @@ import { licences } from "../../src/records/licences.ts";
 import { lots } from "../../src/records/materials.ts";
 import { type Order, offers, orders } from "../../src/records/orders.ts";
 import { currencies, holds } from "../../src/records/payments.ts";
+import { coreDeposits } from "../../src/records/remanufacture.ts";
 import { bids, type Rfq, rfqs } from "../../src/records/rfqs.ts";
 import { attestations, sealCases } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
+import { warrantyClaims } from "../../src/records/warranties.ts";
 import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { certificationViolations } from "../invariants/certification.ts";
 import { designViolations } from "../invariants/designs.ts";
@@ -35,6 +37,7 @@ import { meterViolations } from "../invariants/meters.ts";
 import { orderViolations } from "../invariants/orders.ts";
 import { moneyViolations } from "../invariants/payments.ts";
 import { projectionViolations } from "../invariants/projections.ts";
+import { remanufactureViolations } from "../invariants/remanufacture.ts";
 import { rfqViolations } from "../invariants/rfqs.ts";
 import { sealViolations } from "../invariants/seals.ts";
 import { unitViolations } from "../invariants/units.ts";
@@ -55,6 +58,7 @@ export function violationsOf(store: WalkStore, registry: Registry): readonly Vio
   return [
     ...violationsNamed("money", moneyViolations(store)),
     ...violationsNamed("materials", materialViolations(store)),
+    ...violationsNamed("remanufacture", remanufactureViolations(store)),
     ...violationsNamed("designs", designViolations(store)),
     ...violationsNamed("certification", certificationViolations(store)),
     ...violationsNamed("files", fileViolations(store)),
@@ -114,6 +118,9 @@ function countOpenEntities(store: WalkStore): Tally {
   for (const [, { buyer, until }] of store.all(rfqs)) if (until !== undefined) open.add(buyer);
   for (const [, { bidder, deposit }] of store.all(bids)) if (deposit !== undefined) open.add(bidder);
   for (const [, { by }] of store.all(sealCases)) open.add(by);
+  for (const [, { buyer, until }] of store.all(coreDeposits)) if (until !== undefined) open.add(buyer);
+  for (const [, { claimant, until }] of store.all(warrantyClaims))
+    if (until !== undefined) open.add(claimant);
   for (const [, { verifiers }] of store.all(attestations)) open.add(must(verifiers[0], "a verifier"));
   for (const [{ by }] of store.all(claims)) open.add(by);
   for (const [, { owner, current }] of store.all(designs)) if (current > 0) open.add(owner);
@@ -150,6 +157,8 @@ function countDependents(store: WalkStore): Tally {
     ...store.all(rfqs).flatMap(([, { until, agreement }]) => (until === undefined ? [] : [agreement])),
   ];
   for (const terms of openTerms) for (const id of partiesOf(terms)) dependents.add(id);
+  for (const [, { seller, until }] of store.all(coreDeposits))
+    if (until !== undefined) dependents.add(seller);
   for (const [, { authors }] of store.all(designVersions))
     for (const { payee } of authors) dependents.add(payee);
   for (const [, { owner, custodian, status }] of store.all(units)) {
@@ -244,6 +253,10 @@ function* expectedTimers(store: WalkStore): Iterable<string> {
   for (const [{ seal, statement }, { until }] of store.all(attestations))
     yield timerName("seal.attestationEnds", until, seal, statement);
   for (const [id, { statusAt }] of openFileRequests(store)) yield timerName("file.requestEnds", statusAt, id);
+  for (const [id, { until }] of store.all(coreDeposits))
+    if (until !== undefined) yield timerName("core.depositEnds", until, id);
+  for (const [id, { until }] of store.all(warrantyClaims))
+    if (until !== undefined) yield timerName("warranty.claimEnds", until, id);
   for (const [id, { until }] of store.all(sealCases)) yield timerName("seal.caseEnds", until, id);
   for (const [id, { status, dueBy }] of store.all(jobs))
     if (status === "OPEN" || status === "RUNNING") yield timerName("job.overdue", dueBy, id);

@@ -98,6 +98,7 @@ import {
   reserveLot,
   STOCK_CODES,
 } from "../materials/module.ts";
+import { recordMaterialShares } from "../materials/shares.ts";
 import { isInDelivery, jobEnded, jobOpened, unitsInspected, unitsMade } from "../orders/hooks.ts";
 import { ORDER_HOOK_EVENTS } from "../orders/lifecycle.ts";
 import { addAmounts, HOLDING_CODES, multiplyAmount, takeHold } from "../payments/money.ts";
@@ -433,6 +434,7 @@ export const produce = operation({
     emitJobEvent(ctx, produced, { job: id, units: count, scrap, consumed });
     if (type === "stock") payDues(ctx, job, job.royaltyHold, count);
     const ids = newUnits.map((unit) => createUnit(ctx, id, job, unit));
+    recordMaterialShares(ctx, version, { units: ids, scrap, consumed });
     if (type === "test") changeJob(ctx, id, { tested: [...job.tested, ...ids] });
     if (count > 0) unitsMade(ctx, job.order, ids);
   },
@@ -513,7 +515,7 @@ function createUnit(ctx: Context, id: Id<"job">, job: Job, { serial, ...submitte
 // J-5: the inspector submits measurements and the ledger computes the verdict from the design's tolerances. A
 // failed unit stays FAIL until it is reworked or its deviation is accepted (U-4).
 
-const measurements = list(tuple({ code: text(1, 32), value: measureSchema }), 0, CHARACTERISTICS_MAX);
+export const measurements = list(tuple({ code: text(1, 32), value: measureSchema }), 0, CHARACTERISTICS_MAX);
 
 const inspect = operation({
   name: "job.inspect",
@@ -577,7 +579,7 @@ function requireInspector(ctx: Context, { order, maker }: Unit, standard: Id<"st
   requireIndependent(ctx, maker, ctx.acting);
 }
 
-function requireCalibrated(ctx: Context, id: Id<"mach">): void {
+export function requireCalibrated(ctx: Context, id: Id<"mach">): void {
   const { owner, kind, status, calibratedUntil } = ctx.require(machines, id);
   requireActing(ctx, owner);
   const isUsable = kind === "instrument" && status === "ACTIVE";
@@ -585,7 +587,7 @@ function requireCalibrated(ctx: Context, id: Id<"mach">): void {
 }
 
 /** Returns the verdict, and the values in the order of the characteristics. */
-function compareMeasurements(
+export function compareMeasurements(
   characteristics: readonly Characteristic[],
   values: ValueOf<typeof measurements>,
 ): { readonly verdict: "PASS" | "FAIL"; readonly measured: readonly number[] } {

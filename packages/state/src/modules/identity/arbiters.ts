@@ -18,9 +18,11 @@ export function drawArbiters(ctx: Context, sides: readonly Id<"acct">[]): readon
   const { hash } = ctx.get(blocks, Height.of(ctx.height - 1)) ?? { hash: ctx.cause };
   const first = byteAt(hash, 0) % roster.length;
   const drawn = [...roster.slice(first), ...roster.slice(0, first)].slice(0, ARBITER_CANDIDATES_MAX);
-  return drawn.filter((id) => {
-    const participant = ctx.require(participants, id);
-    const isArbiter = participant.status === "VERIFIED" && hasRole(participant, "arbiter", ctx.now);
-    return isArbiter && sides.every((side) => isIndependent(ctx, id, side, ctx.now));
-  });
+  return drawn.filter((id) => canArbitrate(ctx, id, sides));
+}
+
+export function canArbitrate(ctx: Context, id: Id<"acct">, sides: readonly Id<"acct">[]): boolean {
+  const participant = ctx.require(participants, id);
+  const isArbiter = participant.status === "VERIFIED" && hasRole(participant, "arbiter", ctx.now);
+  return isArbiter && sides.every((side) => isIndependent(ctx, id, side, ctx.now));
 }

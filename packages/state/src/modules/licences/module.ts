@@ -20,7 +20,7 @@ import { requireAvailableVersion } from "../designs/versions.ts";
 import { closeObject, openObject, requireNotClosed, requireRole } from "../identity/guards.ts";
 
 /** `taken` is true if the grantee issued the licence itself with `licence.take`. */
-const granted = event(
+export const granted = event(
   "licence.granted",
   450,
   {
@@ -72,7 +72,7 @@ function licensorOf(ctx: Context, { subject }: Pick<Licence, "subject">): Id<"ac
 
 type NewLicence = Omit<Licence, "used" | "reserved" | "status">;
 
-function addLicence(ctx: Context, licence: NewLicence): void {
+export function addLicence(ctx: Context, licence: NewLicence): void {
   const { subject, grantor, grantee, taken, quota, until } = licence;
   requireWithin(ctx, until, "deadlineMax");
   const record: Licence = { ...licence, used: 0, reserved: 0, status: "ACTIVE" };

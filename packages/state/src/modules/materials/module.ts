@@ -6,6 +6,7 @@
 import {
   bytesToKey,
   compareBytes,
+  type Digest,
   digestSchema,
   durationBetween,
   equalBytes,
@@ -21,6 +22,7 @@ import { type Context, event, type Module, operation, timer } from "../../engine
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { className, type Programme, programmeId, programmes, unitName } from "../../records/certification.ts";
+import { BPS } from "../../records/designs.ts";
 import { acct } from "../../records/identity.ts";
 import {
   CERTIFICATES_MAX,
@@ -34,12 +36,14 @@ import {
   priceSchema,
 } from "../../records/materials.ts";
 import { currencies } from "../../records/payments.ts";
+import { type MaterialQuantity } from "../../records/remanufacture.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
 import { CAPACITY_CODES, drawCapacity, returnCapacity } from "../certification/programmes.ts";
 import { requireOverseer } from "../certification/standing.ts";
 import { closeObject, openObject, requireNotClosed, requireRole } from "../identity/guards.ts";
 import { HOLDING_CODES, transfer } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
+import { recycledBpsOf } from "./shares.ts";
 
 /** `by` is the owner, the recipient, or the certifier that blocked the lot. */
 const lotRescinded = event(
@@ -130,7 +134,7 @@ const registrationFields = {
   bestBefore: optional(Nanos.schema),
   digest: digestSchema,
 } as const;
-const lotRegistered = event(
+export const lotRegistered = event(
   "lot.registered",
   300,
   { lot: lotId, owner: acct, ...registrationFields },
@@ -179,6 +183,23 @@ export const register = operation({
     ctx.emit(lotRegistered, { lot, owner, quantity, ...description });
   },
 });
+
+/** RM-8: registers the material recovered from a unit. Emits `lotRegistered`. */
+export function addRecycledLot(
+  ctx: Context,
+  recycledFrom: Id<"unit">,
+  { class: materialClass, in: unit, quantity }: MaterialQuantity,
+  digest: Digest,
+): Id<"lot"> {
+  requirePositiveQuantity(quantity);
+  const owner = ctx.acting;
+  const dates = { producedAt: ctx.now, bestBefore: undefined };
+  const description = { class: materialClass, unit, programme: undefined, ...dates, digest };
+  const provenance = { producers: [owner], parents: [], certificates: [], findings: [] };
+  const lot = addLot(ctx, quantity, { ...description, ...provenance, recycledBps: BPS, recycledFrom });
+  ctx.emit(lotRegistered, { lot, owner, quantity, ...description });
+  return lot;
+}
 
 const lose = operation({
   name: "lot.lose",
@@ -316,7 +337,7 @@ const split = operation({
     requireUnreserved(lot, total);
     moveOut(ctx, id, lot, total);
     for (const quantity of quantities) {
-      const part = addLot(ctx, quantity, { ...lot, parents: [id] });
+      const part = addLot(ctx, quantity, { ...lot, parents: [id], recycledFrom: undefined });
       ctx.emit(lotSplit, { lot: id, owner: ctx.acting, part, quantity });
     }
   },
@@ -370,6 +391,7 @@ function mergeAttributes(
     findings: union(findings, CERTIFICATES_MAX),
     producedAt: parts.map((it) => it.producedAt).reduce(earlier),
     bestBefore: bestBeforeDates.length === 0 ? undefined : bestBeforeDates.reduce(earlier),
+    recycledBps: recycledBpsOf(parts.map(({ left, recycledBps }) => ({ quantity: left, recycledBps }))),
   };
 }
 

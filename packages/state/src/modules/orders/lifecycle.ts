@@ -46,6 +46,7 @@ import { feePaid } from "../kits/module.ts";
 import { releaseQuota } from "../licences/module.ts";
 import { moveHold, postHold, releaseHold, takeHold } from "../payments/money.ts";
 import { PAY_UNITS_EVENTS, VOID_UNIT_EVENTS } from "../unit-lifecycle/events.ts";
+import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
 
 const fields = { order: orderId } as const;
 /** Timer names only. The handlers are defined next to the related operations. */
@@ -382,6 +383,7 @@ export const SETTLEMENT_EVENTS = [
   royaltiesWithheld,
   feePaid,
   ...PAY_UNITS_EVENTS,
+  warrantyStarted,
   ...VOID_UNIT_EVENTS,
 ] as const;
 export const CANCELLATION_EVENTS = [statusChanged, ...ABORT_EVENTS] as const;

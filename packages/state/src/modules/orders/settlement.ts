@@ -58,6 +58,7 @@ import {
   sealsReady,
   voidUnit,
 } from "../unit-lifecycle/transitions.ts";
+import { startWarrantiesOnSettlement } from "../unit-lifecycle/warranties.ts";
 import {
   addDocument,
   CANCELLATION_EVENTS,
@@ -122,6 +123,7 @@ export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
   payEscrow(ctx, order, division, payable.length);
   const forfeited = settleArbiterFeeAndBond(ctx, id, order, ruling);
   markUnitsPaid(ctx, payable, terms.buyer);
+  startWarrantiesOnSettlement(ctx, payable, terms);
   // Void units that the buyer received are scrapped. The maker keeps the others, with royalties still due.
   for (const unit of voidUnits) if (includesId(order.received, unit)) voidUnit(ctx, unit);
   const { buyer, maker, currency } = terms;

@@ -2,6 +2,7 @@
  * The events of seals and units. An event with a `unit` field must be emitted through `emitUnitEvent`, which
  * also adds the event to that unit's digital thread (U-1).
  */
+
 import {
   Amount,
   boolean,
@@ -22,8 +23,9 @@ import { acct } from "../../records/identity.ts";
 import { priceSchema } from "../../records/materials.ts";
 import { orders } from "../../records/orders.ts";
 import { sealId, uidSchema } from "../../records/seals.ts";
-import { offeredRight, serialText, slotName, unitId, units } from "../../records/units.ts";
+import { coreChargeField, offeredRight, serialText, slotName, unitId, units } from "../../records/units.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
+import { LATER_LIFE_EVENTS } from "./later-life-events.ts";
 import { METER_THREAD_EVENTS } from "./meter-events.ts";
 
 const seal = { seal: sealId } as const;
@@ -129,7 +131,15 @@ export const inspected = event(
 export const offered = event(
   "unit.offered",
   801,
-  { unit: unitId, what: offeredRight, by: acct, to: acct, price: priceSchema, until: Nanos.schema },
+  {
+    unit: unitId,
+    what: offeredRight,
+    by: acct,
+    to: acct,
+    price: priceSchema,
+    until: Nanos.schema,
+    ...coreChargeField,
+  },
   named("by", "to"),
 );
 export const accepted = event(
@@ -249,6 +259,7 @@ export const certified = event(
 /** U-1: every event with a `unit` field. A light client needs only these, and not the whole registry. */
 export const THREAD_EVENTS: readonly EventDefinition[] = [
   ...[made, inspected, reworked, conceded, certified, paid, scrapped, retired],
+  ...LATER_LIFE_EVENTS,
   ...[offered, accepted, rescinded, offerLapsed, pledged, released, flagged],
   ...[installed, partInstalled, removed, partRemoved, conditionReported, fingerprinted, noted],
   ...[attached, activated, proven, tampered, suspected, cleared, suspended, resumed, sealRetired],

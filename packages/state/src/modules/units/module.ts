@@ -17,6 +17,7 @@ import { orders } from "../../records/orders.ts";
 import {
   ASSEMBLY_DEPTH_MAX,
   CHILDREN_MAX,
+  coreChargeField,
   FINGERPRINTS_MAX,
   MADE_CHILDREN_MAX,
   offeredRight,
@@ -34,6 +35,7 @@ import { custodyOffered, custodyTaken, isInDelivery, isOrderOpen, unitScrapped }
 import { ORDER_HOOK_EVENTS } from "../orders/lifecycle.ts";
 import { addAmounts, HOLDING_CODES, takeHold } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
+import { checkCoreCharge, holdCoreDeposit, isSameCoreCharge } from "../unit-lifecycle/core-deposits.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import {
   accepted,
@@ -58,6 +60,7 @@ import {
   sealRetired,
   VOID_UNIT_EVENTS,
 } from "../unit-lifecycle/events.ts";
+import { depositHeld, warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
 import { inspectionRequired } from "../unit-lifecycle/meter-events.ts";
 import {
   endOffer,
@@ -76,6 +79,7 @@ import {
   voidUnit,
 } from "../unit-lifecycle/transitions.ts";
 import { checkCondition, SERVICEABLE_CODES, startAccrual } from "../unit-lifecycle/usage.ts";
+import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
 
 // U-2: transfers of ownership, custody or both, by offer and acceptance. Payment and transfer happen in one
 // step. Only a LIVE unit can be sold, because only then are its royalties paid.
@@ -90,15 +94,22 @@ function transferorOf({ owner, custodian }: Unit, what: Right): Id<"acct"> {
 const offer = operation({
   name: "unit.offer",
   number: 800,
-  fields: { unit: unitId, what: offeredRight, to: acct, price: priceSchema, until: Nanos.schema },
+  fields: {
+    unit: unitId,
+    what: offeredRight,
+    to: acct,
+    price: priceSchema,
+    until: Nanos.schema,
+    ...coreChargeField,
+  },
   who: "The owner for ownership, the custodian for custody",
   description:
-    "Offer ownership, custody or both of a unit that is not installed in another. The offer expires at `until`. To transfer ownership or charge a price, the unit must be LIVE and not flagged or pledged.",
+    "Offer ownership, custody or both of a unit that is not installed in another. The offer expires at `until`. To transfer ownership or charge a price, the unit must be LIVE and not flagged or pledged. A sale can require a core deposit with `coreCharge`.",
   codes: ["SAME_PARTY", "AMOUNT_ZERO", ...SELLABLE_CODES],
   events: [offered, offerLapsed, ...ORDER_HOOK_EVENTS],
   objects: (fields) => [fields.unit],
   since: 1,
-  run(ctx, { unit: id, what, to, price, until }) {
+  run(ctx, { unit: id, what, to, price, until, coreCharge }) {
     const unit = requireUnit(ctx, id);
     const by = ctx.acting;
     requireActing(ctx, transferorOf(unit, what));
@@ -108,9 +119,10 @@ const offer = operation({
     else
       check(unit.status === "MADE" || unit.status === "LIVE", "WRONG_STATUS", { expected: "MADE or LIVE" });
     checkTransferOffer(ctx, to, price, until);
+    checkCoreCharge(ctx, what, coreCharge);
     ctx.setTimer(offerExpires, until, { unit: id });
-    changeUnit(ctx, id, { offer: { what, to, price, until } });
-    emitUnitEvent(ctx, offered, { unit: id, what, by, to, price, until });
+    changeUnit(ctx, id, { offer: { what, to, price, until, coreCharge } });
+    emitUnitEvent(ctx, offered, { unit: id, what, by, to, price, until, coreCharge });
     if (what !== "ownership") custodyOffered(ctx, unit.order, id, to);
   },
 });
@@ -118,23 +130,24 @@ const offer = operation({
 export const accept = operation({
   name: "unit.accept",
   number: 801,
-  fields: { unit: unitId, what: offeredRight, price: priceSchema },
+  fields: { unit: unitId, what: offeredRight, price: priceSchema, ...coreChargeField },
   who: "The offer's receiver",
   description:
-    "Accept an offered unit, and pay its price if the offer has one. `what` and `price` must match the offer. When a buyer accepts an order's last unit, the order is delivered.",
+    "Accept an offered unit, and pay its price if the offer has one. `what`, `price` and `coreCharge` must match the offer. When a buyer accepts an order's last unit, the order is delivered.",
   // AMOUNT_ZERO is not listed, because `unit.offer` refuses a price of zero.
   codes: ["TERMS_CHANGED", ...SELLABLE_CODES, ...HOLDING_CODES],
-  events: [accepted, transferred, offerLapsed, ...ORDER_HOOK_EVENTS],
+  events: [accepted, transferred, depositHeld, warrantyStarted, offerLapsed, ...ORDER_HOOK_EVENTS],
   alwaysAllowed: true,
   objects: (fields) => [fields.unit],
   since: 1,
-  run(ctx, { unit: id, what, price }) {
+  run(ctx, { unit: id, what, price, coreCharge }) {
     const unit = requireUnit(ctx, id);
     const { offer: terms } = unit;
     if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
     const to = ctx.acting;
     requireActing(ctx, terms.to);
     check(isSamePrice(price, terms.price) && what === terms.what, "TERMS_CHANGED");
+    check(isSameCoreCharge(coreCharge, terms.coreCharge), "TERMS_CHANGED");
     // The unit may have been flagged or pledged since the offer.
     if (what !== "custody" || price !== undefined) requireSellable(unit);
     const from = transferorOf(unit, what);
@@ -144,6 +157,8 @@ export const accept = operation({
     const custodian = what === "ownership" ? unit.custodian : to;
     changeUnit(ctx, id, { owner, custodian });
     emitUnitEvent(ctx, accepted, { unit: id, what, from, to, price });
+    holdCoreDeposit(ctx, id, unit, from);
+    if (what !== "custody") startWarrantyOnSale(ctx, id, unit);
     if (what !== "ownership") custodyTaken(ctx, unit.order, id, to);
   },
 });
@@ -405,7 +420,7 @@ const scrap = operation({
   },
 });
 
-const retire = operation({
+export const retire = operation({
   name: "unit.retire",
   number: 809,
   fields: { unit: unitId, how: disposal },

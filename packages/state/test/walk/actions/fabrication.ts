@@ -231,7 +231,7 @@ function inspectorOf(world: World, { order, maker }: Unit): Id<"acct"> {
   return inspector ?? maker;
 }
 
-function calibrate(world: World, machine: Id<"mach">): WalkAction | undefined {
+export function calibrate(world: World, machine: Id<"mach">): WalkAction | undefined {
   const found = world.pickMatching(
     standards,
     (_, id) => accreditedHolder(world, id, "auditor") !== undefined,

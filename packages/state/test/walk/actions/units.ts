@@ -79,7 +79,13 @@ function acceptUnit(world: World): WalkAction | undefined {
   const [unit, { offer }] = found;
   const to = world.chance(0.9) ? offer.to : world.anyParticipant();
   const expectedPrice = world.chance(0.95) ? offer.price : undefined;
-  return world.by(to, { kind: "unit.accept", unit, what: offer.what, price: expectedPrice });
+  return world.by(to, {
+    kind: "unit.accept",
+    unit,
+    what: offer.what,
+    price: expectedPrice,
+    coreCharge: world.chance(0.95) ? offer.coreCharge : undefined,
+  });
 }
 
 /** Finds two units with the same owner and custodian: a part and the assembly to install it in. */

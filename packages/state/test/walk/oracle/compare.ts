@@ -5,6 +5,8 @@ import { delegations, type Scope, sessions } from "../../../src/records/identity
 import { type Licence, licences } from "../../../src/records/licences.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { balances, currencies, holds } from "../../../src/records/payments.ts";
+import { coreDeposits, recycledContent, unitMaterials } from "../../../src/records/remanufacture.ts";
+import { warrantyClaims } from "../../../src/records/warranties.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import { show } from "./encoding.ts";
 import { isTimerKind, type Model, type ModelVersion, type StateEntries, TIMERS } from "./model.ts";
@@ -33,6 +35,10 @@ function showEarnings({ currency, price, authors, table }: Version): string {
 
 function showModelEarnings({ currency, price, authors, table }: ModelVersion): string {
   return show({ currency, price, authors, table: Object.fromEntries(table) });
+}
+
+function showStatus({ status }: { readonly status: string }): string {
+  return status;
 }
 
 /** D-10: reservations are left to the invariant checks. */
@@ -104,6 +110,10 @@ export function differences(
     ...differencesOf(currencies, model.currencies, state, (it) => it),
     ...differencesOf(holds, model.holds, state, show),
     ...differencesOf(lots, model.lots, state, show),
+    ...differencesOf(unitMaterials, model.laterLife.shares, state, show),
+    ...differencesOf(recycledContent, model.laterLife.recycledContent, state, show),
+    ...differencesOf(coreDeposits, model.laterLife.deposits, state, show, showStatus, showStatus),
+    ...differencesOf(warrantyClaims, model.laterLife.claims, state, show, showStatus, showStatus),
     ...differencesOf(designVersions, model.versions, state, show, showEarnings, showModelEarnings),
     ...differencesOf(programmes, model.programmes, state, show, (it) => show(modelledFields(it))),
     ...differencesOf(licences, model.licences, state, show, showLicence),

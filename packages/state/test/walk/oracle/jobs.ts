@@ -2,7 +2,9 @@
  * J-1, J-4, J-6: the oracle's model of material reservations, production and the resulting payments. The
  * invariant checks cover machines, kits and licences.
  */
+
 import type { Op } from "../../../src/modules/all.ts";
+import { depositEffect } from "./cores.ts";
 import { show } from "./encoding.ts";
 import type { Model, ModelJob, ModelLot, OracleContext, UnitCharges } from "./model.ts";
 import {
@@ -19,6 +21,7 @@ import {
   spend,
 } from "./payments.ts";
 import { splitByWeight } from "./payouts.ts";
+import { noteShares } from "./shares.ts";
 
 interface LotQuantity {
   readonly lot: string;
@@ -194,7 +197,9 @@ function produce(ctx: OracleContext, op: OpOf<"job.produce">): Effect {
     }
     for (const serial of serials) {
       model.serials.add(serial);
-      model.unitJobs.set(ctx.newId("unit"), id);
+      const unit = ctx.newId("unit");
+      model.unitJobs.set(unit, id);
+      noteShares(model, unit, version, consumed, made + scrap);
     }
   };
 }
@@ -256,7 +261,9 @@ function accept(ctx: OracleContext, op: OpOf<"unit.accept">): Effect {
     checkDebit(ctx, to, price.currency, price.amount);
     checkCredit(ctx, from, price.currency, price.amount);
   }
+  const holdDeposit = depositEffect(ctx, op, from);
   return () => {
+    holdDeposit?.();
     if (price === undefined || from === undefined) return;
     spend(ctx, price.currency, price.amount);
     addFree(model, from, price.currency, price.amount);

@@ -20,7 +20,11 @@ function grant({ ctx, ops, violations }: Execution, event: Named): void {
   const id = show(event["licence"]);
   const opIndex = ops.findIndex((_, i) => ctx.idOf("licn", i) === id);
   const op = ops[opIndex];
-  if (op?.kind !== "licence.grant" && op?.kind !== "licence.take")
+  if (
+    op?.kind !== "licence.grant" &&
+    op?.kind !== "licence.take" &&
+    op?.kind !== "licence.grantRemanufacture"
+  )
     violations.push(`licence ${id} was not created by any operation`);
   const [scrapLeft, testLeft] =
     op?.kind === "licence.grant" ? [BigInt(op.scrap), BigInt(op.tests)] : [0n, 0n];

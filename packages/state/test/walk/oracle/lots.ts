@@ -11,6 +11,7 @@ import {
   spend,
 } from "./payments.ts";
 import { checkCapacity } from "./programmes.ts";
+import { mixedBps } from "./shares.ts";
 
 const LIST_MAX = 16;
 
@@ -71,7 +72,7 @@ type Provenance = Omit<
   | "status"
 >;
 
-function addLot(ctx: OracleContext, quantity: bigint, provenance: Provenance): string {
+export function addLot(ctx: OracleContext, quantity: bigint, provenance: Provenance): string {
   const id = ctx.newId("lot");
   ctx.model.lots.set(id, {
     ...provenance,
@@ -102,6 +103,7 @@ function provenanceOf(lot: ModelLot): Omit<Provenance, "owner" | "parents"> {
     producedAt,
     bestBefore,
     digest,
+    recycledBps: lot.recycledBps,
   };
 }
 
@@ -186,6 +188,7 @@ function merge(ctx: OracleContext, op: OpOf<"lot.merge">): Effect {
       findings,
       certificates: union([common]),
       parents: ids,
+      recycledBps: mixedBps(lots.map((it) => [it.left, it.recycledBps])),
       producedAt: earliest(lots.map((it) => it.producedAt)) ?? 0n,
       bestBefore: earliest(lots.flatMap((it) => (it.bestBefore === undefined ? [] : [it.bestBefore]))),
       digest: show(op.digest),

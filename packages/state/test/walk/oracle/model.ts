@@ -3,6 +3,7 @@ import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Transaction } from "../../../src/engine/transaction.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import { idOf, timerIdOf } from "./encoding.ts";
+import { LaterLifeModel } from "./later-life-model.ts";
 import type { Ancestor } from "./payouts.ts";
 
 /**
@@ -71,6 +72,8 @@ export interface ModelLot {
     | undefined;
   readonly isBlocked: boolean;
   readonly status: "OPEN" | "OFFERED" | "BLOCKED" | "EXHAUSTED" | "WITHDRAWN";
+  readonly recycledBps?: bigint | undefined;
+  readonly recycledFrom?: string;
 }
 
 export interface ModelProgramme {
@@ -166,6 +169,8 @@ export const TIMERS = {
   "design.offerExpires": { number: 401, field: "design" },
   "design.contestLapses": { number: 402, field: "version" },
   "job.overdue": { number: 700, field: "job" },
+  "core.depositEnds": { number: 1410, field: "deposit" },
+  "warranty.claimEnds": { number: 1450, field: "claim" },
   "programme.lapses": { number: 201, field: "programme" },
   "programme.ends": { number: 202, field: "programme" },
 } as const;
@@ -210,6 +215,7 @@ export class Model {
   unitJobs = new Map<string, string>();
   unitOffers = new Map<string, { readonly by: string; readonly to: string }>();
   licences = new Map<string, ModelLicence>();
+  laterLife = new LaterLifeModel();
   bids = new Map<string, ModelBid>();
   /** Hold ids, keyed by entity and purpose. */
   stakes = new Map<string, string>();
@@ -252,6 +258,7 @@ export class Model {
     copy.unitJobs = new Map(this.unitJobs);
     copy.unitOffers = new Map(this.unitOffers);
     copy.licences = new Map(this.licences);
+    copy.laterLife = this.laterLife.copy();
     copy.bids = new Map(this.bids);
     copy.stakes = new Map(this.stakes);
     copy.escrowAmounts = new Map(this.escrowAmounts);
@@ -409,7 +416,11 @@ const PARAMETER_DEFAULTS: Readonly<Record<string, readonly [number: number, defa
   attestationMax: [62, 90n * DAY],
   contestTerm: [81, 30n * DAY],
   contestBond: [82, 1_000n],
+  coreReviewTerm: [241, 30n * DAY],
+  claimAnswerTerm: [242, 14n * DAY],
+  claimReviewTerm: [243, 30n * DAY],
   deadlineMax: [90, 730n * DAY],
+  rulingTerm: [93, 14n * DAY],
   reportBond: [122, 1_000n],
 };
 

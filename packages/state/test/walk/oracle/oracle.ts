@@ -9,6 +9,7 @@ import { parameters } from "../../../src/records/parameters.ts";
 import { currencies } from "../../../src/records/payments.ts";
 import { AdmissionModel, costOfEvents, minCostOf } from "./admission.ts";
 import { differences } from "./compare.ts";
+import { expireDeposit, noteCoreCharge } from "./cores.ts";
 import { designEffect, expireDesignOffer, lapseContest } from "./designs.ts";
 import { show } from "./encoding.ts";
 import { followFile } from "./files.ts";
@@ -33,10 +34,12 @@ import { followJobAbort, followOrder } from "./orders.ts";
 import { type Effect, expireHold, paymentEffect } from "./payments.ts";
 import { expireProgramme, programmeEffect } from "./programmes.ts";
 import { proposalEffect } from "./proposals.ts";
+import { laterLifeEffect } from "./remanufacture.ts";
 import { followRfq } from "./rfqs.ts";
 import { followSeal } from "./seals.ts";
 import type { Execution } from "./stakes.ts";
 import { isModelled } from "./unmodelled.ts";
+import { expireClaim, followWarranty } from "./warranties.ts";
 
 type TransactionReceipt = Extract<Receipt, { kind: "transaction" }>;
 type TimerReceipt = Extract<Receipt, { kind: "timer" }>;
@@ -70,6 +73,11 @@ const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
   "order.approve",
   "order.leave",
   "file.challenge",
+  "core.refund",
+  "core.dispute",
+  "warranty.answer",
+  "warranty.close",
+  "warranty.dispute",
   "job.abort",
   "unit.accept",
   "unit.rescind",
@@ -338,6 +346,7 @@ export class Oracle {
       lotEffect(ctx, op, this.identities.bodies),
       programmeEffect(ctx, op, this.identities.bodies),
       designEffect(ctx, op),
+      laterLifeEffect(ctx, op),
       jobEffect(ctx, op),
     ])
       if (effect !== "other") return effect;
@@ -414,6 +423,8 @@ export class Oracle {
     else if (kind === "design.offerExpires") expireDesignOffer(ctx, entity);
     else if (kind === "design.contestLapses") lapseContest(ctx, entity, events);
     else if (kind === "job.overdue") endJob(ctx, entity);
+    else if (kind === "core.depositEnds") expireDeposit(ctx, entity);
+    else if (kind === "warranty.claimEnds") expireClaim(ctx, entity, events);
     else if (kind === "programme.lapses" || kind === "programme.ends") expireProgramme(ctx, kind, entity);
     else expireHold(ctx, kind, entity);
   }
@@ -447,6 +458,8 @@ function followEvents(execution: Execution): void {
     if (prefix === "order") followOrder(execution, event);
     if (prefix === "rfq") followRfq(execution, event);
     if (prefix === "file") followFile(execution, event);
+    if (prefix === "warranty") followWarranty(execution, event);
+    if (event.kind === "unit.offered") noteCoreCharge(execution.ctx, event);
     if (prefix === "seal") followSeal(execution, event);
     if (prefix === "licence" || prefix === "job") followLicence(execution, event);
     if (prefix === "job") followJobAbort(execution, event);

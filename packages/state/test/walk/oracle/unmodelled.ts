@@ -95,8 +95,16 @@ const PROPOSAL_CODES: ReadonlySet<string> = new Set([
   "INSUFFICIENT_FUNDS",
 ]);
 
+const LATER_LIFE_OPS = /^(?:core\.|warranty\.|unit\.(?:remanufacture|recycle)$|licence\.grantRemanufacture$)/;
+/** The oracle does not model units or instruments, so it predicts only these refusals of LATER_LIFE_OPS. */
+const LATER_LIFE_CODES: ReadonlySet<string> = new Set([
+  ...["CURRENCY_PAUSED", "FROZEN", "INSUFFICIENT_FUNDS", "SPENDING_LIMIT", "QUANTITY_ZERO"],
+  ...["REMANUFACTURE_QUOTA", "YIELD_EXCEEDS_SHARE", "REMEDY_MISMATCH"],
+]);
+
 /** Whether the oracle must have predicted this refusal. */
 export function isModelled(kind: string, code: string): boolean {
   if (kind === "proposal.open" || kind === "proposal.executes") return PROPOSAL_CODES.has(code);
+  if (LATER_LIFE_OPS.test(kind)) return LATER_LIFE_CODES.has(code);
   return !UNMODELLED_CODES.has(code) && UNMODELLED_BY_OPERATION[kind]?.includes(code) !== true;
 }

@@ -8,6 +8,7 @@ import { materialsSamples } from "./materials.ts";
 import { meterSamples } from "./meters.ts";
 import { orderSamples } from "./orders.ts";
 import { paymentsSamples } from "./payments.ts";
+import { remanufactureSamples } from "./remanufacture.ts";
 import { rfqSamples } from "./rfqs.ts";
 import type { Samples } from "./sample.ts";
 import { sealSamples } from "./seals.ts";
@@ -19,6 +20,7 @@ export const SAMPLES: readonly Samples[] = [
   certificationSamples,
   materialsSamples,
   designSamples,
+  remanufactureSamples,
   fileSamples,
   paymentsSamples,
   orderSamples,

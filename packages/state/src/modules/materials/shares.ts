@@ -1,0 +1,64 @@
+/** Each unit's share of the material that its batch consumed (RM-7), and recycled content (RM-9). */
+import { type Id, Quantity } from "@touchmark/core";
+import type { Context } from "../../engine/module.ts";
+import type { Version } from "../../records/designs.ts";
+import type { LotQuantities } from "../../records/fabrication.ts";
+import { lots } from "../../records/materials.ts";
+import { type MaterialQuantity, recycledContent, unitMaterials } from "../../records/remanufacture.ts";
+
+interface Portion {
+  readonly quantity: Quantity;
+  readonly recycledBps?: number | undefined;
+}
+
+function totalOf(portions: readonly Portion[]): bigint {
+  return portions.reduce((sum, it) => sum + BigInt(it.quantity), 0n);
+}
+
+/** RM-9: the recycled fraction of a mixture, rounded down. Undefined if that is zero. */
+export function recycledBpsOf(portions: readonly Portion[]): number | undefined {
+  const weighted = portions.reduce((sum, it) => sum + BigInt(it.quantity) * BigInt(it.recycledBps ?? 0), 0n);
+  const bps = weighted === 0n ? 0 : Number(weighted / totalOf(portions));
+  return bps === 0 ? undefined : bps;
+}
+
+interface Batch {
+  readonly units: readonly Id<"unit">[];
+  readonly scrap: number;
+  readonly consumed: LotQuantities;
+}
+
+/** RM-7: divides the consumed material equally among the units and the scrap, rounding down. */
+export function recordMaterialShares(ctx: Context, { materials }: Version, batch: Batch): void {
+  const { units, scrap, consumed } = batch;
+  if (ctx.version < 2 || units.length === 0 || consumed.length === 0) return;
+  const portions = consumed.map(({ lot, quantity }) => ({ ...ctx.require(lots, lot), quantity }));
+  const shares = materials.map(({ class: name, unit }) => {
+    const matching = portions.filter((it) => it.class === name && it.unit === unit);
+    // The design's maximum per piece bounds the quotient.
+    const quantity = Quantity.of(Number(totalOf(matching) / BigInt(units.length + scrap)));
+    return { class: name, in: unit, quantity, bps: recycledBpsOf(matching) };
+  });
+  const recycled = shares.flatMap(({ class: name, bps }) =>
+    bps === undefined ? [] : [{ class: name, bps }],
+  );
+  for (const unit of units) {
+    ctx.put(
+      unitMaterials,
+      unit,
+      shares.map(({ bps: _, ...share }) => share),
+    );
+    if (recycled.length > 0) ctx.put(recycledContent, unit, recycled);
+  }
+}
+
+/**
+ * RM-7: the most that recycling a unit can yield. A unit made under ledger version 1 has no recorded share. It
+ * gets the design's minimum, which every batch consumed per piece (J-4).
+ */
+export function materialShareOf(
+  recorded: readonly MaterialQuantity[] | undefined,
+  { materials }: Pick<Version, "materials">,
+): readonly MaterialQuantity[] {
+  return recorded ?? materials.map((it) => ({ class: it.class, in: it.unit, quantity: it.min }));
+}

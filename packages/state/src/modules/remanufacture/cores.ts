@@ -1,0 +1,177 @@
+/**
+ * Core deposits (RM-5, RM-6). A core is a used part that goes back to a seller for remanufacturing.
+ *
+ *   sale → HELD → return → RETURNED → dispute → DISPUTED
+ *   HELD → no return in time → FORFEITED
+ *   any open status → refund, or no action in time after the return → REFUNDED
+ *   DISPUTED → ruling → REFUNDED or FORFEITED
+ *
+ * A deposit has exactly one timer until its status is final.
+ */
+
+import {
+  boolean,
+  type Digest,
+  digestSchema,
+  equalBytes,
+  type Id,
+  must,
+  Nanos,
+  optional,
+} from "@touchmark/core";
+import { fromNow, requireActing } from "../../engine/checks.ts";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import { designVersions } from "../../records/designs.ts";
+import { choice } from "../../records/fields.ts";
+import { acct } from "../../records/identity.ts";
+import { type CoreDeposit, coreDepositId, coreDeposits } from "../../records/remanufacture.ts";
+import { unitId } from "../../records/units.ts";
+import { drawArbiters } from "../identity/arbiters.ts";
+import { closeObject, removeDependent, requireRole } from "../identity/guards.ts";
+import { postHold, releaseHold } from "../payments/money.ts";
+import { DEPOSIT_ENDS } from "../unit-lifecycle/core-deposits.ts";
+import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import { accepted, CUSTODY_EVENTS } from "../unit-lifecycle/events.ts";
+import { coreReturned, depositFields, depositReaders } from "../unit-lifecycle/later-life-events.ts";
+import { offerCustody } from "../unit-lifecycle/transitions.ts";
+import { IN_HAND_CODES, requireUnitInHand } from "./work.ts";
+
+const disputed = event(
+  "core.disputed",
+  1412,
+  { deposit: coreDepositId, arbiter: acct, digest: digestSchema, until: Nanos.schema },
+  depositReaders,
+);
+/** `digest` identifies the arbiter's ruling, if there was one. */
+const ended = event(
+  "core.depositEnded",
+  1413,
+  { ...depositFields, outcome: choice(["REFUNDED", "FORFEITED"]), digest: optional(digestSchema) },
+  depositReaders,
+);
+
+function endDeposit(ctx: Context, id: Id<"core">, outcome: "REFUNDED" | "FORFEITED", digest?: Digest): void {
+  const record = ctx.require(coreDeposits, id);
+  const { buyer, seller, currency, amount } = record;
+  const hold = must(record.hold, "the hold of an open deposit");
+  if (outcome === "REFUNDED") releaseHold(ctx, hold);
+  else postHold(ctx, hold, seller, amount);
+  closeObject(ctx, buyer);
+  removeDependent(ctx, seller);
+  ctx.put(coreDeposits, id, { ...record, hold: undefined, until: undefined, status: outcome });
+  ctx.emit(ended, { deposit: id, buyer, seller, currency, amount, outcome, digest });
+}
+
+export const depositEnds = timer({
+  ...DEPOSIT_ENDS,
+  number: 1410,
+  description:
+    "End a core deposit. It goes to the seller if no core was returned. It is refunded if the seller did not dispute the core in time, or the arbiter did not rule in time.",
+  events: [ended],
+  run(ctx, { deposit: id }) {
+    endDeposit(ctx, id, ctx.require(coreDeposits, id).status === "HELD" ? "FORFEITED" : "REFUNDED");
+  },
+});
+
+/** Requires one of the statuses and its deadline, and cancels the timer that would end it. */
+function leaveStatus(
+  ctx: Context,
+  id: Id<"core">,
+  { status, until }: CoreDeposit,
+  ...expected: readonly CoreDeposit["status"][]
+): void {
+  if (until === undefined || !expected.includes(status)) refuse("WRONG_STATUS", { status });
+  check(ctx.now <= until, "DEADLINE_PASSED");
+  ctx.cancelTimer(depositEnds, until, { deposit: id });
+}
+
+export const returnCore = operation({
+  name: "core.return",
+  number: 1410,
+  fields: { deposit: coreDepositId, unit: unitId },
+  who: "The buyer that paid the deposit",
+  description:
+    "Return a LIVE unit of the same design, which you own and hold, before the deposit's deadline. The seller becomes its owner at once and is offered custody. The deposit is refunded after the `coreReviewTerm` parameter unless the seller disputes the core.",
+  codes: [...IN_HAND_CODES, "CORE_MISMATCH"],
+  events: [accepted, coreReturned, ...CUSTODY_EVENTS],
+  objects: ({ deposit, unit }) => [deposit, unit],
+  since: 2,
+  run(ctx, { deposit: id, unit }) {
+    const record = ctx.require(coreDeposits, id);
+    const { buyer, seller } = record;
+    requireActing(ctx, buyer);
+    leaveStatus(ctx, id, record, "HELD");
+    const core = requireUnitInHand(ctx, unit);
+    check(equalBytes(ctx.require(designVersions, core.version).design, record.design), "CORE_MISMATCH");
+    // RM-6: the seller agreed to take a core when it asked for the deposit, so it cannot keep the deposit by
+    // refusing one.
+    changeUnit(ctx, unit, { owner: seller });
+    emitUnitEvent(ctx, accepted, { unit, what: "ownership", from: buyer, to: seller, price: undefined });
+    const until = fromNow(ctx, "coreReviewTerm");
+    ctx.put(coreDeposits, id, { ...record, core: unit, until, status: "RETURNED" });
+    ctx.setTimer(depositEnds, until, { deposit: id });
+    emitUnitEvent(ctx, coreReturned, { unit, deposit: id, until });
+    offerCustody(ctx, unit, seller, fromNow(ctx, "deadlineMax"));
+  },
+});
+
+export const refund = operation({
+  name: "core.refund",
+  number: 1411,
+  fields: { deposit: coreDepositId },
+  who: "The seller",
+  description: "Refund an open core deposit now, whether or not a core was returned.",
+  events: [ended],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.deposit],
+  since: 2,
+  run(ctx, { deposit: id }) {
+    const record = ctx.require(coreDeposits, id);
+    requireActing(ctx, record.seller);
+    leaveStatus(ctx, id, record, "HELD", "RETURNED", "DISPUTED");
+    endDeposit(ctx, id, "REFUNDED");
+  },
+});
+
+export const dispute = operation({
+  name: "core.dispute",
+  number: 1412,
+  fields: { deposit: coreDepositId, digest: digestSchema },
+  who: "The seller",
+  description:
+    "Claim, before the review period ends, that a returned core did not arrive or is unusable. The ledger picks an arbiter that is independent of both sides. It has the `rulingTerm` parameter to rule.",
+  events: [disputed],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.deposit],
+  since: 2,
+  run(ctx, { deposit: id, digest }) {
+    const record = ctx.require(coreDeposits, id);
+    requireActing(ctx, record.seller);
+    leaveStatus(ctx, id, record, "RETURNED");
+    const arbiter = drawArbiters(ctx, [record.buyer, record.seller])[0] ?? refuse("NOT_INDEPENDENT");
+    const until = fromNow(ctx, "rulingTerm");
+    ctx.put(coreDeposits, id, { ...record, dispute: { arbiter, digest }, until, status: "DISPUTED" });
+    ctx.setTimer(depositEnds, until, { deposit: id });
+    ctx.emit(disputed, { deposit: id, arbiter, digest, until });
+  },
+});
+
+export const rule = operation({
+  name: "core.rule",
+  number: 1413,
+  fields: { deposit: coreDepositId, upheld: boolean, digest: digestSchema },
+  who: "The dispute's arbiter",
+  description:
+    "Decide a dispute about a core before its deadline. If it is upheld, the seller receives the deposit. Otherwise the buyer is refunded. The seller keeps the core in both cases.",
+  events: [ended],
+  objects: (fields) => [fields.deposit],
+  since: 2,
+  run(ctx, { deposit: id, upheld, digest }) {
+    const record = ctx.require(coreDeposits, id);
+    requireActing(ctx, record.dispute?.arbiter);
+    requireRole(ctx, ctx.acting, "arbiter");
+    leaveStatus(ctx, id, record, "DISPUTED");
+    endDeposit(ctx, id, upheld ? "FORFEITED" : "REFUNDED", digest);
+  },
+});

@@ -1,0 +1,112 @@
+/** The digital-thread events of remanufacture, recycling, core deposits and warranties. */
+import { Amount, digestSchema, idSchema, list, Nanos, optional, tuple } from "@touchmark/core";
+import { event } from "../../engine/module.ts";
+import { CHARACTERISTICS_MAX, VERSION_MATERIALS_MAX } from "../../records/designs.ts";
+import { choice, countSchema, currencyCode, measureSchema } from "../../records/fields.ts";
+import { acct } from "../../records/identity.ts";
+import { lotId, priceSchema } from "../../records/materials.ts";
+import { coreDepositId, coreDeposits } from "../../records/remanufacture.ts";
+import { unitId } from "../../records/units.ts";
+import {
+  CLAIM_OUTCOMES,
+  remedySchema,
+  warrantyClaimId,
+  warrantyClaims,
+  warrantyFields,
+} from "../../records/warranties.ts";
+import { readersOf } from "../../store/visibility.ts";
+
+/** `values` are in the order of the version's characteristics, and all are within tolerance. */
+export const remanufactured = event(
+  "unit.remanufactured",
+  1400,
+  {
+    unit: unitId,
+    by: acct,
+    instrument: idSchema("mach"),
+    values: list(measureSchema, 0, CHARACTERISTICS_MAX),
+    digest: digestSchema,
+  },
+  "public",
+);
+export const refurbishment = choice(["reconditioned", "repaired"]);
+export const refurbished = event(
+  "unit.refurbished",
+  1401,
+  { unit: unitId, by: acct, work: refurbishment, digest: digestSchema },
+  "public",
+);
+/** The quantities are in the `lot.registered` events, which are private. */
+export const recycled = event(
+  "unit.recycled",
+  1402,
+  { unit: unitId, by: acct, lots: list(lotId, 0, VERSION_MATERIALS_MAX), digest: digestSchema },
+  "public",
+);
+
+export const depositFields = {
+  deposit: coreDepositId,
+  buyer: acct,
+  seller: acct,
+  currency: currencyCode,
+  amount: Amount.schema,
+} as const;
+export const depositReaders = readersOf(coreDeposits, "deposit");
+/** Emitted for the unit that was sold. */
+export const depositHeld = event(
+  "core.depositHeld",
+  1410,
+  { unit: unitId, ...depositFields, until: Nanos.schema },
+  depositReaders,
+);
+/** Emitted for the core. */
+export const coreReturned = event(
+  "core.returned",
+  1411,
+  { unit: unitId, deposit: coreDepositId, until: Nanos.schema },
+  depositReaders,
+);
+
+export const warrantyStarted = event("warranty.started", 1450, { unit: unitId, ...warrantyFields }, "public");
+
+const claim = { unit: unitId, claim: warrantyClaimId, claimant: acct, warrantor: acct } as const;
+const claimReaders = readersOf(warrantyClaims, "claim");
+export const claimOpened = event(
+  "warranty.claimed",
+  1451,
+  { ...claim, warranty: countSchema, digest: digestSchema, until: Nanos.schema },
+  claimReaders,
+);
+/** The warrantor staked `fee`. */
+export const claimAnswered = event(
+  "warranty.answered",
+  1452,
+  { ...claim, remedy: remedySchema, refund: priceSchema, fee: priceSchema, digest: digestSchema },
+  claimReaders,
+);
+/** The claimant staked `fee`. */
+export const claimDisputed = event(
+  "warranty.disputed",
+  1453,
+  { ...claim, arbiter: acct, fee: priceSchema },
+  claimReaders,
+);
+export const claimReassigned = event("warranty.reassigned", 1454, { ...claim, arbiter: acct }, claimReaders);
+/** `refunded` lists the sides whose stake of `fee` was returned. With a `ruling`, the other stake paid the arbiter. */
+export const claimEnded = event(
+  "warranty.claimEnded",
+  1455,
+  {
+    ...claim,
+    outcome: choice(CLAIM_OUTCOMES),
+    fee: priceSchema,
+    refunded: list(acct, 0, 2),
+    ruling: optional(tuple({ arbiter: acct, digest: digestSchema })),
+  },
+  claimReaders,
+);
+
+export const LATER_LIFE_EVENTS = [
+  ...[remanufactured, refurbished, recycled, depositHeld, coreReturned],
+  ...[warrantyStarted, claimOpened, claimAnswered, claimDisputed, claimReassigned, claimEnded],
+] as const;
