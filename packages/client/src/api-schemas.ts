@@ -23,6 +23,7 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import {
+  ACTIVATIONS_MAX,
   balances,
   choice,
   currencies,
@@ -34,6 +35,7 @@ import {
   proposals,
   registry,
   reputations,
+  VERSION_MAX,
   validators,
 } from "@touchmark/state";
 import { nextCursor, PAGE_MAX } from "./light-schemas.ts";
@@ -120,6 +122,22 @@ export const transactionResponse = tuple({
 });
 export type TransactionResponse = ValueOf<typeof transactionResponse>;
 
+const ledgerVersion = integer(1, VERSION_MAX);
+/** `supported` is absent if the node has no answer from that validator. */
+const validatorVersion = tuple({ key: publicKey, supported: optional(ledgerVersion) });
+export type ValidatorVersion = ValueOf<typeof validatorVersion>;
+
+/** N-373. */
+const ledgerVersions = tuple({
+  /** The ledger version of the latest executed block. */
+  active: ledgerVersion,
+  scheduled: list(tuple({ version: ledgerVersion, from: Height.schema }), 0, ACTIVATIONS_MAX),
+  /** The newest version that this node can execute. */
+  supported: ledgerVersion,
+  validators: list(validatorVersion, 0, VALIDATORS_MAX),
+});
+export type LedgerVersions = ValueOf<typeof ledgerVersions>;
+
 export const statusResponse = tuple({
   chainId: text(1, 64),
   genesis: digestSchema,
@@ -142,6 +160,8 @@ export const statusResponse = tuple({
   fastPeriods: optional(boolean),
   /** The reason the node halted, if it has. */
   halted: optional(text(0, 1_024)),
+  /** Present with `include=versions`. */
+  versions: optional(ledgerVersions),
 });
 export type StatusResponse = ValueOf<typeof statusResponse>;
 

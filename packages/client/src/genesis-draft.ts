@@ -49,6 +49,7 @@ import {
   SUPPORTED_VERSION,
 } from "@touchmark/state";
 import { ClientError } from "./errors.ts";
+import { genesisVersionField } from "./genesis-builder.ts";
 import { newKey, signerOf } from "./keys.ts";
 import { parseParameter } from "./parameter-text.ts";
 
@@ -113,6 +114,8 @@ export interface DraftPlan extends Pick<DraftBody, "name" | "time" | "parameters
   readonly currencies: readonly { readonly code: string; readonly decimals: number }[];
   /** L-30: the ledger secret, from `newLedgerSecret`. The draft holds only its digest. Omit it for a public chain. */
   readonly secret?: LedgerSecret | undefined;
+  /** L-18: the version that the chain starts at. The default is the latest. */
+  readonly ledgerVersion?: number | undefined;
 }
 
 interface RequiredSignature {
@@ -138,13 +141,20 @@ export class GenesisDraft {
    * Starts a draft that contains the community fund, an account that receives a share of each order. The
    * fund's key signs its entry and is then discarded, because the fund never signs transactions (I-13).
    */
-  static create({ name, time, parameters, currencies: currencyList, secret }: DraftPlan): GenesisDraft {
+  static create({
+    name,
+    time,
+    parameters,
+    currencies: currencyList,
+    secret,
+    ledgerVersion,
+  }: DraftPlan): GenesisDraft {
     const fund = signerOf(newKey());
     const body = {
       ...{ name, time, parameters, participants: [], validators: [], arbiters: [], fund: fund.publicKey },
       currencies: currencyList.map((it) => ({ ...it, issuer: undefined, attestor: undefined })),
       secretDigest: secret && ledgerSecretDigest(portableHasher, name, secret),
-      ledgerVersion: SUPPORTED_VERSION,
+      ledgerVersion: genesisVersionField(ledgerVersion),
     };
     const draft = GenesisDraft.parse(toJson(draftSchema, { body, proofs: [] }));
     const legalDigest = portableHasher.sha256(utf8ToBytes(`community fund of ${name}`));
@@ -174,6 +184,10 @@ export class GenesisDraft {
   /** L-30: whether the chain has no ledger secret. */
   get isPublic(): boolean {
     return this.body.secretDigest === undefined;
+  }
+
+  get ledgerVersion(): number {
+    return this.body.ledgerVersion ?? 1;
   }
 
   /** Adds a participant, or replaces the entry that has the same key. */

@@ -22,6 +22,7 @@ import type { ListedEntity } from "@touchmark/state";
 import * as schemas from "./api-schemas.ts";
 import { Authorizer, type TokenSource } from "./authorizer.ts";
 import * as blockProofs from "./block-proof-schemas.ts";
+import { ApiError } from "./errors.ts";
 import { type CopiesResponse, copiesResponse, type UploadResponse, uploadResponse } from "./file-schemas.ts";
 import type { AsyncSigner } from "./keys.ts";
 import {
@@ -170,6 +171,18 @@ export class Api extends LightApi {
 
   status({ signal }: CallOptions = {}): Promise<schemas.StatusResponse> {
     return this.json(schemas.statusResponse, { path: "/v1/status", signal });
+  }
+
+  /** N-373: the status with `versions`, which is absent only if the node supports no version but 1. */
+  async statusWithVersions({ signal }: CallOptions = {}): Promise<schemas.StatusResponse> {
+    try {
+      const query = { include: "versions" };
+      return await this.json(schemas.statusResponse, { path: "/v1/status", query, signal });
+    } catch (error) {
+      if (error instanceof ApiError && error.code === "PARAMETER_UNKNOWN")
+        return await this.status({ signal });
+      throw error;
+    }
   }
 
   /** Lists blocks below `before`, newest first. */

@@ -130,6 +130,7 @@ export {
   type Ruling,
   registry,
   rfqs,
+  SUPPORTED_VERSION,
   seals,
   sealUids,
   sessions,
@@ -140,8 +141,10 @@ export {
   TRADING_ROLES,
   type Unit,
   units,
+  VERSION_MAX,
   type Version,
   validators,
+  versionOfNumber,
 } from "@touchmark/state";
 export * from "./api-schemas.ts";
 export type { TokenNeed, TokenSource } from "./authorizer.ts";
@@ -185,6 +188,7 @@ export {
 export * from "./inbox.ts";
 export * from "./key-file.ts";
 export { type AsyncSigner, keyFromSeed, newKey, newLedgerSecret, SEED_BYTES, signerOf } from "./keys.ts";
+export * from "./ledger-version.ts";
 export * from "./light/attachments.ts";
 export * from "./light/authenticity.ts";
 export * from "./light/digital-thread.ts";
@@ -242,6 +246,7 @@ export * from "./transfer/upload.ts";
 export * from "./web/config.ts";
 export * from "./web/static-passport.ts";
 export * from "./web-crypto-signer.ts";
+export * from "./workflows/activation.ts";
 export * from "./workflows/balances.ts";
 export * from "./workflows/ballots.ts";
 export * from "./workflows/bids.ts";
@@ -303,7 +308,6 @@ export * from "./workflows/profiles.ts";
 export * from "./workflows/programmes.ts";
 export * from "./workflows/proposal-text.ts";
 export * from "./workflows/proposal-text.ts";
-export * from "./workflows/proposals.ts";
 export * from "./workflows/proposals.ts";
 export * from "./workflows/receipt.ts";
 export * from "./workflows/receipt.ts";

@@ -31,10 +31,15 @@ export { diffStores, headOf, type StateCode, type StateHead, StateStore } from "
 export * from "./engine/transaction.ts";
 export { validatorSet, validators } from "./engine/validators.ts";
 export {
+  ACTIVATIONS_MAX,
   firstUnsupportedVersion,
   requiredVersion,
   SUPPORTED_VERSION,
+  VERSION_MAX,
+  type VersionSchedule,
   versionAt,
+  versionOfNumber,
+  versionSchedule,
   versions,
 } from "./engine/versions.ts";
 export { CHANGES_MAX, ChangeList } from "./merkle/changes.ts";

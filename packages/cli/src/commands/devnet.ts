@@ -3,13 +3,13 @@ import { type Id, idToText, shortId, systemTimer } from "@touchmark/client";
 import { type Command, Option } from "commander";
 import { toCliError, usageError } from "../common/errors.ts";
 import { parseInteger, withExample } from "../common/flags.ts";
+import { LEDGER_VERSION_FLAG, parseLedgerVersion } from "../common/ledger-version.ts";
 import type { Output } from "../common/output.ts";
 import { type GlobalOptions, Session, type SessionOf } from "../common/session.ts";
 import { withTask } from "../common/task.ts";
 import { Actors } from "../devnet/actors.ts";
 import { DEMOS } from "../devnet/demo/all.ts";
 import { runManufacturingDemo } from "../devnet/demo/manufacturing.ts";
-import { runPaymentsDemo } from "../devnet/demo/payments.ts";
 import {
   ACCESS_MODES,
   type Access,
@@ -38,7 +38,8 @@ interface DevnetOptions {
   readonly validators?: string;
   readonly portBase?: string;
   readonly access?: Access;
-  readonly demo?: boolean | string;
+  readonly ledgerVersion?: string;
+  readonly demo?: true | readonly string[];
   readonly exit?: boolean;
 }
 
@@ -58,7 +59,8 @@ export function addDevnetCommand(
         ACCESS_MODES,
       ),
     )
-    .option("--demo [name]", `Run the manufacturing demo, or the one named: ${DEMO_NAMES}`)
+    .option(...LEDGER_VERSION_FLAG)
+    .option("--demo [names...]", `Run the manufacturing demo, or those named: ${DEMO_NAMES}`)
     .option("--exit", "Stop after startup and any demo")
     .action(async (options: DevnetOptions, command: Command) => {
       const session = sessionOf(command);
@@ -113,20 +115,26 @@ function parsePortBase(text: string | undefined): number | undefined {
   return text === undefined ? undefined : parseInteger("--port-base", text, PORT_BASE_MIN, PORT_BASE_MAX);
 }
 
+function checkDemoNames(demo: DevnetOptions["demo"]): void {
+  const unknown = demo === true ? undefined : demo?.find((name) => !Object.hasOwn(DEMOS, name));
+  if (unknown !== undefined)
+    throw usageError(`unknown demo ${unknown}`, `Use --demo alone, or with some of: ${DEMO_NAMES}.`);
+}
+
 async function runDevnet(
   session: Session,
   directory: string,
-  { validators, portBase, access, demo, exit }: DevnetOptions,
+  { validators, portBase, access, ledgerVersion, demo, exit }: DevnetOptions,
 ) {
   const { io, out } = session;
-  if (typeof demo === "string" && !Object.hasOwn(DEMOS, demo))
-    throw usageError(`unknown demo ${demo}`, `Use --demo alone, or with one of: ${DEMO_NAMES}.`);
+  checkDemoNames(demo);
   const devnet = await openDevnet(io, {
     directory,
     access,
     validators:
       validators === undefined ? undefined : parseInteger("--validators", validators, 1, VALIDATORS_MAX),
     portBase: parsePortBase(portBase),
+    ledgerVersion: parseLedgerVersion(ledgerVersion),
   });
   out.note(`Starting a local network of ${devnet.validators} validators.`);
   out.note(`  Chain id:   ${devnet.chainId}`, `  Directory:  ${directory}`);
@@ -179,7 +187,7 @@ async function runDemos(
   if (demo === undefined || signal.aborted) return undefined;
   return await withOperatorApis(devnet, nodes.apis, async (apis) => {
     const runner = { actors, apis, out };
-    await (typeof demo === "string" ? DEMOS[demo] : runPaymentsDemo)?.(runner);
+    for (const name of demo === true ? ["payments"] : demo) if (!signal.aborted) await DEMOS[name]?.(runner);
     return demo === true && !signal.aborted ? await runManufacturingDemo(runner) : undefined;
   });
 }

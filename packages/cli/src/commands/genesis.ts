@@ -19,6 +19,7 @@ import { type Command, Option } from "commander";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { readJson, writeDurably } from "../common/files.ts";
 import { collect, requiredOption, withExample } from "../common/flags.ts";
+import { LEDGER_VERSION_FLAG, parseLedgerVersion } from "../common/ledger-version.ts";
 import type { Session, SessionOf } from "../common/session.ts";
 
 /** N-120: commands that let several organisations build a genesis by passing one file around. */
@@ -75,6 +76,7 @@ function addNew(genesis: Command, sessionOf: SessionOf): void {
     .option("--time <time>", "Genesis time, such as 2027-01-31T12:00:00Z or +30m", "+0s")
     .option("--parameter <name=value>", "Override a ledger parameter (repeatable)", collect)
     .option("--fast-periods", "Allow waiting periods as short as one second. For test chains only")
+    .option(...LEDGER_VERSION_FLAG)
     .option("--public", "Create no ledger secret. Nodes then cannot restrict who reads the ledger")
     .action((file: string, options: NewOptions, self: Command) => {
       const secret = options.public === true ? undefined : newLedgerSecret();
@@ -89,6 +91,7 @@ function addNew(genesis: Command, sessionOf: SessionOf): void {
         name: options.name,
         time,
         secret,
+        ledgerVersion: parseLedgerVersion(options.ledgerVersion),
         currencies: (options.currency ?? []).map(parseCurrency),
         parameters: [...(isFast ? ["fastPeriods=1"] : []), ...(options.parameter ?? [])].map((pair) => {
           const at = pair.indexOf("=");
@@ -113,6 +116,7 @@ interface NewOptions {
   readonly time: string;
   readonly parameter?: readonly string[];
   readonly fastPeriods?: true;
+  readonly ledgerVersion?: string;
   readonly public?: true;
 }
 
@@ -228,7 +232,7 @@ const ERROR_EXPLANATIONS: Readonly<Record<string, string>> = {
   GENESIS_ROLE:
     "an issuer or attestor lacks the matching role, or a currency's issuer and attestor are the same legal entity",
   GENESIS_SHARED_OPERATOR: "a legal entity has more than one validator",
-  GENESIS_PARAMETER: "the parameters are inconsistent",
+  GENESIS_PARAMETER: "the parameters are inconsistent, or belong to a later ledger version",
 };
 
 function addShow(genesis: Command, sessionOf: SessionOf): void {
@@ -239,14 +243,21 @@ function addShow(genesis: Command, sessionOf: SessionOf): void {
       const session = sessionOf(self);
       const draft = await readDraft(session, file);
       const rows = draft.signatures.map((it) => ({ ...it, key: bytesToHex(it.key) }));
-      const { chainId } = draft;
+      const { chainId, ledgerVersion } = draft;
       if (session.isJson) {
         const error = isRejection(chainId) ? chainId.code : undefined;
-        session.out.record({ chainId: chainIdOf(draft), error, public: draft.isPublic, signatures: rows });
+        session.out.record({
+          chainId: chainIdOf(draft),
+          error,
+          public: draft.isPublic,
+          ledgerVersion,
+          signatures: rows,
+        });
         return;
       }
       session.out.list(["name", "kind", "key", "state"], rows, "No entries.");
       session.out.note(
+        `The chain starts at ledger version ${ledgerVersion}.`,
         draft.isPublic ? PUBLIC_NOTE : SECRET_NOTE,
         isRejection(chainId)
           ? `Incomplete (${chainId.code}): ${ERROR_EXPLANATIONS[chainId.code] ?? ""}.`

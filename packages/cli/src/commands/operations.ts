@@ -9,9 +9,11 @@ import {
   type Op,
   type OperationText,
   opFromTexts,
+  requireActive,
   SECOND,
   type SignedTransaction,
   submitOnce,
+  versionNeedOf,
   type Wait,
 } from "@touchmark/client";
 import { type Command, Option } from "commander";
@@ -100,6 +102,14 @@ function parseSubmitFlags({ timeoutMs, io }: Session, { wait = "final", spread =
   return { wait, spread: parseInteger("--spread", spread, 1, 32), timeoutMs, signal: io.interrupted };
 }
 
+/** N-374: the node's report is not proven. A false one can only prevent the signature. */
+async function requireVersionOf({ api }: Session, op: Op): Promise<void> {
+  const need = versionNeedOf([op]);
+  if (need === undefined) return;
+  const { versions = { active: 1, scheduled: [] } } = await api.statusWithVersions();
+  requireActive(versions, need);
+}
+
 /**
  * N-156: signs and submits an operation, or prints it. `request` is the same whenever the same command is
  * repeated. It is needed if the operation is not, for example because it contains a relative time.
@@ -122,6 +132,7 @@ export async function signAndSubmit(
     session.out.value("transaction", bytesToHex((await sign([op])).bytes));
     return;
   }
+  await requireVersionOf(session, op);
   const actor = signing.for && bytesToHex(signing.for);
   const fingerprint = createHash("sha256")
     .update(JSON.stringify([chain, sender, actor, request]))

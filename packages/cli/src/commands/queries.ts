@@ -14,6 +14,7 @@ import {
   idFromText,
   idToText,
   isRejection,
+  type LedgerVersions,
   type LightClient,
   parseCursor,
   participants,
@@ -100,13 +101,34 @@ function addBlockCommand(program: Command, sessionOf: SessionOf): void {
   withExample(command, "block", "block 12");
 }
 
+/** N-373: a node that reports no versions has only version 1. */
+function versionFields(versions: LedgerVersions | undefined): Row {
+  if (versions === undefined) return { ledgerVersion: 1, supportedVersion: 1 };
+  const { active, scheduled, supported, validators } = versions;
+  const counts = Map.groupBy(validators, (it) => it.supported ?? "unknown");
+  const warning = (version: number) => (version > supported ? " (upgrade this node before then)" : "");
+  return {
+    ledgerVersion: active,
+    scheduledVersion:
+      scheduled.map((it) => `${it.version} from height ${it.from}${warning(it.version)}`).join(", ") ||
+      undefined,
+    supportedVersion: supported,
+    validatorVersions: [...counts]
+      .map(([version, items]) => `${version} on ${items.length} of ${validators.length}`)
+      .sort()
+      .join(", "),
+  };
+}
+
 export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
   const status = program
     .command("status")
-    .description("Show the node's status")
+    .description("Show the node's status and the ledger versions")
     .action(async (_: object, command: Command) => {
-      const { api, out } = sessionOf(command);
-      out.record(objectOf(toJson(statusResponse, await api.status())));
+      const { api, out, isJson } = sessionOf(command);
+      const { versions, ...status } = await api.statusWithVersions();
+      const fields = objectOf(toJson(statusResponse, { ...status, versions: isJson ? versions : undefined }));
+      out.record(isJson ? fields : { ...fields, ...versionFields(versions) });
     });
   withExample(status, "status --node http://127.0.0.1:7702");
   addBlockCommand(program, sessionOf);

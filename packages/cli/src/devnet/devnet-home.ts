@@ -4,6 +4,7 @@ import { join } from "node:path";
 import {
   buildGenesis,
   bytesToHex,
+  GenesisDraft,
   genesisParameter,
   idToText,
   ledgerSecretToText,
@@ -12,7 +13,9 @@ import {
   newKey,
   newLedgerSecret,
   type SecretKey,
+  SUPPORTED_VERSION,
   signerOf,
+  versionOfNumber,
 } from "@touchmark/client";
 import {
   addEncryptionKey,
@@ -51,6 +54,7 @@ export interface DevnetPlan {
   readonly validators: number | undefined;
   readonly portBase: number | undefined;
   readonly access: Access | undefined;
+  readonly ledgerVersion?: number | undefined;
 }
 
 const FOLLOWER = "follower";
@@ -128,7 +132,7 @@ export async function openDevnet(io: Io, plan: DevnetPlan): Promise<Devnet> {
   return await createDevnet(io, plan);
 }
 
-function loadDevnet({ directory, validators, portBase, access }: DevnetPlan): Devnet {
+function loadDevnet({ directory, validators, portBase, access, ledgerVersion }: DevnetPlan): Devnet {
   const found: unknown = JSON.parse(readFileSync(join(directory, DEVNET_FILE), "utf8"));
   if (!isDevnet(found))
     throw usageError(
@@ -149,7 +153,19 @@ function loadDevnet({ directory, validators, portBase, access }: DevnetPlan): De
       `the devnet in ${directory} already has ${found.access} access`,
       "Omit --access, or choose another directory with --home.",
     );
+  if (ledgerVersion !== undefined) requireGenesisVersion(directory, ledgerVersion);
   return { ...found, directory };
+}
+
+function requireGenesisVersion(directory: string, expected: number): void {
+  const { ledgerVersion } = GenesisDraft.parse(
+    JSON.parse(readFileSync(join(directory, "genesis.json"), "utf8")),
+  );
+  if (ledgerVersion === expected) return;
+  throw usageError(
+    `the devnet in ${directory} started at ledger version ${ledgerVersion}`,
+    "Omit --ledger-version. To move to a later version, see `touchmark proposal open activate-version --help`.",
+  );
 }
 
 function isDevnet(value: unknown): value is Devnet {
@@ -158,10 +174,8 @@ function isDevnet(value: unknown): value is Devnet {
   return hasFields && typeof value.portBase === "number" && typeof value.validators === "number";
 }
 
-async function createDevnet(
-  io: Io,
-  { directory, validators = DEFAULT_VALIDATORS, portBase = DEFAULT_PORT_BASE, access = "public" }: DevnetPlan,
-) {
+async function createDevnet(io: Io, { directory, ledgerVersion, ...plan }: DevnetPlan) {
+  const { validators = DEFAULT_VALIDATORS, portBase = DEFAULT_PORT_BASE, access = "public" } = plan;
   const marker = join(directory, "nodes.new");
   for (const name of ["keys", "validators", "logs"]) createDirectory(join(directory, name));
   writeFileSync(marker, "");
@@ -195,6 +209,7 @@ async function createDevnet(
   const genesis = buildGenesis({
     secret: ledgerSecret,
     name: "devnet",
+    ledgerVersion,
     // V-3: the first block is then due at once. Nothing can be proven before it.
     time: Nanos.of(BigInt(Date.now() - IDLE_INTERVAL_MS) * 1_000_000n),
     participants: all,
@@ -213,7 +228,7 @@ async function createDevnet(
     ],
     fund: signerNamed("fund"),
     arbiters: [signerNamed("arbiter"), signerNamed("backup")],
-    parameters: Object.entries(PARAMETERS).map(([name, value]) => genesisParameter(name, value, true)),
+    parameters: parametersAt(ledgerVersion),
   });
   writeFileSync(join(directory, "genesis.json"), `${JSON.stringify(genesis.json)}\n`);
   const keys = nodes.map(({ validator }) => bytesToHex(signerOf(validator).publicKey));
@@ -232,6 +247,13 @@ async function createDevnet(
   // The rename marks the devnet as complete.
   renameSync(marker, join(directory, DEVNET_FILE));
   return { ...devnet, directory };
+}
+
+/** A genesis can set only the parameters that its version has. The others start at their defaults. */
+function parametersAt(version = SUPPORTED_VERSION) {
+  return Object.entries(PARAMETERS)
+    .map(([name, value]) => genesisParameter(name, value, true))
+    .filter(({ number }) => versionOfNumber("record", number) <= version);
 }
 
 function writePlain(path: string, secret: SecretKey): Promise<void> {

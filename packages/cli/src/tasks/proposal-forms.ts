@@ -1,9 +1,11 @@
 /** N-235: the subcommands of `proposal open`, one for each kind of action (G-5). */
 import {
+  activationHeight,
   Height,
   operationNamed,
   type ProposalInput,
   parameterAction,
+  VERSION_MAX,
   validatorAction,
 } from "@touchmark/client";
 import { Option } from "commander";
@@ -13,7 +15,6 @@ import { parsePeriod, type Task } from "../common/task.ts";
 import { parseRole } from "./roles.ts";
 
 const DECIMALS_MAX = 9;
-const VERSION_MAX = 65_535;
 
 type PlannedAction = ProposalInput["action"];
 
@@ -23,6 +24,7 @@ export interface FormFlags {
   readonly attestor?: string;
   readonly decimals?: string;
   readonly height?: string;
+  readonly in?: string;
 }
 
 export interface ProposalForm {
@@ -155,13 +157,29 @@ export const PROPOSAL_FORMS: readonly ProposalForm[] = [
   aboutOperation("enable", "kind.restore", "Enable a disabled operation"),
   {
     usage: "activate-version <version>",
-    summary: "Activate a ledger version. Nodes that do not support it stop at that height",
-    example: "2 --height 1000000",
-    options: () => [requiredOption("--height <height>", "The first block of the new version")],
-    action: (_, [version = ""], { height = "" }) => ({
+    summary: "Activate a ledger version. Nodes that do not support it stop at its first block",
+    example: "2 --in 21d",
+    options: () => [
+      new Option(
+        "--in <duration>",
+        "When to activate it, at the average block rate (default: twice versionDelay)",
+      ),
+      new Option(
+        "--height <height>",
+        "The first block of the new version, or +N for N blocks from now",
+      ).conflicts("in"),
+    ],
+    action: async (task, [version = ""], flags) => ({
       kind: "version.activate",
       version: parseInteger("version", version, 2, VERSION_MAX),
-      height: Height.of(parseInteger("--height", height, 1, Height.max)),
+      height: await firstBlock(task, flags),
     }),
   },
 ];
+
+async function firstBlock({ client }: Task, { height, in: notice }: FormFlags): Promise<Height> {
+  if (height === undefined)
+    return await activationHeight(client, notice === undefined ? undefined : parsePeriod("--in", notice));
+  const base = height.startsWith("+") ? (await client.ledgerVersions()).height : 0;
+  return Height.of(base + parseInteger("--height", height.replace(/^\+/, ""), 1, Height.max - base));
+}

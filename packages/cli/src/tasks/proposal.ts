@@ -1,5 +1,6 @@
 /** N-235: governance commands. */
 import {
+  activationOutlook,
   bytesToHex,
   describeAction,
   findProposal,
@@ -59,7 +60,17 @@ async function describeProposal({ client }: Task, id: Id<"prop">, record: Propos
     members: isVetoable ? `${membersFor} in favour, ${membersAgainst} against` : undefined,
     closes: status === "OPEN" ? timeToText(closesAt) : undefined,
     executes: status === "PASSED" && executesAt !== undefined ? timeToText(executesAt) : undefined,
+    ...(await describeActivation(client, record)),
   };
+}
+
+/** N-375: shown until the version is active. */
+async function describeActivation(client: Task["client"], record: Proposal) {
+  const { action, status } = record;
+  const isAhead = isPendingProposal(record) || status === "EXECUTED";
+  if (action.kind !== "version.activate" || !isAhead || (await client.hasVersion(action.version))) return {};
+  const { expected, support, warnings } = await activationOutlook(client, action, status !== "OPEN");
+  return { activation: expected, support, warnings: warnings.length > 0 ? warnings : undefined };
 }
 
 async function report(

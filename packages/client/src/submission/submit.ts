@@ -119,7 +119,7 @@ export class Submitter {
       cause = errors.findLast((it) => it.code !== "ABORTED") ?? cause;
       // A node that responded with "still pending" has not failed, so reset the backoff.
       failures = errors.length === attempts.length ? failures + 1 : 0;
-      denials = attempts.every((it) => it instanceof ApiError && !it.mayExecute) ? denials + width : 0;
+      denials = attempts.every(isDenial) ? denials + width : 0;
       if (denials < nodes.length) await this.backOff(submission, failures, errors);
     }
     throw new ClientError("OUTCOME_PENDING", bytesToHex(transaction.txid), cause?.message, { cause });
@@ -131,6 +131,11 @@ export class Submitter {
       this.nodes.length === 1 && error instanceof ApiError ? error.retryAfterMs : undefined;
     return this.retryTimer.sleep(backoffMs(failures, retryAfterMs, this.retryTimer), signal);
   }
+}
+
+/** N-374: an activation may be days away, so retrying until the transaction expires would only hide the reason. */
+function isDenial(attempt: Attempt): boolean {
+  return attempt instanceof ApiError && (!attempt.mayExecute || attempt.code === "VERSION_NOT_ACTIVE");
 }
 
 function isSufficient(attempt: Attempt, wait: Wait): attempt is Outcome {

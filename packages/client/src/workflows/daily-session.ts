@@ -1,6 +1,6 @@
 /** N-262: the session that a browser uses for daily work, and the steps that it may sign. */
 import { equalBytes, type Id, idToText, MINUTE } from "@touchmark/core";
-import { keys, type Op, participants, type Session, sessions } from "@touchmark/state";
+import { keys, type Op, participants, registry, type Session, sessions } from "@touchmark/state";
 import type { WorkflowClient } from "./client.ts";
 import { findRelated } from "./related.ts";
 import { operationNamed } from "./scopes.ts";
@@ -36,8 +36,11 @@ export const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
   pay: ["transfer"],
 };
 
-export function dailyOperationNames(): readonly string[] {
-  return Object.entries(DAILY_OPERATIONS).flatMap(([noun, verbs]) => verbs.map((verb) => `${noun}.${verb}`));
+/** The daily operations that a ledger version has. */
+export function dailyOperationNames(version: number): readonly string[] {
+  return Object.entries(DAILY_OPERATIONS)
+    .flatMap(([noun, verbs]) => verbs.map((verb) => `${noun}.${verb}`))
+    .filter((name) => registry.operation(name).since <= version);
 }
 
 /** A transaction must reach a block before the session ends, because nodes reject the key after that. */

@@ -9,14 +9,17 @@ import {
   type Proposal,
   proposals,
   quorumOf,
+  registry,
   SINGLETON_KEY,
   validatorSet,
   validators,
+  versionOfNumber,
 } from "@touchmark/state";
 import { InputError } from "../errors.ts";
 import type { AsyncSigner } from "../keys.ts";
 import { op } from "../transaction.ts";
 import { digestOfSource } from "../transfer/file-source.ts";
+import { activationOutlook, checkActivation } from "./activation.ts";
 import type { WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
 import { type KeyRequestOf, parseKeyRequest, verifyKeyRequest } from "./key-requests.ts";
@@ -194,10 +197,34 @@ async function submitProposal(
     // Short of the limit, in case this clock is ahead of the validators' clocks.
     const longest = (await client.parameter("proposalTerm")) - (await client.parameter("skew"));
     const closesAt = client.after(votingPeriod ?? Duration.of(longest));
-    await client.confirm({ title: `Propose: ${await describeAction(client, action)}`, lines: [] });
+    await checkAction(client, action);
+    const title = `Propose: ${await describeAction(client, action)}`;
+    await client.confirm({ title, ...(await outlookOf(client, action)) });
     return op("proposal.open", { action, closesAt });
   });
   return { proposal: receipt.id("prop", "proposal.opened", "proposal") };
+}
+
+/** N-374: the ledger would only report that a parameter or an operation of a later version does not exist. */
+async function checkAction(client: WorkflowClient, action: Action): Promise<void> {
+  if (action.kind === "version.activate") return await checkActivation(client, action);
+  const version =
+    action.kind === "params.set"
+      ? versionOfNumber("record", action.parameter)
+      : registry.operations.find((it) => "operation" in action && it.number === action.operation)?.since;
+  if (version !== undefined)
+    await client.requireVersion({ subject: await subjectOf(client, action), version });
+}
+
+/** N-375: what a validator should know before it supports an activation. */
+async function outlookOf(client: WorkflowClient, action: Action, isPassed = false) {
+  if (action.kind !== "version.activate") return { lines: [], notes: [] };
+  const { expected, support, warnings } = await activationOutlook(client, action, isPassed);
+  const lines = [
+    { label: "Activation", value: expected },
+    { label: "Support", value: support },
+  ];
+  return { lines, notes: warnings };
 }
 
 function withExpiry(client: WorkflowClient, action: ProposalInput["action"]): Action {
@@ -226,11 +253,9 @@ export async function voteOnProposal(client: WorkflowClient, input: VoteInput): 
     if (!ACTION_RULES[record.action.kind].veto) await requireVoter(client);
     const isMemberVote = input.asMember === true || !(await isVoter(client));
     const title = `Vote ${approves ? "for" : "against"}: ${await describeAction(client, record.action)}`;
-    await client.confirm({
-      title,
-      lines: [],
-      notes: isMemberVote ? ["You vote as a member. This vote cannot be changed."] : [],
-    });
+    const { lines, notes } = await outlookOf(client, record.action, record.status === "PASSED");
+    const memberNotes = isMemberVote ? ["You vote as a member. This vote cannot be changed."] : [];
+    await client.confirm({ title, lines, notes: [...notes, ...memberNotes] });
     return op(isMemberVote ? "proposal.memberVote" : "proposal.vote", { proposal, approves });
   });
 }

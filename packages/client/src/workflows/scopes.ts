@@ -1,7 +1,8 @@
 /** N-234: the scope (L-8) of a session or a delegation, from operation names and decimal limits. */
 import { type Amount, closestMatch, type Duration, durationToText } from "@touchmark/core";
-import { DEFAULT_VIA, registry, type Scope } from "@touchmark/state";
+import { DEFAULT_VIA, registry, type Scope, type VersionSchedule } from "@touchmark/state";
 import { InputError } from "../errors.ts";
+import { requireActive } from "../ledger-version.ts";
 import type { SummaryLine, WorkflowClient } from "./client.ts";
 
 export interface ScopeInput {
@@ -36,17 +37,24 @@ export function operationName(number: number): string {
   return registry.operations.find((it) => it.number === number)?.name ?? `operation ${number}`;
 }
 
-function delegableOperations(name: string, via: "session" | "delegation"): readonly number[] {
+/** N-374: a scope never lists an inactive operation, which would give the key new powers at the activation. */
+function delegableOperations(
+  name: string,
+  via: "session" | "delegation",
+  schedule: VersionSchedule,
+): readonly number[] {
   const ofNoun = registry.operations.filter((it) => it.name.startsWith(`${name}.`));
   const named =
     ofNoun.length > 0 ? ofNoun : registry.operations.filter((it) => it.number === operationNamed(name));
   const allowed = named.filter(({ by = DEFAULT_VIA }) => by.includes(via));
-  if (allowed.length > 0) return allowed.map((it) => it.number);
-  throw new InputError(
-    `a ${via} cannot cover ${name}`,
-    "Leave it out, and send it with your own key.",
-    "NOT_PERMITTED",
-  );
+  if (allowed.length === 0)
+    throw new InputError(
+      `a ${via} cannot cover ${name}`,
+      "Leave it out, and send it with your own key.",
+      "NOT_PERMITTED",
+    );
+  requireActive(schedule, { subject: name, version: Math.min(...allowed.map((it) => it.since)) });
+  return allowed.filter((it) => it.since <= schedule.active).map((it) => it.number);
 }
 
 export async function buildScope(
@@ -61,8 +69,9 @@ export async function buildScope(
       `${durationToText(validFor)} is too long`,
       `This network allows at most ${durationToText(max)}.`,
     );
+  const schedule = await client.ledgerVersions();
   return {
-    ops: [...new Set(operations.flatMap((it) => delegableOperations(it, via)))],
+    ops: [...new Set(operations.flatMap((it) => delegableOperations(it, via, schedule)))],
     objects,
     limits: limits.map(({ currency, amount }) => ({ currency, left: amount })),
     until: client.after(validFor),

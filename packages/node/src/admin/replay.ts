@@ -19,6 +19,7 @@ import {
 import { rollbackWrites } from "../execution/block-records.ts";
 import type { ChainGenesis } from "../execution/chain-genesis.ts";
 import { discardImport } from "../execution/state-import.ts";
+import { requireSupportedVersion } from "../execution/supported-version.ts";
 import {
   type BlockRecord,
   decodeRecord,
@@ -44,6 +45,7 @@ export class Replay {
   private constructor({ chain }: ChainGenesis, store: LevelStore, state: StateStore) {
     this.store = store;
     this.state = state;
+    requireSupportedVersion(store, state.head.height);
     const { store: reader, commitment, recentList } = state;
     this.engine = new Engine({ registry, chain, reader, commitment, recentList });
   }
@@ -79,6 +81,7 @@ export class Replay {
 
   apply({ transactions, ...block }: BlockRecord, bodies: readonly Uint8Array[]): AppliedBlock {
     assert(bodies.length === transactions.length, "every transaction must have a body");
+    requireSupportedVersion(this.store, block.height);
     const applied = this.engine.applyBlock({
       ...block,
       transactions: transactions.map((it, i) => ({ ...it, body: must(bodies[i], "a transaction body") })),

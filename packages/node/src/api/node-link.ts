@@ -1,6 +1,7 @@
 /** N-70: The calls between the API thread and the consensus thread. */
 
 import type { MessagePort } from "node:worker_threads";
+import type { ValidatorVersion } from "@touchmark/client";
 import type { PeerKey } from "@touchmark/consensus";
 import { copyBytes, type Epoch, type Height, packList, type Txid } from "@touchmark/core";
 import type { ClockReport, LaneClock } from "../clock/clock-monitor.ts";
@@ -44,6 +45,8 @@ export interface NodeLink {
   status(): Promise<NodeStatus>;
   peers(): Promise<PeerReport>;
   clocks(): Promise<ValidatorClocks>;
+  /** N-373: one item for each current validator. */
+  validatorVersions(): Promise<readonly ValidatorVersion[]>;
   metrics(): Promise<string>;
   /** T-7: Returns a Merkle proof of the key's value, or of its absence, in the latest executed state. */
   prove(key: Uint8Array): Promise<EntryProof>;
@@ -113,6 +116,7 @@ export function connectToNode(
     status: () => call("status", []),
     peers: () => call("peers", []),
     clocks: () => call("clocks", []),
+    validatorVersions: () => call("validatorVersions", []),
     metrics: () => call("metrics", []),
     prove: (key) => call("prove", [copyBytes(key, 0, key.length)]),
     requestPeer: (to, name, body) => rpc.call("requestPeer", [to, name, body]).catch(() => undefined),

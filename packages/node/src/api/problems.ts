@@ -216,6 +216,10 @@ const SUBMIT_ADVICE: Readonly<Record<string, Advice>> = {
     "`validUntil` has passed, and this node has pruned the blocks that could contain the transaction",
     "The transaction may have executed, so do not sign it again. Resend the same bytes to a node that keeps all blocks.",
   ],
+  VERSION_NOT_ACTIVE: [
+    "The transaction needs a ledger version that is not active on this node yet",
+    "See `touchmark status` for the activation height. The transaction can still execute if the version is activated before its `validUntil`.",
+  ],
   BAD_SIGNATURE: [
     "The signature does not match the sender's key",
     "Sign the transaction with the key named as its sender.",
@@ -241,6 +245,10 @@ const LOCAL_REJECTIONS: readonly string[] = [
   "OUTCOME_PRUNED",
   "CODEC_UNKNOWN_KIND",
   "CODEC_UNKNOWN_FIELD",
+  "VERSION_NOT_ACTIVE",
+  // W-31: a later ledger version can add a field, a list item or a choice.
+  "CODEC_LENGTH",
+  "CODEC_RANGE",
 ];
 
 /** N-155: False only if the code means that no node of this chain can ever accept the submitted bytes. */

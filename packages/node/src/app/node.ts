@@ -9,7 +9,6 @@ import {
 } from "@touchmark/consensus";
 import { bytesToHex, equalBytes, type Height, must, type Signer } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
-import { firstUnsupportedVersion } from "@touchmark/state";
 import { Admin, startAdminServer } from "../admin/admin-server.ts";
 import { ApiKeyStore } from "../admin/api-keys.ts";
 import { watchLedgerVersion } from "../admin/version-watch.ts";
@@ -179,7 +178,8 @@ export class TouchmarkNode {
     const horizon = executor.reader.block(executor.height)?.horizon;
     const clock = resources.add(NodeClock.startWithLog(this.log, horizon));
     const threads = config["threads.verifiers"];
-    const pool = resources.add(new VerifierPool({ chainId: chain.chainId, threads, onFailure }));
+    const activeVersion = () => executor.activeVersion();
+    const pool = resources.add(new VerifierPool({ ...chain, threads, activeVersion, onFailure }));
     executor.useVerifiers(pool.executorPorts);
     const transport = this.createTransport(home, chain, signer);
     const allowed = splitList(config["p2p.allow-list"]);
@@ -355,7 +355,7 @@ export class TouchmarkNode {
 
   private startApi(
     { paths, config, genesis, secret, tls, encryptionKeys }: OpenedHome,
-    { mempool, submit }: Protocol,
+    { loop, mempool, submit }: Protocol,
     apiKeys: ApiKeyStore,
   ): Promise<ApiThread> {
     const peerManager = must(this.peerManager, "the peer manager");
@@ -384,6 +384,8 @@ export class TouchmarkNode {
         status: () => Promise.resolve(this.status()),
         peers: () => Promise.resolve(peerManager.report),
         clocks: () => Promise.resolve(this.validatorClocks()),
+        validatorVersions: () =>
+          must(this.membership, "the membership").supportedVersions(loop.committees.current.keys),
         metrics: () => this.renderMetrics(),
         prove: (key) => this.executor.prove(key),
         requestPeer: peerRequester(must(this.transport, "the transport")),
@@ -407,8 +409,9 @@ export class TouchmarkNode {
     const { executor, metrics, clocks } = this;
     if (clocks !== undefined)
       metrics.updateClocks(clocks.report, (key) => this.loop?.committees.current.indexOf(key));
-    const { first, view } = executor.reader;
-    metrics.updateStatus(this.status(), first, firstUnsupportedVersion(view)?.from);
+    const { first, versions } = executor.reader;
+    metrics.updateStatus(this.status(), first);
+    metrics.updateVersions(versions);
     return metrics.toText();
   }
 

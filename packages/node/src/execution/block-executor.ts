@@ -1,16 +1,7 @@
 import { randomInt } from "node:crypto";
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { assert, type Digest, equalBytes, type Height, must } from "@touchmark/core";
-import {
-  type AppliedBlock,
-  admissionChanges,
-  Engine,
-  type LedgerSecret,
-  registry,
-  SUPPORTED_VERSION,
-  versionAt,
-  viewOf,
-} from "@touchmark/state";
+import { type AppliedBlock, admissionChanges, Engine, type LedgerSecret, registry } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
 import { SharedVerifier } from "../verify/shared-checks.ts";
 import { consensusFieldsOf } from "./block-records.ts";
@@ -18,6 +9,7 @@ import { type ChainGenesis, readChainGenesis } from "./chain-genesis.ts";
 import { ChainStore, type ChainStoreOptions } from "./chain-store.ts";
 import { Pruner, type Retention } from "./pruner.ts";
 import { SnapshotServer } from "./snapshot-server.ts";
+import { requireSupportedVersion } from "./supported-version.ts";
 import type { BlockRecord, OutcomeRecord } from "./tables.ts";
 
 /** The random seed of the engine's in-memory hash tables consists of 32-bit words. */
@@ -88,7 +80,7 @@ export class BlockExecutor {
       block.parentBlockHash,
       `the block at height ${height} does not extend the previous block`,
     );
-    this.requireVersion(height);
+    requireSupportedVersion(this.store.state.store, height);
     const transactions = block.transactions.map(({ txid, time }, i) => {
       return { txid, time, body: must(bodies[i], "the body of a transaction") };
     });
@@ -104,6 +96,8 @@ export class BlockExecutor {
 
   /** Y-1: returns the outcome of a final height, or undefined if this node does not have its state. */
   adopt({ height, stateRoot }: FinalityCertificate): BlockResult | undefined {
+    // The local state may already show that a download would be useless.
+    if (height > this.store.height) requireSupportedVersion(this.store.state.store, height);
     if (height > this.store.height || !this.store.hasOutcome(height)) return undefined;
     const outcome = this.store.outcome(height);
     this.requireMatch(outcome.stateRoot, stateRoot, `height ${height} is final with a different state root`);
@@ -115,14 +109,6 @@ export class BlockExecutor {
     const { commitment, head, store } = this.store.state;
     const value = store.get(key);
     return { height: head.height, stateRoot: head.root, value, proof: commitment.prove(key, value) };
-  }
-
-  /** L-18: throws at an unsupported ledger version. Continuing would produce a wrong state root. */
-  private requireVersion(height: Height): void {
-    const version = versionAt(viewOf(this.store.state.store), height);
-    if (version <= SUPPORTED_VERSION) return;
-    const detail = `height ${height} requires version ${version}, but this binary supports up to version ${SUPPORTED_VERSION}`;
-    throw new NodeError("UPGRADE_REQUIRED", { at: this.store.path, detail });
   }
 
   private latestBlockHash(): Digest {

@@ -25,6 +25,9 @@ import {
   type StateHead,
   type StateView,
   type StoredEntry,
+  type VersionSchedule,
+  versionSchedule,
+  versions,
   viewOf,
 } from "@touchmark/state";
 import { isBlocksPruned, NodeError } from "../runtime/errors.ts";
@@ -127,6 +130,13 @@ export class ChainReader {
 
   get height(): Height {
     return headIn((key) => this.read(key), this.source.path).height;
+  }
+
+  /** L-18: the ledger version of the latest executed block, and the versions that follow it. */
+  get versions(): VersionSchedule {
+    // The height is read first, so a concurrent block cannot make a version look active too early.
+    const { height } = this;
+    return versionSchedule(this.view.get(versions, SINGLETON_KEY), height);
   }
 
   /** N-49: the lowest stored height. If no block is stored yet, the height of the next block. */

@@ -19,6 +19,7 @@ import { NodeError } from "../runtime/errors.ts";
 import { firstKeyOf, LevelStore, openState } from "../storage/level-store.ts";
 import { blockWrites, pruneWrites, timestampWrites } from "./block-records.ts";
 import type { ChainGenesis } from "./chain-genesis.ts";
+import { requireSupportedVersion } from "./supported-version.ts";
 import {
   type BlockRecord,
   firstStoredHeight,
@@ -82,7 +83,9 @@ export class ChainStore implements ArchiveStore {
     const store = await LevelStore.open({ path, sync, cacheEntries: true });
     try {
       await deleteEndedHistory(store);
-      return new ChainStore(store, start, keepsHistory);
+      const opened = new ChainStore(store, start, keepsHistory);
+      requireSupportedVersion(store, opened.height);
+      return opened;
     } catch (error) {
       await store.close();
       throw error;

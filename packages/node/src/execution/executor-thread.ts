@@ -12,7 +12,7 @@ import {
   laneBatch,
 } from "@touchmark/consensus";
 import { type Digest, encode, encodeEach, type Height, must, packList, unpackList } from "@touchmark/core";
-import { type StateProof, stateProof } from "@touchmark/state";
+import { type StateProof, SUPPORTED_VERSION, stateProof } from "@touchmark/state";
 import type { ExecutedReport, ExecutorPort } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
 import {
@@ -85,6 +85,7 @@ export class ExecutorThread implements ExecutorPort {
   private stopReason: NodeError | undefined;
   private closing: Promise<void> | undefined;
   private hasExited = false;
+  private knownVersion = 1;
 
   private constructor(worker: Worker, info: ExecutorInfo, reader: ChainReader, database: Database) {
     this.worker = worker;
@@ -188,6 +189,12 @@ export class ExecutorThread implements ExecutorPort {
   /** S-2 (b): whether the latest executed state allows this key to send transactions. */
   accepts(sender: Uint8Array): boolean {
     return this.senders.accepts(sender);
+  }
+
+  /** N-370: the ledger version of the latest executed block. */
+  activeVersion(): number {
+    if (this.knownVersion < SUPPORTED_VERSION) this.knownVersion = this.reader.versions.active;
+    return this.knownVersion;
   }
 
   /** Stops the thread after it has completed all earlier requests. */

@@ -16,6 +16,7 @@ import { LevelStore, openState } from "../storage/level-store.ts";
 import type { ImportChunk, ImportNeeds } from "../sync/snapshot-protocol.ts";
 import { consensusFieldsOf } from "./block-records.ts";
 import type { ChainGenesis } from "./chain-genesis.ts";
+import { requireSupportedVersion, upgradeRequired } from "./supported-version.ts";
 import { recordWrite, tables } from "./tables.ts";
 
 /**
@@ -76,14 +77,28 @@ export class StateImport {
       chunk.kind === "chunk"
         ? this.chunks.acceptChunk(chunk.bytes)
         : this.chunks.acceptList(chunk.of, chunk.bytes);
-    return isRejection<ImportCode>(result) ? result.code : undefined;
+    if (!isRejection<ImportCode>(result)) return undefined;
+    if (result.code !== "CHUNK_KEYSPACE") return result.code;
+    // N-372: a quorum has certified this entry, so its sender is not to blame.
+    const need = `the snapshot of height ${this.target.finality.height} has records of a later version`;
+    throw upgradeRequired(this.target.path, need);
   }
 
   /** Stores the outcome of the snapshot's height, and marks the directory as complete. */
   async finish(): Promise<void> {
+    try {
+      this.storeOutcome();
+    } finally {
+      await this.store.close();
+    }
+    renameSync(this.target.path + IN_PROGRESS, this.target.path + COMPLETE);
+  }
+
+  private storeOutcome(): void {
     const { store } = this;
-    const { path, start, finality } = this.target;
+    const { start, finality } = this.target;
     const { height, epoch, blockHash, stateRoot } = finality;
+    requireSupportedVersion(store, height);
     const state = openState(start.chain, store);
     const { commitment, recentList } = state;
     const engine = new Engine({ registry, chain: start.chain, reader: store, commitment, recentList });
@@ -96,8 +111,6 @@ export class StateImport {
       recordWrite(tables.finalities, height, finality),
       recordWrite(tables.first, SINGLETON_KEY, Height.of(height + 1)),
     ]);
-    await store.close();
-    renameSync(path + IN_PROGRESS, path + COMPLETE);
   }
 
   close(): Promise<void> {

@@ -4,10 +4,11 @@
  * transactions, such as evidence of equivocation.
  */
 import { join } from "node:path";
+import type { ValidatorVersion } from "@touchmark/client";
 import { Committee, isValidatorKey, type MessageOf, type PeerKey } from "@touchmark/consensus";
 import { assert, equalBytes, type Hasher, must, type Signer } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
-import { SINGLETON_KEY, validatorSet } from "@touchmark/state";
+import { SINGLETON_KEY, SUPPORTED_VERSION, validatorSet } from "@touchmark/state";
 import type { Clock } from "../clock/clock.ts";
 import type { OpenedHome } from "../config/home.ts";
 import type { ExecutorThread } from "../execution/executor-thread.ts";
@@ -16,11 +17,12 @@ import type { PeerAddress, TransportHandlers } from "../p2p/transport.ts";
 import type { SigningGuard } from "../signer/signing-guard.ts";
 import { AddressBook } from "./address-book.ts";
 import { ADDRESSES_REQUEST, membersIn, PeerSet } from "./peer-set.ts";
+import { encodeVersionResponse, PeerVersions, VERSION_REQUEST } from "./peer-versions.ts";
 import { encodeLaneResponse, LANE_REQUEST, SigningCheck } from "./signing-check.ts";
 import { ValidatorDuties } from "./validator-duties.ts";
 
 /** The request names that `Membership` serves. */
-export const MEMBER_REQUESTS: readonly string[] = [ADDRESSES_REQUEST, LANE_REQUEST];
+export const MEMBER_REQUESTS: readonly string[] = [ADDRESSES_REQUEST, LANE_REQUEST, VERSION_REQUEST];
 
 const SLOW_CHECK_MS = 60_000;
 const STILL_WAITING =
@@ -48,6 +50,7 @@ export class Membership {
   private readonly options: MembershipOptions;
   private readonly addresses: AddressBook;
   private readonly members: PeerSet;
+  private readonly versions: PeerVersions;
   private readonly check: SigningCheck | undefined;
   private readonly slowCheckTimer: NodeJS.Timeout | undefined;
   private readonly duties: ValidatorDuties | undefined;
@@ -57,6 +60,7 @@ export class Membership {
     const { publicKey: key } = signer;
     assert(isValidatorKey(key), "a validator key must be an Ed25519 key");
     this.options = options;
+    this.versions = new PeerVersions((...request) => transport.request(...request));
     const { view } = executor.reader;
     this.addresses = new AddressBook({
       chainId: executor.chainId,
@@ -114,6 +118,14 @@ export class Membership {
     return this.check?.passed ?? Promise.resolve();
   }
 
+  /** N-373: the ledger version that each of these validators supports, if it is known. */
+  supportedVersions(keys: readonly PeerKey[]): Promise<readonly ValidatorVersion[]> {
+    const ownKey = this.options.signer.publicKey;
+    const versionOf = (key: PeerKey) =>
+      equalBytes(key, ownKey) ? SUPPORTED_VERSION : this.versions.versionOf(key);
+    return Promise.all(keys.map(async (key) => ({ key, supported: await versionOf(key) })));
+  }
+
   executed(): void {
     this.members.update();
   }
@@ -128,13 +140,19 @@ export class Membership {
       ...handlers,
       request: (from, name, body) => {
         if (name === ADDRESSES_REQUEST) return Promise.resolve(this.members.serveExchange(from, body));
+        if (name === VERSION_REQUEST) return Promise.resolve(encodeVersionResponse());
         if (name !== LANE_REQUEST) return handlers.request(from, name, body);
         return Promise.resolve(encodeLaneResponse(this.options.guard.latestSeqOf(from)));
       },
       peerUp: (key) => {
         if (this.members.isAdmitted(key)) this.check?.peerUp(key);
         this.members.peerUp(key);
+        this.versions.forget(key);
         handlers.peerUp(key);
+      },
+      peerDown: (key, ...rest) => {
+        this.versions.forget(key);
+        handlers.peerDown(key, ...rest);
       },
     };
   }

@@ -81,7 +81,7 @@ interface FinishedVerification extends Pick<Verification, "at" | "isOverdue"> {
 
 /** Maximum number of submissions that can wait for the result of one transaction. */
 const WAITERS_MAX = 16;
-/** N-56: the codes that count against a peer. Decoding errors do not: it may run a newer version. */
+/** N-56: the codes that count against a peer. It may run a newer version or be ahead, so no others do. */
 const PENALISED_CODES: ReadonlySet<string> = new Set(["BAD_SIGNATURE", "WRONG_CHAIN"]);
 /** Maximum size of a response to a request for bodies. */
 const RESPONSE_BYTES_MAX = 4 * 1024 * 1024;

@@ -1,6 +1,7 @@
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import type { ReplicaEvent } from "@touchmark/consensus";
 import type { Height } from "@touchmark/core";
+import { SUPPORTED_VERSION, type VersionSchedule } from "@touchmark/state";
 import type { Gauge } from "prom-client";
 import { Metrics } from "./metrics.ts";
 import { type DeliveredBlock, StageTimes } from "./stages.ts";
@@ -51,10 +52,16 @@ export class NodeMetrics {
   private readonly peers = this.metrics.gauge("peers", "Connected peers");
   private readonly halted = this.metrics.gauge("halted", "1 if the node has halted");
   private readonly upgradeHeight = this.metrics.gauge("upgrade_height", "Height that needs a newer binary");
+  private readonly ledgerVersion = this.metrics.gauge("ledger_version", "Ledger version by stage", ["stage"]);
+  private readonly activationHeight = this.metrics.gauge(
+    "activation_height",
+    "First height of the scheduled ledger version",
+  );
   private readonly cpu = this.metrics.counter("cpu_seconds_total", "CPU time of all threads");
 
   constructor() {
-    for (const gauge of [this.uncertainty, this.stateFetched, this.upgradeHeight]) gauge.remove();
+    for (const gauge of [this.uncertainty, this.stateFetched, this.upgradeHeight, this.activationHeight])
+      gauge.remove();
     const delay = monitorEventLoopDelay({ resolution: DELAY_SAMPLE_MS });
     delay.enable();
     this.metrics.sampledGauge(
@@ -90,13 +97,22 @@ export class NodeMetrics {
     setOrRemove(this.uncertainty, uncertainty && uncertainty / NANOS_PER_SECOND);
   }
 
-  updateStatus(status: StatusSample, earliestHeight: Height, upgradeHeight: Height | undefined): void {
+  updateStatus(status: StatusSample, earliestHeight: Height): void {
     this.peers.set(status.peers);
     this.halted.set(status.halted === undefined ? 0 : 1);
     this.heights.set({ stage: "earliest" }, earliestHeight);
     this.heights.set({ stage: "final" }, status.finalHeight);
     if (status.networkHeight !== undefined) this.heights.set({ stage: "network" }, status.networkHeight);
-    setOrRemove(this.upgradeHeight, upgradeHeight);
+  }
+
+  updateVersions({ active, scheduled }: VersionSchedule): void {
+    const [next] = scheduled;
+    this.ledgerVersion.reset();
+    this.ledgerVersion.set({ stage: "active" }, active);
+    this.ledgerVersion.set({ stage: "supported" }, SUPPORTED_VERSION);
+    if (next !== undefined) this.ledgerVersion.set({ stage: "scheduled" }, next.version);
+    setOrRemove(this.activationHeight, next?.from);
+    setOrRemove(this.upgradeHeight, scheduled.find((it) => it.version > SUPPORTED_VERSION)?.from);
   }
 
   peerFault(fault: string): void {

@@ -1,6 +1,7 @@
 import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
 import type { Committee, TransactionMetadata } from "@touchmark/consensus";
 import { assert, concatBytes, copyBytes, DIGEST_BYTES, must, Nanos, toTxid } from "@touchmark/core";
+import { SUPPORTED_VERSION } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
 import { startWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
 import type { VerifiedBatch, VerifierApi, VerifierThreadData } from "./verifier-worker.ts";
@@ -8,6 +9,8 @@ import type { VerifiedBatch, VerifierApi, VerifierThreadData } from "./verifier-
 export interface VerifierOptions {
   readonly chainId: string;
   readonly threads: number;
+  /** N-370: transactions that need a later ledger version are rejected. By default, none are. */
+  readonly activeVersion?: () => number;
   /** Called when a thread fails. Its pending verifications never complete. */
   readonly onFailure: (error: NodeError) => void;
 }
@@ -41,12 +44,14 @@ const ORIGIN = { code: "VERIFIER_FAILED", at: "verifier" } as const;
 export class VerifierPool {
   private readonly threads: readonly VerifierThread[];
   private readonly onFailure: VerifierOptions["onFailure"];
+  private readonly activeVersion: () => number;
   private queue: QueuedTransaction[] = [];
   private isClosed = false;
 
-  constructor({ chainId, threads, onFailure }: VerifierOptions) {
+  constructor({ chainId, threads, onFailure, activeVersion = () => SUPPORTED_VERSION }: VerifierOptions) {
     assert(threads >= 1, "the verifier pool needs at least one thread");
     this.onFailure = onFailure;
+    this.activeVersion = activeVersion;
     this.threads = Array.from({ length: threads }, () => this.startThread(chainId));
   }
 
@@ -111,7 +116,7 @@ export class VerifierPool {
     const bytes = concatBytes(...batch.map((it) => it.bytes));
     this.run(
       batch.length,
-      (rpc) => rpc.call("verifyTransactions", [bytes, lengths]),
+      (rpc) => rpc.call("verifyTransactions", [bytes, lengths, this.activeVersion()]),
       (verified) => {
         for (const [i, it] of batch.entries()) it.onResult(resultAt(verified, i, it.bytes.length));
       },

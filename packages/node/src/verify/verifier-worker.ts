@@ -12,6 +12,8 @@ import {
   decodeTransaction,
   envelopeSchema,
   registry,
+  requiredVersion,
+  SUPPORTED_VERSION,
   signedItemOf,
   type Transaction,
 } from "@touchmark/state";
@@ -41,8 +43,15 @@ export interface VerifierApi {
 const { chainId, executorPort }: VerifierThreadData = workerData;
 const envelope = envelopeSchema(registry);
 
+/** N-370. Finding the required version encodes each operation, so the latest version skips it. */
+function isActive({ ops }: Transaction, activeVersion: number): boolean {
+  return (
+    activeVersion >= SUPPORTED_VERSION || ops.every((op) => requiredVersion(registry, op) <= activeVersion)
+  );
+}
+
 /** L-2: checks the encoding, chain id and signature of each transaction. `bytes` holds them back to back. */
-function verifyTransactions(bytes: Uint8Array, lengths: Uint32Array): VerifiedBatch {
+function verifyTransactions(bytes: Uint8Array, lengths: Uint32Array, activeVersion: number): VerifiedBatch {
   const codes = new Array<string | undefined>(lengths.length);
   const txids = new Uint8Array(DIGEST_BYTES * lengths.length);
   const senders = new Uint8Array(DIGEST_BYTES * lengths.length);
@@ -55,6 +64,7 @@ function verifyTransactions(bytes: Uint8Array, lengths: Uint32Array): VerifiedBa
     const transaction = decodeTransaction(envelope, nativeHasher, body);
     if (isRejection(transaction)) codes[index] = transaction.code;
     else if (transaction.chainId !== chainId) codes[index] = "WRONG_CHAIN";
+    else if (!isActive(transaction, activeVersion)) codes[index] = "VERSION_NOT_ACTIVE";
     else decoded.push({ index, transaction, body });
   }
   const results = nativeVerifier.verifyBatch(

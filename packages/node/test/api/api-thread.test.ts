@@ -26,6 +26,7 @@ function hostOf(loop: TestLoop): ApiHost {
     status: () => loop.status(),
     peers: () => loop.peers(),
     clocks: () => loop.clocks(),
+    validatorVersions: () => loop.validatorVersions(),
     metrics: () => loop.metrics(),
     prove: (key) => loop.prove(key),
     requestPeer: loop.requestPeer,

@@ -131,6 +131,11 @@ export class TestLoop implements NodeLink {
     });
   }
 
+  validatorVersions(): ReturnType<NodeLink["validatorVersions"]> {
+    const { validators } = this.builder.start.genesis;
+    return this.respond(validators.map((key, at) => ({ key, supported: at === 0 ? undefined : at })));
+  }
+
   metrics(): Promise<string> {
     return this.respond("# HELP touchmark_heights heights\n");
   }

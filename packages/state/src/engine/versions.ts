@@ -7,7 +7,7 @@ import { ENGINE_KEYSPACES } from "../records/engine.ts";
 import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA, type StateView } from "../store/keyspace.ts";
 import type { Named, Registry } from "./registry.ts";
 
-const VERSION_MAX = 65_535;
+export const VERSION_MAX = 65_535;
 
 /** The newest ledger version that this binary supports. It must not execute newer blocks (N-41). */
 export const SUPPORTED_VERSION = 2;
@@ -58,14 +58,32 @@ export const withdrawn = keyspace(
   "public",
 );
 
+export type Activation = ValueOf<typeof activation>;
+
+export interface VersionSchedule {
+  /** The version of the block at the state's height. */
+  readonly active: number;
+  readonly scheduled: readonly Activation[];
+}
+
+/** Splits the `versions` entry of the state at this height. */
+export function versionSchedule(
+  activations: readonly Activation[] | undefined,
+  height: number,
+): VersionSchedule {
+  return {
+    active: activations?.findLast((it) => it.from <= height)?.version ?? 1,
+    scheduled: activations?.filter((it) => it.from > height) ?? [],
+  };
+}
+
 /** Valid only for the current height or a later one, because superseded activations are deleted. */
 export function versionAt(state: StateView, height: number): number {
-  const activations = state.get(versions, SINGLETON_KEY) ?? [];
-  return activations.findLast((it) => it.from <= height)?.version ?? 1;
+  return versionSchedule(state.get(versions, SINGLETON_KEY), height).active;
 }
 
 /** The first activation of a version that this binary does not support. */
-export function firstUnsupportedVersion(state: StateView): ValueOf<typeof activation> | undefined {
+export function firstUnsupportedVersion(state: StateView): Activation | undefined {
   return state.get(versions, SINGLETON_KEY)?.find((it) => it.version > SUPPORTED_VERSION);
 }
 

@@ -3,6 +3,7 @@ import {
   binary,
   boolean,
   digestSchema,
+  extended,
   type Id,
   idSchema,
   integer,
@@ -209,15 +210,21 @@ export const machineSerials = keyspace(
   "members",
 );
 
-/** Enough for a browser session, which covers the daily work of every trading role. */
-const SCOPE_OPS_MAX = 128;
+/** Enough to list every operation. */
+const SCOPE_OPS_MAX = 512;
+const SCOPE_OPS_MAX_IN_VERSION_1 = 128;
 const SCOPE_OBJECTS_MAX = 32;
 const SCOPE_LIMITS_MAX = 16;
 const operationNumber = integer(1, 65_535);
 
+function scopeOperations(min: number) {
+  const schema = list(operationNumber, min, SCOPE_OPS_MAX);
+  return extended(2, schema, (ops) => ops.length > SCOPE_OPS_MAX_IN_VERSION_1);
+}
+
 /** L-8: what a session or delegation may do: its operations, the ids they may touch, and spending limits. */
 export const scopeFields = {
-  ops: list(operationNumber, 1, SCOPE_OPS_MAX),
+  ops: scopeOperations(1),
   objects: optional(list(binary(20), 1, SCOPE_OBJECTS_MAX)),
   limits: list(tuple({ currency: currencyCode, left: countSchema }), 0, SCOPE_LIMITS_MAX),
   until: Nanos.schema,
@@ -226,7 +233,7 @@ const scope = tuple(scopeFields);
 export type Scope = ValueOf<typeof scope>;
 
 /** A session that only reads has no operations. */
-export const sessionScopeFields = { ...scopeFields, ops: list(operationNumber, 0, SCOPE_OPS_MAX) } as const;
+export const sessionScopeFields = { ...scopeFields, ops: scopeOperations(0) } as const;
 
 const sessionSchema = tuple({
   grantor: acct,

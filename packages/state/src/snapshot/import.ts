@@ -45,7 +45,7 @@ export type ImportCode =
   | "IMPORT_OTHER"
   | "CHUNK_TOO_LONG"
   | "CHUNK_MALFORMED"
-  /** An entry belongs to a keyspace that this binary does not know. */
+  /** The chunk matches the root, but has a keyspace that this binary does not know. */
   | "CHUNK_KEYSPACE"
   /** The state has no list at this height, or the list has already been imported. */
   | "LIST_NOT_NEEDED"
@@ -131,9 +131,14 @@ export class SnapshotImport {
   /** T-9: verifies the chunk and advances the sequence. Returns the rejection, if any. */
   private verify({ proof, leaves }: SnapshotChunk) {
     const unknown = leaves.find(({ key }) => !NUMBERS.has(numberOfKey(key)));
-    if (unknown !== undefined) return reject("CHUNK_KEYSPACE", { key: bytesToHex(unknown.key) });
-    const result = this.sequence.accept({ proof, leaves: this.entries.leavesOf(leaves) });
-    return isRejection<ChunkCode>(result) ? result : undefined;
+    // The proof comes first, so that a forged entry cannot pass for a newer ledger version (N-372).
+    const sequence =
+      unknown === undefined
+        ? this.sequence
+        : ChunkSequence.from(this.chain.hasher, this.head.root, this.sequence.next);
+    const result = sequence.accept({ proof, leaves: this.entries.leavesOf(leaves) });
+    if (isRejection<ChunkCode>(result)) return result;
+    return unknown && reject("CHUNK_KEYSPACE", { key: bytesToHex(unknown.key) });
   }
 
   private finishIfComplete(): void {

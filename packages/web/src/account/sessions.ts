@@ -21,10 +21,7 @@ import { removeKey, storedKeys, updateKey } from "./stored-keys.ts";
 
 export type SessionLimits = Pick<ScopeInput, "limits" | "validFor">;
 
-const DAILY_WORK = {
-  operations: dailyOperationNames(),
-  operationsText: "Daily work: designs, files, orders, quotes, production and payments",
-};
+const DAILY_WORK = "Daily work: designs, files, orders, quotes, production and payments";
 
 function unsupported(): never {
   throw new InputError(
@@ -57,7 +54,14 @@ export async function signIn(stored: StoredKey, { limits, unlocked, onDone }: Si
     const session = limits && (await newWebCryptoKey().catch(unsupported));
     if (limits !== undefined && session !== undefined) {
       const signer = webCryptoSigner(session);
-      await grantSession(client, { ...limits, ...DAILY_WORK, signer, mayRead: true });
+      const operations = dailyOperationNames((await client.ledgerVersions()).active);
+      await grantSession(client, {
+        ...limits,
+        operations,
+        operationsText: DAILY_WORK,
+        signer,
+        mayRead: true,
+      });
     }
     await revokeStoredSession(client, stored);
     await updateKey(stored, {

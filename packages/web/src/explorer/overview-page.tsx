@@ -21,6 +21,7 @@ import { Time } from "../ui/time.tsx";
 import { ActivityCharts, coverageOf, PERIODS, totalsOf } from "./activity-charts.tsx";
 import { ExplorerPage } from "./explorer-page.tsx";
 import { formatCount, formatNanos } from "./format.ts";
+import { ActivationNotice } from "./ledger-version.tsx";
 import { BlockTable, TransactionTable } from "./tables.tsx";
 import { usePolling } from "./use-polling.ts";
 
@@ -29,7 +30,7 @@ const TRANSACTION_ROWS = 8;
 
 async function readLatest(api: Api) {
   const [status, blocks, transactions] = await Promise.all([
-    api.status(),
+    api.statusWithVersions(),
     api.blocks({ limit: BLOCK_ROWS }),
     listTransactions(api, { limit: TRANSACTION_ROWS }),
   ]);
@@ -59,7 +60,7 @@ function Figures({ status, activity, period }: FiguresProps) {
       <Stat
         label="Validators"
         value={status?.validators ?? loading}
-        note={status && `Epoch ${status.epoch}`}
+        note={status && `Epoch ${status.epoch}, ledger version ${status.versions?.active ?? 1}`}
       />
     </div>
   );
@@ -107,6 +108,7 @@ export function OverviewPage() {
           {status.halted}
         </Notice>
       )}
+      <ActivationNotice versions={status?.versions} />
       <div class="row-between">
         <div class="row">
           <span role="status">

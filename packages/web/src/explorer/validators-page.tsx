@@ -21,6 +21,7 @@ import { type Column, Table } from "../ui/table.tsx";
 import { countOf, humanize } from "../ui/text.ts";
 import { ExplorerPage } from "./explorer-page.tsx";
 import { formatCount, formatNanos, formatOffset } from "./format.ts";
+import { ActivationNotice, LedgerVersionStat } from "./ledger-version.tsx";
 import { ProofBadge } from "./status-badge.tsx";
 import { usePolling } from "./use-polling.ts";
 
@@ -34,6 +35,8 @@ const BEHIND_WARNING_BLOCKS = 10;
 type Row = ValidatorsResponse["items"][number] & {
   readonly isThisNode: boolean;
   readonly isMeasured: boolean;
+  /** The newest ledger version that the validator says it supports. */
+  readonly supported: number | undefined;
   /** Undefined unless the validator answered recently. */
   readonly clock: ClocksResponse["items"][number] | undefined;
 };
@@ -41,7 +44,7 @@ type Row = ValidatorsResponse["items"][number] & {
 async function readValidators(api: Api) {
   const withheld = (error: unknown) => (isAccessError(error) ? undefined : Promise.reject(error));
   const [status, { items }, clocks] = await Promise.all([
-    api.status(),
+    api.statusWithVersions(),
     api.validators(),
     api.clocks().catch(withheld),
   ]);
@@ -50,7 +53,14 @@ async function readValidators(api: Api) {
     const clock = clocks?.items.find(
       (it) => equalBytes(it.key, item.key) && clocks.time - it.measuredAt <= MEASUREMENT_AGE_MAX,
     );
-    return { ...item, isThisNode, isMeasured: clocks !== undefined && item.isInSet && !isThisNode, clock };
+    const supported = status.versions?.validators.find((it) => equalBytes(it.key, item.key))?.supported;
+    return {
+      ...item,
+      supported,
+      isThisNode,
+      isMeasured: clocks !== undefined && item.isInSet && !isThisNode,
+      clock,
+    };
   });
   return { status, rows, clocks };
 }
@@ -85,6 +95,7 @@ function lagOf({ clock }: Row): string {
 const COLUMNS: readonly Column<Row>[] = [
   { header: "Operator", cell: (it) => <NameCell {...it} /> },
   { header: "Key", wideOnly: true, cell: (it) => <Hex hex={bytesToHex(it.key)} /> },
+  { header: "Supports", cell: ({ supported }) => (supported ? `Version ${supported}` : "–") },
 ];
 const CLOCK_COLUMNS: readonly Column<Row>[] = [
   { header: "Clock offset", number: true, cell: ({ clock }) => (clock ? formatOffset(clock.offset) : "–") },
@@ -113,10 +124,12 @@ function Validators({ status, rows, clocks }: Awaited<ReturnType<typeof readVali
   const tolerated = Math.floor((status.validators - 1) / 3);
   return (
     <>
+      <ActivationNotice versions={status.versions} />
       <div class="columns explorer-figures">
         <Stat label="Validators" value={status.validators} note="In the current set" />
         <Stat label="Faults tolerated" value={tolerated} note="Offline or dishonest" />
         <Stat label="Epoch" value={formatCount(status.epoch)} note="Of the validator set" />
+        <LedgerVersionStat versions={status.versions} />
         {clocks?.uncertainty !== undefined && (
           <Stat
             label="This node's clock"

@@ -1,6 +1,7 @@
 /** The kinds of proposal (G-5), the fields that each one needs, and how a filled-in form becomes a proposal. */
 import {
   type Action,
+  activationHeight,
   blobSource,
   Height,
   type Id,
@@ -14,6 +15,7 @@ import {
   proposeSpending,
   type Role,
   resolveParticipant,
+  VERSION_MAX,
   validatorAction,
   type WorkflowClient,
 } from "@touchmark/client";
@@ -75,7 +77,6 @@ export const KIND_LABELS: Readonly<Record<ProposalKind, string>> = {
 };
 
 const DECIMALS_MAX = 9;
-const VERSION_MAX = 65_535;
 const REQUEST_BYTES_MAX = 4_096;
 
 function integerOf(label: string, text: string, min: number, max: number): number {
@@ -126,7 +127,10 @@ async function actionOf(
     case "kind.restore":
       return { kind, operation: operationNamed(draft.operation) };
     case "version.activate": {
-      const height = Height.of(integerOf("the height", draft.height, 1, Height.max));
+      const height =
+        draft.height.trim() === ""
+          ? await activationHeight(client)
+          : Height.of(integerOf("the height", draft.height, 1, Height.max));
       return { kind, version: integerOf("the version", draft.version, 2, VERSION_MAX), height };
     }
     default:

@@ -225,9 +225,8 @@ function VersionFields({ draft, change }: FieldsProps) {
       />
       <TextField
         label="First block"
-        required
         inputMode="numeric"
-        hint="Nodes that do not support the version stop at this height."
+        hint="Nodes that do not support the version stop here. Leave it empty to choose a block that leaves time for the vote."
         value={draft.height}
         onChange={(height) => change({ height })}
       />

@@ -11,7 +11,7 @@ import {
   validatorsResponse,
 } from "@touchmark/client";
 import { bytesToHex, Duration, Epoch, MILLISECOND, must, Nanos, toDigest } from "@touchmark/core";
-import { hasFastPeriods, SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
+import { hasFastPeriods, SINGLETON_KEY, SUPPORTED_VERSION, validatorSet, validators } from "@touchmark/state";
 import { certifiedProof } from "../certified-proof.ts";
 import { choiceParameter, hexParameter, integerParameter } from "../parameters.ts";
 import { Problem } from "../problems.ts";
@@ -29,9 +29,18 @@ export const NODE_ROUTES: readonly Route[] = [
     path: "/v1/status",
     visibility: "public",
     description: "Returns the chain id, the current heights and the state of this node.",
+    query: {
+      include: choiceParameter(
+        "`versions` adds the active and scheduled ledger versions, and those that this node and each validator support.",
+        ["none", "versions"],
+        "none",
+      ),
+    },
     responses: { 200: json("The node status.", statusResponse) },
     problems: ["NODE_UNRESPONSIVE"],
-    async handle({ link, finality: tracker, chain }) {
+    async handle({ link, finality: tracker, chain }, { query }) {
+      // N-373: only on request, because clients of version 1 reject unknown fields.
+      const supported = query.include === "versions" ? await link.validatorVersions() : undefined;
       const status = await link.status();
       const { chainId, genesis, version, key, isValidator, epoch, peers } = status;
       return reply(statusResponse, {
@@ -50,6 +59,7 @@ export const NODE_ROUTES: readonly Route[] = [
         peers,
         fastPeriods: hasFastPeriods(chain.view) || undefined,
         halted: tracker.halted,
+        versions: supported && { ...chain.versions, supported: SUPPORTED_VERSION, validators: supported },
       });
     },
   }),

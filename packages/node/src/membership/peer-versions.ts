@@ -1,0 +1,50 @@
+/** N-373: the newest ledger version that each peer says it supports. It is advice for operators only. */
+import type { PeerKey } from "@touchmark/consensus";
+import { bytesToKey, decode, encode, integer, isRejection } from "@touchmark/core";
+import { SUPPORTED_VERSION, VERSION_MAX } from "@touchmark/state";
+
+export const VERSION_REQUEST = "version";
+const TIMEOUT_MS = 2_000;
+const response = integer(1, VERSION_MAX);
+
+export function encodeVersionResponse(): Uint8Array {
+  return encode(response, SUPPORTED_VERSION);
+}
+
+type Requester = (peer: PeerKey, name: string, body: Uint8Array, timeoutMs: number) => Promise<Uint8Array>;
+
+/** Binaries that support only version 1 do not have this request. */
+function versionAfter(error: unknown): number | undefined {
+  const cause = error instanceof Error ? error.cause : undefined;
+  return cause instanceof Error && cause.name === "UnsupportedProtocolError" ? 1 : undefined;
+}
+
+export class PeerVersions {
+  private readonly request: Requester;
+  /** A peer is asked once per connection, because an upgrade restarts it. */
+  private readonly answers = new Map<string, Promise<number | undefined>>();
+
+  constructor(request: Requester) {
+    this.request = request;
+  }
+
+  /** Undefined if the peer is not connected or does not respond. */
+  versionOf(peer: PeerKey): Promise<number | undefined> {
+    const name = bytesToKey(peer);
+    const known = this.answers.get(name);
+    if (known !== undefined) return known;
+    const answer = this.request(peer, VERSION_REQUEST, new Uint8Array(0), TIMEOUT_MS)
+      .then((bytes) => decode(response, bytes))
+      .then((version) => (isRejection(version) ? undefined : version), versionAfter)
+      .then((version) => {
+        if (version === undefined && this.answers.get(name) === answer) this.answers.delete(name);
+        return version;
+      });
+    this.answers.set(name, answer);
+    return answer;
+  }
+
+  forget(peer: PeerKey): void {
+    this.answers.delete(bytesToKey(peer));
+  }
+}

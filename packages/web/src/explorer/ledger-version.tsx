@@ -1,0 +1,31 @@
+/** N-373: the ledger versions, as the node reports them. */
+import type { LedgerVersions } from "@touchmark/client";
+import { Stat } from "../ui/card.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { formatCount } from "./format.ts";
+
+interface VersionProps {
+  readonly versions: LedgerVersions | undefined;
+}
+
+export function LedgerVersionStat({ versions }: VersionProps) {
+  const note = `This node supports up to ${versions?.supported ?? 1}`;
+  return <Stat label="Ledger version" value={versions?.active ?? 1} note={note} />;
+}
+
+export function ActivationNotice({ versions }: VersionProps) {
+  const next = versions?.scheduled[0];
+  if (versions === undefined || next === undefined) return null;
+  const { validators, supported } = versions;
+  const ready = validators.filter((it) => (it.supported ?? 0) >= next.version).length;
+  const isOutdated = supported < next.version;
+  return (
+    <Notice
+      tone={isOutdated || ready < validators.length ? "warning" : "info"}
+      title={`Ledger version ${next.version} starts at block ${formatCount(next.from)}`}
+    >
+      {ready} of {validators.length} validators are known to support it.
+      {isOutdated && " This node stops at that block unless it is upgraded."}
+    </Notice>
+  );
+}
