@@ -35,7 +35,7 @@ async function start() {
     const signer = webCryptoSigner(key);
     const { session } = await grantSession(connect(), {
       signer,
-      operations: dailyOperationNames(),
+      operations: dailyOperationNames(1),
       limits: [{ currency: "EUR", amount: Amount.of(LIMIT) }],
       validFor: Duration.of(DAY),
       mayRead: true,

@@ -45,7 +45,7 @@ export class Replay {
   private constructor({ chain }: ChainGenesis, store: LevelStore, state: StateStore) {
     this.store = store;
     this.state = state;
-    requireSupportedVersion(store, state.head.height);
+    requireSupportedVersion(store, state.head.height, store.path);
     const { store: reader, commitment, recentList } = state;
     this.engine = new Engine({ registry, chain, reader, commitment, recentList });
   }
@@ -81,7 +81,7 @@ export class Replay {
 
   apply({ transactions, ...block }: BlockRecord, bodies: readonly Uint8Array[]): AppliedBlock {
     assert(bodies.length === transactions.length, "every transaction must have a body");
-    requireSupportedVersion(this.store, block.height);
+    requireSupportedVersion(this.store, block.height, this.store.path);
     const applied = this.engine.applyBlock({
       ...block,
       transactions: transactions.map((it, i) => ({ ...it, body: must(bodies[i], "a transaction body") })),

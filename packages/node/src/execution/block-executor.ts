@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
 import type { FinalityCertificate } from "@touchmark/consensus";
-import { assert, type Digest, equalBytes, type Height, must } from "@touchmark/core";
+import { assert, type Digest, equalBytes, must } from "@touchmark/core";
 import { type AppliedBlock, admissionChanges, Engine, type LedgerSecret, registry } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
 import { SharedVerifier } from "../verify/shared-checks.ts";
@@ -80,7 +80,7 @@ export class BlockExecutor {
       block.parentBlockHash,
       `the block at height ${height} does not extend the previous block`,
     );
-    requireSupportedVersion(this.store.state.store, height);
+    requireSupportedVersion(this.store.state.store, height, this.store.path);
     const transactions = block.transactions.map(({ txid, time }, i) => {
       return { txid, time, body: must(bodies[i], "the body of a transaction") };
     });
@@ -97,7 +97,7 @@ export class BlockExecutor {
   /** Y-1: returns the outcome of a final height, or undefined if this node does not have its state. */
   adopt({ height, stateRoot }: FinalityCertificate): BlockResult | undefined {
     // The local state may already show that a download would be useless.
-    if (height > this.store.height) requireSupportedVersion(this.store.state.store, height);
+    if (height > this.store.height) requireSupportedVersion(this.store.state.store, height, this.store.path);
     if (height > this.store.height || !this.store.hasOutcome(height)) return undefined;
     const outcome = this.store.outcome(height);
     this.requireMatch(outcome.stateRoot, stateRoot, `height ${height} is final with a different state root`);

@@ -84,7 +84,7 @@ export class ChainStore implements ArchiveStore {
     try {
       await deleteEndedHistory(store);
       const opened = new ChainStore(store, start, keepsHistory);
-      requireSupportedVersion(store, opened.height);
+      requireSupportedVersion(store, opened.height, path);
       return opened;
     } catch (error) {
       await store.close();

@@ -98,7 +98,7 @@ export class StateImport {
     const { store } = this;
     const { start, finality } = this.target;
     const { height, epoch, blockHash, stateRoot } = finality;
-    requireSupportedVersion(store, height);
+    requireSupportedVersion(store, height, this.target.path);
     const state = openState(start.chain, store);
     const { commitment, recentList } = state;
     const engine = new Engine({ registry, chain: start.chain, reader: store, commitment, recentList });

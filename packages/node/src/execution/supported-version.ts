@@ -8,8 +8,7 @@ export function upgradeRequired(at: string, need: string): NodeError {
 }
 
 /** L-18: `height` is the height of the store's state, or a later one. */
-export function requireSupportedVersion(store: Reader & { readonly path: string }, height: number): void {
+export function requireSupportedVersion(store: Reader, height: number, at: string): void {
   const version = versionAt(viewOf(store), height);
-  if (version > SUPPORTED_VERSION)
-    throw upgradeRequired(store.path, `height ${height} requires version ${version}`);
+  if (version > SUPPORTED_VERSION) throw upgradeRequired(at, `height ${height} requires version ${version}`);
 }

@@ -19,6 +19,7 @@ import {
   MemoryStore,
   possessionDigest,
   StateStore,
+  SUPPORTED_VERSION,
   storeKey,
   toStateRoot,
   verifyProof,
@@ -201,7 +202,7 @@ test("N-41 L-18 the executor stops at a height whose version it does not support
   const genesis = genesisOf({ validators: [validator] });
   const builder = new ChainBuilder(genesis);
   const now = builder.nextTime;
-  const action = { kind: "version.activate", version: 2, height: Height.of(4) } as const;
+  const action = { kind: "version.activate", version: 99, height: Height.of(4) } as const;
   const closesAt = addNanos(now, Duration.of(HOUR));
   const opened = builder.block([
     builder.transaction("Ada", [{ kind: "proposal.open", action, closesAt }], now),
@@ -212,7 +213,7 @@ test("N-41 L-18 the executor stops at a height whose version it does not support
   const driver = await Driver.start({ path, genesis });
   await driver.run([opened, waited, last]);
   driver.thread.execute(next.block, next.bodies);
-  const detail = "height 4 requires version 2, but this binary supports up to version 1";
+  const detail = `height 4 requires version 99, but this binary supports up to version ${SUPPORTED_VERSION}`;
   expect(await driver.failed()).toMatchObject({ code: "UPGRADE_REQUIRED", detail });
   await driver.thread.close();
   const again = await Driver.start({ path, genesis });

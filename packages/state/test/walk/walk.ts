@@ -13,6 +13,7 @@ import {
   Duration,
   Epoch,
   encode,
+  Height,
   HOUR,
   isRejection,
   MINUTE,
@@ -26,13 +27,15 @@ import type { GenesisBody } from "../../src/engine/genesis.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named, Registry } from "../../src/engine/registry.ts";
 import { decodeTransaction, type Envelope, type Transaction } from "../../src/engine/transaction.ts";
-import { readValidatorSet } from "../../src/engine/validators.ts";
+import { readMembers, readValidatorSet } from "../../src/engine/validators.ts";
+import { SUPPORTED_VERSION, versionAt, versionOfNumber } from "../../src/engine/versions.ts";
+import type { Op } from "../../src/modules/all.ts";
 import { proposals } from "../../src/records/governance.ts";
 import type { Role } from "../../src/records/identity.ts";
-import { genesisBodyOf } from "../support/genesis.ts";
+import { AT_VERSION_1, genesisBodyOf } from "../support/genesis.ts";
 import { type Coverage, noteBlock, noteRefused, noteTaken } from "../support/transition-table.ts";
 import { DigitalThreadChecker } from "./digital-threads.ts";
-import { drawTransaction, PRELUDE, repeatFlood } from "./generator.ts";
+import { drawTransaction, PRELUDE, plainTransaction, repeatFlood } from "./generator.ts";
 import { type Violation, violationsNamed, violationsOf } from "./invariants.ts";
 import { type LedgerSettings, type OrderedTransaction, WalkLedger } from "./ledger.ts";
 import { lifecycleViolations } from "./lifecycles.ts";
@@ -116,6 +119,17 @@ function genesisParticipants(): Pick<GenesisBody, "participants" | "arbiters"> {
   return { participants, arbiters };
 }
 
+const UPGRADE_CHANCE = 0.2;
+/** About the average of a walk. */
+const OPS_PER_BLOCK = 6;
+/** The blocks in which the validators schedule the activation come first. */
+const ACTIVATION_HEIGHT_MIN = 8;
+
+/** L-18: whether the walk starts at ledger version 1, and activates the latest version in its first half. */
+export function isUpgradeWalk(seed: number): boolean {
+  return new Prng(seed).fork("version").chance(UPGRADE_CHANCE);
+}
+
 export function settingsOf(seed: number, { registry, createEngine }: PlantedFault): LedgerSettings {
   const prng = new Prng(seed).fork("settings");
   const parameters = [
@@ -123,12 +137,18 @@ export function settingsOf(seed: number, { registry, createEngine }: PlantedFaul
     ...(prng.chance(0.8) ? [SELF_REGISTRATION] : []),
     ...(prng.chance(0.6) ? SMALL_QUOTAS : []),
   ];
+  const cacheSize = prng.pick([undefined, undefined, 0, 10, 200]);
+  const blockTimersMax = prng.pick([undefined, undefined, undefined, undefined, 2, 1, 0]);
+  // Without timers, the proposal to activate the version would never execute.
+  const upgrades = isUpgradeWalk(seed) && blockTimersMax !== 0;
+  const inVersion1 = parameters.filter((it) => versionOfNumber("record", it.number) === 1);
+  const start = upgrades ? { ...AT_VERSION_1, parameters: inVersion1 } : { parameters };
   return {
-    genesis: { ...genesisParticipants(), parameters },
+    genesis: { ...genesisParticipants(), ...start },
     registry,
     createEngine,
-    cacheSize: prng.pick([undefined, undefined, 0, 10, 200]),
-    blockTimersMax: prng.pick([undefined, undefined, undefined, undefined, 2, 1, 0]),
+    cacheSize,
+    blockTimersMax,
   };
 }
 
@@ -187,7 +207,8 @@ class Walk {
   }
 
   run(seed: number, ops: number): WalkResult {
-    let violations: readonly Violation[] = [];
+    const startsAtVersion1 = versionAt(this.ledger.store.view, 0) === 1;
+    let violations = startsAtVersion1 ? catchAssertion(() => this.scheduleUpgrade(ops)) : [];
     while (this.ops < ops && violations.length === 0) violations = catchAssertion(() => this.block(ops));
     if (violations.length === 0) violations = this.rootViolations();
     const { coverage, ledger, transactions, timers } = this;
@@ -197,6 +218,33 @@ class Walk {
 
   record({ blocks }: Recorder): void {
     while (this.ledger.height < blocks) this.block(Number.POSITIVE_INFINITY);
+  }
+
+  /** L-18: the validators vote for the latest version, to start between a tenth and half of the walk. */
+  private scheduleUpgrade(ops: number): readonly Violation[] {
+    const { ledger, world } = this;
+    const blocks = Math.floor(ops / OPS_PER_BLOCK);
+    const height = Height.of(
+      ACTIVATION_HEIGHT_MIN + this.prng.between(Math.floor(blocks / 10), Math.floor(blocks / 2)),
+    );
+    const action = { kind: "version.activate", version: SUPPORTED_VERSION, height } as const;
+    const violations: Violation[] = [];
+    for (const { participant } of readMembers(ledger.store.view)) {
+      world.now = addNanos(ledger.now, SECOND);
+      const [proposal] = world.all(proposals)[0] ?? [];
+      const op: Op =
+        proposal === undefined
+          ? { kind: "proposal.open", action, closesAt: world.after(HOUR) }
+          : { kind: "proposal.vote", proposal, approves: true };
+      const bytes = encode(ledger.envelope, plainTransaction(world, world.by(participant, op)));
+      violations.push(...this.execute([this.decoded(world.now, bytes)], world.now));
+    }
+    violations.push(...this.execute([], world.after(world.parameter("versionDelay"))));
+    const isScheduled = versionAt(ledger.store.view, height) === SUPPORTED_VERSION;
+    return [
+      ...violations,
+      ...violationsNamed("version", isScheduled ? [] : ["the vote scheduled no activation"]),
+    ];
   }
 
   /** Generates and executes one block, and returns its violations. */

@@ -1,0 +1,32 @@
+import { isValidatorKey } from "@touchmark/consensus";
+import { must } from "@touchmark/core";
+import { SUPPORTED_VERSION } from "@touchmark/state";
+import { expect, test, vi } from "vitest";
+import { encodeVersionResponse, PeerVersions } from "../../src/membership/peer-versions.ts";
+
+const PEER = must([new Uint8Array(32)].find(isValidatorKey), "a key");
+
+function failure(name: string): Error {
+  return new Error("failed", { cause: Object.assign(new Error(), { name }) });
+}
+
+test("N-373 a peer is asked once per connection, and one without the request supports version 1", async () => {
+  const request = vi.fn<() => Promise<Uint8Array>>().mockRejectedValue(failure("UnsupportedProtocolError"));
+  const versions = new PeerVersions(request);
+  expect(await Promise.all([versions.versionOf(PEER), versions.versionOf(PEER)])).toEqual([1, 1]);
+  request.mockResolvedValue(encodeVersionResponse());
+  expect(await versions.versionOf(PEER)).toBe(1);
+  versions.forget(PEER);
+  expect(await versions.versionOf(PEER)).toBe(SUPPORTED_VERSION);
+  expect(request).toHaveBeenCalledTimes(2);
+});
+
+test("N-373 after a timeout or a malformed response the version is unknown, and the peer is asked again", async () => {
+  const request = vi
+    .fn<() => Promise<Uint8Array>>()
+    .mockRejectedValueOnce(failure("TimeoutError"))
+    .mockResolvedValueOnce(Uint8Array.of(0))
+    .mockResolvedValueOnce(Uint8Array.of(7));
+  const versions = new PeerVersions(request);
+  for (const expected of [undefined, undefined, 7]) expect(await versions.versionOf(PEER)).toBe(expected);
+});

@@ -1,0 +1,44 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { EXIT } from "@touchmark/cli";
+import { Api } from "@touchmark/client";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { DEMOS } from "../../packages/cli/src/devnet/demo/all.ts";
+import { TestUser } from "../../packages/cli/test/support/test-io.ts";
+import { claimPorts } from "../support/ports.ts";
+
+const NAMES = Object.keys(DEMOS);
+const home = mkdtempSync(join(tmpdir(), "touchmark-demos-"));
+const user = new TestUser();
+let portBase = 0;
+
+function runDemos(...names: readonly string[]) {
+  const flags = ["--home", home, "--validators", "4", "--port-base", `${portBase}`, "--exit"];
+  return user.runIn(
+    { env: { TOUCHMARK_NODE: undefined }, hasRealNodes: true },
+    "devnet",
+    ...flags,
+    "--demo",
+    ...names,
+  );
+}
+
+beforeAll(async () => {
+  portBase = await claimPorts();
+});
+
+afterAll(async () => {
+  await user.stop();
+  rmSync(home, { recursive: true, force: true });
+});
+
+test.each(NAMES)("N-99 the demo %s succeeds on four validators", async (name) => {
+  const { code, out, err } = await runDemos(name);
+  expect(code, `${out}${err}`).toBe(EXIT.ok);
+});
+
+test("N-99 one command runs all demos again, in the opposite order", async () => {
+  const { code, out, err } = await runDemos(...NAMES.toReversed());
+  expect(code, `${out}${err}`).toBe(EXIT.ok);
+});

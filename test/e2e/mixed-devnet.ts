@@ -1,0 +1,153 @@
+/** A devnet whose nodes and commands each run from a chosen checkout, under a steady load of payments. */
+import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Actors, existingDevnet } from "@touchmark/cli";
+import { Amount, Api, op, Submitter, TransactionBuilder } from "@touchmark/client";
+import { Duration, must, SECOND } from "@touchmark/core";
+import { expect } from "vitest";
+
+export const CURRENT_RELEASE = join(import.meta.dirname, "../..");
+export const EVENTUALLY = { timeout: 600_000, interval: 250 };
+const LOAD_SENDERS = 4;
+const LOAD_PAUSE_MS = 200;
+/** Long enough to outlast the restart of a node on a slow host. */
+export const VALID_FOR = Duration.of(200n * SECOND);
+
+interface NodeProcess {
+  readonly child: ChildProcess;
+  readonly exitCode: Promise<unknown>;
+}
+
+export interface CommandResult {
+  readonly code: unknown;
+  readonly out: string;
+  readonly err: string;
+}
+
+export class MixedDevnet {
+  readonly directory = mkdtempSync(join(tmpdir(), "touchmark-upgrade-"));
+  readonly home = join(this.directory, "net");
+  readonly portBase: number;
+  /** The output of each node, over all its starts. */
+  readonly logs: string[] = [];
+  private readonly nodes = new Map<number, NodeProcess>();
+  private readonly env = { ...process.env, NODE_COMPILE_CACHE: join(this.directory, "compiled") };
+
+  constructor(portBase: number) {
+    this.portBase = portBase;
+  }
+
+  api(node: number): Api {
+    return new Api({ url: `http://127.0.0.1:${this.portBase + 10 * node + 2}` });
+  }
+
+  async metrics(node: number): Promise<string> {
+    return await (await fetch(`http://127.0.0.1:${this.portBase + 10 * node + 3}/metrics`)).text();
+  }
+
+  get actors(): Actors {
+    return new Actors(existingDevnet(this.home), new AbortController().signal);
+  }
+
+  /** Runs `touchmark` or `touchmark-node` of a release. */
+  attempt(release: string, program: "cli" | "node", args: readonly string[]): Promise<CommandResult> {
+    const main = join(release, "packages", program, "src/main.ts");
+    const options = { cwd: this.directory, env: { ...this.env, TOUCHMARK_HOME: this.home } };
+    return new Promise((resolve) =>
+      execFile(process.execPath, [main, ...args], options, (error, out, err) =>
+        resolve({ code: error === null ? 0 : error.code, out, err }),
+      ),
+    );
+  }
+
+  /** Runs a `touchmark` command that must succeed, and returns all its output. */
+  async run(release: string, line: string, node?: number): Promise<string> {
+    const flags = node === undefined ? [] : ["--node", this.api(node).url];
+    const { code, out, err } = await this.attempt(release, "cli", [...line.split(" "), ...flags]);
+    expect(code, `${line}\n${out}${err}`).toBe(0);
+    return `${err}${out}`;
+  }
+
+  /** The node after the validators is the follower. */
+  async start(node: number, release: string): Promise<void> {
+    const args =
+      node < existingDevnet(this.home).validators
+        ? [join(release, "packages/node/src/main.ts"), "start", "--home", this.homeOf(node)]
+        : [join(release, "packages/cli/src/main.ts"), "devnet", "follow", "--home", this.home];
+    const child = spawn(process.execPath, args, { env: this.env });
+    for (const stream of [child.stdout, child.stderr])
+      stream.setEncoding("utf8").on("data", (text: string) => {
+        this.logs[node] = `${this.logs[node] ?? ""}${text}`;
+      });
+    this.nodes.set(node, { child, exitCode: once(child, "close").then(([code]) => code) });
+    const hasAnswered = async () => child.exitCode !== null || (await this.heightOf(node)) > 0;
+    await expect.poll(hasAnswered, EVENTUALLY).toBe(true);
+  }
+
+  homeOf(node: number): string {
+    return join(this.home, `node-${node < existingDevnet(this.home).validators ? node : "follower"}`);
+  }
+
+  exitCodeOf(node: number): Promise<unknown> {
+    return must(this.nodes.get(node), "a started node").exitCode;
+  }
+
+  stop(node: number): Promise<unknown> {
+    this.nodes.get(node)?.child.kill("SIGTERM");
+    return this.exitCodeOf(node);
+  }
+
+  /** 0 if the node does not respond. */
+  heightOf(node: number): Promise<number> {
+    return this.api(node)
+      .status()
+      .then(
+        (it) => it.finalHeight,
+        () => 0,
+      );
+  }
+
+  /** Waits until the node is past the height that every other node has now. */
+  async caughtUp(node: number): Promise<void> {
+    const heights = await Promise.all([...this.nodes.keys()].map((it) => this.heightOf(it)));
+    await expect.poll(() => this.heightOf(node), EVENTUALLY).toBeGreaterThan(Math.max(...heights));
+  }
+
+  /** Pays one cent after another from ben to sue. The returned function stops that, and lists the outcomes. */
+  async startLoad(): Promise<() => Promise<readonly string[]>> {
+    const { actors } = this;
+    const { chainId, validators } = actors.devnet;
+    const builder = new TransactionBuilder({
+      chainId,
+      signer: await actors.signer("ben"),
+      validFor: VALID_FOR,
+    });
+    const payment = op("pay.transfer", { to: actors.account("sue"), currency: "EUR", amount: Amount.of(1) });
+    const outcomes: string[] = [];
+    let isRunning = true;
+    const senders = Array.from({ length: LOAD_SENDERS }, async (_, first) => {
+      const apis = Array.from({ length: validators }, (_, i) => this.api((first + i) % validators));
+      const submitter = new Submitter({ apis });
+      while (isRunning && this.nodes.size > 0) {
+        const outcome = submitter.submit(builder.build(payment), { timeoutMs: EVENTUALLY.timeout });
+        outcomes.push(await outcome.then((it) => it.kind, String));
+        await sleep(LOAD_PAUSE_MS);
+      }
+    });
+    return async () => {
+      isRunning = false;
+      await Promise.all(senders);
+      return outcomes;
+    };
+  }
+
+  async remove(): Promise<void> {
+    await Promise.all([...this.nodes.keys()].map((it) => this.stop(it)));
+    this.nodes.clear();
+    rmSync(this.directory, { recursive: true, force: true });
+  }
+}
