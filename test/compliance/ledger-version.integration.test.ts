@@ -44,38 +44,6 @@ function longDelegation(node: ProvableNode, client: WorkflowClient) {
   return op("delegation.offer", { to: node.node.loop.builder.idOf("Ben"), ...scope });
 }
 
-test("N-373 N-374 N-375 a client refuses to sign for version 2 until the vote has activated it", async () => {
-  const { node, as, grant, activate, summaries } = await start();
-  const ada = as("Ada");
-  const delegate = () => ada.submit("delegate", {}, () => longDelegation(node, ada));
-  await expect(delegate()).rejects.toMatchObject({ ...NOT_ACTIVE, advice: /activate-version 2/ });
-  await expect(activate(1)).rejects.toMatchObject({ code: "HEIGHT_PASSED" });
-
-  const height = node.node.chain.height + 6;
-  const { proposal } = await activate(height);
-  // The test node reports no version, 1, 2 and 3 for its four validators.
-  expect(summaries.at(-1)?.lines[1]?.value).toBe("2 of 4 validators are known to support version 2");
-  expect(summaries.at(-1)?.notes).toEqual([
-    expect.stringMatching(`must upgrade before block ${height}: \\w+.$`),
-    expect.stringContaining("did not report their version"),
-    expect.stringContaining("before the proposal can execute"),
-  ]);
-  for (const name of ["Ben", "Cy"]) await voteOnProposal(as(name), { proposal, approves: true });
-  await node.advance(Number((7n * DAY) / SECOND));
-  while (node.node.chain.height < height - 1) await node.advance(1);
-  const { versions } = await node.api.statusWithVersions();
-  expect(versions).toMatchObject({ active: 1, scheduled: [{ version: 2, from: height }], supported: 2 });
-  expect(await (await fetch(`${node.node.url}/v1/status`)).json()).not.toHaveProperty("versions");
-  await expect(delegate()).rejects.toMatchObject({
-    advice: `Try again after block ${height}, which activates version 2.`,
-  });
-
-  await node.advance(1);
-  await delegate();
-  await expect(activate(height + 100)).rejects.toMatchObject({ code: "VERSION_ORDER" });
-  expect(await grant(ALL_DELEGABLE.map((it) => it.name))).toHaveLength(ALL_DELEGABLE.length);
-});
-
 test("N-374 at version 1, a scope and a proposal cannot name anything of version 2", async () => {
   const { as, grant } = await start();
   const later = ALL_DELEGABLE.filter((it) => it.since === 2);
@@ -112,4 +80,37 @@ test("N-375 the activation height follows the average block rate, and leaves blo
     node.node.chain.height;
   // So far the chain has been slower than an idle network, which makes a block a minute.
   expect([await ahead(HOUR), await ahead()]).toEqual([60 + 8, 14 * 24 * 60 + 8]);
+});
+
+// This test comes last, because it moves the clock past the start of later nodes.
+test("N-373 N-374 N-375 a client refuses to sign for version 2 until the vote has activated it", async () => {
+  const { node, as, grant, activate, summaries } = await start();
+  const ada = as("Ada");
+  const delegate = () => ada.submit("delegate", {}, () => longDelegation(node, ada));
+  await expect(delegate()).rejects.toMatchObject({ ...NOT_ACTIVE, advice: /activate-version 2/ });
+  await expect(activate(1)).rejects.toMatchObject({ code: "HEIGHT_PASSED" });
+
+  const height = node.node.chain.height + 6;
+  const { proposal } = await activate(height);
+  // The test node reports no version, 1, 2 and 3 for its four validators.
+  expect(summaries.at(-1)?.lines[1]?.value).toBe("2 of 4 validators are known to support version 2");
+  expect(summaries.at(-1)?.notes).toEqual([
+    expect.stringMatching(`must upgrade before block ${height}: \\w+.$`),
+    expect.stringContaining("did not report their version"),
+    expect.stringContaining("before the proposal can execute"),
+  ]);
+  for (const name of ["Ben", "Cy"]) await voteOnProposal(as(name), { proposal, approves: true });
+  await node.advance(Number((7n * DAY) / SECOND));
+  while (node.node.chain.height < height - 1) await node.advance(1);
+  const { versions } = await node.api.statusWithVersions();
+  expect(versions).toMatchObject({ active: 1, scheduled: [{ version: 2, from: height }], supported: 2 });
+  expect(await (await fetch(`${node.node.url}/v1/status`)).json()).not.toHaveProperty("versions");
+  await expect(delegate()).rejects.toMatchObject({
+    advice: `Try again after block ${height}, which activates version 2.`,
+  });
+
+  await node.advance(1);
+  await delegate();
+  await expect(activate(height + 100)).rejects.toMatchObject({ code: "VERSION_ORDER" });
+  expect(await grant(ALL_DELEGABLE.map((it) => it.name))).toHaveLength(ALL_DELEGABLE.length);
 });

@@ -111,7 +111,7 @@ test("N-262 the daily scope covers no step that needs the participant's key, and
     "file.remove",
     "pay.redeem",
   ])
-    expect(dailyOperationNames()).not.toContain(name);
+    expect(dailyOperationNames(1)).not.toContain(name);
   expect((await activeSessions(connect())).map((it) => it.id)).toEqual([session]);
   await revokeSession(connect(), { session });
   expect(await activeSessions(connect())).toEqual([]);

@@ -3,12 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { EXIT } from "@touchmark/cli";
 import { Api } from "@touchmark/client";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { DEMOS } from "../../packages/cli/src/devnet/demo/all.ts";
 import { TestUser } from "../../packages/cli/test/support/test-io.ts";
 import { claimPorts } from "../support/ports.ts";
 
 const NAMES = Object.keys(DEMOS);
+const MISMATCH = { code: EXIT.network, err: expect.stringContaining("DEMO_MISMATCH") };
 const home = mkdtempSync(join(tmpdir(), "touchmark-demos-"));
 const user = new TestUser();
 let portBase = 0;
@@ -41,4 +42,14 @@ test.each(NAMES)("N-99 the demo %s succeeds on four validators", async (name) =>
 test("N-99 one command runs all demos again, in the opposite order", async () => {
   const { code, out, err } = await runDemos(...NAMES.toReversed());
   expect(code, `${out}${err}`).toBe(EXIT.ok);
+});
+
+test("N-96 a demo exits with DEMO_MISMATCH if one node reports other balances", async () => {
+  const { balances } = Api.prototype;
+  const spy = vi.spyOn(Api.prototype, "balances").mockImplementation(async function (this: Api, ...args) {
+    const response = await balances.apply(this, args);
+    return this.url.endsWith(`:${portBase + 32}`) ? { ...response, items: [] } : response;
+  });
+  onTestFinished(() => spy.mockRestore());
+  expect(await runDemos("payments")).toMatchObject(MISMATCH);
 });

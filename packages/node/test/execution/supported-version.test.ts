@@ -39,7 +39,7 @@ async function importWith(extra: Entry) {
   const chunker = new Chunker(start.chain.hasher, SNAPSHOT_LIMITS);
   for (const { entry, leaf } of sorted) chunker.push(leaf, entry.value.length);
   const { root, chunks } = chunker.end();
-  const { proof } = must(chunks[0], "a chunk");
+  const { proof } = must([...chunks][0], "a chunk");
   const path = join(temporaryDirectory(), "chain");
   const state = await StateImport.begin(path, start, finalityOf(first, root));
   const accept = (change = (it: Entry) => it) =>
@@ -71,7 +71,7 @@ test("N-372 a database of a later version does not open, and a replay stops at i
     const stateRoot = StateStore.create(start.chain, new MemoryStore(), writes).head.root;
     return { ...start, writes, genesis: { ...start.genesis, stateRoot } };
   };
-  await expect(ChainStore.open({ path: join(directory, "a") }, startWith(0))).rejects.toEqual(
+  await expect(ChainStore.open({ path: join(directory, "a"), sync: false }, startWith(0))).rejects.toEqual(
     UPGRADE_REQUIRED,
   );
   const replay = await Replay.start(startWith(1), join(directory, "b"), undefined);
@@ -80,7 +80,11 @@ test("N-372 a database of a later version does not open, and a replay stops at i
 });
 
 test("N-372 a node that knows of the activation does not download a snapshot from after it", async () => {
-  const executor = await BlockExecutor.open({ path: join(temporaryDirectory(), "chain"), genesis: GENESIS });
+  const executor = await BlockExecutor.open({
+    path: join(temporaryDirectory(), "chain"),
+    genesis: GENESIS,
+    sync: false,
+  });
   onTestFinished(() => executor.store.close());
   executor.store.state.store.write([laterVersionFrom(2)]);
   const finality = finalityOf(first, digestOf("root"));

@@ -1,10 +1,10 @@
-import { isValidatorKey } from "@touchmark/consensus";
 import { must } from "@touchmark/core";
 import { SUPPORTED_VERSION } from "@touchmark/state";
 import { expect, test, vi } from "vitest";
+import { toValidatorKeys } from "../../src/execution/chain-genesis.ts";
 import { encodeVersionResponse, PeerVersions } from "../../src/membership/peer-versions.ts";
 
-const PEER = must([new Uint8Array(32)].find(isValidatorKey), "a key");
+const PEER = must(toValidatorKeys([new Uint8Array(32)])[0], "a key");
 
 function failure(name: string): Error {
   return new Error("failed", { cause: Object.assign(new Error(), { name }) });

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import type { Coverage } from "../support/transition-table.ts";
 import { Summary, uncoveredTransitions, violationLines } from "./report.ts";
-import { type WalkResult, walk } from "./walk.ts";
+import { isUpgradeWalk, type WalkResult, walk } from "./walk.ts";
 
 const SEEDS = Array.from({ length: sampleSize({ quick: 3, full: 10 }) }, (_, i) => i + 1);
 const OPS = 2_000;
@@ -18,6 +18,11 @@ test.each(SEEDS)("B-1 G-1 I-12 L-10 L-22 Q-3 invariants hold after every block o
   summary.add(result);
   expect(lines(result)).toEqual([]);
   expect(result.ops).toBeGreaterThanOrEqual(OPS);
+});
+
+test("L-18 a walk that starts at ledger version 1 has operations refused until the activation", () => {
+  expect(SEEDS.filter(isUpgradeWalk)).not.toEqual([]);
+  expect(codesOf(summary.coverage)).toContain("KIND_NOT_ACTIVE");
 });
 
 /** A few walks reach most transitions. The long test requires all of them. */
