@@ -88,6 +88,7 @@ const THEMES: readonly ActionPicker[] = [
   new ActionPicker(designActions, fabricationActions, unitActions, meterActions, meterActions),
   FILE_THEME,
   new ActionPicker(
+    designActions,
     fabricationActions,
     unitActions,
     remanufactureActions,
