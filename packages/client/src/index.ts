@@ -52,8 +52,13 @@ export {
   balances,
   bids,
   type CertificateSubject,
+  CONTRACT_PERIODS_MAX,
+  type Contract,
+  type ContractTerms,
   certificates,
   contentDigestOf,
+  contractStatements,
+  contracts,
   credentials,
   currencies,
   designOffers,
@@ -97,6 +102,8 @@ export {
   lots,
   MANIFESTS,
   type Machine,
+  METERS,
+  type Meter,
   machines,
   OFFICES,
   type Offer,
@@ -206,6 +213,7 @@ export type * from "./light/passport-product.ts";
 export * from "./light/passport-proof.ts";
 export * from "./light/passport-source.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./light/proof-file.ts";
+export * from "./light/right-of-use.ts";
 export * from "./light/trusted-set.ts";
 export * from "./light/unit-label.ts";
 export * from "./light/verified-events.ts";
@@ -252,6 +260,9 @@ export * from "./workflows/ballots.ts";
 export * from "./workflows/bids.ts";
 export * from "./workflows/certificates.ts";
 export * from "./workflows/client.ts";
+export * from "./workflows/contract-closing.ts";
+export * from "./workflows/contract-page.ts";
+export * from "./workflows/contracts.ts";
 export * from "./workflows/credentials.ts";
 export * from "./workflows/currencies.ts";
 export * from "./workflows/daily-session.ts";

@@ -35,6 +35,8 @@ export const HOLD_PURPOSES = [
   "contestBond",
   "withheldRoyalties",
   "reportBond",
+  "contractEscrow",
+  "contractBond",
   "payment",
   "redemption",
 ] as const;
@@ -65,6 +67,7 @@ const MOVEMENT_REASONS = [
   "arbiter",
   "bond",
   "compensation",
+  "contract",
   "production",
   "fund",
 ] as const;

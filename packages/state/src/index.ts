@@ -87,6 +87,16 @@ export {
   certificateStatusOf,
   isInGoodStanding,
 } from "./modules/certification/standing.ts";
+export { priceConflict } from "./modules/contracts/agreement.ts";
+export {
+  fundsNeeded,
+  periodCharge,
+  periodEnd,
+  spreadUsage,
+  unreadReserve,
+} from "./modules/contracts/billing.ts";
+export { awardLimit } from "./modules/contracts/closing.ts";
+export { readingOf as contractReadingOf, terminatesAtOnce } from "./modules/contracts/periods.ts";
 export { minContestBond } from "./modules/designs/contests.ts";
 export { computePayoutTable, royaltyPerUnit, splitAmongAuthors } from "./modules/designs/royalty-split.ts";
 export { claimDigest } from "./modules/designs/versions.ts";

@@ -49,6 +49,7 @@ const PARTIES = {
   jobs: "mia",
   units: "cy",
   seals: "cy",
+  contracts: "cy",
 };
 const PUBLIC_LISTS = [
   "participants",

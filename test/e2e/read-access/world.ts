@@ -204,6 +204,23 @@ export class World {
         until,
       }),
     );
+    const [price, zero] = [Amount.of(800), Amount.of(0)];
+    await send(
+      "cy",
+      op("contract.offer", {
+        unit: idOf("unit", must((await this.list("units", "cy"))[0], "Cy's unit")),
+        ...{ customer: terms.maker, arbiter: terms.arbiter, termsDigest: terms.termsDigest, currency: "EUR" },
+        ...{ meter: undefined, usagePrice: zero, periodPrice: price, minimum: price, cap: price },
+        ...{
+          availabilityCredit: zero,
+          deposit: zero,
+          arbiterFee: zero,
+          period: HOUR,
+          periods: 1,
+          acceptBy: until,
+        },
+      }),
+    );
     const reader = signerOf(newKey());
     const proof = new ProofBuilder(this.chainId).sessionKey(reader, cy);
     const scope = { ops: [], objects: undefined, limits: [], until, read: true };

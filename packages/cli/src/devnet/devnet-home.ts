@@ -89,6 +89,8 @@ const PARAMETERS = {
   recoveryCooldown: "2m",
   suspensionTerm: "10m",
   rulingTerm: "1h",
+  contractPeriodMin: "1s",
+  contractReturnTerm: "1h",
   contestTerm: "1h",
   caseTerm: "1h",
   challengeTerm: "10m",

@@ -2,6 +2,8 @@ import type { Command } from "commander";
 import type { SessionOf } from "../common/session.ts";
 import { addAccreditationTasks } from "./accreditation.ts";
 import { addCertificateTasks } from "./certificate.ts";
+import { addContractTasks } from "./contract.ts";
+import { addContractShowTasks } from "./contract-show.ts";
 import { addCredentialTasks } from "./credential.ts";
 import { addCurrencyTasks } from "./currency.ts";
 import { addDelegationTasks } from "./delegation.ts";
@@ -51,6 +53,8 @@ const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
   addOrderShowTask,
   addRfqTasks,
   addRfqShowTask,
+  addContractTasks,
+  addContractShowTasks,
   addPayTasks,
   addCurrencyTasks,
   // Production

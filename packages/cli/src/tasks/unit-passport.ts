@@ -64,6 +64,7 @@ async function unitFields({ client }: Task, id: Id<"unit">, unit: PublicUnit & P
     owner: await nameOf(unit.owner),
     custodian: await nameOf(unit.custodian),
     "pledged to": await nameOf(unit.lien),
+    contract: unit.contract && shortId("ctrt", unit.contract),
     offer:
       offer && `${right} to ${await nameOf(offer.to)}${price ?? ""}, until ${formatTime(`${offer.until}`)}`,
     royalty: unit.royalty,

@@ -139,6 +139,8 @@ export interface Product {
   readonly seals: readonly PassportSeal[];
   readonly parts: readonly RelatedUnit[];
   readonly assembly: RelatedUnit | undefined;
+  /** SC-12: the unit is rented out, so neither its owner nor its holder can sell it. */
+  readonly isUnderContract: boolean;
   /** Oldest first. */
   readonly timeline: readonly PassportEvent[];
   /** The lists that were cut at their limit, such as "certificates". */
@@ -205,6 +207,8 @@ class ProductReader {
       ...quality,
       parts,
       assembly,
+      isUnderContract:
+        items.findLast((it) => it.kind.startsWith("unit.contract"))?.kind === "unit.contractStarted",
       timeline,
       truncated: Object.keys(LIMITS).filter((it) => this.truncated.has(it)),
     };

@@ -33,6 +33,7 @@ export const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
   lot: ["register", "split", "merge", "accept"],
   unit: ["accept", "install", "note"],
   seal: ["provision", "bind", "prove", "attest", "reportClone"],
+  contract: ["fund", "reportOutage", "restore"],
   pay: ["transfer"],
 };
 

@@ -46,6 +46,23 @@ const ACTIONS: Readonly<Record<InboxAction, readonly [task: string, ...commands:
     "seal rule ID --finding genuine",
     "seal rule ID --finding counterfeit",
   ],
+  "contract.accept": ["Accept or decline a service contract", "contract accept ID", "contract cancel ID"],
+  "contract.fund": ["Add funds to a service contract", "contract fund ID"],
+  "contract.report": ["Submit a meter reading for a service contract", "contract show ID"],
+  "contract.restore": ["Repair a unit under contract, then end its outage", "contract restore ID"],
+  "contract.terminate": ["Consider a request to end a service contract early", "contract terminate ID"],
+  "contract.return": ["Return a unit whose contract has ended", "contract return ID"],
+  "contract.close": [
+    "Accept or dispute the return of a unit",
+    "contract close ID",
+    "contract dispute ID --reason TEXT",
+  ],
+  "contract.rule": [
+    "Rule on a disputed service contract",
+    "contract show ID",
+    "contract rule ID --winner provider --reason TEXT",
+    "contract rule ID --winner customer --reason TEXT",
+  ],
   "lot.accept": ["Accept a lot", "lot accept ID"],
   "machine.accept": ["Accept a machine", "machine accept ID"],
   "programme.audit": [

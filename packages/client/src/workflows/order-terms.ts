@@ -289,7 +289,7 @@ const PARTY_LABELS: readonly (readonly [PartyName, string])[] = [
 const SORTED_ARBITERS_MAX = 8;
 
 /** The ledger's list is sorted by id, which looks random to a user. Only its start is sorted, to bound the reads. */
-async function predictableOrder(
+export async function predictableOrder(
   client: WorkflowClient,
   roster: readonly Id<"acct">[],
 ): Promise<readonly Id<"acct">[]> {

@@ -1,6 +1,6 @@
 /** N-243: the proven name of a record. */
 import { toId } from "@touchmark/core";
-import { designs, rfqs } from "@touchmark/state";
+import { designs, publicUnits, rfqs } from "@touchmark/state";
 import type { WorkflowClient } from "./client.ts";
 import { readMetadata } from "./design-metadata.ts";
 
@@ -22,7 +22,7 @@ export function isTitledKind(kind: string): boolean {
 }
 
 export function isNamedKind(kind: string): boolean {
-  return NAME_FIELDS.has(kind) || isTitledKind(kind);
+  return NAME_FIELDS.has(kind) || kind === "ctrt" || isTitledKind(kind);
 }
 
 /** A serial number, code, material or design title. Undefined if the record has none. */
@@ -34,6 +34,8 @@ export async function recordName(
 ): Promise<string | undefined> {
   const name = fieldOf(record, NAME_FIELDS.get(kind) ?? "");
   if (typeof name === "string") return name;
+  const unit = kind === "ctrt" ? fieldOf(fieldOf(record, "terms"), "unit") : undefined;
+  if (unit instanceof Uint8Array) return (await client.get(publicUnits, toId("unit", unit)))?.serial;
   if (!isTitledKind(kind)) return undefined;
   const version = await versionOf(client, kind, id, record);
   return version instanceof Uint8Array

@@ -195,6 +195,18 @@ const reportBond: PaymentsOf = (it) => {
   return [{ ...it.money(), from, to, reason: "bond", record: it.record("seal", "seal") }];
 };
 
+function contractPayment(it: Fields, amount: string): Payment {
+  const parties = { from: it.account("customer"), to: it.account("provider") };
+  return { ...it.money(amount), ...parties, reason: "contract", record: it.record("ctrt", "contract") };
+}
+
+const contractClosing: PaymentsOf = (it) => {
+  const payment = contractPayment(it, "toProvider");
+  if (it.number("fee") === 0) return [payment];
+  const fee = { ...it.money("fee"), from: it.account("feeFrom"), to: it.account("arbiter") };
+  return [payment, { ...payment, ...fee, reason: "arbiter" }];
+};
+
 /** For an event with `currency` and `amount`. `from` and `to` are the names of its fields. */
 function between(reason: MovementReason, { from, to }: { from?: string; to?: string }): PaymentsOf {
   return (it) => [
@@ -233,6 +245,8 @@ const PAYMENTS_BY_EVENT: ReadonlyMap<string, PaymentsOf> = new Map<string, Payme
   ["rfq.compensated", compensation],
   ["design.contestDismissed", contestBond],
   ["seal.caseEnded", reportBond],
+  ["contract.billed", (it) => [contractPayment(it, "paid")]],
+  ["contract.closed", contractClosing],
 ]);
 
 /** Royalties that a contest withholds leave the payer at once, and reach an author when the contest ends. */

@@ -17,6 +17,7 @@ import {
   bids,
   certificates,
   contests,
+  contracts,
   designOffers,
   designs,
   designVersions,
@@ -55,6 +56,7 @@ export const DETAIL_TABLES = [
   ["parties", "record"],
   ["versions", "id"],
   ["orders", "id"],
+  ["contracts", "id"],
   ["makers", "id"],
   ["machines", "id"],
   ["machine_tags", "machine"],
@@ -216,6 +218,22 @@ const SPECIFICS = new Map([
     parties: orderParties(state, order),
     details: { units: [{ id: text, job: idToText("job", job), maker: accountText(maker), serial }] },
   })),
+  specificsOf("ctrt", contracts, ({ terms, account, status, escrow, bond }, { state, text }) => {
+    const { unit, meter, currency } = terms;
+    const parties = { provider: accountText(terms.provider), customer: accountText(terms.customer) };
+    const { start, periods = terms.periods, settled = 0, paid = 0, arrears = 0 } = account ?? {};
+    const progress = {
+      started_at: start === undefined ? undefined : toMilliseconds(start),
+      periods,
+      settled,
+    };
+    const row = { id: text, unit: idToText("unit", unit), ...parties, meter, ...progress };
+    return {
+      name: state.get(units, unit)?.serial,
+      held: { contractEscrow: escrow, contractBond: bond },
+      details: { contracts: [{ ...row, currency, paid, arrears, status }] },
+    };
+  }),
   specificsOf("file", files, (file, { state }) => {
     const subject = file.attachedTo;
     const version = subject?.kind === "kit" ? state.get(kits, subject.id)?.version : subject?.id;

@@ -48,6 +48,7 @@ const ENTITIES = {
   jobs: "job",
   units: "unit",
   seals: "seal",
+  contracts: "ctrt",
   lots: "lot",
   machines: "mach",
   standards: "stnd",

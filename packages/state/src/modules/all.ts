@@ -11,6 +11,7 @@ import { KEYSPACES } from "../records/all.ts";
 import { parameters } from "../records/parameters.ts";
 import type { Keyspace } from "../store/keyspace.ts";
 import { certificationModule } from "./certification/module.ts";
+import { contractsModule } from "./contracts/module.ts";
 import { designsModule } from "./designs/module.ts";
 import { fabricationModule } from "./fabrication/module.ts";
 import { filesModule } from "./files/module.ts";
@@ -49,6 +50,7 @@ export const MODULES = [
   ordersModule,
   rfqsModule,
   sealsModule,
+  contractsModule,
   fabricationModule,
   unitsModule,
   metersModule,

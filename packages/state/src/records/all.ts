@@ -2,6 +2,7 @@
 
 import { assert } from "@touchmark/core";
 import { certificationManifest } from "./certification.ts";
+import { contractsManifest } from "./contracts.ts";
 import { designsManifest } from "./designs.ts";
 import { engineManifest } from "./engine.ts";
 import { fabricationManifest } from "./fabrication.ts";
@@ -23,6 +24,7 @@ import { unitsManifest } from "./units.ts";
 import { warrantiesManifest } from "./warranties.ts";
 
 export * from "./certification.ts";
+export * from "./contracts.ts";
 export * from "./designs.ts";
 export * from "./fabrication.ts";
 export * from "./files.ts";
@@ -59,6 +61,7 @@ const ALL = [
   sealsManifest,
   remanufactureManifest,
   warrantiesManifest,
+  contractsManifest,
   governanceManifest,
   reputationManifest,
 ] as const;

@@ -96,6 +96,13 @@ export const PARAMETERS = {
   settlementDelay: duration(94, 72n * HOUR, [HOUR, 14n * DAY]),
   lateBpsMax: count(95, BPS_MAX, [0, BPS_MAX]),
   revealMin: duration(96, 10n * MINUTE, [MINUTE, DAY]),
+  // Service contracts: 260 to 279.
+  contractPeriodMin: duration(260, DAY, [HOUR, 30n * DAY]),
+  contractTermMax: duration(261, 3_660n * DAY, [30n * DAY, 10_980n * DAY]),
+  /** How long the customer has to return the unit, and then the provider to dispute the return. */
+  contractReturnTerm: duration(262, 7n * DAY, [DAY, 60n * DAY]),
+  /** The greatest age of the readings with which a contract starts and ends. */
+  contractReadingAge: duration(263, HOUR, [MINUTE, 7n * DAY]),
   // Seals: 120 to 129.
   proofAge: duration(120, 5n * MINUTE, [MINUTE, 5n * MINUTE]),
   caseTerm: duration(121, 14n * DAY, [DAY, 60n * DAY]),
@@ -171,6 +178,8 @@ export const WAITING_PERIODS: readonly DurationName[] = [
   "rulingTerm",
   "settlementDelay",
   "revealMin",
+  "contractPeriodMin",
+  "contractReturnTerm",
   "caseTerm",
   "coreReviewTerm",
   "claimAnswerTerm",

@@ -86,6 +86,8 @@ const unit = tuple({
   offer: optional(
     tuple({ what: offeredRight, to: acct, price: priceSchema, until: Nanos.schema, ...coreChargeField }),
   ),
+  /** SC-12: the service contract that is offered or running for the unit. */
+  contract: added(2, idSchema("ctrt")),
 });
 export type Unit = ValueOf<typeof unit>;
 const unitSpace = keyspace(

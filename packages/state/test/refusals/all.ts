@@ -1,5 +1,6 @@
 import type { Case } from "./cases.ts";
 import { CERTIFICATION } from "./certification.ts";
+import { CONTRACTS } from "./contracts.ts";
 import { DESIGNS } from "./designs.ts";
 import { ENGINE } from "./engine.ts";
 import { EQUIPMENT_AND_RIGHTS } from "./equipment.ts";
@@ -34,6 +35,7 @@ export const CASES: readonly Case[] = [
   ...ORDERS,
   ...RFQS,
   ...SEALS,
+  ...CONTRACTS,
   ...FABRICATION,
   ...UNITS,
   ...METERS,

@@ -29,6 +29,7 @@ function inHandRefusals(by: string, build: (it: LaterLifeFixture) => Named) {
     NOT_YOURS: (it: LaterLifeFixture) => it.trySend("Max", build(it)),
     UNIT_FLAGGED: withUnit(() => ({ flag: "stolen" })),
     UNIT_PLEDGED: withUnit((it) => ({ lien: it.ledger.id("Max") })),
+    UNIT_UNDER_CONTRACT: withUnit(() => ({ contract: toId("ctrt", new Uint8Array(20)) })),
     CUSTODY_MISMATCH: withUnit((it) => ({ custodian: it.ledger.id("Max") })),
   };
 }

@@ -9,6 +9,7 @@ import type { Op } from "../../src/modules/all.ts";
 import { type Order, orders } from "../../src/records/orders.ts";
 import { type Seal, seals } from "../../src/records/seals.ts";
 import { certificationActions } from "./actions/certification.ts";
+import { contractActions } from "./actions/contracts.ts";
 import { designActions } from "./actions/designs.ts";
 import { fabricationActions } from "./actions/fabrication.ts";
 import { advanceChallenge, fileActions } from "./actions/files.ts";
@@ -43,6 +44,7 @@ const ALL_ACTIONS: ActionTable<Op["kind"]> = {
   ...kitActions,
   ...rfqActions,
   ...sealActions,
+  ...contractActions,
   ...fabricationActions,
   ...unitActions,
   ...meterActions,
@@ -86,6 +88,7 @@ const THEMES: readonly ActionPicker[] = [
   new ActionPicker(designActions, rfqActions, rfqActions, paymentActions),
   new ActionPicker(orderActions, kitActions, fabricationActions, unitActions, sealActions, sealActions),
   new ActionPicker(designActions, fabricationActions, unitActions, meterActions, meterActions),
+  new ActionPicker(designActions, fabricationActions, meterActions, contractActions, contractActions),
   FILE_THEME,
   new ActionPicker(
     designActions,

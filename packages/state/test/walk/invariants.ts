@@ -3,6 +3,7 @@ import { chainSpace } from "../../src/engine/genesis.ts";
 import type { Registry } from "../../src/engine/registry.ts";
 import { validators } from "../../src/engine/validators.ts";
 import { accreditations, programmes, standards } from "../../src/records/certification.ts";
+import { contracts } from "../../src/records/contracts.ts";
 import { claims, contests, designOffers, designs, designVersions } from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { fileRequests } from "../../src/records/files.ts";
@@ -27,6 +28,7 @@ import { units } from "../../src/records/units.ts";
 import { warrantyClaims } from "../../src/records/warranties.ts";
 import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { certificationViolations } from "../invariants/certification.ts";
+import { CONTRACT_TIMERS, contractViolations } from "../invariants/contracts.ts";
 import { designViolations } from "../invariants/designs.ts";
 import { fabricationViolations } from "../invariants/fabrication.ts";
 import { fileViolations } from "../invariants/files.ts";
@@ -65,6 +67,7 @@ export function violationsOf(store: WalkStore, registry: Registry): readonly Vio
     ...violationsNamed("orders", orderViolations(store)),
     ...violationsNamed("rfqs", rfqViolations(store)),
     ...violationsNamed("seals", sealViolations(store)),
+    ...violationsNamed("contracts", contractViolations(store)),
     ...violationsNamed("identity", identityViolations(store, registry)),
     ...violationsNamed("fabrication", fabricationViolations(store)),
     ...violationsNamed("units", unitViolations(store)),
@@ -121,6 +124,7 @@ function countOpenEntities(store: WalkStore): Tally {
   for (const [, { buyer, until }] of store.all(coreDeposits)) if (until !== undefined) open.add(buyer);
   for (const [, { claimant, until }] of store.all(warrantyClaims))
     if (until !== undefined) open.add(claimant);
+  for (const [, { terms, until }] of store.all(contracts)) if (until !== undefined) open.add(terms.provider);
   for (const [, { verifiers }] of store.all(attestations)) open.add(must(verifiers[0], "a verifier"));
   for (const [{ by }] of store.all(claims)) open.add(by);
   for (const [, { owner, current }] of store.all(designs)) if (current > 0) open.add(owner);
@@ -159,6 +163,9 @@ function countDependents(store: WalkStore): Tally {
   for (const terms of openTerms) for (const id of partiesOf(terms)) dependents.add(id);
   for (const [, { seller, until }] of store.all(coreDeposits))
     if (until !== undefined) dependents.add(seller);
+  for (const [, { terms, account, until }] of store.all(contracts))
+    if (account !== undefined && until !== undefined)
+      for (const id of [terms.customer, terms.arbiter]) dependents.add(id);
   for (const [, { authors }] of store.all(designVersions))
     for (const { payee } of authors) dependents.add(payee);
   for (const [, { owner, custodian, status }] of store.all(units)) {
@@ -250,6 +257,8 @@ function* expectedTimers(store: WalkStore): Iterable<string> {
     if (until !== undefined) yield timerName(ORDER_TIMERS[status] ?? status, until, id);
   for (const [id, { status, until }] of store.all(rfqs))
     if (until !== undefined) yield timerName(RFQ_TIMERS[status] ?? status, until, id);
+  for (const [id, { status, until }] of store.all(contracts))
+    if (until !== undefined) yield timerName(CONTRACT_TIMERS[status] ?? status, until, id);
   for (const [{ seal, statement }, { until }] of store.all(attestations))
     yield timerName("seal.attestationEnds", until, seal, statement);
   for (const [id, { statusAt }] of openFileRequests(store)) yield timerName("file.requestEnds", statusAt, id);

@@ -31,6 +31,8 @@ const PURPOSES: Readonly<Record<HoldPurpose, readonly [name: string, outcome: st
   contestBond: ["Bond for a contest", "Returns to you unless the contest is dismissed"],
   withheldRoyalties: ["Contested royalties", "Yours only if your contest is upheld"],
   reportBond: ["Bond for a seal report", "Returns to you unless the seal is genuine"],
+  contractEscrow: ["Service contract", "Pays for each period, and the rest returns with the deposit"],
+  contractBond: ["Reserve for an arbiter", "Returns to you unless you lose a dispute"],
   payment: ["Set aside for a payee", "Paid when the releaser decides"],
   redemption: ["Payout to your bank", "Ends when the issuer confirms the payout"],
 };

@@ -19,6 +19,7 @@ import { LoadingText } from "../ui/states.tsx";
 const PAGES: ReadonlyMap<string, string> = new Map([
   ["ordr", "/orders"],
   ["rfq", "/rfqs"],
+  ["ctrt", "/contracts"],
   ["vers", "/designs"],
 ]);
 

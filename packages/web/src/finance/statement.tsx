@@ -31,6 +31,7 @@ const REASONS: Readonly<Record<MovementReason, string>> = {
   arbiter: "Arbiter's fee",
   bond: "Forfeited bond",
   compensation: "Compensation for a cancelled request",
+  contract: "Service contract",
   production: "Royalties for units made",
   fund: "Community fund payment",
   royalty: "Royalty",

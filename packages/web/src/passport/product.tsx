@@ -104,6 +104,7 @@ export function ProductCard({
           <h2 class="product-title">{designTitle(design)}</h2>
           <div class="row">
             {isCompromised && <Badge tone="danger">Your item may not match this record</Badge>}
+            {product.isUnderContract && <Badge tone="warning">Rented out, not for sale</Badge>}
             {[STATUSES[unit.status], qualityOf(product)].map(([text, tone]) => (
               <Badge tone={tone}>{text}</Badge>
             ))}

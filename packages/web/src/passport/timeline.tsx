@@ -18,6 +18,8 @@ const TITLES: Readonly<Record<string, string>> = {
   "unit.offerLapsed": "Handover expired",
   "unit.pledged": "Pledged as collateral",
   "unit.released": "Pledge released",
+  "unit.contractStarted": "Service contract started",
+  "unit.contractEnded": "Service contract ended",
   "unit.installed": "Installed in an assembly",
   "unit.removed": "Removed from an assembly",
   "unit.partInstalled": "Part installed",

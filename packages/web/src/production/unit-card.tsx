@@ -83,6 +83,10 @@ function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly 
           ["Held by", custodian && !isMe(me, custodian) && <ParticipantLink id={custodian} />],
           ["Inspection", <QualityBadge status={quality} />],
           ["Seal", sealBadges],
+          [
+            "Contract",
+            record.contract && <a href={`/contracts/${idToText("ctrt", record.contract)}`}>Open</a>,
+          ],
           ["Offered to", offer && !isMe(me, offer.to) && <ParticipantLink id={offer.to} />],
           ["Offer", offer && RIGHTS[offer.what]],
           ["Price", offer && record.status === "LIVE" && <OfferPrice price={offer.price} />],

@@ -6,6 +6,7 @@ import {
   Factory,
   Files,
   Inbox,
+  KeyRound,
   Landmark,
   type LucideIcon,
   MessageSquareQuote,
@@ -41,6 +42,7 @@ const MARKETPLACE: readonly Item[] = [
 const WORKSPACE: readonly Item[] = [
   { href: "/inbox", label: "Inbox", icon: Inbox, badge: InboxCount },
   { href: "/orders", label: "Orders", icon: ClipboardList },
+  { href: "/contracts", label: "Contracts", icon: KeyRound },
   { href: "/units", label: "My products", icon: Package },
   { href: "/my/designs", alsoAt: "/publish", label: "My designs", icon: PencilRuler, roles: ["designer"] },
   // An inspector needs the workshop too, and has no role.

@@ -2,6 +2,7 @@ import { Compass } from "lucide-preact";
 import { useErrorBoundary } from "preact/hooks";
 import { Route, Router, useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
+import { CONTRACT_ROUTES } from "../contracts/routes.ts";
 import { EXPLORER_ROUTES } from "../explorer/routes.ts";
 import { FILES_ROUTES } from "../files/routes.ts";
 import { FINANCE_ROUTES } from "../finance/routes.ts";
@@ -19,6 +20,7 @@ import { Empty, ErrorNotice, Loaded } from "../ui/states.tsx";
 const ROUTES: readonly PageRoute[] = [
   ...MARKET_ROUTES,
   ...TRADE_ROUTES,
+  ...CONTRACT_ROUTES,
   ...PRODUCTION_ROUTES,
   ...MEMBERSHIP_ROUTES,
   ...FINANCE_ROUTES,

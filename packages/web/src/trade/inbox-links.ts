@@ -22,6 +22,7 @@ export async function inboxLink(
 ): Promise<string | undefined> {
   if (action.startsWith("order.")) return `/orders/${record}`;
   if (action.startsWith("rfq.")) return `/rfqs/${record}`;
+  if (action.startsWith("contract.")) return `/contracts/${record}`;
   if (action !== "unit.replace") return PAGES[action]?.replace("ID", record);
   const unit = await cached(client, `unit of order ${record}`, () =>
     client.get(units, parseId("unit", record)),

@@ -3,7 +3,10 @@ import {
   Amount,
   bytesSource,
   bytesToHex,
+  cancelContract,
+  DAY,
   idToText,
+  offerContract,
   orders,
   proposeSpending,
   resolveVersion,
@@ -35,6 +38,9 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/rfqs",
     "/rfqs/new?design=:version",
     "/rfqs/:rfq",
+    "/contracts",
+    "/contracts/new",
+    "/contracts/:contract",
     "/inbox",
     "/balances",
     "/units",
@@ -82,6 +88,10 @@ export async function demoPaths(home?: string): Promise<(pattern: string) => str
   const document = { name: "reasons.txt", source: bytesSource(Buffer.from(`A workshop on ${Date.now()}`)) };
   const spending = { to: order.record.terms.maker, amount: Amount.of(100), currency: "EUR", document };
   const { proposal } = await proposeSpending(await clientOf("operator-0", home), spending);
+  // Cancelled at once, so that other tests can still transfer the unit.
+  const rental = { customer: order.record.terms.maker, currency: "EUR", periodPrice: Amount.of(100) };
+  const { contract } = await offerContract(client, { unit, ...rental, period: DAY, periods: 7 });
+  await cancelContract(client, { contract });
   const block = must(
     (await client.api.blocks()).items.find((it) => it.transactionCount > 0),
     "a block",
@@ -95,6 +105,7 @@ export async function demoPaths(home?: string): Promise<(pattern: string) => str
     unit: idToText("unit", unit),
     seal: idToText("seal", must(seal, "a seal").seal),
     rfq: idToText("rfq", must(rfq, "an RFQ").id),
+    contract: idToText("ctrt", contract),
     file: idToText("file", must(file, "a file").file),
     proposal: idToText("prop", proposal),
     height: `${block.height}`,

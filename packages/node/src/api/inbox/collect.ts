@@ -7,6 +7,8 @@ import {
   audits,
   bidderOf,
   bids,
+  CONTRACT_STATUSES,
+  contracts,
   designs,
   designVersions,
   fileRequests,
@@ -35,6 +37,7 @@ import { findRecords, type RecordQuery } from "../search/records.ts";
 import { matchOf } from "../search/rfq-matches.ts";
 import { accountTasks, applicantTasks, delegationTasks, holdTasks, proposalTasks } from "./accounts.ts";
 import { bidTasks, buyerTasks, makerTasks } from "./bidding.ts";
+import { contractTasks } from "./contracts.ts";
 import { contestTasks, designTasks, fileTasks, requestTasks } from "./designs.ts";
 import { orderTasks } from "./orders.ts";
 import { jobTasks, lotTasks, machineTasks, programmeTasks, sealTasks, unitTasks } from "./production.ts";
@@ -44,6 +47,7 @@ import { type InboxContext, isMe, type Task } from "./rule.ts";
 const INBOX_CANDIDATES_MAX = 1_000;
 
 const OPEN_ORDER_STATUSES = ORDER_STATUSES.filter((it) => it !== "SETTLED" && it !== "CANCELLED");
+const OPEN_CONTRACT_STATUSES = CONTRACT_STATUSES.filter((it) => it !== "CLOSED" && it !== "CANCELLED");
 
 const NAMES = `SELECT r.id, r.name, m.title FROM records r LEFT JOIN versions v ON v.id = r.version
   LEFT JOIN metadata m ON m.digest = v.meta_digest WHERE r.id IN (?)`;
@@ -106,6 +110,7 @@ async function addOwnRecords(inbox: Collector): Promise<void> {
   await inbox.apply("bid", bids, { party, statuses: ["SEALED"] }, bidTasks);
   await inbox.apply("job", jobs, { party, roles: ["maker"], statuses: ["OPEN", "RUNNING"] }, jobTasks);
   await inbox.apply("unit", units, offered, unitTasks);
+  await inbox.apply("ctrt", contracts, { party, statuses: OPEN_CONTRACT_STATUSES }, contractTasks);
   await inbox.apply("lot", lots, offered, lotTasks);
   await inbox.apply("mach", machines, offered, machineTasks);
   await inbox.apply("dsgn", designs, offered, designTasks);

@@ -219,6 +219,19 @@ export const flagged = event(
 export const pledged = event("unit.pledged", 815, { unit: unitId, to: acct }, named("to"));
 /** The pledge on the unit was released. */
 export const released = event("unit.released", 816, { unit: unitId, by: acct }, named("by"));
+/** A service contract started, and its customer has custody. The parties and terms are not public. */
+export const contractStarted = event(
+  "unit.contractStarted",
+  1520,
+  { unit: unitId, contract: idSchema("ctrt") },
+  "public",
+);
+export const contractEnded = event(
+  "unit.contractEnded",
+  1521,
+  { unit: unitId, contract: idSchema("ctrt") },
+  "public",
+);
 /** A machine reported the range of a condition, such as temperature, over the period `from` to `to`. */
 export const conditionReported = event(
   "unit.conditionReported",
@@ -261,6 +274,7 @@ export const THREAD_EVENTS: readonly EventDefinition[] = [
   ...[made, inspected, reworked, conceded, certified, paid, scrapped, retired],
   ...LATER_LIFE_EVENTS,
   ...[offered, accepted, rescinded, offerLapsed, pledged, released, flagged],
+  ...[contractStarted, contractEnded],
   ...[installed, partInstalled, removed, partRemoved, conditionReported, fingerprinted, noted],
   ...[attached, activated, proven, tampered, suspected, cleared, suspended, resumed, sealRetired],
   ...METER_THREAD_EVENTS,

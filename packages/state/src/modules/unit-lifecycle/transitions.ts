@@ -10,6 +10,7 @@ import { type Seal, sealSlots, seals } from "../../records/seals.ts";
 import { type Unit, unitId, units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { requireNotClosed } from "../identity/guards.ts";
+import { requireNoContract } from "./contract-lock.ts";
 import { changeUnit, emitUnitEvent } from "./digital-thread.ts";
 import {
   type Disposal,
@@ -83,12 +84,14 @@ export function holdersOf(state: StateView, unit: Unit): Holders {
   };
 }
 
-export const SELLABLE_CODES: readonly RefusalCode[] = ["UNIT_FLAGGED", "UNIT_PLEDGED"];
+export const SELLABLE_CODES: readonly RefusalCode[] = ["UNIT_FLAGGED", "UNIT_PLEDGED", "UNIT_UNDER_CONTRACT"];
 
-export function requireSellable({ status, flag, lien }: Unit): void {
+export function requireSellable(unit: Unit): void {
+  const { status, flag, lien } = unit;
   check(status === "LIVE", "WRONG_STATUS", { expected: "LIVE" });
   check(flag === "none", "UNIT_FLAGGED");
   check(lien === undefined, "UNIT_PLEDGED");
+  requireNoContract(unit);
 }
 
 export function requireOwnUnit(ctx: Context, id: Id<"unit">, owner = ctx.acting): Unit {

@@ -35,6 +35,7 @@ import { custodyOffered, custodyTaken, isInDelivery, isOrderOpen, unitScrapped }
 import { ORDER_HOOK_EVENTS } from "../orders/lifecycle.ts";
 import { addAmounts, HOLDING_CODES, takeHold } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
+import { requireContractAllowsRepair, requireNoContract } from "../unit-lifecycle/contract-lock.ts";
 import { checkCoreCharge, holdCoreDeposit, isSameCoreCharge } from "../unit-lifecycle/core-deposits.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import {
@@ -205,6 +206,7 @@ function requireModifiableAssembly(ctx: Context, id: Id<"unit">, owner: Id<"acct
   check(assembly.offer === undefined, "WRONG_STATUS", { reason: "the assembly is on offer" });
   // Modifying a pledged unit would change the collateral.
   check(assembly.lien === undefined, "UNIT_PLEDGED");
+  requireContractAllowsRepair(ctx, assembly);
   check(!isInDelivery(ctx, assembly.order), "WRONG_STATUS", { reason: "the assembly is being delivered" });
   return assembly;
 }
@@ -277,7 +279,7 @@ export const remove = operation({
   who: "The unit's owner",
   description:
     "Remove a part from a top-level assembly that is not offered, pledged or in delivery. An unsold assembly must then be inspected again.",
-  codes: ["UNIT_PLEDGED"],
+  codes: ["UNIT_PLEDGED", "UNIT_UNDER_CONTRACT"],
   events: [removed, partRemoved, offerLapsed],
   objects: (fields) => [fields.unit],
   since: 1,
@@ -406,14 +408,16 @@ const scrap = operation({
   who: "The unit's owner",
   description:
     "Scrap a unit that is not pledged or in delivery. Unpaid royalties are cancelled, its parts become separate units and its seals are retired. If its order is still open, the maker must make a replacement.",
-  codes: ["UNIT_PLEDGED"],
+  codes: ["UNIT_PLEDGED", "UNIT_UNDER_CONTRACT"],
   events: [...VOID_UNIT_EVENTS, offerLapsed, ...ORDER_HOOK_EVENTS],
   alwaysAllowed: true,
   objects: (fields) => [fields.unit],
   since: 1,
   run(ctx, { unit: id, how }) {
-    const { lien, order } = requireOwnUnit(ctx, id);
+    const unit = requireOwnUnit(ctx, id);
+    const { lien, order } = unit;
     check(lien === undefined, "UNIT_PLEDGED");
+    requireNoContract(unit);
     check(!isInDelivery(ctx, order), "WRONG_STATUS", { reason: "the unit is being delivered" });
     voidUnit(ctx, id, how);
     unitScrapped(ctx, order, id);

@@ -8,6 +8,7 @@ import { balances, currencies, holds } from "../../../src/records/payments.ts";
 import { coreDeposits, recycledContent, unitMaterials } from "../../../src/records/remanufacture.ts";
 import { warrantyClaims } from "../../../src/records/warranties.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
+import { contractDifferences } from "./contracts.ts";
 import { show } from "./encoding.ts";
 import { isTimerKind, type Model, type ModelVersion, type StateEntries, TIMERS } from "./model.ts";
 
@@ -117,6 +118,7 @@ export function differences(
     ...differencesOf(designVersions, model.versions, state, show, showEarnings, showModelEarnings),
     ...differencesOf(programmes, model.programmes, state, show, (it) => show(modelledFields(it))),
     ...differencesOf(licences, model.licences, state, show, showLicence),
+    ...contractDifferences(model, state),
     ...limitDifferences(model, state),
     ...timerDifferences(model, state, ranUntil),
   ];

@@ -1,7 +1,9 @@
 import type { Nanos } from "@touchmark/core";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Transaction } from "../../../src/engine/transaction.ts";
+import type { Op } from "../../../src/modules/all.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
+import type { ContractUsage, ModelReading } from "./contract-usage.ts";
 import { idOf, timerIdOf } from "./encoding.ts";
 import { LaterLifeModel } from "./later-life-model.ts";
 import type { Ancestor } from "./payouts.ts";
@@ -147,6 +149,23 @@ export interface ModelBid {
   readonly at: bigint;
 }
 
+/** A service contract. The amounts are totals since its start. */
+export interface ModelContract {
+  readonly terms: Extract<Op, { kind: "contract.offer" }>;
+  readonly provider: string;
+  readonly start: bigint;
+  readonly periods: number;
+  readonly settled: number;
+  readonly usage: ContractUsage;
+  readonly funded: bigint;
+  readonly paid: bigint;
+  readonly credited: bigint;
+  readonly outages: readonly { readonly from: bigint; readonly to?: bigint }[];
+  /** Requests to terminate, with the number of periods that were settled at the time. */
+  readonly requests: readonly { readonly by: string; readonly settled: number }[];
+  readonly isReturned: boolean;
+}
+
 export interface DesignOffer {
   readonly to: string;
   readonly price: Price | undefined;
@@ -217,6 +236,9 @@ export class Model {
   licences = new Map<string, ModelLicence>();
   laterLife = new LaterLifeModel();
   bids = new Map<string, ModelBid>();
+  contracts = new Map<string, ModelContract>();
+  /** Keyed by unit and meter. `gap` is the number of seconds that no device covers. */
+  contractMeters = new Map<string, ModelReading & { readonly gap: bigint }>();
   /** Hold ids, keyed by entity and purpose. */
   stakes = new Map<string, string>();
   escrowAmounts = new Map<string, bigint>();
@@ -260,6 +282,8 @@ export class Model {
     copy.licences = new Map(this.licences);
     copy.laterLife = this.laterLife.copy();
     copy.bids = new Map(this.bids);
+    copy.contracts = new Map(this.contracts);
+    copy.contractMeters = new Map(this.contractMeters);
     copy.stakes = new Map(this.stakes);
     copy.escrowAmounts = new Map(this.escrowAmounts);
     copy.timers = new Map(this.timers);

@@ -9,6 +9,7 @@ import { parameters } from "../../../src/records/parameters.ts";
 import { currencies } from "../../../src/records/payments.ts";
 import { AdmissionModel, costOfEvents, minCostOf } from "./admission.ts";
 import { differences } from "./compare.ts";
+import { followContract, followContractMeters } from "./contracts.ts";
 import { expireDeposit, noteCoreCharge } from "./cores.ts";
 import { designEffect, expireDesignOffer, lapseContest } from "./designs.ts";
 import { show } from "./encoding.ts";
@@ -79,6 +80,12 @@ const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
   "warranty.answer",
   "warranty.close",
   "warranty.dispute",
+  "contract.cancel",
+  "contract.terminate",
+  "contract.return",
+  "contract.acceptReturn",
+  "contract.dispute",
+  "contract.rule",
   "job.abort",
   "unit.accept",
   "unit.rescind",
@@ -460,7 +467,7 @@ export class Oracle {
 
 /** Operations whose effect on money is derived from their events, after the whole transaction has run. */
 const EVENT_DRIVEN_OPS =
-  /^(?:order|offer|rfq|seal|file)\.|^(?:job\.inspect|job\.produce|unit\.accept|unit\.scrap)$/;
+  /^(?:contract|order|offer|rfq|seal|file)\.|^(?:job\.inspect|job\.produce|unit\.accept|unit\.scrap)$/;
 
 function followEvents(execution: Execution): void {
   for (const event of execution.events) {
@@ -471,6 +478,8 @@ function followEvents(execution: Execution): void {
     if (prefix === "warranty") followWarranty(execution, event);
     if (event.kind === "unit.offered") noteCoreCharge(execution.ctx, event);
     if (prefix === "seal") followSeal(execution, event);
+    if (prefix === "contract") followContract(execution, event);
+    if (prefix === "meter") followContractMeters(execution, event);
     if (prefix === "licence" || prefix === "job") followLicence(execution, event);
     if (prefix === "job") followJobAbort(execution, event);
   }

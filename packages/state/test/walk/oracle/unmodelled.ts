@@ -72,6 +72,7 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
     "TERMS_CHANGED",
     "UNIT_FLAGGED",
     "UNIT_PLEDGED",
+    "UNIT_UNDER_CONTRACT",
     "CLOSED",
   ],
   "certificate.issue": [

@@ -1,4 +1,5 @@
 import { certificationSamples } from "./certification.ts";
+import { contractSamples } from "./contracts.ts";
 import { designSamples } from "./designs.ts";
 import { fabricationSamples } from "./fabrication.ts";
 import { fileSamples } from "./files.ts";
@@ -26,6 +27,7 @@ export const SAMPLES: readonly Samples[] = [
   orderSamples,
   rfqSamples,
   sealSamples,
+  contractSamples,
   fabricationSamples,
   unitSamples,
   meterSamples,

@@ -1,0 +1,35 @@
+/** N-211: inbox rules for service contracts. */
+import { nextContractStep } from "@touchmark/client";
+import { type Contract, contractReadingOf, periodEnd, rightsOfUse } from "@touchmark/state";
+import { type InboxContext, isMe, type Task, task } from "./rule.ts";
+
+const ACTIONS: Readonly<Partial<Record<Contract["status"], Task["action"]>>> = {
+  OFFERED: "contract.accept",
+  SUSPENDED: "contract.fund",
+  ENDED: "contract.return",
+  RETURNED: "contract.close",
+  DISPUTED: "contract.rule",
+};
+
+export function* contractTasks(ctx: InboxContext, contract: Contract): Iterable<Task> {
+  const { terms, status, until, account } = contract;
+  const [step, action] = [nextContractStep(contract), ACTIONS[status]];
+  if (step !== undefined && action !== undefined && isMe(ctx, terms[step.by]))
+    yield task(action, until, step.otherwise);
+  if (account === undefined || (status !== "ACTIVE" && status !== "SUSPENDED")) return;
+  const { outageSince, terminationBy, settled, periods } = account;
+  if (terminationBy !== undefined && isMe(ctx, terms.provider, terms.customer) && !isMe(ctx, terminationBy))
+    yield task("contract.terminate", until, "The request lapses, and the contract continues.");
+  if (outageSince !== undefined && isMe(ctx, terms.provider))
+    yield task("contract.restore", undefined, "The customer earns the availability credit.");
+  if (!isMe(ctx, terms.customer)) return;
+  if (status === "ACTIVE" && settled + 1 < periods && ctx.get(rightsOfUse, terms.unit)?.until === until)
+    yield task("contract.fund", until, "The right of use may be suspended.");
+  const reading = contractReadingOf(ctx, terms);
+  if (
+    terms.meter !== undefined &&
+    settled > 0 &&
+    (reading?.at ?? 0n) <= periodEnd(terms, account, settled - 1)
+  )
+    yield task("contract.report", until, "The cap stays reserved for every period without readings.");
+}

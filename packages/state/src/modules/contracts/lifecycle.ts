@@ -1,0 +1,154 @@
+/**
+ * SC-2: the state machine of a service contract. Every status except CLOSED and CANCELLED expires at `until`, so
+ * an open contract has exactly one timer. All updates go through `changeContract`, which keeps that timer in sync.
+ */
+import { Amount, Duration, type Id, must, Nanos, optional } from "@touchmark/core";
+import { type Context, event, type TimerName } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import {
+  CONTRACT_STATUSES,
+  type Contract,
+  type ContractAccount,
+  type ContractTerms,
+  closingReason,
+  contractId,
+  contracts,
+} from "../../records/contracts.ts";
+import { choice, countSchema, currencyCode } from "../../records/fields.ts";
+import { acct } from "../../records/identity.ts";
+import { unitId } from "../../records/units.ts";
+import { readersOf } from "../../store/visibility.ts";
+import { closeObject, removeDependent } from "../identity/guards.ts";
+import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
+
+export type ContractId = Id<"ctrt">;
+
+export const contractField = { contract: contractId } as const;
+
+/** Timer names only. The handlers are defined next to the related operations. */
+export const TIMERS = {
+  offerExpires: { name: "contract.offerExpires", fields: contractField },
+  periodEnds: { name: "contract.periodEnds", fields: contractField },
+  returnEnds: { name: "contract.returnEnds", fields: contractField },
+  reviewEnds: { name: "contract.reviewEnds", fields: contractField },
+  rulingTermEnds: { name: "contract.rulingTermEnds", fields: contractField },
+} as const;
+
+const TIMER_BY_STATUS = {
+  OFFERED: TIMERS.offerExpires,
+  ACTIVE: TIMERS.periodEnds,
+  SUSPENDED: TIMERS.periodEnds,
+  ENDED: TIMERS.returnEnds,
+  RETURNED: TIMERS.reviewEnds,
+  DISPUTED: TIMERS.rulingTermEnds,
+  CLOSED: undefined,
+  CANCELLED: undefined,
+} as const satisfies Readonly<Record<Contract["status"], TimerName<typeof contractField> | undefined>>;
+
+/** L-8: the `objects` of every operation on an existing contract. */
+export function contractObject({ contract }: { readonly contract: ContractId }): readonly Uint8Array[] {
+  return [contract];
+}
+
+/** A contract past its deadline is refused even if its timer is still queued (L-11). */
+export function requireContract(
+  ctx: Context,
+  id: ContractId,
+  ...statuses: readonly Contract["status"][]
+): Contract {
+  const contract = ctx.require(contracts, id);
+  if (!statuses.includes(contract.status)) refuse("WRONG_STATUS", { status: contract.status });
+  check(contract.until === undefined || ctx.now <= contract.until, "DEADLINE_PASSED");
+  return contract;
+}
+
+export function accountOf({ account }: Contract): ContractAccount {
+  return must(account, "the account of an accepted contract");
+}
+
+export function changeContract(ctx: Context, id: ContractId, change: Partial<Omit<Contract, "terms">>): void {
+  const before = ctx.require(contracts, id);
+  const after = { ...before, ...change };
+  const { status, until } = after;
+  const [last, next] = [TIMER_BY_STATUS[before.status], TIMER_BY_STATUS[status]];
+  ctx.put(contracts, id, after);
+  if (last !== next || before.until !== until) {
+    if (last !== undefined && before.until !== undefined)
+      ctx.cancelTimer(last, before.until, { contract: id });
+    if (next !== undefined && until !== undefined) ctx.setTimer(next, until, { contract: id });
+  }
+  if (before.status !== status) ctx.emit(statusChanged, { ...partiesOf(id, after.terms), status, until });
+}
+
+/** Ends the contract and frees its unit and its parties. The caller must empty both holds. */
+export function endContract(
+  ctx: Context,
+  id: ContractId,
+  change: Pick<Contract, "outcome" | "account"> & { readonly status: "CLOSED" | "CANCELLED" },
+): void {
+  const { terms, account } = ctx.require(contracts, id);
+  changeContract(ctx, id, { ...change, escrow: undefined, bond: undefined, until: undefined });
+  changeUnit(ctx, terms.unit, { contract: undefined });
+  closeObject(ctx, terms.provider);
+  if (account !== undefined) for (const party of [terms.customer, terms.arbiter]) removeDependent(ctx, party);
+}
+
+export function partiesOf(contract: ContractId, { provider, customer }: ContractTerms) {
+  return { contract, provider, customer };
+}
+
+const parties = { ...contractField, provider: acct, customer: acct } as const;
+const payment = { ...parties, currency: currencyCode } as const;
+const readers = readersOf(contracts, "contract");
+
+/** `item` is the unit. An offer is not part of its digital thread, so the field is not called `unit` (U-1). */
+export const offered = event(
+  "contract.offered",
+  1500,
+  { ...parties, arbiter: acct, item: unitId, until: Nanos.schema },
+  readers,
+);
+/** `until` is the deadline of the new status. */
+export const statusChanged = event(
+  "contract.statusChanged",
+  1501,
+  { ...parties, status: choice(CONTRACT_STATUSES), until: optional(Nanos.schema) },
+  readers,
+);
+export const funded = event("contract.funded", 1502, { ...payment, amount: Amount.schema }, readers);
+/** Statement `number` was written, and `paid` went from the customer's funds to the provider. */
+export const billed = event(
+  "contract.billed",
+  1503,
+  { ...payment, number: countSchema, usage: countSchema, paid: Amount.schema, arrears: Amount.schema },
+  readers,
+);
+export const outageReported = event("contract.outageReported", 1504, contractField, readers);
+export const restored = event(
+  "contract.restored",
+  1505,
+  { ...contractField, by: acct, outage: Duration.schema },
+  readers,
+);
+/** `endsAt` is the new end of the term. It is absent while the other party still has to agree. */
+export const terminationRequested = event(
+  "contract.terminationRequested",
+  1506,
+  { ...contractField, by: acct, endsAt: optional(Nanos.schema) },
+  readers,
+);
+/** `toProvider` and `refunded` come from the customer's escrow. `feeFrom` paid `fee` to the arbiter. */
+export const closed = event(
+  "contract.closed",
+  1507,
+  {
+    ...payment,
+    reason: closingReason,
+    toProvider: Amount.schema,
+    refunded: Amount.schema,
+    arbiter: acct,
+    fee: Amount.schema,
+    feeFrom: optional(acct),
+  },
+  readers,
+);

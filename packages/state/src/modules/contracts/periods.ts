@@ -1,0 +1,280 @@
+/** A running contract: its funds, the settlement of each period, the right of use, outages and termination. */
+import { Amount, Duration, durationBetween, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
+import { fromNow, requireActing } from "../../engine/checks.ts";
+import { type Context, operation, timer } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import {
+  type Contract,
+  type ContractAccount,
+  type ContractTerms,
+  contractStatements,
+  contracts,
+  rightsOfUse,
+} from "../../records/contracts.ts";
+import { meterStateOf, NO_UNIT_USAGE, unitUsage } from "../../records/meters.ts";
+import { holds } from "../../records/payments.ts";
+import type { StateView } from "../../store/keyspace.ts";
+import { addAmounts, addToHold, DEBIT_CODES, postHold, takeHold } from "../payments/money.ts";
+import {
+  billUsage,
+  clampAmount,
+  coveredPeriods,
+  downtimeAt,
+  downtimeCredit,
+  type MeterPoint,
+  periodEnd,
+} from "./billing.ts";
+import {
+  accountOf,
+  billed,
+  type ContractId,
+  changeContract,
+  contractField,
+  contractObject,
+  funded,
+  outageReported,
+  partiesOf,
+  requireContract,
+  restored,
+  statusChanged,
+  TIMERS,
+  terminationRequested,
+} from "./lifecycle.ts";
+
+const NO_DOWNTIME = Duration.of(0n);
+
+/** SC-5: the longest gap before a device's replacement that does not need certified totals. */
+const UNMETERED_SECONDS_MAX = 3_600;
+
+/**
+ * SC-5: the meter's total, which includes corrections and carries over to a replacement device. Undefined after a
+ * replacement that left a gap, or a customer could shed its unreported usage by breaking the device.
+ */
+export function readingOf(
+  state: StateView,
+  { unit, meter }: Pick<ContractTerms, "unit" | "meter">,
+): MeterPoint | undefined {
+  if (meter === undefined) return undefined;
+  // A unit under contract is never installed, so no assembly counts for it.
+  const { total, readAt, unmetered } = meterStateOf([state.get(unitUsage, unit) ?? NO_UNIT_USAGE], meter);
+  return readAt === undefined || unmetered > UNMETERED_SECONDS_MAX ? undefined : { at: readAt, total };
+}
+
+/** Returns the reading of a metered contract. It must be recent, and no older than `notBefore`. */
+export function requireRecentReading(
+  ctx: Context,
+  terms: ContractTerms,
+  notBefore: Nanos,
+): MeterPoint | undefined {
+  if (terms.meter === undefined) return undefined;
+  const reading = readingOf(ctx, terms);
+  const isRecent =
+    reading !== undefined &&
+    reading.at >= notBefore &&
+    reading.at + ctx.parameter("contractReadingAge") >= ctx.now;
+  check(isRecent, "CONTRACT_READING_MISSING");
+  return reading;
+}
+
+/**
+ * SC-6: extends the right of use over the periods that the funds cover, and returns the resulting status. A lock
+ * cannot learn of a revocation, so the right never reaches further than money that is already in escrow.
+ */
+export function updateRightOfUse(
+  ctx: Context,
+  id: ContractId,
+  terms: ContractTerms,
+  account: ContractAccount,
+): "ACTIVE" | "SUSPENDED" {
+  const covered = coveredPeriods(terms, account);
+  if (covered === account.settled) return "SUSPENDED";
+  const until = periodEnd(terms, account, covered);
+  ctx.put(rightsOfUse, terms.unit, { contract: id, holder: terms.customer, until });
+  return "ACTIVE";
+}
+
+/** An emptied hold is deleted. */
+function remainingHold(state: StateView, hold: Id<"hold"> | undefined): Id<"hold"> | undefined {
+  return hold !== undefined && state.get(holds, hold) !== undefined ? hold : undefined;
+}
+
+/** Adds a charge, which may be negative, and pays as much of the total owed as the funds allow. */
+function payFromFunds(ctx: Context, { terms, escrow }: Contract, account: ContractAccount, charge: bigint) {
+  const owed = BigInt(account.arrears) - BigInt(account.overpaid) + charge;
+  const paid = Amount.of(Math.min(clampAmount(owed), account.funds));
+  if (paid > 0) postHold(ctx, must(escrow, "the escrow of a contract with funds"), terms.provider, paid);
+  const after: ContractAccount = {
+    ...account,
+    funds: Amount.of(account.funds - paid),
+    arrears: clampAmount(owed - BigInt(paid)),
+    overpaid: clampAmount(-owed),
+    paid: clampAmount(BigInt(account.paid) + BigInt(paid)),
+  };
+  return { after, paid };
+}
+
+/**
+ * SC-3: bills the time from the end of the last settled period until now, pays the provider and stores the
+ * statement. After the term there is no minimum and no availability credit (SC-9).
+ */
+export function writeStatement(ctx: Context, id: ContractId): ContractAccount {
+  const contract = ctx.require(contracts, id);
+  const { terms } = contract;
+  const account = accountOf(contract);
+  const { billed: before, settled, periods } = account;
+  const isPeriod = settled < periods;
+  const reading = readingOf(ctx, terms) ?? before;
+  // No statement follows the final one, so it also covers a device clock that runs ahead.
+  const to = isPeriod || reading.at < ctx.now ? ctx.now : reading.at;
+  const bill = billUsage(terms, account, before, reading, to);
+  const downtime = isPeriod ? downtimeAt(terms, account, ctx.now) : NO_DOWNTIME;
+  const credit = downtimeCredit(terms, downtime);
+  const charge = BigInt(isPeriod ? terms.minimum : 0) + bill.current.surcharge;
+  const number = settled + 1;
+  const next = { ...account, billed: bill.billed, settled: Math.min(number, periods), statements: number };
+  const total = charge + bill.late.surcharge - bill.correction - BigInt(credit);
+  const { after, paid } = payFromFunds(ctx, contract, next, total);
+  const { funds, arrears } = after;
+  ctx.put(
+    contractStatements,
+    { contract: id, number },
+    {
+      ...{ from: periodEnd(terms, account, settled), to, before, after: bill.billed },
+      ...{ usage: bill.current.usage, charge: clampAmount(charge) },
+      ...{ lateUsage: bill.late.usage, lateCharge: clampAmount(bill.late.surcharge) },
+      ...{ correction: clampAmount(bill.correction), downtime, credit, paid, funds, arrears },
+    },
+  );
+  const usage = bill.current.usage + bill.late.usage;
+  ctx.emit(billed, { ...partiesOf(id, terms), currency: terms.currency, number, usage, paid, arrears });
+  changeContract(ctx, id, { account: after, escrow: remainingHold(ctx, contract.escrow) });
+  return after;
+}
+
+export const periodEnds = timer({
+  ...TIMERS.periodEnds,
+  number: 1501,
+  description:
+    "Settle a period from the meter's latest signed reading and pay the provider. Suspend the contract if its funds do not cover the next period. After the last period, end the right of use and wait for the unit's return.",
+  events: [billed, statusChanged],
+  run(ctx, { contract: id }) {
+    const { terms } = ctx.require(contracts, id);
+    const account = { ...writeStatement(ctx, id), downtime: NO_DOWNTIME, terminationBy: undefined };
+    if (account.settled < account.periods) {
+      const status = updateRightOfUse(ctx, id, terms, account);
+      changeContract(ctx, id, { account, status, until: periodEnd(terms, account, account.settled + 1) });
+      return;
+    }
+    ctx.remove(rightsOfUse, terms.unit);
+    const until = fromNow(ctx, "contractReturnTerm");
+    changeContract(ctx, id, { account: { ...account, outageSince: undefined }, status: "ENDED", until });
+  },
+});
+
+export const fund = operation({
+  name: "contract.fund",
+  number: 1503,
+  fields: { ...contractField, amount: Amount.schema },
+  who: "The customer",
+  description:
+    "Add funds to a running contract. They extend the right of use, and end a suspension once they cover the arrears and the current period. Unused funds return when the contract is closed.",
+  codes: DEBIT_CODES,
+  events: [funded, statusChanged],
+  objects: contractObject,
+  since: 2,
+  run(ctx, { contract: id, amount }) {
+    const contract = requireContract(ctx, id, "ACTIVE", "SUSPENDED");
+    const { terms } = contract;
+    const { customer: payer, currency } = terms;
+    requireActing(ctx, payer);
+    check(amount > 0, "AMOUNT_ZERO");
+    if (contract.escrow !== undefined) addToHold(ctx, contract.escrow, amount);
+    const escrow =
+      contract.escrow ?? takeHold(ctx, { payer, currency, amount, owner: { kind: "object", id } });
+    const account = { ...accountOf(contract), funds: addAmounts(accountOf(contract).funds, amount) };
+    ctx.emit(funded, { ...partiesOf(id, terms), currency, amount });
+    changeContract(ctx, id, { escrow, account, status: updateRightOfUse(ctx, id, terms, account) });
+  },
+});
+
+// SC-7: outages earn the availability credit.
+
+export const reportOutage = operation({
+  name: "contract.reportOutage",
+  number: 1504,
+  fields: contractField,
+  who: "The customer",
+  description:
+    "Report that the unit of an ACTIVE contract cannot be used. The availability credit accrues until either party reports that it is restored.",
+  events: [outageReported],
+  objects: contractObject,
+  since: 2,
+  run(ctx, { contract: id }) {
+    const contract = requireContract(ctx, id, "ACTIVE");
+    const account = accountOf(contract);
+    requireActing(ctx, contract.terms.customer);
+    check(account.outageSince === undefined, "WRONG_STATUS", { reason: "an outage is already reported" });
+    changeContract(ctx, id, { account: { ...account, outageSince: ctx.now } });
+    ctx.emit(outageReported, { contract: id });
+  },
+});
+
+export const restore = operation({
+  name: "contract.restore",
+  number: 1505,
+  fields: contractField,
+  who: "The provider or the customer",
+  description: "Report that an outage is over.",
+  events: [restored],
+  objects: contractObject,
+  since: 2,
+  run(ctx, { contract: id }) {
+    const contract = requireContract(ctx, id, "ACTIVE", "SUSPENDED");
+    const { terms } = contract;
+    const account = accountOf(contract);
+    requireActing(ctx, terms.provider, terms.customer);
+    const { outageSince } = account;
+    check(outageSince !== undefined, "WRONG_STATUS", { reason: "no outage is reported" });
+    const downtime = downtimeAt(terms, account, ctx.now);
+    changeContract(ctx, id, { account: { ...account, outageSince: undefined, downtime } });
+    ctx.emit(restored, { contract: id, by: ctx.acting, outage: durationBetween(outageSince, ctx.now) });
+  },
+});
+
+/** SC-8: whether this party's request ends the contract, because it has cause or the other party has agreed. */
+export function terminatesAtOnce(contract: Contract, by: Id<"acct">, now: Nanos): boolean {
+  const { terms, status } = contract;
+  const { terminationBy, outageSince } = accountOf(contract);
+  if (terminationBy !== undefined && !equalBytes(terminationBy, by)) return true;
+  if (equalBytes(by, terms.provider)) return status === "SUSPENDED";
+  return outageSince !== undefined && now - outageSince >= terms.period;
+}
+
+export const terminate = operation({
+  name: "contract.terminate",
+  number: 1506,
+  fields: contractField,
+  who: "The provider or the customer",
+  description:
+    "End the term with the current period. The provider can do so alone while the contract is SUSPENDED, and the customer once an outage has lasted a whole period. Otherwise both must send this in the same period.",
+  events: [terminationRequested],
+  alwaysAllowed: true,
+  objects: contractObject,
+  since: 2,
+  run(ctx, { contract: id }) {
+    const contract = requireContract(ctx, id, "ACTIVE", "SUSPENDED");
+    const { terms, until } = contract;
+    const before = accountOf(contract);
+    const by = ctx.acting;
+    requireActing(ctx, terms.provider, terms.customer);
+    const periods = before.settled + 1;
+    check(periods < before.periods, "WRONG_STATUS", { reason: "this is already the last period" });
+    const isFinal = terminatesAtOnce(contract, by, ctx.now);
+    const account = isFinal
+      ? { ...before, periods, terminationBy: undefined }
+      : { ...before, terminationBy: by };
+    updateRightOfUse(ctx, id, terms, account);
+    changeContract(ctx, id, { account });
+    ctx.emit(terminationRequested, { contract: id, by, endsAt: isFinal ? until : undefined });
+  },
+});

@@ -1,0 +1,131 @@
+import { Amount, DAY, Duration, HOUR, type Id, Nanos } from "@touchmark/core";
+import type { contractsModule } from "../../../src/modules/contracts/module.ts";
+import { meterReadingDigest } from "../../../src/modules/meters/reading-digest.ts";
+import { type Contract, type ContractTerms, contracts } from "../../../src/records/contracts.ts";
+import { arbiterRoster } from "../../../src/records/governance.ts";
+import { meterStateOf, unitUsage } from "../../../src/records/meters.ts";
+import { balances } from "../../../src/records/payments.ts";
+import { type Unit, units } from "../../../src/records/units.ts";
+import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
+import { signerOf } from "../keys.ts";
+import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
+
+type Party = "provider" | "customer" | "arbiter";
+
+const RUNNING: readonly Contract["status"][] = ["ACTIVE", "SUSPENDED"];
+
+function isFree({ status, flag, lien, offer, contract, owner, custodian }: Unit): boolean {
+  const isUnbound = flag === "none" && lien === undefined && offer === undefined && contract === undefined;
+  return status === "LIVE" && isUnbound && isSame(owner, custodian);
+}
+
+function prices(world: World, isMetered: boolean) {
+  const upTo = (max: number) => Amount.of(world.prng.between(0, max));
+  const periodPrice = upTo(3);
+  const minimum = Amount.of(periodPrice + (isMetered ? upTo(3) : 1));
+  const cap = Amount.of(world.chance(0.05) ? 0 : minimum + (isMetered ? world.amountUpTo(12) : 0));
+  const escrowed = { deposit: upTo(15), arbiterFee: world.chance(0.5) ? Amount.of(0) : upTo(3) };
+  const usagePrice = upTo(isMetered ? 2 : 0);
+  return { usagePrice, periodPrice, minimum, cap, availabilityCredit: upTo(minimum), ...escrowed };
+}
+
+function offer(world: World): WalkAction | undefined {
+  const hasDevice = (id: Id<"unit">) => world.find(unitUsage, id)?.device !== undefined;
+  const [unit, { owner } = { owner: undefined }] =
+    (world.chance(0.8) ? world.pickMatching(units, (it, id) => isFree(it) && hasDevice(id)) : undefined) ??
+    world.pickLikely(units, isFree) ??
+    [];
+  const [payer] = world.pickLikely(balances, (it, key) => it.free >= 50 && !isSame(key.account, owner)) ?? [];
+  if (unit === undefined || owner === undefined || payer === undefined) return undefined;
+  const isMetered = hasDevice(unit) || world.chance(0.1);
+  const roster = world.find(arbiterRoster, SINGLETON_KEY) ?? [world.anyParticipant()];
+  return world.by(owner, {
+    ...{ kind: "contract.offer", unit, customer: payer.account, currency: payer.currency },
+    meter: isMetered ? "hours" : undefined,
+    ...prices(world, isMetered),
+    period: Duration.of(world.pick([DAY, DAY, DAY, DAY + HOUR, 3n * DAY, DAY - 1n])),
+    periods: world.prng.between(1, 6),
+    ...{ arbiter: world.pick(roster), termsDigest: world.digest(), acceptBy: world.deadline(10n * DAY) },
+  });
+}
+
+/** Draws a step on a contract that usually has one of these statuses. */
+function step(
+  statuses: readonly Contract["status"][],
+  parties: readonly Party[],
+  opOf: (contract: Id<"ctrt">, world: World, record: Contract) => WalkAction["op"],
+) {
+  return (world: World): WalkAction | undefined => {
+    const found = world.pickLikely(contracts, (it) => statuses.includes(it.status));
+    return found && world.by(found[1].terms[world.pick(parties)], opOf(found[0], world, found[1]));
+  };
+}
+
+/** A valid reading from the device that the walk binds. It may be late, or ahead of the clock. */
+function submitReading(world: World, { unit }: ContractTerms): WalkAction["op"] | undefined {
+  const device = world.find(unitUsage, unit)?.device;
+  if (device === undefined || device.at >= world.now) return undefined;
+  const at = Nanos.of(
+    world.pick([world.now, world.now, world.now + 1_000n, (device.at + world.now + 1n) / 2n]),
+  );
+  const hours = world.prng.between(0, Math.min(40, Number((at - device.at) / HOUR)));
+  const values = [{ meter: "hours", value: (device.meters[0]?.value ?? 0) + hours }] as const;
+  const signature = signerOf("meter device").sign(meterReadingDigest(world.chain, { unit, at, values }));
+  return { kind: "meter.submit", unit, at, values, signature };
+}
+
+/** Usually submits a reading first if the step needs one. */
+function afterReading(world: World, terms: ContractTerms, op: WalkAction["op"]): WalkAction["op"] {
+  const readAt = world.find(unitUsage, terms.unit)?.device?.at ?? world.now;
+  const isStale = terms.meter !== undefined && readAt + HOUR < world.now;
+  return (isStale && world.chance(0.8) ? submitReading(world, terms) : undefined) ?? op;
+}
+
+const accept = step(["OFFERED"], ["customer"], (contract, world, { terms }) => {
+  const usage = world.find(unitUsage, terms.unit);
+  const total = terms.meter && usage && meterStateOf([usage], terms.meter).total;
+  const funds = Amount.of(
+    Math.max(0, terms.cap * world.pick([1, 1, 2, 3, 6]) + world.pick([-1, 0, 0, 0, 1, 5])) % 1_000,
+  );
+  const reading = world.chance(0.95) ? total : 7;
+  return afterReading(world, terms, { kind: "contract.accept", contract, funds, reading });
+});
+
+const fund = step(RUNNING, ["customer"], (contract, world, { terms }) => {
+  const op = { kind: "contract.fund", contract, amount: world.amountNear(terms.cap) } as const;
+  return (terms.meter !== undefined && world.chance(0.3) ? submitReading(world, terms) : undefined) ?? op;
+});
+
+const rule = step(["DISPUTED"], ["arbiter"], (contract, world, { terms }) => ({
+  ...{ kind: "contract.rule", contract, digest: world.digest(), isReturned: world.chance(0.7) },
+  award: world.amountNear(terms.deposit + world.pick([0, 0, terms.cap])),
+  feeFrom: world.pick(["provider", "customer"] as const),
+}));
+
+function plain<Kind extends string>(kind: Kind) {
+  return (contract: Id<"ctrt">) => ({ kind, contract });
+}
+
+export const contractActions: ActionTable<keyof (typeof contractsModule)["operations"]> = {
+  "contract.offer": [10, offer],
+  "contract.cancel": [0.7, step(["OFFERED"], ["provider", "customer"], plain("contract.cancel"))],
+  "contract.accept": [10, accept],
+  "contract.fund": [2, fund],
+  "contract.reportOutage": [0.7, step(["ACTIVE"], ["customer"], plain("contract.reportOutage"))],
+  "contract.restore": [0.5, step(RUNNING, ["provider", "customer"], plain("contract.restore"))],
+  "contract.terminate": [0.3, step(RUNNING, ["provider", "customer"], plain("contract.terminate"))],
+  "contract.return": [
+    3,
+    step(["ENDED"], ["customer"], (contract, world, { terms }) =>
+      afterReading(world, terms, { kind: "contract.return", contract }),
+    ),
+  ],
+  "contract.acceptReturn": [0.7, step(["RETURNED"], ["provider"], plain("contract.acceptReturn"))],
+  "contract.dispute": [
+    0.7,
+    step(["ENDED", "RETURNED"], ["provider", "customer"], (contract, world) => {
+      return { kind: "contract.dispute", contract, digest: world.digest() };
+    }),
+  ],
+  "contract.rule": [2, rule],
+};

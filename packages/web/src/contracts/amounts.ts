@@ -1,0 +1,10 @@
+import { type Amount, parseMoney, type WorkflowClient } from "@touchmark/client";
+
+/** Undefined for an empty field, so that the workflow applies its default. */
+export async function optionalAmount(
+  client: WorkflowClient,
+  text: string,
+  currency: string,
+): Promise<Amount | undefined> {
+  return text.trim() === "" ? undefined : parseMoney(text.trim(), await client.currency(currency));
+}

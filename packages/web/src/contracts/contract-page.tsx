@@ -1,0 +1,184 @@
+import {
+  CLOSING_TEXTS,
+  type ContractParty,
+  type ContractPage as ContractView,
+  idToText,
+  readContractPage,
+  shortId,
+} from "@touchmark/client";
+import { useRoute } from "preact-iso";
+import { useClient, useMe } from "../account/account.ts";
+import { useLoad } from "../network/use-load.ts";
+import { isMe } from "../production/own-records.tsx";
+import { parseId } from "../records/ids.ts";
+import { DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { DocumentList } from "../trade/document-list.tsx";
+import { AmountRow, Notes } from "../trade/payouts.tsx";
+import { Card } from "../ui/card.tsx";
+import { Copyable } from "../ui/copyable.tsx";
+import { Details } from "../ui/details.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Page } from "../ui/page.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { Time } from "../ui/time.tsx";
+import { ContractActions } from "./contract-actions.tsx";
+import { ContractBadge } from "./contract-badge.tsx";
+import { Statements } from "./statements.tsx";
+
+const BACK = { href: "/contracts", label: "Contracts" };
+const PARTIES: readonly ContractParty[] = ["provider", "customer", "arbiter"];
+
+interface PageProps {
+  readonly page: ContractView;
+}
+
+const HEADLINES: Readonly<Record<ContractView["contract"]["status"], string>> = {
+  OFFERED: "Waiting for the customer to accept",
+  ACTIVE: "The customer may use the unit",
+  SUSPENDED: "The funds do not cover this period",
+  ENDED: "Waiting for the unit's return",
+  RETURNED: "Waiting for the provider to accept the return",
+  DISPUTED: "Waiting for the arbiter's ruling",
+  CLOSED: "The contract is closed",
+  CANCELLED: "The offer was not accepted",
+};
+
+function Progress({ page, party }: PageProps & { readonly party: ContractParty | undefined }) {
+  const { contract, usableUntil, next } = page;
+  const { status, account, outcome, until } = contract;
+  return (
+    <Card title={HEADLINES[status]}>
+      {outcome && <p class="muted">{CLOSING_TEXTS[outcome.reason]}</p>}
+      {usableUntil !== undefined && (
+        <p class="muted">
+          The funds cover its use until <Time value={usableUntil} />.
+        </p>
+      )}
+      {until !== undefined && next !== undefined && (
+        <p class="muted">
+          The deadline is <Time value={until} />. After that: {next.otherwise.toLowerCase()}
+        </p>
+      )}
+      {account?.outageSince !== undefined && (
+        <Notice tone="warning">
+          The customer reported an outage on <Time value={account.outageSince} />.
+        </Notice>
+      )}
+      {account?.terminationBy && (
+        <Notice>
+          <ParticipantName id={account.terminationBy} /> has asked to end the contract with this period.
+        </Notice>
+      )}
+      {party && until !== undefined && (
+        <div class="row">
+          <ContractActions page={page} party={party} />
+        </div>
+      )}
+    </Card>
+  );
+}
+
+function Escrow({ page: { contract, reserved } }: PageProps) {
+  const { terms, account, outcome } = contract;
+  if (account === undefined) return null;
+  const isOpen = outcome === undefined;
+  const rows = [
+    ["Paid from statements", account.paid, true],
+    ["Paid at closing", outcome?.toProvider ?? 0, false],
+    ["Refunded", outcome?.refunded ?? 0, !isOpen],
+    ["Free funds", account.funds - reserved, isOpen],
+    ["Reserved for unreported usage", reserved, false],
+    ["Deposit", isOpen ? terms.deposit : 0, false],
+    ["Overpaid", isOpen ? account.overpaid : 0, false],
+    ["Arrears", account.arrears, false],
+  ] as const;
+  return (
+    <Card title="Money">
+      <dl class="amounts">
+        {rows
+          .filter(([, amount, isAlwaysShown]) => amount > 0 || isAlwaysShown)
+          .map(([label, amount]) => (
+            <AmountRow label={label} amount={amount} currency={terms.currency} />
+          ))}
+      </dl>
+    </Card>
+  );
+}
+
+function ContractDetails({ page: { id, contract, serial, version, reading } }: PageProps) {
+  const { terms, account } = contract;
+  return (
+    <Card title="Details">
+      <Details
+        items={[
+          ["Unit", <a href={`/p/${idToText("unit", terms.unit)}`}>{serial}</a>],
+          ["Design", version && <DesignLink version={version} />],
+          ["Provider", <ParticipantLink id={terms.provider} />],
+          ["Customer", <ParticipantLink id={terms.customer} />],
+          ["Arbiter", <ParticipantLink id={terms.arbiter} />],
+          ["Started", account && <Time value={account.start} />],
+          ["Periods settled", account && `${account.settled} of ${account.periods}`],
+          ["Meter", reading && `${reading.total.toLocaleString("en-GB")} ${terms.meter}`],
+          ["Last reading", reading && <Time value={reading.at} />],
+          ["Cap per period", terms.meter && <Money amount={terms.cap} currency={terms.currency} />],
+          ["Id", <Copyable text={idToText("ctrt", id)} shown={shortId("ctrt", id)} />],
+        ]}
+      />
+    </Card>
+  );
+}
+
+function LoadedContract({ page }: PageProps) {
+  const { serial, contract, termNotes, documents } = page;
+  const { provider, customer, meter } = contract.terms;
+  const me = useMe();
+  const party = me && PARTIES.find((it) => isMe(me, contract.terms[it]));
+  const description = (
+    <>
+      <ParticipantName id={customer} /> {meter ? `pays by the ${meter.slice(0, -1)} for` : "rents"} this unit
+      from <ParticipantName id={provider} />.
+    </>
+  );
+  return (
+    <Page
+      title={`Contract for ${serial}`}
+      badge={<ContractBadge status={contract.status} />}
+      description={description}
+      back={BACK}
+    >
+      <div class="with-aside">
+        <div class="stack">
+          <Progress page={page} party={party} />
+          <Statements page={page} />
+          <Card title="Terms">
+            <Notes notes={termNotes} />
+          </Card>
+          {documents.length > 0 && (
+            <Card title="Documents">
+              <DocumentList documents={documents} canRead={() => party !== undefined} />
+            </Card>
+          )}
+        </div>
+        <div class="stack">
+          <Escrow page={page} />
+          <ContractDetails page={page} />
+        </div>
+      </div>
+    </Page>
+  );
+}
+
+export function ContractPage() {
+  const { params } = useRoute();
+  const client = useClient();
+  const page = useLoad(() => readContractPage(client, parseId("ctrt", params["contract"])), [client], {
+    live: true,
+  });
+  if (page.status === "done") return <LoadedContract page={page.value} />;
+  return (
+    <Page title="Contract" back={BACK}>
+      <Loaded load={page}>{() => null}</Loaded>
+    </Page>
+  );
+}
