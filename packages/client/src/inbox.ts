@@ -35,6 +35,7 @@ export const INBOX_ACTIONS = [
   "rfq.bid",
   "rfq.reveal",
   "rfq.choose",
+  "reward.decide",
   "hold.post",
   "hold.honour",
   "job.start",

@@ -131,11 +131,18 @@ export {
   publicMachines,
   publicSeals,
   publicUnits,
+  REWARD_ACTIVITIES,
+  type Reward,
+  type RewardActivity,
+  type RewardClaim,
+  type RewardWork,
   type Rfq,
   ROLES,
   type Role,
   type Ruling,
   registry,
+  rewardClaims,
+  rewards,
   rfqs,
   SUPPORTED_VERSION,
   seals,
@@ -324,6 +331,8 @@ export * from "./workflows/receipt.ts";
 export * from "./workflows/receipt.ts";
 export * from "./workflows/record-names.ts";
 export * from "./workflows/related.ts";
+export * from "./workflows/reward-page.ts";
+export * from "./workflows/rewards.ts";
 export * from "./workflows/rfq-page.ts";
 export * from "./workflows/rfqs.ts";
 export { type BuildStep, isStepKey, RUN_REQUEST_KEY, type Run, type StepOptions } from "./workflows/run.ts";

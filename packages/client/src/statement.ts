@@ -29,6 +29,8 @@ export const HOLD_PURPOSES = [
   "makerBond",
   "rfqBudget",
   "rfqDeposit",
+  "bidBonus",
+  "rewardBudget",
   "bidDeposit",
   "jobRoyalties",
   "accessFee",
@@ -68,6 +70,8 @@ const MOVEMENT_REASONS = [
   "bond",
   "compensation",
   "contract",
+  "bidBonus",
+  "reward",
   "production",
   "fund",
 ] as const;

@@ -125,6 +125,7 @@ export {
   priceCoversDues,
 } from "./modules/orders/terms.ts";
 export { NO_REPUTATION, reputationOf } from "./modules/reputation/counters.ts";
+export { earlyBidBonus } from "./modules/rfqs/bonus.ts";
 export * from "./modules/rfqs/eligibility.ts";
 export { termsOfBid } from "./modules/rfqs/lifecycle.ts";
 

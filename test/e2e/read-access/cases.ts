@@ -46,6 +46,7 @@ const PARTIES = {
   orders: "ivo",
   rfqs: "cy",
   bids: "max",
+  "reward-claims": "cy",
   jobs: "mia",
   units: "cy",
   seals: "cy",
@@ -61,7 +62,7 @@ const PUBLIC_LISTS = [
   "versions",
   "kits",
 ];
-const MEMBER_LISTS = ["proposals", "machines", "programmes", "audits", "offers"];
+const MEMBER_LISTS = ["proposals", "machines", "programmes", "audits", "offers", "rewards"];
 const WITHOUT_FILTERS = ["participants", "currencies", "proposals"];
 
 function caseOf(expected: Row, path: string, rest: Partial<Case> = {}): Case {

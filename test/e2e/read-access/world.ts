@@ -25,8 +25,17 @@ import {
   isRejection,
   must,
   Nanos,
+  ZERO_DIGEST,
 } from "@touchmark/core";
-import { decodeStored, ENTITIES, isListed, offerTermsSchema, orders } from "@touchmark/state";
+import {
+  decodeStored,
+  ENTITIES,
+  isListed,
+  offerTermsSchema,
+  orders,
+  rewards,
+  services,
+} from "@touchmark/state";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { type RunningDevnet, startMembersDevnet } from "../devnet-process.ts";
 
@@ -169,6 +178,43 @@ export class World {
     this.encrypted = await run("get", file, "--out", join(this.user.directory, "copy"));
   }
 
+  /** Alice funds a programme, and Cy claims from it for a repair of its own unit. */
+  private async addRewardClaim(
+    api: Api,
+    send: (name: string, operation: Op) => Promise<unknown>,
+    until: Nanos,
+  ) {
+    const amount = Amount.of(10);
+    const rates = [{ activity: "repair", amount }] as const;
+    const terms = {
+      name: "Repairs",
+      currency: "EUR",
+      budget: amount,
+      cap: amount,
+      rates,
+      until,
+      reviewTerm: HOUR,
+    };
+    const attestors = [idOf("acct", this.account("ivo"))];
+    await send("alice", op("reward.open", { ...terms, attestors, designs: [], regions: [] }));
+    const {
+      units: [unit],
+    } = must((await api.list(orders)).items[0], "an order").record;
+    const work = { kind: "repair", id: must(unit, "a unit") } as const;
+    const details = {
+      summary: "",
+      removed: [],
+      installed: [],
+      report: ZERO_DIGEST,
+      file: undefined,
+      certificates: [],
+    };
+    await send("cy", op("service.record", { unit: work.id, work: "repair", ...details }));
+    const reward = must((await api.list(rewards)).items[0], "a programme").id;
+    const service = (await api.list(services)).items.find((it) => it.record.work === "repair")?.id;
+    await send("cy", op("reward.claim", { reward, work, service }));
+  }
+
   /** The demos leave no offer, design offer, session, proposal or refused transaction. */
   private async addMissingRecords(api: Api): Promise<void> {
     const send = async (name: string, operation: Op, expected = "ok") => {
@@ -221,6 +267,7 @@ export class World {
         },
       }),
     );
+    await this.addRewardClaim(api, send, until);
     const reader = signerOf(newKey());
     const proof = new ProofBuilder(this.chainId).sessionKey(reader, cy);
     const scope = { ops: [], objects: undefined, limits: [], until, read: true };

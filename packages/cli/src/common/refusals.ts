@@ -16,7 +16,7 @@ import { formatTime } from "./output.ts";
 type Details = FailureDetails["details"];
 
 /** If the details name a currency, these are amounts of it. */
-const MONEY_DETAILS: readonly string[] = ["amount", "free", "min"];
+const MONEY_DETAILS: readonly string[] = ["amount", "free", "left", "min"];
 
 /** `client` turns ids into names and minor units into decimal money. */
 export async function refusalError(error: TransactionError, client: WorkflowClient): Promise<CliError> {

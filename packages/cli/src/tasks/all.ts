@@ -26,6 +26,7 @@ import { addParticipantKeyTasks } from "./participant-keys.ts";
 import { addPayTasks } from "./pay.ts";
 import { addProgrammeTasks } from "./programme.ts";
 import { addProposalTasks } from "./proposal.ts";
+import { addRewardTasks } from "./reward.ts";
 import { addRfqTasks } from "./rfq.ts";
 import { addRfqShowTask } from "./rfq-show.ts";
 import { addSealTasks } from "./seal.ts";
@@ -55,6 +56,7 @@ const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
   addRfqShowTask,
   addContractTasks,
   addContractShowTasks,
+  addRewardTasks,
   addPayTasks,
   addCurrencyTasks,
   // Production

@@ -57,6 +57,7 @@ interface PublishFlags extends TermsFlags {
   readonly revealWithin?: string;
   readonly tick?: string;
   readonly chooseWithin?: string;
+  readonly bonus?: string;
   readonly configuration?: string;
   readonly invite?: readonly string[];
   readonly process?: string;
@@ -146,6 +147,7 @@ function addPublish(rfq: Command, sessionOf: SessionOf): void {
       "--choose-within <duration>",
       "Pick the winner yourself in this time (default: the lowest price wins)",
     )
+    .option("--bonus <amount>", "A bonus for the winner, which falls to zero the later its last bid was")
     .option("--configuration <file>", "A file with options for the units, such as colour or engraving");
   onWrite(
     addTermsFlags(addEligibilityFlags(command)),
@@ -166,6 +168,7 @@ function addPublish(rfq: Command, sessionOf: SessionOf): void {
         closesIn: optionalPeriod("--closes", flags.closes),
         bidding: biddingOf(flags, currency),
         chooseWithin: optionalPeriod("--choose-within", flags.chooseWithin),
+        bonus: flags.bonus === undefined ? undefined : parseMoney(flags.bonus, currency),
         eligibility: await eligibilityOf(task, flags),
         configuration: await optionalFile(flags.configuration),
         ...(await termsOf(task, flags, currency)),

@@ -31,6 +31,7 @@ import {
 } from "@touchmark/state";
 import { InputError } from "../errors.ts";
 import { op } from "../transaction.ts";
+import { rfqBonusNotes } from "./bid-bonus.ts";
 import type { WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
 import type { Found } from "./names.ts";
@@ -170,6 +171,7 @@ async function confirmBid(
     ],
     notes: [
       "A bid cannot be withdrawn.",
+      ...(await rfqBonusNotes(client, rfq)),
       ...(bidding.kind === "sealed"
         ? [`You lose the deposit unless you reveal the bid by ${formatDeadline(bidding.revealsBy)}.`]
         : []),

@@ -29,6 +29,7 @@ export const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
     "useLicence",
   ],
   rfq: ["publish", "bid", "commit", "reveal", "cancel"],
+  reward: ["claim"],
   job: ["open", "produce", "inspect", "close"],
   lot: ["register", "split", "merge", "accept"],
   unit: ["accept", "install", "note"],

@@ -35,6 +35,11 @@ const ACTIONS: Readonly<Record<InboxAction, readonly [task: string, ...commands:
   "rfq.bid": ["Bid on an RFQ", "rfq bid ID --price PRICE"],
   "rfq.reveal": ["Reveal your sealed bid once bidding closes", "rfq reveal ID --wait"],
   "rfq.choose": ["Choose the winner of an RFQ", "rfq show ID", "rfq choose ID --maker MAKER"],
+  "reward.decide": [
+    "Approve or reject a reward claim",
+    "reward approve ID",
+    "reward reject ID --reason TEXT",
+  ],
   "hold.post": ["Release or return money on hold", "pay release ID", "pay void ID"],
   "hold.honour": ["Pay out a redemption, then confirm it", "pay show ID", "currency honour ID"],
   "job.start": ["Start a job", "job start ID"],

@@ -148,7 +148,7 @@ async function suggestions(client: WorkflowClient, kind: IdKind, text: string): 
 }
 
 /** Fields that tell records with the same name apart. */
-const PARTY_FIELDS = ["owner", "author", "buyer", "maker", "grantee"] as const;
+const PARTY_FIELDS = ["owner", "author", "buyer", "maker", "funder", "claimant", "grantee"] as const;
 
 async function listChoices<Kind extends IdKind, V>(
   client: WorkflowClient,

@@ -13,6 +13,7 @@ import {
   publicUnits,
 } from "@touchmark/state";
 import { actualPayouts, type OrderPayout, plannedPayouts } from "../trade/payouts.ts";
+import { orderBonusNotes } from "./bid-bonus.ts";
 import type { Summary, WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
 import { getIfReadable } from "./ledger-reads.ts";
@@ -67,7 +68,7 @@ export async function readOrderPage(client: WorkflowClient, id: Id<"ordr">): Pro
       outcome === undefined ? plannedPayouts(state, terms) : actualPayouts(state, order, outcome),
     ),
     outcome === undefined ? [] : describeOutcome(client, order, outcome),
-    describeTerms(client, terms),
+    Promise.all([describeTerms(client, terms), orderBonusNotes(client, id, order)]).then((it) => it.flat()),
     pendingRuling(client, order),
     pendingProposal(client, id, order),
     documentsOf(client, id, order),

@@ -1,6 +1,6 @@
 /** N-243: the proven name of a record. */
-import { toId } from "@touchmark/core";
-import { designs, publicUnits, rfqs } from "@touchmark/state";
+import { type Id, toId } from "@touchmark/core";
+import { designs, kits, publicUnits, rewardClaims, rfqs } from "@touchmark/state";
 import type { WorkflowClient } from "./client.ts";
 import { readMetadata } from "./design-metadata.ts";
 
@@ -12,6 +12,7 @@ const NAME_FIELDS: ReadonlyMap<string, string> = new Map([
   ["stnd", "code"],
   ["lot", "class"],
   ["prog", "class"],
+  ["rwrd", "name"],
 ]);
 
 /** These kinds are named by the title of their design version. */
@@ -22,7 +23,7 @@ export function isTitledKind(kind: string): boolean {
 }
 
 export function isNamedKind(kind: string): boolean {
-  return NAME_FIELDS.has(kind) || kind === "ctrt" || isTitledKind(kind);
+  return NAME_FIELDS.has(kind) || kind === "ctrt" || kind === "rwcl" || isTitledKind(kind);
 }
 
 /** A serial number, code, material or design title. Undefined if the record has none. */
@@ -36,11 +37,19 @@ export async function recordName(
   if (typeof name === "string") return name;
   const unit = kind === "ctrt" ? fieldOf(fieldOf(record, "terms"), "unit") : undefined;
   if (unit instanceof Uint8Array) return (await client.get(publicUnits, toId("unit", unit)))?.serial;
+  if (kind === "rwcl") return await claimName(client, toId("rwcl", id));
   if (!isTitledKind(kind)) return undefined;
   const version = await versionOf(client, kind, id, record);
   return version instanceof Uint8Array
     ? (await readMetadata(client, toId("vers", version)))?.title
     : undefined;
+}
+
+/** A reward claim has the name of its unit or kit. */
+async function claimName(client: WorkflowClient, id: Id<"rwcl">): Promise<string | undefined> {
+  const { work } = await client.require(rewardClaims, id);
+  if (work.kind !== "kit") return (await client.get(publicUnits, work.id))?.serial;
+  return await recordName(client, "kit", work.id, await client.require(kits, work.id));
 }
 
 async function versionOf(

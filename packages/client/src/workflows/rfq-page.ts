@@ -1,6 +1,7 @@
 /** Everything that a buyer or a maker needs to know about one RFQ. */
 import type { Id } from "@touchmark/core";
 import { type Bid, BPS, type Eligibility, type Rfq, standards } from "@touchmark/state";
+import { rfqBonusNotes } from "./bid-bonus.ts";
 import type { WorkflowClient } from "./client.ts";
 import { type Found, participantName } from "./names.ts";
 import { type ListedDocument, termDocuments } from "./order-page.ts";
@@ -30,7 +31,14 @@ export async function readRfqPage(
     describeEligibility(client, rfq.eligibility),
     describeTerms(client, rfq.agreement),
   ]);
-  return { rfq, bids, order, documents, openTo, termNotes };
+  return {
+    rfq,
+    bids,
+    order,
+    documents,
+    openTo,
+    termNotes: [...(await rfqBonusNotes(client, rfq)), ...termNotes],
+  };
 }
 
 async function describeEligibility(client: WorkflowClient, criteria: Eligibility): Promise<string> {

@@ -5,6 +5,7 @@ import {
   BPS,
   bids,
   type Eligibility,
+  earlyBidBonus,
   escrowTotal,
   orders,
   type Rfq,
@@ -50,6 +51,8 @@ export interface RfqInput {
   /** How long the buyer has to pick the winner once the prices are known. Without it, the lowest price wins. */
   readonly chooseWithin?: Duration | undefined;
   readonly eligibility?: Partial<Eligibility> | undefined;
+  /** RW-7: the most that the winner receives on top of its price. It falls to zero as bidding closes. */
+  readonly bonus?: Amount | undefined;
   /** A percentage refers to the highest total price. */
   readonly terms?: OrderTerms | undefined;
   /** Both are encrypted for the invited makers and the arbiters. Without invitations they are public files. */
@@ -93,7 +96,8 @@ async function buildRfq(client: WorkflowClient, input: RfqInput) {
   const dueAt = client.after(input.dueIn);
   const dearest = { ...agreement, ...dues, ...deal, maker: buyer, acceptBy: dueAt, dueAt };
   const { arbiterFee, bond } = agreement;
-  const total = escrowTotal(dearest) + arbiterFee + bond;
+  const { bonus } = input;
+  const total = escrowTotal(dearest) + arbiterFee + bond + (bonus ?? 0);
   const isPublic =
     (contract ?? configuration) !== undefined && (input.eligibility?.invited ?? []).length === 0;
   await requireFunds(client, total, currency);
@@ -104,6 +108,7 @@ async function buildRfq(client: WorkflowClient, input: RfqInput) {
       ...(await plannedLines(client, dearest, { isMakerKnown: false })),
       await moneyLine(client, "Arbiter reserve, returned unless one rules", arbiterFee, currency),
       await moneyLine(client, "Deposit, paid to the bidders if you back out", bond, currency),
+      ...(bonus ? [await moneyLine(client, "Bonus for an early winning bid, at most", bonus, currency)] : []),
       await moneyLine(client, "Total held now", total, currency),
     ],
     notes: [
@@ -130,6 +135,7 @@ async function buildRfq(client: WorkflowClient, input: RfqInput) {
     dueAt,
     closesAt,
     chooseBy: input.chooseWithin && addNanos(revealsBy, input.chooseWithin),
+    ...(bonus ? { bonus } : {}),
     eligibility: { ...anyMaker, role: undefined, model: undefined, ...input.eligibility },
     bidding:
       bidding.kind === "sealed"
@@ -224,11 +230,13 @@ export async function chooseBid(
     if (bid?.record.quote === undefined)
       throw new InputError("that maker has no standing bid", show, "NOT_FOUND");
     const terms = termsOfBid(rfq, bid.record, bid.record.quote);
+    const bonus = rfq.bonus === undefined ? 0 : earlyBidBonus(rfq.bonus, bid.record.priorityAt);
     await client.confirm({
       title: `Order ${await describeGoods(client, terms)} from ${await participantName(client, terms.maker)}`,
       lines: [
         await moneyLine(client, "You pay into escrow", escrowTotal(terms), terms.currency),
         ...(await plannedLines(client, terms)),
+        ...(bonus > 0 ? [await moneyLine(client, "Bonus for the early bid", bonus, terms.currency)] : []),
       ],
       notes: [describeDueDate(terms), "Your deposit and the rest of your budget return to you."],
     });
@@ -250,7 +258,7 @@ export async function cancelRfq(client: WorkflowClient, input: { readonly rfq: I
     const { agreement, maxUnitPrice: unitPrice } = rfq;
     const { currency, bond, arbiterFee } = agreement;
     const lost = rfq.bids.length === 0 ? 0 : bond;
-    const held = escrowTotal({ ...agreement, unitPrice }) + arbiterFee + bond;
+    const held = escrowTotal({ ...agreement, unitPrice }) + arbiterFee + bond + (rfq.bonus?.amount ?? 0);
     await client.confirm({
       title: `Cancel the RFQ for ${await describeGoods(client, agreement)}`,
       lines: [

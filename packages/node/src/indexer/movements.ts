@@ -183,6 +183,16 @@ const compensation: PaymentsOf = (it, state) => {
   return [{ ...it.money(), ...parties, reason: "compensation", record: it.record("rfq", "rfq") }];
 };
 
+const bidBonus: PaymentsOf = (it) => {
+  const parties = { from: it.account("buyer"), to: it.account("maker") };
+  return [{ ...it.money(), ...parties, reason: "bidBonus", record: it.record("ordr", "order") }];
+};
+
+const reward: PaymentsOf = (it) => {
+  const parties = { from: it.account("funder"), to: it.account("claimant") };
+  return [{ ...it.money(), ...parties, reason: "reward", record: it.record("rwrd", "reward") }];
+};
+
 const contestBond: PaymentsOf = (it, state) => {
   const parties = { from: it.account("contester"), to: fundOf(state) };
   return [{ ...it.money("bond"), ...parties, reason: "bond", record: it.record("vers", "version") }];
@@ -243,6 +253,8 @@ const PAYMENTS_BY_EVENT: ReadonlyMap<string, PaymentsOf> = new Map<string, Payme
   ["file.accessConfirmed", accessFee],
   ["rfq.bidEnded", forfeitedDeposit],
   ["rfq.compensated", compensation],
+  ["order.bonusPaid", bidBonus],
+  ["reward.paid", reward],
   ["design.contestDismissed", contestBond],
   ["seal.caseEnded", reportBond],
   ["contract.billed", (it) => [contractPayment(it, "paid")]],

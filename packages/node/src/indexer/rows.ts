@@ -32,10 +32,13 @@ import {
   lots,
   machines,
   offers,
+  orderBonuses,
   orders,
   participants,
   programmes,
   reputationOf,
+  rewardClaims,
+  rewards,
   rfqs,
   type StateView,
   sealCases,
@@ -57,6 +60,7 @@ export const DETAIL_TABLES = [
   ["versions", "id"],
   ["orders", "id"],
   ["contracts", "id"],
+  ["reward_claims", "id"],
   ["makers", "id"],
   ["machines", "id"],
   ["machine_tags", "machine"],
@@ -191,20 +195,44 @@ const SPECIFICS = new Map([
   specificsOf("kit", kits, ({ version }) => ({ version })),
   specificsOf("licn", licences, ({ version }) => ({ version })),
   specificsOf("offr", offers, ({ agreement }) => ({ version: agreement.version })),
-  specificsOf("rfq", rfqs, ({ agreement, budget, deposit }) => ({
+  specificsOf("rfq", rfqs, ({ agreement, budget, deposit, bonus }) => ({
     version: agreement.version,
-    held: { rfqBudget: budget, rfqDeposit: deposit },
+    held: { rfqBudget: budget, rfqDeposit: deposit, bidBonus: bonus?.hold },
   })),
+  specificsOf("rwrd", rewards, ({ name, hold }) => ({ name, held: { rewardBudget: hold } })),
+  specificsOf(
+    "rwcl",
+    rewardClaims,
+    ({ reward, claimant, work, amount, claimedAt, status }, { state, text }) => {
+      const isKit = work.kind === "kit";
+      const subject = {
+        activity: work.kind,
+        subject: isKit ? idToText("kit", work.id) : idToText("unit", work.id),
+      };
+      const money = { currency: state.get(rewards, reward)?.currency, amount };
+      const row = { id: text, reward: idToText("rwrd", reward), claimant: accountText(claimant), ...subject };
+      return {
+        name: isKit ? undefined : state.get(units, work.id)?.serial,
+        version: isKit ? state.get(kits, work.id)?.version : undefined,
+        details: { reward_claims: [{ ...row, ...money, claimed_at: toMilliseconds(claimedAt), status }] },
+      };
+    },
+  ),
   specificsOf("bid", bids, ({ rfq, deposit }, { state }) => ({
     version: state.get(rfqs, rfq)?.agreement.version,
     held: { bidDeposit: deposit },
   })),
-  specificsOf("ordr", orders, ({ terms, placedAt, status, escrow, reserve, bond }, { text }) => {
+  specificsOf("ordr", orders, ({ terms, placedAt, status, escrow, reserve, bond }, { state, id, text }) => {
     const { version, qty, currency, unitPrice } = terms;
     const parties = { buyer: accountText(terms.buyer), maker: accountText(terms.maker) };
     const times = { placed_at: toMilliseconds(placedAt), due_at: toMilliseconds(terms.dueAt) };
     const goods = { version: idToText("vers", version), qty, currency, unit_price: unitPrice };
-    const held = { escrow, arbiterReserve: reserve, makerBond: bond };
+    const held = {
+      escrow,
+      arbiterReserve: reserve,
+      makerBond: bond,
+      bidBonus: state.get(orderBonuses, id)?.hold,
+    };
     return { version, held, details: { orders: [{ id: text, ...parties, ...goods, ...times, status }] } };
   }),
   specificsOf("job", jobs, ({ version, order, lots: used, royaltyHold }, { state, text }) => ({

@@ -45,6 +45,8 @@ const ENTITIES = {
   orders: "ordr",
   rfqs: "rfq",
   bids: "bid",
+  rewards: "rwrd",
+  "reward-claims": "rwcl",
   jobs: "job",
   units: "unit",
   seals: "seal",

@@ -24,6 +24,7 @@ import { metersModule } from "./meters/module.ts";
 import { ordersModule } from "./orders/module.ts";
 import { paymentsModule } from "./payments/module.ts";
 import { remanufactureModule } from "./remanufacture/module.ts";
+import { rewardsModule } from "./rewards/module.ts";
 import { rfqsModule } from "./rfqs/module.ts";
 import { sealsModule } from "./seals/module.ts";
 import { unitsModule } from "./units/module.ts";
@@ -49,6 +50,7 @@ export const MODULES = [
   paymentsModule,
   ordersModule,
   rfqsModule,
+  rewardsModule,
   sealsModule,
   contractsModule,
   fabricationModule,

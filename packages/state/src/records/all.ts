@@ -18,6 +18,7 @@ import { ordersManifest } from "./orders.ts";
 import { paymentsManifest } from "./payments.ts";
 import { remanufactureManifest } from "./remanufacture.ts";
 import { reputationManifest } from "./reputation.ts";
+import { rewardsManifest } from "./rewards.ts";
 import { rfqsManifest } from "./rfqs.ts";
 import { sealsManifest } from "./seals.ts";
 import { unitsManifest } from "./units.ts";
@@ -38,6 +39,7 @@ export * from "./orders.ts";
 export * from "./payments.ts";
 export * from "./remanufacture.ts";
 export * from "./reputation.ts";
+export * from "./rewards.ts";
 export * from "./rfqs.ts";
 export * from "./seals.ts";
 export * from "./units.ts";
@@ -64,6 +66,7 @@ const ALL = [
   contractsManifest,
   governanceManifest,
   reputationManifest,
+  rewardsManifest,
 ] as const;
 
 export const MANIFESTS: readonly Manifest[] = ALL;

@@ -240,6 +240,13 @@ export type OrderOutcome = ValueOf<typeof orderOutcome>;
 /** A-12: how an order ended. Unlike the events, this can be proven after the blocks have been pruned. */
 export const orderOutcomes = keyspace("orderOutcomes", 107, orderId, orderOutcome, orderReaders);
 
+/** `amount` is on hold while the order is open. `paid` is the part that the maker received at settlement. */
+const orderBonus = tuple({ amount: Amount.schema, hold: idSchema("hold"), paid: Amount.schema });
+export type OrderBonus = ValueOf<typeof orderBonus>;
+
+/** RW-8: the early-bid bonus that the order's winning bid earned, if any. */
+export const orderBonuses = keyspace("orderBonuses", 326, orderId, orderBonus, orderReaders);
+
 /** The arbiter that must rule on the order's dispute. */
 export function currentArbiter({ dispute, terms: agreed }: Order): Id<"acct"> {
   return dispute?.isBackup === true ? agreed.backupArbiter : agreed.arbiter;
@@ -275,7 +282,7 @@ export const offers = entity(keyspace("offers", 100, offerId, offer, "members"),
 
 export const ordersManifest = {
   name: "orders",
-  keyspaces: [orders, offers, orderDocuments, orderProposals, orderOutcomes],
+  keyspaces: [orders, offers, orderDocuments, orderProposals, orderOutcomes, orderBonuses],
   commands: { offer: "Publish manufacturing offers", order: "Manage orders from escrow to settlement" },
   refusals: {
     PRICE_TOO_LOW: [600, "Price does not cover royalties and fees", "Raise the unit price."],

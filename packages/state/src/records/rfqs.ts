@@ -1,5 +1,6 @@
 import {
   Amount,
+  added,
   Duration,
   digestSchema,
   idSchema,
@@ -73,6 +74,15 @@ export type BidResources = ValueOf<typeof resources>;
 
 export const RFQ_STATUSES = ["OPEN", "REVEALING", "CHOOSING", "AWARDED", "CANCELLED", "FAILED"] as const;
 
+/** RW-7: the bonus is `amount` for a bid at `from`, and falls to zero at `until`, when bidding is due to close. */
+const rfqBonus = tuple({
+  amount: Amount.schema,
+  from: Nanos.schema,
+  until: Nanos.schema,
+  hold: idSchema("hold"),
+});
+export type RfqBonus = ValueOf<typeof rfqBonus>;
+
 const rfq = tuple({
   buyer: acct,
   agreement: agreementSchema,
@@ -96,6 +106,7 @@ const rfq = tuple({
   /** The deadline of the current status. */
   until: optional(Nanos.schema),
   status: choice(RFQ_STATUSES),
+  bonus: added(2, rfqBonus),
 });
 export type Rfq = ValueOf<typeof rfq>;
 export const rfqs = entity(

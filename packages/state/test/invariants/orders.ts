@@ -3,7 +3,7 @@
 import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
 import { isOrderEnded } from "../../src/modules/orders/lifecycle.ts";
 import { jobs } from "../../src/records/fabrication.ts";
-import { type Order, offers, orderOutcomes, orders } from "../../src/records/orders.ts";
+import { type Order, offers, orderBonuses, orderOutcomes, orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
 import { units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
@@ -19,7 +19,9 @@ export function orderViolations(reader: Reader): readonly string[] {
     owned.set(name, (owned.get(name) ?? 0) + 1);
   }
   for (const [id, order] of readAll(reader, orders)) {
-    const holdCount = owned.get(bytesToKey(id)) ?? 0;
+    // The invariants of rewards check the hold of a bonus.
+    const hasBonus = !isOrderEnded(order) && view.get(orderBonuses, id) !== undefined;
+    const holdCount = (owned.get(bytesToKey(id)) ?? 0) - Number(hasBonus);
     const faults = [
       ...moneyFaults(view, order, holdCount),
       ...unitFaults(view, id, order),

@@ -14,6 +14,7 @@ import { ORDERS } from "./orders.ts";
 import { PARTICIPANTS } from "./participants.ts";
 import { PAYMENTS } from "./payments.ts";
 import { REMANUFACTURE } from "./remanufacture.ts";
+import { REWARDS } from "./rewards.ts";
 import { RFQS } from "./rfqs.ts";
 import { SEALS } from "./seals.ts";
 import { UNITS } from "./units.ts";
@@ -34,6 +35,7 @@ export const CASES: readonly Case[] = [
   ...PAYMENTS,
   ...ORDERS,
   ...RFQS,
+  ...REWARDS,
   ...SEALS,
   ...CONTRACTS,
   ...FABRICATION,

@@ -16,6 +16,7 @@ import { orders } from "../../src/records/orders.ts";
 import { parameters } from "../../src/records/parameters.ts";
 import * as payments from "../../src/records/payments.ts";
 import { coreDeposits, recycledContent, unitConditions } from "../../src/records/remanufacture.ts";
+import { rewards } from "../../src/records/rewards.ts";
 import * as rfqs from "../../src/records/rfqs.ts";
 import { seals } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
@@ -80,6 +81,7 @@ function lookupsOf(ledger: Ledger, names: Names): Readonly<Record<string, Lookup
     storedFile: valueByKey(storedFiles),
     job: byKey(jobs),
     order: byKey(orders),
+    reward: byKey(rewards),
     rfq: byKey(rfqs.rfqs),
     bid: byKey(rfqs.bids),
     seal: byKey(seals),

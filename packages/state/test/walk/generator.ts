@@ -22,6 +22,7 @@ import { meterActions } from "./actions/meters.ts";
 import { orderActions } from "./actions/orders.ts";
 import { paymentActions } from "./actions/payments.ts";
 import { remanufactureActions } from "./actions/remanufacture.ts";
+import { rewardActions } from "./actions/rewards.ts";
 import { rfqActions } from "./actions/rfqs.ts";
 import { sealActions } from "./actions/seals.ts";
 import { unitActions } from "./actions/units.ts";
@@ -43,6 +44,7 @@ const ALL_ACTIONS: ActionTable<Op["kind"]> = {
   ...orderActions,
   ...kitActions,
   ...rfqActions,
+  ...rewardActions,
   ...sealActions,
   ...contractActions,
   ...fabricationActions,
@@ -86,6 +88,14 @@ const THEMES: readonly ActionPicker[] = [
   new ActionPicker(designActions, orderActions, fabricationActions),
   new ActionPicker(materialActions, paymentActions, designActions, licenceActions),
   new ActionPicker(designActions, rfqActions, rfqActions, paymentActions),
+  new ActionPicker(
+    designActions,
+    fabricationActions,
+    fabricationActions,
+    kitActions,
+    rewardActions,
+    rewardActions,
+  ),
   new ActionPicker(orderActions, kitActions, fabricationActions, unitActions, sealActions, sealActions),
   new ActionPicker(designActions, fabricationActions, unitActions, meterActions, meterActions),
   new ActionPicker(designActions, fabricationActions, meterActions, contractActions, contractActions),

@@ -22,6 +22,7 @@ import { lots } from "../../src/records/materials.ts";
 import { type Order, offers, orders } from "../../src/records/orders.ts";
 import { currencies, holds } from "../../src/records/payments.ts";
 import { coreDeposits } from "../../src/records/remanufacture.ts";
+import { rewardClaims, rewards } from "../../src/records/rewards.ts";
 import { bids, type Rfq, rfqs } from "../../src/records/rfqs.ts";
 import { attestations, sealCases } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
@@ -40,6 +41,7 @@ import { orderViolations } from "../invariants/orders.ts";
 import { moneyViolations } from "../invariants/payments.ts";
 import { projectionViolations } from "../invariants/projections.ts";
 import { remanufactureViolations } from "../invariants/remanufacture.ts";
+import { rewardViolations } from "../invariants/rewards.ts";
 import { rfqViolations } from "../invariants/rfqs.ts";
 import { sealViolations } from "../invariants/seals.ts";
 import { unitViolations } from "../invariants/units.ts";
@@ -66,6 +68,7 @@ export function violationsOf(store: WalkStore, registry: Registry): readonly Vio
     ...violationsNamed("files", fileViolations(store)),
     ...violationsNamed("orders", orderViolations(store)),
     ...violationsNamed("rfqs", rfqViolations(store)),
+    ...violationsNamed("rewards", rewardViolations(store)),
     ...violationsNamed("seals", sealViolations(store)),
     ...violationsNamed("contracts", contractViolations(store)),
     ...violationsNamed("identity", identityViolations(store, registry)),
@@ -120,6 +123,9 @@ function countOpenEntities(store: WalkStore): Tally {
   for (const [, order] of store.all(orders)) if (isOpen(order)) open.add(order.terms.buyer);
   for (const [, { buyer, until }] of store.all(rfqs)) if (until !== undefined) open.add(buyer);
   for (const [, { bidder, deposit }] of store.all(bids)) if (deposit !== undefined) open.add(bidder);
+  for (const [, { funder, status }] of store.all(rewards)) if (status === "OPEN") open.add(funder);
+  for (const [, { claimant, status }] of store.all(rewardClaims))
+    if (status === "PENDING") open.add(claimant);
   for (const [, { by }] of store.all(sealCases)) open.add(by);
   for (const [, { buyer, until }] of store.all(coreDeposits)) if (until !== undefined) open.add(buyer);
   for (const [, { claimant, until }] of store.all(warrantyClaims))
@@ -259,6 +265,10 @@ function* expectedTimers(store: WalkStore): Iterable<string> {
     if (until !== undefined) yield timerName(RFQ_TIMERS[status] ?? status, until, id);
   for (const [id, { status, until }] of store.all(contracts))
     if (until !== undefined) yield timerName(CONTRACT_TIMERS[status] ?? status, until, id);
+  for (const [id, { status, until }] of store.all(rewards))
+    if (status === "OPEN") yield timerName("reward.ends", until, id);
+  for (const [id, { status, until }] of store.all(rewardClaims))
+    if (status === "PENDING") yield timerName("reward.claimLapses", until, id);
   for (const [{ seal, statement }, { until }] of store.all(attestations))
     yield timerName("seal.attestationEnds", until, seal, statement);
   for (const [id, { statusAt }] of openFileRequests(store)) yield timerName("file.requestEnds", statusAt, id);

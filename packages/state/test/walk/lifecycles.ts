@@ -14,6 +14,7 @@ import { kits } from "../../src/records/kits.ts";
 import { licences } from "../../src/records/licences.ts";
 import { lots } from "../../src/records/materials.ts";
 import { offers, orders } from "../../src/records/orders.ts";
+import { rewardClaims, rewards } from "../../src/records/rewards.ts";
 import { bids, rfqs } from "../../src/records/rfqs.ts";
 import { seals } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
@@ -248,6 +249,15 @@ const LIFECYCLES: readonly Lifecycle[] = [
         ? undefined
         : "terms changed or a bid was removed";
     },
+  }),
+  lifecycle(rewards, {
+    statusOf: (it) => it.status,
+    transitions: { OPEN: ["ENDED"], ENDED: [] },
+    fieldViolation: (previous, current) => (current.paid < previous.paid ? "the paid total fell" : undefined),
+  }),
+  lifecycle(rewardClaims, {
+    statusOf: (it) => it.status,
+    transitions: { PENDING: ["PAID", "REJECTED", "LAPSED"], PAID: [], REJECTED: [], LAPSED: [] },
   }),
   lifecycle(bids, {
     statusOf: (it) => it.status,

@@ -25,6 +25,8 @@ const PURPOSES: Readonly<Record<HoldPurpose, readonly [name: string, outcome: st
   makerBond: ["Maker's bond", "Returns to you if you deliver as agreed"],
   rfqBudget: ["Budget for quotes", "Pays for the winning bid, and the rest returns"],
   rfqDeposit: ["Deposit for quotes", "Returns to you unless you cancel after bids"],
+  bidBonus: ["Bonus for an early bid", "Paid to the winner at settlement, and the rest returns"],
+  rewardBudget: ["Reward budget", "Pays approved claims, and the rest returns at the end"],
   bidDeposit: ["Bid deposit", "Becomes your bond if you win"],
   jobRoyalties: ["Royalties for a job", "Paid as you make the units"],
   accessFee: ["File access fee", "Paid to the owner after the challenge period"],

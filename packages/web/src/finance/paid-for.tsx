@@ -20,6 +20,7 @@ const PAGES: ReadonlyMap<string, string> = new Map([
   ["ordr", "/orders"],
   ["rfq", "/rfqs"],
   ["ctrt", "/contracts"],
+  ["rwrd", "/rewards"],
   ["vers", "/designs"],
 ]);
 

@@ -32,6 +32,8 @@ const REASONS: Readonly<Record<MovementReason, string>> = {
   bond: "Forfeited bond",
   compensation: "Compensation for a cancelled request",
   contract: "Service contract",
+  bidBonus: "Bonus for an early bid",
+  reward: "Reward",
   production: "Royalties for units made",
   fund: "Community fund payment",
   royalty: "Royalty",

@@ -5,6 +5,7 @@ import {
   ClipboardList,
   Factory,
   Files,
+  Gift,
   Inbox,
   KeyRound,
   Landmark,
@@ -38,6 +39,7 @@ const MARKETPLACE: readonly Item[] = [
   { href: "/", alsoAt: "/designs", label: "Designs", icon: Box },
   { href: "/makers", alsoAt: "/participants", label: "Makers", icon: Factory },
   { href: "/rfqs", label: "Requests for quotes", icon: MessageSquareQuote },
+  { href: "/rewards", label: "Rewards", icon: Gift },
 ];
 const WORKSPACE: readonly Item[] = [
   { href: "/inbox", label: "Inbox", icon: Inbox, badge: InboxCount },

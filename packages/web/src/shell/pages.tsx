@@ -11,6 +11,7 @@ import { MARKET_ROUTES } from "../market/routes.ts";
 import { MEMBERSHIP_ROUTES } from "../membership/routes.ts";
 import { useLoad } from "../network/use-load.ts";
 import { PRODUCTION_ROUTES } from "../production/routes.ts";
+import { REWARD_ROUTES } from "../rewards/routes.ts";
 import { TRADE_ROUTES } from "../trade/routes.ts";
 import { ButtonLink } from "../ui/button.tsx";
 import { Page } from "../ui/page.tsx";
@@ -21,6 +22,7 @@ const ROUTES: readonly PageRoute[] = [
   ...MARKET_ROUTES,
   ...TRADE_ROUTES,
   ...CONTRACT_ROUTES,
+  ...REWARD_ROUTES,
   ...PRODUCTION_ROUTES,
   ...MEMBERSHIP_ROUTES,
   ...FINANCE_ROUTES,

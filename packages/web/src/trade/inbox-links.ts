@@ -1,4 +1,11 @@
-import { type InboxAction, type InboxItem, idToText, units, type WorkflowClient } from "@touchmark/client";
+import {
+  type InboxAction,
+  type InboxItem,
+  idToText,
+  rewardClaims,
+  units,
+  type WorkflowClient,
+} from "@touchmark/client";
 import { cached } from "../records/cache.ts";
 import { parseId } from "../records/ids.ts";
 
@@ -23,6 +30,10 @@ export async function inboxLink(
   if (action.startsWith("order.")) return `/orders/${record}`;
   if (action.startsWith("rfq.")) return `/rfqs/${record}`;
   if (action.startsWith("contract.")) return `/contracts/${record}`;
+  if (action === "reward.decide") {
+    const read = () => client.require(rewardClaims, parseId("rwcl", record));
+    return `/rewards/${idToText("rwrd", (await cached(client, `claim ${record}`, read)).reward)}`;
+  }
   if (action !== "unit.replace") return PAGES[action]?.replace("ID", record);
   const unit = await cached(client, `unit of order ${record}`, () =>
     client.get(units, parseId("unit", record)),

@@ -42,7 +42,7 @@ interface RequestedDesign {
   readonly royalty: number;
 }
 
-function BiddingCard({ bind }: { readonly bind: Bind<RfqForm> }) {
+function BiddingCard({ bind, currency }: { readonly bind: Bind<RfqForm>; readonly currency: string }) {
   return (
     <Card title="Bidding">
       <RadioGroup label="Kind of bids" options={BIDDING} {...bind("bidding")} />
@@ -65,6 +65,13 @@ function BiddingCard({ bind }: { readonly bind: Bind<RfqForm> }) {
           {...bind("choose")}
         />
       )}
+      <TextField
+        label="Bonus for an early bid"
+        hint="Optional. Only the winner receives it. It falls to zero as bidding closes."
+        inputMode="decimal"
+        unit={currency}
+        {...bind("bonus")}
+      />
       <details>
         <summary>Limit who may bid</summary>
         <div class="stack disclosed">
@@ -129,7 +136,7 @@ function NewRfqForm({ version, currency, royalty }: RequestedDesign) {
           />
         </div>
       </Card>
-      <BiddingCard bind={bind} />
+      <BiddingCard bind={bind} currency={currency.code} />
       <Card title="Terms of the order">
         <TermsFields currency={currency.code} {...bind("terms")}>
           <AttachmentField label="Contract" hint={DOCUMENT_HINT} onChange={bind("contract").onChange} />

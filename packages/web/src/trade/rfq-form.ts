@@ -25,6 +25,7 @@ export interface RfqForm {
   readonly reveal: DurationText;
   readonly isChosenByBuyer: boolean;
   readonly choose: DurationText;
+  readonly bonus: string;
   readonly process: string;
   readonly material: string;
   /** These three are lists with commas between the items. */
@@ -45,6 +46,7 @@ export const INITIAL_RFQ_FORM: RfqForm = {
   reveal: inDays("1"),
   isChosenByBuyer: false,
   choose: inDays("1"),
+  bonus: "",
   process: "",
   material: "",
   regions: "",
@@ -81,6 +83,7 @@ export async function rfqInputOf(
     closesIn: period("closes"),
     bidding: form.bidding === "open" ? { kind: "open" } : { kind: "sealed", revealWithin: period("reveal") },
     chooseWithin: form.isChosenByBuyer ? period("choose") : undefined,
+    bonus: form.bonus.trim() === "" ? undefined : parseMoney(form.bonus.trim(), currency),
     eligibility: {
       tags: machineTagsFor(form.process.trim(), form.material.trim()),
       regions: parseList(form.regions),

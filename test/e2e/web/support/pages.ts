@@ -7,6 +7,7 @@ import {
   DAY,
   idToText,
   offerContract,
+  openReward,
   orders,
   proposeSpending,
   resolveVersion,
@@ -41,6 +42,9 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/contracts",
     "/contracts/new",
     "/contracts/:contract",
+    "/rewards",
+    "/rewards/new",
+    "/rewards/:reward",
     "/inbox",
     "/balances",
     "/units",
@@ -92,6 +96,12 @@ export async function demoPaths(home?: string): Promise<(pattern: string) => str
   const rental = { customer: order.record.terms.maker, currency: "EUR", periodPrice: Amount.of(100) };
   const { contract } = await offerContract(client, { unit, ...rental, period: DAY, periods: 7 });
   await cancelContract(client, { contract });
+  const amount = Amount.of(10);
+  const { reward } = await openReward(client, {
+    ...{ name: "Repairs", currency: "EUR", budget: amount, cap: amount, endsIn: DAY },
+    rates: [{ activity: "repair", amount }],
+    attestors: [order.record.terms.arbiter],
+  });
   const block = must(
     (await client.api.blocks()).items.find((it) => it.transactionCount > 0),
     "a block",
@@ -107,6 +117,7 @@ export async function demoPaths(home?: string): Promise<(pattern: string) => str
     rfq: idToText("rfq", must(rfq, "an RFQ").id),
     contract: idToText("ctrt", contract),
     file: idToText("file", must(file, "a file").file),
+    reward: idToText("rwrd", reward),
     proposal: idToText("prop", proposal),
     height: `${block.height}`,
     txid: bytesToHex(must(transaction, "a transaction").txid),

@@ -25,6 +25,7 @@ import {
   participants,
   programmes,
   proposals,
+  rewardClaims,
   rfqs,
   SINGLETON_KEY,
   seals,
@@ -41,6 +42,7 @@ import { contractTasks } from "./contracts.ts";
 import { contestTasks, designTasks, fileTasks, requestTasks } from "./designs.ts";
 import { orderTasks } from "./orders.ts";
 import { jobTasks, lotTasks, machineTasks, programmeTasks, sealTasks, unitTasks } from "./production.ts";
+import { rewardClaimTasks } from "./rewards.ts";
 import { type InboxContext, isMe, type Task } from "./rule.ts";
 
 /** N-214: the newest records that one query examines. */
@@ -129,6 +131,9 @@ async function addOwnRecords(inbox: Collector): Promise<void> {
 async function addOpenRecords(inbox: Collector, me: Participant): Promise<void> {
   const { ctx } = inbox;
   await inbox.apply("prop", proposals, { statuses: ["OPEN", "PASSED"] }, proposalTasks);
+  // A funder can name any participant as an attestor without asking it.
+  const undecided = { party: ctx.acting, roles: ["attestors"], statuses: ["PENDING"] };
+  await inbox.apply("rwcl", rewardClaims, undecided, rewardClaimTasks);
   if (me.status !== "VERIFIED") return;
   if (hasRole(me, "registrar", ctx.now))
     await inbox.apply("acct", participants, { statuses: ["UNVERIFIED"] }, applicantTasks);

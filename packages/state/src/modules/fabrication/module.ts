@@ -55,6 +55,7 @@ import { kits } from "../../records/kits.ts";
 import { licences } from "../../records/licences.ts";
 import { lots as lotSpace } from "../../records/materials.ts";
 import { type Order, orders } from "../../records/orders.ts";
+import { jobOrigins } from "../../records/rewards.ts";
 import { FINGERPRINTS_MAX, serialText, type Unit, unitId, unitSerials, units } from "../../records/units.ts";
 import { royaltiesPaid, royaltiesWithheld, royaltyPerUnit } from "../designs/royalty-split.ts";
 import { requireAvailableVersion } from "../designs/versions.ts";
@@ -356,6 +357,8 @@ const start = operation({
     const matchesVersion = includesId([contentDigest, ...representations], content);
     check(matchesVersion, "CONTENT_MISMATCH");
     changeJob(ctx, id, { status: "RUNNING" });
+    if (ctx.version >= 2)
+      ctx.put(jobOrigins, id, { startedAt: ctx.now, region: ctx.require(machines, machine).region });
     emitJobEvent(ctx, started, { job: id, machine, content });
   },
 });

@@ -24,6 +24,7 @@ import { currencyCode } from "../../records/fields.ts";
 import { acct, machines } from "../../records/identity.ts";
 import { type Kit, kitId, kitSettings, kits, settingsAuthors } from "../../records/kits.ts";
 import { holds } from "../../records/payments.ts";
+import { firstKits } from "../../records/rewards.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { named } from "../../store/visibility.ts";
 import { requireAvailableVersion } from "../designs/versions.ts";
@@ -81,6 +82,8 @@ const publish = operation({
     const initial = { feeSeq: 1, publishedAt: ctx.now, used: 0, status: "LIVE" } as const;
     ctx.put(kits, kit, { ...summary, reportDigest, testJob, ...initial });
     ctx.put(kitSettings, settings, kit);
+    const target = { version, machineModel };
+    if (ctx.version >= 2 && ctx.get(firstKits, target) === undefined) ctx.put(firstKits, target, kit);
     ctx.emit(published, { kit, ...summary });
   },
 });

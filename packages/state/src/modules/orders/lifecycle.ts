@@ -47,6 +47,7 @@ import { releaseQuota } from "../licences/module.ts";
 import { moveHold, postHold, releaseHold, takeHold } from "../payments/money.ts";
 import { PAY_UNITS_EVENTS, VOID_UNIT_EVENTS } from "../unit-lifecycle/events.ts";
 import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
+import { bonusPaid, refundBonus } from "./bonus.ts";
 
 const fields = { order: orderId } as const;
 /** Timer names only. The handlers are defined next to the related operations. */
@@ -163,6 +164,7 @@ export function endOrder(ctx: Context, id: Id<"ordr">, status: "SETTLED" | "CANC
 /** A-12: like `endOrder`, and records why the order was cancelled. */
 export function cancelOrder(ctx: Context, id: Id<"ordr">, reason: CancellationReason): Order {
   ctx.put(orderOutcomes, id, { kind: "cancelled", at: ctx.now, reason });
+  refundBonus(ctx, id);
   return endOrder(ctx, id, "CANCELLED");
 }
 
@@ -382,6 +384,7 @@ export const SETTLEMENT_EVENTS = [
   royaltiesPaid,
   royaltiesWithheld,
   feePaid,
+  bonusPaid,
   ...PAY_UNITS_EVENTS,
   warrantyStarted,
   ...VOID_UNIT_EVENTS,

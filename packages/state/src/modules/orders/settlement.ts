@@ -59,6 +59,7 @@ import {
   voidUnit,
 } from "../unit-lifecycle/transitions.ts";
 import { startWarrantiesOnSettlement } from "../unit-lifecycle/warranties.ts";
+import { payBonus } from "./bonus.ts";
 import {
   addDocument,
   CANCELLATION_EVENTS,
@@ -122,6 +123,7 @@ export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
   const { payable, tenderedAt, division } = settlementOf(order, ruling, ctx.now);
   payEscrow(ctx, order, division, payable.length);
   const forfeited = settleArbiterFeeAndBond(ctx, id, order, ruling);
+  payBonus(ctx, id, terms, payable.length, ruling.buyerBps);
   markUnitsPaid(ctx, payable, terms.buyer);
   startWarrantiesOnSettlement(ctx, payable, terms);
   // Void units that the buyer received are scrapped. The maker keeps the others, with royalties still due.

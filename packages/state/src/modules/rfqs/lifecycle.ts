@@ -41,6 +41,7 @@ import { closeObject, requireRole } from "../identity/guards.ts";
 import { holdBalance, payFromHold, placed, refundHold, releaseParties } from "../orders/lifecycle.ts";
 import { openOrder } from "../orders/placement.ts";
 import { fundAccount } from "../payments/money.ts";
+import { awardBonus } from "./bonus.ts";
 
 export const published = event(
   "rfq.published",
@@ -217,7 +218,9 @@ function award(ctx: Context, id: Id<"rfq">, bid: StandingBid): boolean {
     endBid(ctx, bid.id, refusal.code === "LICENCE_EXHAUSTED" ? "FORFEITED" : "RETURNED");
     return false;
   }
-  endBid(ctx, bid.id, "AWARDED", must(created[0], "the awarded order"));
+  const order = must(created[0], "the awarded order");
+  endBid(ctx, bid.id, "AWARDED", order);
+  awardBonus(ctx, rfq, bid, order);
   releaseRfq(ctx, rfq);
   changeRfq(ctx, id, { budget: undefined, deposit: undefined, status: "AWARDED", until: undefined });
   return true;
@@ -238,6 +241,7 @@ export function endRfq(ctx: Context, id: Id<"rfq">, status: "CANCELLED" | "FAILE
   const rfq = ctx.require(rfqs, id);
   closeObject(ctx, rfq.buyer);
   releaseRfq(ctx, rfq);
+  refundHold(ctx, rfq.bonus?.hold);
   changeRfq(ctx, id, { budget: undefined, deposit: undefined, status, until: undefined });
 }
 

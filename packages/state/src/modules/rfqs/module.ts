@@ -2,6 +2,7 @@
 
 import {
   Amount,
+  added,
   addNanos,
   binary,
   type Digest,
@@ -101,14 +102,15 @@ const publish = operation({
     bidding: biddingSchema,
     closesAt: Nanos.schema,
     chooseBy: optional(Nanos.schema),
+    bonus: added(2, Amount.schema),
   },
   who: "Any verified participant, as the buyer",
   description:
-    "Publish a request for quotes. The ledger holds the buyer's money for the most expensive possible order, plus a deposit equal to the order's bond. The deadlines for bidding, revealing, choosing and delivery must follow in that sequence.",
+    "Publish a request for quotes. The ledger holds the buyer's money for the most expensive possible order, plus a deposit equal to the order's bond. The deadlines for bidding, revealing, choosing and delivery must follow in that sequence. An optional `bonus` for the winner is also held. It shrinks with the time that the winning bid took.",
   codes: [...PLACEMENT_CODES, ...DEBIT_CODES, "CURRENCY_MISMATCH"],
   events: [published],
   since: 1,
-  run(ctx, { agreement, maxUnitPrice, dueAt, eligibility, bidding, closesAt, chooseBy }) {
+  run(ctx, { agreement, maxUnitPrice, dueAt, eligibility, bidding, closesAt, chooseBy, bonus }) {
     const buyer = ctx.acting;
     const { currency, bond } = agreement;
     const { priceSeq, table, fundBps, ...kit } = priceOf(ctx, { ...agreement, kit: undefined });
@@ -132,9 +134,17 @@ const publish = operation({
       budget: takeHold(ctx, { payer: buyer, currency, amount: maxTotal, owner }),
       deposit: takeHold(ctx, { payer: buyer, currency, amount: bond, owner }),
     };
+    const withBonus = bonus !== undefined && {
+      bonus: {
+        amount: bonus,
+        from: ctx.now,
+        until: closesAt,
+        hold: takeHold(ctx, { payer: buyer, currency, amount: bonus, owner }),
+      },
+    };
     const submitted = { buyer, agreement, maxUnitPrice, dueAt, eligibility, bidding, chooseBy };
     const initial = { decidedBy, bids: [], until: closesAt, status: "OPEN" } as const;
-    addRfq(ctx, id, { ...submitted, ...price, ...money, ...initial });
+    addRfq(ctx, id, { ...submitted, ...price, ...money, ...initial, ...withBonus });
     const { version, qty } = agreement;
     ctx.emit(published, { rfq: id, buyer, version, currency, qty, maxUnitPrice, dueAt, closesAt });
   },

@@ -34,7 +34,7 @@ export function registerMachine(world: World, owner: Id<"acct">, type: Machine["
     model: "P400",
     serial: `${world.prng.below(1_000_000)}`,
     site: "",
-    region: "",
+    region: "DE-BY",
     tags: [],
     ...world.newKeyFor("machine", owner),
     parent: undefined,

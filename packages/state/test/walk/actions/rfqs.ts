@@ -69,6 +69,7 @@ function publish(world: World): WalkAction | undefined {
     eligibility: eligibility(world),
     ...rules,
     chooseBy,
+    ...(world.chance(0.6) ? { bonus: world.amountUpTo(20) } : {}),
   });
 }
 

@@ -166,6 +166,30 @@ export interface ModelContract {
   readonly isReturned: boolean;
 }
 
+export interface ModelReward {
+  readonly funder: string;
+  readonly currency: string;
+  readonly budget: bigint;
+  readonly cap: bigint;
+  readonly rates: ReadonlyMap<string, bigint>;
+  readonly attestors: readonly string[];
+  readonly until: bigint;
+  readonly reviewTerm: bigint;
+  readonly hold: string;
+  readonly isEnded: boolean;
+}
+
+export interface ModelRewardClaim {
+  readonly reward: string;
+  readonly claimant: string;
+  /** The claimant's legal digest. */
+  readonly entity: string;
+  readonly work: string;
+  readonly amount: bigint;
+  readonly until: bigint;
+  readonly status: "PENDING" | "PAID" | "REJECTED" | "LAPSED";
+}
+
 export interface DesignOffer {
   readonly to: string;
   readonly price: Price | undefined;
@@ -184,6 +208,8 @@ export interface ModelContest {
 export const TIMERS = {
   "pay.holdExpires": { number: 500, field: "hold" },
   "pay.redemptionExpires": { number: 501, field: "hold" },
+  "reward.ends": { number: 1700, field: "reward" },
+  "reward.claimLapses": { number: 1701, field: "claim" },
   "lot.offerExpires": { number: 300, field: "lot" },
   "design.offerExpires": { number: 401, field: "design" },
   "design.contestLapses": { number: 402, field: "version" },
@@ -239,6 +265,10 @@ export class Model {
   contracts = new Map<string, ModelContract>();
   /** Keyed by unit and meter. `gap` is the number of seconds that no device covers. */
   contractMeters = new Map<string, ModelReading & { readonly gap: bigint }>();
+  /** The planned bidding period of each RFQ that has a bonus. */
+  biddingPeriods = new Map<string, { readonly from: bigint; readonly to: bigint }>();
+  rewards = new Map<string, ModelReward>();
+  rewardClaims = new Map<string, ModelRewardClaim>();
   /** Hold ids, keyed by entity and purpose. */
   stakes = new Map<string, string>();
   escrowAmounts = new Map<string, bigint>();
@@ -284,6 +314,9 @@ export class Model {
     copy.bids = new Map(this.bids);
     copy.contracts = new Map(this.contracts);
     copy.contractMeters = new Map(this.contractMeters);
+    copy.biddingPeriods = new Map(this.biddingPeriods);
+    copy.rewards = new Map(this.rewards);
+    copy.rewardClaims = new Map(this.rewardClaims);
     copy.stakes = new Map(this.stakes);
     copy.escrowAmounts = new Map(this.escrowAmounts);
     copy.timers = new Map(this.timers);

@@ -37,6 +37,7 @@ import { type Effect, expireHold, paymentEffect } from "./payments.ts";
 import { expireProgramme, programmeEffect } from "./programmes.ts";
 import { proposalEffect } from "./proposals.ts";
 import { laterLifeEffect } from "./remanufacture.ts";
+import { endReward, endRewardClaim, rewardEffect } from "./rewards.ts";
 import { followRfq } from "./rfqs.ts";
 import { followSeal } from "./seals.ts";
 import type { Execution } from "./stakes.ts";
@@ -122,7 +123,7 @@ function costOf(op: Op): bigint {
 }
 
 /** The events that the oracle predicts. */
-const MODELLED_EVENTS = /^(?:pay|currency|lot|programme|fund)\./;
+const MODELLED_EVENTS = /^(?:pay|currency|lot|programme|reward|fund)\./;
 
 /**
  * A slow, independent model of money, lots, capacity, quotas and timer order that shares no logic with the
@@ -356,6 +357,7 @@ export class Oracle {
     if (op.kind === "delegation.offer") return setLimits(ctx, `${ctx.acting} ${show(op.to)}`, op.limits);
     for (const effect of [
       paymentEffect(ctx, op),
+      rewardEffect(ctx, op, this.state),
       lotEffect(ctx, op, this.identities.bodies),
       programmeEffect(ctx, op, this.identities.bodies),
       designEffect(ctx, op),
@@ -437,6 +439,8 @@ export class Oracle {
     events: readonly Named[],
   ): void {
     if (kind === "lot.offerExpires") expireLotOffer(ctx, entity);
+    else if (kind === "reward.ends") endReward(ctx, entity);
+    else if (kind === "reward.claimLapses") endRewardClaim(ctx, entity, "LAPSED");
     else if (kind === "design.offerExpires") expireDesignOffer(ctx, entity);
     else if (kind === "design.contestLapses") lapseContest(ctx, entity, events);
     else if (kind === "job.overdue") endJob(ctx, entity);

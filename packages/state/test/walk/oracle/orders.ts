@@ -6,6 +6,7 @@
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import { type Order, offers, orders, type Ruling } from "../../../src/records/orders.ts";
+import { settleBonus } from "./bid-bonus.ts";
 import { show } from "./encoding.ts";
 import { endJob, payFee, payRoyalties } from "./jobs.ts";
 import type { UnitCharges } from "./model.ts";
@@ -150,6 +151,15 @@ export function followOrder(execution: Execution, event: Named): void {
   if (event.kind === "order.placed") place(execution, event, id, order);
   if (event.kind === "order.amended") amend(execution, event, id, order);
   if (event.kind === "order.settled") settle(execution, event, id, order);
+  if (event.kind === "order.settled")
+    settleBonus(
+      execution,
+      id,
+      order,
+      BigInt(show(event["units"])),
+      BigInt(rulingOf(execution.ops, id, order).buyerBps),
+    );
+  if (event["status"] === "CANCELLED") settleBonus(execution, id, order, 0n, 0n);
   if (event.kind === "order.paid" && (event["what"] === "inspection" || event["what"] === "line"))
     payOut(ctx, stakeOf(id, order, "escrow"), show(event["payee"]), BigInt(String(event["amount"])));
   if (event.kind !== "order.statusChanged") return;

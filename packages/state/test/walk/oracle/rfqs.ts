@@ -5,6 +5,7 @@
 
 import type { Named } from "../../../src/engine/registry.ts";
 import { type Bid, bids, type Rfq, rfqs } from "../../../src/records/rfqs.ts";
+import { holdBonus, passBonus, releaseBonus } from "./bid-bonus.ts";
 import { show } from "./encoding.ts";
 import type { ModelBid } from "./model.ts";
 import { type Execution, findById, leftIn, moveStake, payOut, release, type Stake, stake } from "./stakes.ts";
@@ -91,6 +92,8 @@ function endBid(execution: Execution, event: Named, id: string, rfq: Rfq): void 
   if (event["status"] === "RETURNED") release(ctx, deposit);
   if (event["status"] === "FORFEITED") payOut(ctx, deposit, fund, leftIn(ctx, deposit));
   ctx.model.bids.delete(id);
+  if (event["status"] === "AWARDED")
+    passBonus(execution, modelBid.rfq, rfq, modelBid.at, show(event["order"]));
   if (event["status"] !== "AWARDED" || rfq.chooseBy !== undefined) return;
   for (const other of liveBids(execution, modelBid.rfq))
     if (isBetter(other, modelBid)) violations.push(`R-3 bid ${id} won, but bid ${other.id} is better`);
@@ -119,6 +122,7 @@ export function followRfq(execution: Execution, event: Named): void {
     case "rfq.published":
       stake(execution.ctx, budget, maxCost(rfq));
       stake(execution.ctx, deposit, BigInt(rfq.agreement.bond));
+      holdBonus(execution, event, rfq);
       return;
     case "rfq.committed":
     case "rfq.quoted":
@@ -134,6 +138,7 @@ export function followRfq(execution: Execution, event: Named): void {
       if (event["until"] !== undefined) return;
       release(execution.ctx, budget);
       release(execution.ctx, deposit);
+      releaseBonus(execution, id, rfq);
       return;
     default:
       execution.violations.push(`unknown event ${event.kind}`);

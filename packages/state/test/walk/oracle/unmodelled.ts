@@ -38,6 +38,8 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "programme.certify": [...AUDIT, "STANDARD_NOT_CURRENT"],
   "programme.amend": AUDIT,
   "programme.reinstate": ["NOT_ACCREDITED"],
+  "reward.open": ["NOT_FOUND"],
+  "reward.claim": ["NOT_FOUND", "WORK_NOT_RECORDED", "WORK_NOT_ELIGIBLE"],
   "design.register": DESIGN,
   "design.revise": DESIGN,
   "design.reprice": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS"],

@@ -22,6 +22,7 @@ import { mint } from "../../../src/modules/payments/currency.ts";
 import { paymentsModule } from "../../../src/modules/payments/module.ts";
 import { releaseHold } from "../../../src/modules/payments/money.ts";
 import { post, transfer } from "../../../src/modules/payments/transfers.ts";
+import { rewardsModule } from "../../../src/modules/rewards/module.ts";
 import { commit } from "../../../src/modules/rfqs/module.ts";
 import { bind } from "../../../src/modules/seals/module.ts";
 import { accept as acceptUnit } from "../../../src/modules/units/module.ts";
@@ -33,6 +34,7 @@ import { lots } from "../../../src/records/materials.ts";
 import { type UnitUsage, unitUsage } from "../../../src/records/meters.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { balances, currencies, holds } from "../../../src/records/payments.ts";
+import { claimedWork } from "../../../src/records/rewards.ts";
 import { bids, rfqs } from "../../../src/records/rfqs.ts";
 import { type SealSlots, sealSlots } from "../../../src/records/seals.ts";
 import { unitSerials, units } from "../../../src/records/units.ts";
@@ -446,6 +448,8 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
       submitReading.run(withAlteredReads(ctx, unitUsage, forget), fields);
     }),
   ],
+  // RW-4: the same work can be claimed twice.
+  ["rewards-once", withModule(rewardsModule, (ctx) => withAlteredReads(ctx, claimedWork, () => undefined))],
   // SE-3: two seals can be bound to the same slot.
   [
     "seals-slot",

@@ -10,6 +10,7 @@ import { meterSamples } from "./meters.ts";
 import { orderSamples } from "./orders.ts";
 import { paymentsSamples } from "./payments.ts";
 import { remanufactureSamples } from "./remanufacture.ts";
+import { rewardSamples } from "./rewards.ts";
 import { rfqSamples } from "./rfqs.ts";
 import type { Samples } from "./sample.ts";
 import { sealSamples } from "./seals.ts";
@@ -26,6 +27,7 @@ export const SAMPLES: readonly Samples[] = [
   paymentsSamples,
   orderSamples,
   rfqSamples,
+  rewardSamples,
   sealSamples,
   contractSamples,
   fabricationSamples,

@@ -1,0 +1,37 @@
+/** RW-8: the early-bid bonus of an order that came from an RFQ. It stays on hold until the order ends. */
+import { Amount, type Id } from "@touchmark/core";
+import { type Context, event } from "../../engine/module.ts";
+import { acct } from "../../records/identity.ts";
+import { type OrderBonus, orderBonuses, orderId, orders, type Terms } from "../../records/orders.ts";
+import { readersOf } from "../../store/visibility.ts";
+import { moneyFields, postHold, releaseHold } from "../payments/money.ts";
+import { bpsOf } from "./terms.ts";
+
+export const bonusPaid = event(
+  "order.bonusPaid",
+  1711,
+  { order: orderId, buyer: acct, maker: acct, ...moneyFields },
+  readersOf(orders, "order"),
+);
+
+function bonusOf(ctx: Context, id: Id<"ordr">): OrderBonus | undefined {
+  return ctx.version >= 2 ? ctx.get(orderBonuses, id) : undefined;
+}
+
+/** Like the maker's pay, the bonus covers only the `units` paid for, less the buyer's share in a ruling. */
+export function payBonus(ctx: Context, id: Id<"ordr">, terms: Terms, units: number, buyerBps: number): void {
+  const bonus = bonusOf(ctx, id);
+  if (bonus === undefined) return;
+  const { buyer, maker, currency, qty } = terms;
+  const share = Amount.of(Number((BigInt(bonus.amount) * BigInt(units)) / BigInt(qty)));
+  const amount = Amount.of(share - bpsOf(share, buyerBps));
+  postHold(ctx, bonus.hold, maker, amount);
+  releaseHold(ctx, bonus.hold, Amount.of(bonus.amount - amount));
+  ctx.put(orderBonuses, id, { ...bonus, paid: amount });
+  if (amount > 0) ctx.emit(bonusPaid, { order: id, buyer, maker, currency, amount });
+}
+
+export function refundBonus(ctx: Context, id: Id<"ordr">): void {
+  const bonus = bonusOf(ctx, id);
+  if (bonus !== undefined) releaseHold(ctx, bonus.hold);
+}

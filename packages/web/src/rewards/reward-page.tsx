@@ -1,0 +1,68 @@
+import { type Id, idToText, readRewardPage, rewards, shortId, type WorkflowClient } from "@touchmark/client";
+import { useRoute } from "preact-iso";
+import { useClient } from "../account/account.ts";
+import { useLoad } from "../network/use-load.ts";
+import { parseId } from "../records/ids.ts";
+import { ParticipantLink } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { Notes } from "../trade/payouts.tsx";
+import { Card } from "../ui/card.tsx";
+import { Copyable } from "../ui/copyable.tsx";
+import { Details } from "../ui/details.tsx";
+import { Page } from "../ui/page.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { Time } from "../ui/time.tsx";
+import { RewardBadge } from "./reward-badge.tsx";
+import { RewardClaims } from "./reward-claims.tsx";
+
+const BACK = { href: "/rewards", label: "Rewards" };
+
+async function readView(client: WorkflowClient, id: Id<"rwrd">) {
+  const reward = { id, record: await client.require(rewards, id) };
+  return { reward, ...(await readRewardPage(client, reward)) };
+}
+
+function LoadedReward({ reward, claims, rateLines, termNotes }: Awaited<ReturnType<typeof readView>>) {
+  const { id, record } = reward;
+  const { name, status, funder, currency, budget, paid, reserved, available, until } = record;
+  const money = (amount: number) => <Money amount={amount} currency={currency} />;
+  const isOpen = status === "OPEN";
+  return (
+    <Page title={name} badge={<RewardBadge status={status} />} description="Reward programme" back={BACK}>
+      <div class="with-aside">
+        <div class="stack">
+          <RewardClaims reward={reward} claims={claims} />
+          <Card title="Terms">
+            <Details items={rateLines.map(({ label, value }) => [label, value])} />
+            <Notes notes={termNotes} />
+          </Card>
+        </div>
+        <Card title="Details">
+          <Details
+            items={[
+              ["Funder", <ParticipantLink id={funder} />],
+              ["Budget", money(budget)],
+              ["Paid", money(paid)],
+              ["Pending", money(reserved)],
+              isOpen ? ["Available", money(available)] : ["Returned", money(budget - paid - reserved)],
+              [isOpen ? "Ends" : "Ended", <Time value={until} />],
+              ["Id", <Copyable text={idToText("rwrd", id)} shown={shortId("rwrd", id)} />],
+            ]}
+          />
+        </Card>
+      </div>
+    </Page>
+  );
+}
+
+export function RewardPage() {
+  const { params } = useRoute();
+  const client = useClient();
+  const view = useLoad(() => readView(client, parseId("rwrd", params["reward"])), [client], { live: true });
+  if (view.status === "done") return <LoadedReward {...view.value} />;
+  return (
+    <Page title="Reward programme" back={BACK}>
+      <Loaded load={view}>{() => null}</Loaded>
+    </Page>
+  );
+}
