@@ -136,15 +136,21 @@ export {
   type RewardActivity,
   type RewardClaim,
   type RewardWork,
+  RECALL_UNITS_MAX,
+  type Recall,
+  type RecallSource,
   type Rfq,
   ROLES,
   type Role,
   type Ruling,
+  recallFunds,
+  recalls,
   registry,
   rewardClaims,
   rewards,
   rfqs,
   SUPPORTED_VERSION,
+  scratchCodes,
   seals,
   sealUids,
   sessions,
@@ -221,6 +227,7 @@ export * from "./light/passport-proof.ts";
 export * from "./light/passport-source.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./light/proof-file.ts";
 export * from "./light/right-of-use.ts";
+export { isUnrepaired, type UnitRecall } from "./light/recalls.ts";
 export * from "./light/trusted-set.ts";
 export * from "./light/unit-label.ts";
 export * from "./light/verified-events.ts";
@@ -230,6 +237,7 @@ export * from "./measurements.ts";
 export * from "./money.ts";
 export * from "./operation-text.ts";
 export { ProofBuilder } from "./proof-builder.ts";
+export * from "./recall-reports.ts";
 export * from "./record-fields.ts";
 export * from "./seals.ts";
 export * from "./search.ts";
@@ -327,6 +335,8 @@ export * from "./workflows/programmes.ts";
 export * from "./workflows/proposal-text.ts";
 export * from "./workflows/proposal-text.ts";
 export * from "./workflows/proposals.ts";
+export * from "./workflows/recall-remedies.ts";
+export * from "./workflows/recalls.ts";
 export * from "./workflows/receipt.ts";
 export * from "./workflows/receipt.ts";
 export * from "./workflows/record-names.ts";
@@ -338,6 +348,7 @@ export * from "./workflows/rfqs.ts";
 export { type BuildStep, isStepKey, RUN_REQUEST_KEY, type Run, type StepOptions } from "./workflows/run.ts";
 export * from "./workflows/sales.ts";
 export * from "./workflows/scopes.ts";
+export * from "./workflows/scratch-codes.ts";
 export * from "./workflows/seal-scans.ts";
 export * from "./workflows/seals.ts";
 export * from "./workflows/sessions.ts";

@@ -39,6 +39,7 @@ export const HOLD_PURPOSES = [
   "reportBond",
   "contractEscrow",
   "contractBond",
+  "recallFund",
   "payment",
   "redemption",
 ] as const;
@@ -72,6 +73,7 @@ const MOVEMENT_REASONS = [
   "contract",
   "bidBonus",
   "reward",
+  "recallRefund",
   "production",
   "fund",
 ] as const;

@@ -124,6 +124,9 @@ export {
   finalDeadline,
   priceCoversDues,
 } from "./modules/orders/terms.ts";
+export { codeUseDigest } from "./modules/recalls/codes.ts";
+export { machineRecallCovers, targetOfLink } from "./modules/recalls/links.ts";
+export { isRefundable } from "./modules/recalls/remedies.ts";
 export { NO_REPUTATION, reputationOf } from "./modules/reputation/counters.ts";
 export { earlyBidBonus } from "./modules/rfqs/bonus.ts";
 export * from "./modules/rfqs/eligibility.ts";
@@ -146,6 +149,13 @@ export {
   THREAD_EVENTS,
   threadEventSchema,
 } from "./modules/unit-lifecycle/events.ts";
+export {
+  hasReachedUnit,
+  isAffected,
+  isCountStale,
+  isMarked,
+  markCountOf,
+} from "./modules/unit-lifecycle/recalls.ts";
 export { type Holders, holdersOf, sealsOf } from "./modules/unit-lifecycle/transitions.ts";
 export * from "./records/all.ts";
 export * from "./records/fields.ts";

@@ -5,6 +5,7 @@ import {
   operationNamed,
   type ProposalInput,
   parameterAction,
+  resolveRecall,
   VERSION_MAX,
   validatorAction,
 } from "@touchmark/client";
@@ -114,6 +115,15 @@ export const PROPOSAL_FORMS: readonly ProposalForm[] = [
   aboutParticipant("suspend", "participant.suspend", "Suspend a participant indefinitely", "moe"),
   aboutParticipant("reinstate", "participant.reinstate", "End any suspension", "moe"),
   aboutParticipant("stop-recovery", "recovery.stop", "Stop the recovery of an account", "dana"),
+  {
+    usage: "withdraw-recall <recall>",
+    summary: "Withdraw a recall, and return its fund to the issuer",
+    example: "rcll1q8x",
+    action: async ({ client }, [recall = ""]) => ({
+      kind: "recall.withdraw",
+      recall: await resolveRecall(client, recall),
+    }),
+  },
   aboutParticipant(
     "add-arbiter",
     "arbiter.add",

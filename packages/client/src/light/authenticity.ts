@@ -2,23 +2,36 @@
  * N-161: decides whether a unit is genuine. It reads only public, proven state entries (U-21), so it needs no
  * key and no trust in the node. See docs/spec/authenticity.md.
  */
-import { type Id, idFromText, idToText, isRejection, type Nanos } from "@touchmark/core";
+import { equalBytes, type Id, idFromText, idToText, isRejection, type Nanos } from "@touchmark/core";
 import {
   type Keyspace,
+  type PublicJob,
+  type PublicLot,
   type PublicSeal,
   type PublicUnit,
   publicJobs,
   publicLots,
   publicSeals,
   publicUnits,
+  recalledParts,
+  SINGLETON_KEY,
   sealSlots,
+  versions,
 } from "@touchmark/state";
 import { BusyRetries, type RetryTimer, systemTimer } from "../backoff.ts";
 import { ApiError, ClientError } from "../errors.ts";
-import type { LightClient } from "./light-client.ts";
+import type { LightClient, Proven } from "./light-client.ts";
+import { type CheckedUnit, isUnrepaired, type OpenRecall, RecallFinder, type UnitRecall } from "./recalls.ts";
 
 /** If several results apply, the earliest in this list counts. */
-const FAILING_RESULTS = ["suspected clone", "tampered", "stolen", "blocked material", "unverified"] as const;
+const FAILING_RESULTS = [
+  "suspected clone",
+  "tampered",
+  "stolen",
+  "recalled",
+  "blocked material",
+  "unverified",
+] as const;
 export type AuthenticityResult = "genuine" | (typeof FAILING_RESULTS)[number];
 
 /** The result that each reason leads to, and its explanation. */
@@ -28,6 +41,8 @@ const REASONS = {
   SEAL_TAMPERED: ["tampered", "The seal's chip reported that it was opened."],
   FLAGGED_STOLEN: ["stolen", "The owner flagged the unit as stolen."],
   FLAGGED_LOST: ["stolen", "The owner flagged the unit as lost."],
+  RECALLED: ["recalled", "The unit is recalled."],
+  PART_RECALLED: ["recalled", "An installed part is recalled."],
   LOT_BLOCKED: ["blocked material", "The certifier blocked this lot, which supplied material."],
   NO_SEAL: ["unverified", "The unit has no seal, so nothing links an item to this record."],
   SEAL_NOT_BOUND: ["unverified", "The seal is not bound to a unit."],
@@ -72,6 +87,8 @@ export interface Authenticity {
   readonly challenge: ChipChallenge | undefined;
   /** Most serious first. Empty if and only if the result is genuine. */
   readonly reasons: readonly AuthenticityReason[];
+  /** N-314: the open recalls of the unit and its parts. A repaired one is listed, but is not a reason. */
+  readonly recalls: readonly UnitRecall[];
   readonly checked: readonly string[];
   readonly notChecked: readonly string[];
   /** Undefined if the subject is a seal whose unit is unknown. */
@@ -154,14 +171,29 @@ function reasonOf(code: AuthenticityCode, subject: string, detail?: string): Aut
 /** Ends the check early. The reason has already been recorded. */
 class CheckStopped extends Error {}
 
+interface CheckedJob {
+  readonly id: Id<"job">;
+  readonly record: PublicJob;
+  /** Those of the subject and its parts that the job made. */
+  readonly units: CheckedUnit[];
+}
+
 class AuthenticityCheck {
   private readonly light: ProvenReader | undefined;
   private readonly subject: AuthenticitySubject;
   private readonly challenge: ChipChallenge | undefined;
   private readonly options: Required<AuthenticityOptions>;
   private readonly reasons: AuthenticityReason[] = [];
-  /** The ids of the seals, jobs and lots checked so far. Parts often share jobs and lots. */
-  private readonly seen = { seal: new Set<string>(), job: new Set<string>(), lot: new Set<string>() };
+  /** The seals, jobs and lots checked so far, by id. Parts often share jobs and lots. */
+  private readonly seen = {
+    seal: new Set<string>(),
+    job: new Map<string, CheckedJob>(),
+    lot: new Map<string, PublicLot>(),
+  };
+  /** Undefined while the chain runs ledger version 1, which has no recalls. */
+  private recalls: RecallFinder | undefined;
+  /** RC-5: the subject's count of affected parts is positive, and the parts themselves have not all been read. */
+  private hasRecalledParts = false;
   private readonly counts = { entries: 0, parts: 0, assemblies: 0, unsealedParts: 0, sealsWithoutCounter: 0 };
   private unit: Id<"unit"> | undefined;
   private oldest: { readonly height: number; readonly time: Nanos } | undefined;
@@ -191,8 +223,12 @@ class AuthenticityCheck {
       if (this.unit === undefined) return;
       const record = await this.checkUnit(this.unit, "subject");
       this.unitRecord = record;
+      await this.startRecalls({ id: this.unit, record });
       await this.checkAssemblies(record);
-      await this.checkContents(record);
+      await this.checkContents({ id: this.unit, record });
+      this.hasRecalledParts = false;
+      // Lots come last, so that a long ancestry cannot use up the limit before a recorded recall is read.
+      for (const job of this.seen.job.values()) await this.checkMaterial(job);
       this.isComplete = true;
     } catch (error) {
       const isNodeFailure = error instanceof ClientError || error instanceof ApiError;
@@ -203,7 +239,8 @@ class AuthenticityCheck {
 
   report(): Authenticity {
     const { unit, unitRecord, sealRecord, oldest, challenge } = this;
-    const reasons = FAILING_RESULTS.flatMap((name) => this.reasons.filter((it) => it.result === name));
+    const found = [...this.reasons, ...this.recallReasons()];
+    const reasons = FAILING_RESULTS.flatMap((name) => found.filter((it) => it.result === name));
     const result = reasons[0]?.result ?? "genuine";
     const isPresent = result === "genuine" && challenge?.kind === "executed";
     const scope = { checked: this.checked(isPresent), notChecked: this.notChecked() };
@@ -212,6 +249,7 @@ class AuthenticityCheck {
       isPresent,
       challenge,
       reasons,
+      recalls: this.recalls?.found ?? [],
       ...scope,
       unit,
       unitRecord,
@@ -219,6 +257,16 @@ class AuthenticityCheck {
       height: oldest?.height,
       time: oldest?.time,
     };
+  }
+
+  private recallReasons(): readonly AuthenticityReason[] {
+    const reasons = (this.recalls?.found ?? []).filter(isUnrepaired).map(({ id, record, unit, serial }) => {
+      const isPart = this.unit !== undefined && !equalBytes(unit, this.unit);
+      const detail = isPart ? `${serial}: ${record.reason}` : record.reason;
+      return reasonOf(isPart ? "PART_RECALLED" : "RECALLED", idToText("rcll", id), detail);
+    });
+    const isCountNeeded = reasons.length === 0 && this.hasRecalledParts;
+    return isCountNeeded ? [reasonOf("PART_RECALLED", this.subjectId)] : reasons;
   }
 
   private checked(isPresent: boolean): readonly string[] {
@@ -229,6 +277,9 @@ class AuthenticityCheck {
       "The unit's status, and whether it is flagged as stolen or lost",
       `Seals: ${seen.seal.size}, and the history of retired seals`,
       `Material lots, including the lots they came from: ${seen.lot.size}`,
+      ...(this.recalls === undefined
+        ? []
+        : ["Recalls of the unit, its parts, and their designs, jobs, machines and lots"]),
       ...(counts.parts > 0 ? [`Installed parts: ${counts.parts}`] : []),
       ...(counts.assemblies > 0 ? [`Flags of the assemblies that contain it: ${counts.assemblies}`] : []),
     ];
@@ -295,31 +346,67 @@ class AuthenticityCheck {
     await this.checkAssemblies(assembly);
   }
 
-  /** Checks the unit's material, and its parts with their material and parts. */
-  private async checkContents({ job, children }: PublicUnit): Promise<void> {
-    await this.checkJob(job);
-    for (const { unit } of children) {
+  private async startRecalls(unit: CheckedUnit): Promise<void> {
+    const { value: activations = [], height } = await this.prove(versions, SINGLETON_KEY);
+    if (!activations.some((it) => it.version >= 2 && it.from <= height)) return;
+    const readCount = async <K, V>(space: Keyspace<K, V>, key: K) => (await this.prove(space, key)).value;
+    this.recalls = new RecallFinder((space, key) => this.read(space, key), readCount);
+    const parts = unit.record.children.length === 0 ? undefined : await readCount(recalledParts, unit.id);
+    this.hasRecalledParts = parts !== undefined && parts.count > 0;
+  }
+
+  /** Checks the recorded recalls and the job of the unit, and then its parts. */
+  private async checkContents(unit: CheckedUnit): Promise<void> {
+    await this.recalls?.add(unit, await this.recalls.onUnit(unit), true);
+    (await this.checkJob(unit.record.job)).units.push(unit);
+    for (const { unit: id } of unit.record.children) {
       this.counts.parts++;
-      await this.checkContents(await this.checkUnit(unit, "part"));
+      await this.checkContents({ id, record: await this.checkUnit(id, "part") });
     }
   }
 
-  private async checkJob(id: Id<"job">): Promise<void> {
+  private async checkJob(id: Id<"job">): Promise<CheckedJob> {
     const name = idToText("job", id);
-    if (this.seen.job.has(name)) return;
-    this.seen.job.add(name);
-    const { isTest, lots } = await this.require(publicJobs, id, name);
-    if (isTest) this.add("TEST_UNIT", name);
-    for (const lot of lots) await this.checkLot(lot);
+    const known = this.seen.job.get(name);
+    if (known !== undefined) return known;
+    const job = { id, record: await this.require(publicJobs, id, name), units: [] };
+    this.seen.job.set(name, job);
+    if (job.record.isTest) this.add("TEST_UNIT", name);
+    return job;
   }
 
-  private async checkLot(id: Id<"lot">): Promise<void> {
+  /** Follows the job's lots through splits, merges and recycling, nearest first. */
+  private async checkMaterial({ id, record, units }: CheckedJob): Promise<void> {
+    const { recalls } = this;
+    const addToUnits = async (open: readonly OpenRecall[] = []) => {
+      for (const unit of units) await recalls?.add(unit, open, false);
+    };
+    const lots = new Map<string, Id<"lot">>();
+    const addJob = async (job: Id<"job">, made: PublicJob) => {
+      for (const lot of made.lots) lots.set(idToText("lot", lot), lot);
+      await addToUnits(await recalls?.onMachineOf(job, made));
+    };
+    await addJob(id, record);
+    // The iteration also visits the lots that it adds.
+    for (const lot of lots.values()) {
+      await addToUnits(await recalls?.on({ kind: "lot", id: lot }));
+      const { parents, recycledFrom } = await this.checkLot(lot);
+      for (const parent of parents) lots.set(idToText("lot", parent), parent);
+      if (recycledFrom === undefined) continue;
+      const origin = await this.require(publicUnits, recycledFrom, idToText("unit", recycledFrom));
+      await addToUnits(await recalls?.onUnit({ id: recycledFrom, record: origin }));
+      await addJob(origin.job, await this.require(publicJobs, origin.job, idToText("job", origin.job)));
+    }
+  }
+
+  private async checkLot(id: Id<"lot">): Promise<PublicLot> {
     const name = idToText("lot", id);
-    if (this.seen.lot.has(name)) return;
-    this.seen.lot.add(name);
-    const { isBlocked, parents } = await this.require(publicLots, id, name);
-    if (isBlocked) this.add("LOT_BLOCKED", name);
-    for (const parent of parents) await this.checkLot(parent);
+    const known = this.seen.lot.get(name);
+    if (known !== undefined) return known;
+    const lot = await this.require(publicLots, id, name);
+    this.seen.lot.set(name, lot);
+    if (lot.isBlocked) this.add("LOT_BLOCKED", name);
+    return lot;
   }
 
   private async require<K, V>(space: Keyspace<K, V>, key: K, name: string): Promise<V> {
@@ -327,16 +414,21 @@ class AuthenticityCheck {
   }
 
   private async read<K, V>(space: Keyspace<K, V>, key: K): Promise<V | undefined> {
-    const { light, challenge } = this;
     const { maxEntries } = this.options;
-    if (light === undefined) return this.stop("NO_GENESIS", this.subjectId);
     if (++this.counts.entries > maxEntries)
       this.stop("TOO_MANY_RECORDS", this.subjectId, `Limit: ${maxEntries} records`);
+    return (await this.prove(space, key)).value;
+  }
+
+  /** Reads without counting towards the limit. Callers do so only a few times for each counted entry. */
+  private async prove<K, V>(space: Keyspace<K, V>, key: K): Promise<Proven<V>> {
+    const { light, challenge } = this;
+    if (light === undefined) return this.stop("NO_GENESIS", this.subjectId);
     // N-162: a proof that reveals a clone also succeeds. Only the state after it shows the difference.
     const minHeight = challenge?.kind === "executed" ? challenge.height : undefined;
-    const { value, height, time } = await this.retries.run(() => light.read(space, key, { minHeight }));
-    this.oldest ??= { height, time };
-    return value;
+    const proven = await this.retries.run(() => light.read(space, key, { minHeight }));
+    this.oldest ??= proven;
+    return proven;
   }
 
   private get subjectId(): string {

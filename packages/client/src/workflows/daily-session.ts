@@ -35,6 +35,8 @@ export const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
   unit: ["accept", "install", "note"],
   seal: ["provision", "bind", "prove", "attest", "reportClone"],
   contract: ["fund", "reportOutage", "restore"],
+  recall: ["extend", "updateAssemblies"],
+  code: ["use"],
   pay: ["transfer"],
 };
 

@@ -46,6 +46,9 @@ const ACTIONS: Readonly<Record<InboxAction, readonly [task: string, ...commands:
   "job.finish": ["Finish a job", "job finish ID"],
   "unit.accept": ["Accept a unit", "unit accept ID"],
   "unit.replace": ["Scrap a unit that failed inspection, to make another", "unit scrap ID"],
+  "unit.recalled": ["Read the recall of a unit that you own or hold", "unit verify ID", "recall accept ID"],
+  "unit.partRecalled": ["Find the recalled part in an assembly", "unit verify ID"],
+  "recall.extend": ["Extend your recall to newer lots and jobs", "recall extend ID"],
   "seal.rule": [
     "Rule on a suspect seal",
     "seal rule ID --finding genuine",

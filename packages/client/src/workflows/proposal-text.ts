@@ -1,5 +1,5 @@
 /** N-235: describes the action of a governance proposal in words. */
-import { bytesToHex } from "@touchmark/core";
+import { bytesToHex, idToText } from "@touchmark/core";
 import { type Action, PARAMETER_NAMES, type ParameterName, parameterOf } from "@touchmark/state";
 import { formatParameter } from "../parameter-text.ts";
 import { timeToText } from "../time-text.ts";
@@ -28,6 +28,8 @@ export async function subjectOf(client: WorkflowClient, action: Action): Promise
       return "fundBps";
     case "fund.spend":
       return await participantName(client, action.to);
+    case "recall.withdraw":
+      return idToText("rcll", action.recall);
     case "version.activate":
       return `${action.version}`;
     default:
@@ -67,6 +69,8 @@ export async function describeAction(client: WorkflowClient, action: Action): Pr
       return `Reinstate ${subject}`;
     case "recovery.stop":
       return `Stop the recovery of ${subject}`;
+    case "recall.withdraw":
+      return `Withdraw the recall ${subject}`;
     case "version.activate":
       return `Activate ledger version ${subject} at height ${action.height}`;
     case "kind.withdraw":

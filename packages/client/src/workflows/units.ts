@@ -17,6 +17,7 @@ import { requireActingAs, requireStatus } from "./checks.ts";
 import type { WorkflowClient } from "./client.ts";
 import { type DocumentPlan, type DocumentResult, submitWithDocument } from "./documents.ts";
 import { shortId } from "./ids.ts";
+import { type Acknowledgement, acknowledgementFor } from "./recall-remedies.ts";
 import { confirmPurchase, dueLines, type TransferOffer } from "./sales.ts";
 import type { FileInput } from "./store-file.ts";
 
@@ -62,7 +63,7 @@ export async function offerUnit(
   });
 }
 
-export async function acceptUnit(client: WorkflowClient, input: UnitInput): Promise<void> {
+export async function acceptUnit(client: WorkflowClient, input: UnitInput & Acknowledgement): Promise<void> {
   await client.submit("unit.accept", input, async () => {
     const { serial, offer, owner, custodian } = await client.require(units, input.unit);
     const seller = offer?.what === "custody" ? custodian : owner;
@@ -73,20 +74,31 @@ export async function acceptUnit(client: WorkflowClient, input: UnitInput): Prom
         "WRONG_STATUS",
       );
     await requireActingAs(client, [offer.to], `accept ${serial}`);
+    const acknowledged =
+      offer.what === "custody" ? undefined : await acknowledgementFor(client, input.unit, input);
     await confirmPurchase(
       client,
       offer.what === "both" ? serial : `the ${offer.what} of ${serial}`,
       seller,
       offer.price,
     );
-    return op("unit.accept", { unit: input.unit, what: offer.what, price: offer.price });
+    return op("unit.accept", { unit: input.unit, acknowledged, what: offer.what, price: offer.price });
   });
 }
 
-export async function installUnit(client: WorkflowClient, input: FieldsOf<"unit.install">): Promise<void> {
+export async function installUnit(
+  client: WorkflowClient,
+  input: Omit<FieldsOf<"unit.install">, "acknowledged"> & Acknowledgement,
+): Promise<void> {
   await client.submit("unit.install", input, async () => {
     await requireLive(client, input.unit);
-    return op("unit.install", input);
+    const { unit, into, slot } = input;
+    return op("unit.install", {
+      unit,
+      into,
+      slot,
+      acknowledged: await acknowledgementFor(client, unit, input),
+    });
   });
 }
 

@@ -5,6 +5,7 @@ import { idsIn } from "../execution/block-records.ts";
 import { refreshDesigns } from "./catalogue.ts";
 import { insert, queryEach, type Sql, textIn } from "./database.ts";
 import { INDEXED_ENTITIES, storedId } from "./ids.ts";
+import { isLocatingEvent, locationOf } from "./recall-rows.ts";
 import {
   DETAIL_TABLES,
   type NewRow,
@@ -38,6 +39,8 @@ interface Mention extends Reference {
 export class Changes {
   private readonly mentions = new Map<string, Mention>();
   private readonly events: NewRow[] = [];
+  /** The events that show where a unit is, each with its position and time. */
+  private readonly locating: (readonly [Named, NewRow])[] = [];
   /** The designs whose owner has changed. */
   private readonly withNewOwner = new Set<string>();
   private readonly counts = new Map<string, number>();
@@ -68,6 +71,7 @@ export class Changes {
   /** Events say which records changed. The rows come from `state`, which may already be at a later height. */
   async write(sql: Sql, state: StateView): Promise<void> {
     await insert(sql, "events", this.events);
+    await insert(sql, "unit_locations", this.locations(state));
     await insert(
       sql,
       "event_counts",
@@ -126,7 +130,15 @@ export class Changes {
       time: toMilliseconds(timeOfReceipt(receipt)),
       txid: receipt.kind === "timer" ? undefined : bytesToHex(receipt.txid),
     };
+    if (isLocatingEvent(event)) this.locating.push([event, { height, position, time: cause.time }]);
     this.events.push({ height, position, ...cause, kind: event.kind, data: JSON.stringify(data) });
+  }
+
+  private locations(state: StateView): readonly NewRow[] {
+    return this.locating.flatMap(([event, position]) => {
+      const location = locationOf(event, state);
+      return location === undefined ? [] : [{ ...position, ...location }];
+    });
   }
 
   private readRecords(state: StateView) {

@@ -217,6 +217,11 @@ const contractClosing: PaymentsOf = (it) => {
   return [payment, { ...payment, ...fee, reason: "arbiter" }];
 };
 
+const recallRefund: PaymentsOf = (it) => {
+  const parties = { from: it.account("issuer"), to: it.account("owner") };
+  return [{ ...it.money(), ...parties, reason: "recallRefund", record: it.record("rcll", "recall") }];
+};
+
 /** For an event with `currency` and `amount`. `from` and `to` are the names of its fields. */
 function between(reason: MovementReason, { from, to }: { from?: string; to?: string }): PaymentsOf {
   return (it) => [
@@ -259,6 +264,7 @@ const PAYMENTS_BY_EVENT: ReadonlyMap<string, PaymentsOf> = new Map<string, Payme
   ["seal.caseEnded", reportBond],
   ["contract.billed", (it) => [contractPayment(it, "paid")]],
   ["contract.closed", contractClosing],
+  ["unit.recallRefunded", recallRefund],
 ]);
 
 /** Royalties that a contest withholds leave the payer at once, and reach an author when the contest ends. */

@@ -36,6 +36,8 @@ import {
   orders,
   participants,
   programmes,
+  recallFunds,
+  recalls,
   reputationOf,
   rewardClaims,
   rewards,
@@ -50,6 +52,7 @@ import {
 import { idsIn } from "../execution/block-records.ts";
 import type { SqlValue } from "./database.ts";
 import { accountText, INDEXED_ENTITIES } from "./ids.ts";
+import { markRows, unitRecallColumns, unitRecallRows } from "./recall-rows.ts";
 import type { TableName } from "./schema.ts";
 
 export type NewRow = Readonly<Record<string, SqlValue>>;
@@ -68,6 +71,10 @@ export const DETAIL_TABLES = [
   ["lot_parents", "lot"],
   ["job_lots", "job"],
   ["units", "id"],
+  ["job_machines", "job"],
+  ["recycled_lots", "lot"],
+  ["recall_marks", "subject"],
+  ["remedies", "unit"],
   ["holds", "record"],
 ] as const satisfies readonly (readonly [TableName, string])[];
 
@@ -161,9 +168,13 @@ const SPECIFICS = new Map([
     const row = { id: text, holder: idToText("mach", subject.id), standard: idToText("stnd", standard) };
     return { details: { qualifications: [row] } };
   }),
-  specificsOf("lot", lots, ({ class: name, parents }, { text }) => ({
+  specificsOf("lot", lots, ({ class: name, parents, recycledFrom }, { state, id, text }) => ({
     name,
-    details: { lot_parents: parents.map((it) => ({ lot: text, parent: idToText("lot", it) })) },
+    details: {
+      lot_parents: parents.map((it) => ({ lot: text, parent: idToText("lot", it) })),
+      ...(recycledFrom && { recycled_lots: [{ lot: text, unit: idToText("unit", recycledFrom) }] }),
+      ...markRows(state, { kind: "lot", id }, text),
+    },
   })),
   specificsOf("dsgn", designs, ({ head }, { state, id }) => ({
     version: head,
@@ -181,7 +192,10 @@ const SPECIFICS = new Map([
         arbiter: contest?.arbiter,
       },
       held: { contestBond: contest?.bond, withheldRoyalties: contest?.royalties },
-      details: { versions: [{ ...row, is_available: Number(isAvailable) }] },
+      details: {
+        versions: [{ ...row, is_available: Number(isAvailable) }],
+        ...markRows(state, { kind: "version", id }, text),
+      },
       // An upheld contest gives the version's files to the rightful author.
       related: [
         { kind: "dsgn", id: design },
@@ -235,16 +249,30 @@ const SPECIFICS = new Map([
     };
     return { version, held, details: { orders: [{ id: text, ...parties, ...goods, ...times, status }] } };
   }),
-  specificsOf("job", jobs, ({ version, order, lots: used, royaltyHold }, { state, text }) => ({
+  specificsOf("job", jobs, ({ version, order, lots: used, royaltyHold, machine }, { state, id, text }) => ({
     version,
     held: { jobRoyalties: royaltyHold },
     parties: orderParties(state, order),
-    details: { job_lots: used.map(({ lot }) => ({ job: text, lot: idToText("lot", lot) })) },
+    details: {
+      job_lots: used.map(({ lot }) => ({ job: text, lot: idToText("lot", lot) })),
+      job_machines: [{ job: text, machine: idToText("mach", machine) }],
+      ...markRows(state, { kind: "job", id }, text),
+    },
   })),
-  specificsOf("unit", units, ({ serial, job, maker, order }, { state, text }) => ({
-    name: serial,
-    parties: orderParties(state, order),
-    details: { units: [{ id: text, job: idToText("job", job), maker: accountText(maker), serial }] },
+  specificsOf("unit", units, (unit, { state, id, text }) => {
+    const { serial, job, maker, order } = unit;
+    const row = { id: text, job: idToText("job", job), maker: accountText(maker), serial };
+    return {
+      name: serial,
+      parties: orderParties(state, order),
+      details: {
+        units: [{ ...row, ...unitRecallColumns(state, id, unit) }],
+        ...unitRecallRows(state, id, unit, text),
+      },
+    };
+  }),
+  specificsOf("rcll", recalls, (_, { state, id }) => ({
+    held: { recallFund: state.get(recallFunds, id)?.hold },
   })),
   specificsOf("ctrt", contracts, ({ terms, account, status, escrow, bond }, { state, text }) => {
     const { unit, meter, currency } = terms;

@@ -23,6 +23,7 @@ import { materialsModule } from "./materials/module.ts";
 import { metersModule } from "./meters/module.ts";
 import { ordersModule } from "./orders/module.ts";
 import { paymentsModule } from "./payments/module.ts";
+import { recallsModule } from "./recalls/module.ts";
 import { remanufactureModule } from "./remanufacture/module.ts";
 import { rewardsModule } from "./rewards/module.ts";
 import { rfqsModule } from "./rfqs/module.ts";
@@ -34,7 +35,7 @@ import { warrantiesModule } from "./warranties/module.ts";
  * Every module of the ledger. A directory under `modules/` may import only the ones listed before it here:
  *
  * identity, payments, unit-lifecycle, certification, materials, designs, kits, licences, files, reputation,
- * job-lifecycle, orders, rfqs, fabrication, units, meters, seals, governance.
+ * job-lifecycle, orders, rfqs, fabrication, units, meters, seals, recalls, governance.
  *
  * `unit-lifecycle`, `job-lifecycle` and `reputation` have no operations. They hold the transitions that several
  * modules trigger. Any module may import any file in `records/`.
@@ -56,6 +57,7 @@ export const MODULES = [
   fabricationModule,
   unitsModule,
   metersModule,
+  recallsModule,
   governanceModule,
   remanufactureModule,
   warrantiesModule,

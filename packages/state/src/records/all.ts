@@ -16,6 +16,7 @@ import { materialsManifest } from "./materials.ts";
 import { metersManifest } from "./meters.ts";
 import { ordersManifest } from "./orders.ts";
 import { paymentsManifest } from "./payments.ts";
+import { recallsManifest } from "./recalls.ts";
 import { remanufactureManifest } from "./remanufacture.ts";
 import { reputationManifest } from "./reputation.ts";
 import { rewardsManifest } from "./rewards.ts";
@@ -37,6 +38,7 @@ export * from "./materials.ts";
 export * from "./meters.ts";
 export * from "./orders.ts";
 export * from "./payments.ts";
+export * from "./recalls.ts";
 export * from "./remanufacture.ts";
 export * from "./reputation.ts";
 export * from "./rewards.ts";
@@ -64,6 +66,7 @@ const ALL = [
   remanufactureManifest,
   warrantiesManifest,
   contractsManifest,
+  recallsManifest,
   governanceManifest,
   reputationManifest,
   rewardsManifest,

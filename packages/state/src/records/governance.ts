@@ -11,6 +11,7 @@ import {
   digestSchema,
   Epoch,
   encode,
+  extended,
   Height,
   idSchema,
   integer,
@@ -61,9 +62,10 @@ export const ACTION_KINDS = {
   fundBps: [16, { bps: integer(0, 10_000) }],
   "arbiter.add": [17, participant],
   "arbiter.remove": [18, participant],
+  "recall.withdraw": [19, { recall: idSchema("rcll") }],
 } as const satisfies Kinds;
 
-export const actionSchema = variant(ACTION_KINDS);
+export const actionSchema = extended(2, variant(ACTION_KINDS), (it) => it.kind === "recall.withdraw");
 export type Action = ValueOf<typeof actionSchema>;
 export type ActionKind = Action["kind"];
 
@@ -93,6 +95,7 @@ export const ACTION_RULES: Readonly<Record<ActionKind, ActionRule>> = {
   "participant.suspend": URGENT_RULE,
   "participant.reinstate": URGENT_RULE,
   "recovery.stop": URGENT_RULE,
+  "recall.withdraw": URGENT_RULE,
   "version.activate": { threshold: "quorum", delay: "versionDelay", veto: false },
   "kind.withdraw": QUORUM_RULE,
   "kind.restore": QUORUM_RULE,
@@ -121,6 +124,8 @@ function targetOf(action: Action): Uint8Array {
     case "kind.withdraw":
     case "kind.restore":
       return encode(operation.operation, action.operation);
+    case "recall.withdraw":
+      return action.recall;
     case "version.activate":
     case "fundBps":
       return NO_TARGET;

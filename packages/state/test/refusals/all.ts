@@ -13,6 +13,7 @@ import { METERS } from "./meters.ts";
 import { ORDERS } from "./orders.ts";
 import { PARTICIPANTS } from "./participants.ts";
 import { PAYMENTS } from "./payments.ts";
+import { RECALLS_AND_CODES } from "./recalls.ts";
 import { REMANUFACTURE } from "./remanufacture.ts";
 import { REWARDS } from "./rewards.ts";
 import { RFQS } from "./rfqs.ts";
@@ -38,6 +39,7 @@ export const CASES: readonly Case[] = [
   ...REWARDS,
   ...SEALS,
   ...CONTRACTS,
+  ...RECALLS_AND_CODES,
   ...FABRICATION,
   ...UNITS,
   ...METERS,

@@ -39,7 +39,12 @@ function fit(it: MeterFixture, unit: Id<"unit">, into = it.make()): string {
 function otherFile(it: MeterFixture): Id<"file"> {
   const file = toId("file", NO_UNIT);
   it.ledger.plant(files, file, {
-    ...{ registrant: it.ledger.id("Mia"), size: 1, digest: digestOf("another report"), mediaType: "text/plain" },
+    ...{
+      registrant: it.ledger.id("Mia"),
+      size: 1,
+      digest: digestOf("another report"),
+      mediaType: "text/plain",
+    },
     ...{ plainDigest: undefined, attachedTo: undefined, restriction: undefined, fee: undefined },
     ...{ pending: 0, registeredAt: it.ledger.now, status: "LIVE" },
   });
@@ -61,7 +66,8 @@ const DEVICES = casesOf(setUp, {
     },
     SERVICE_NOT_AUTHORISED: (it) => it.trySend("Cert", it.bindOp(it.make(it.engines))),
     KEY_USED: (it) => it.trySend("Cert", it.bindOp(it.engine(), hours(0), "Mia")),
-    KEY_INVALID: (it) => it.trySend("Cert", { ...it.bindOp(it.engine()), key: new Uint8Array(32).with(0, 1) }),
+    KEY_INVALID: (it) =>
+      it.trySend("Cert", { ...it.bindOp(it.engine()), key: new Uint8Array(32).with(0, 1) }),
     METER_MISMATCH: (it) => it.trySend("Cert", it.bindOp(it.authorised(it.make(it.fans)))),
   },
   "meter.submit": {
@@ -116,7 +122,8 @@ const SERVICING = casesOf(setUp, {
   "service.record": {
     ok: (it) => fit(it, it.make()),
     SERVICE_NOT_AUTHORISED: (it) => it.trySend("Max", it.serviceOp(it.make())),
-    SERVICE_NOT_CERTIFIED: (it) => it.trySend("Mia", it.serviceOp(it.make(it.design({ standard: it.standard })))),
+    SERVICE_NOT_CERTIFIED: (it) =>
+      it.trySend("Mia", it.serviceOp(it.make(it.design({ standard: it.standard })))),
     CONTENT_MISMATCH: (it) => it.trySend("Mia", it.serviceOp(it.make(), { file: otherFile(it) })),
     NOT_YOURS: (it) => fit(it, it.make(), soldToAuthorisingOwner(it)),
     UNIT_FLAGGED: (it) => fit(it, changed(it, { flag: "stolen" })),
@@ -126,6 +133,18 @@ const SERVICING = casesOf(setUp, {
     LIST_FULL: (it) => {
       const children = Array.from({ length: CHILDREN_MAX }, (_, i) => ({ unit: NO_UNIT, slot: `${i}` }));
       fit(it, it.make(), changed(it, { children }));
+    },
+    RECALL_UNACKNOWLEDGED: (it) => {
+      const part = it.make();
+      const source = { kind: "units", ids: [part] };
+      it.mustSend("Mia", {
+        kind: "recall.open",
+        source,
+        reason: "Cracks",
+        notice: undefined,
+        certificates: [],
+      });
+      fit(it, part);
     },
     ASSEMBLY_TOO_DEEP: (it) => fit(it, changed(it, { height: ASSEMBLY_DEPTH_MAX })),
     ...faultRefusals(fit),

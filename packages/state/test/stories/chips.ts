@@ -5,11 +5,12 @@
 import { type Digest, Height, type Id, must, toId } from "@touchmark/core";
 import { blocks } from "../../src/engine/block-ring.ts";
 import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
+import { codeUseDigest } from "../../src/modules/recalls/codes.ts";
 import { bindingDigest, deviceAttestationContext } from "../../src/modules/seals/module.ts";
 import { challengeDigest, type ProofPurpose } from "../../src/modules/seals/proofs.ts";
 import { TestChip } from "../modules/seals/chips.ts";
 import type { Ledger } from "../support/ledger.ts";
-import { digestOf } from "../support/parties.ts";
+import { digestOf, signerOf } from "../support/parties.ts";
 
 /** Every challenge in a story uses this salt. Challenges still differ by block. */
 const SALT = new Uint8Array(16);
@@ -65,6 +66,10 @@ export class Chips {
       }
       case "proof":
         return this.proof(name, { seal: first, by: second, purpose: third, order: fourth });
+      case "codeUse": {
+        const use = { unit: this.id("unit", first), nonce: SALT, country: undefined };
+        return signerOf(name).sign(codeUseDigest(chain, use));
+      }
       case "cloneResponse": {
         // A fresh clone starts its counter from the beginning, so two such responses have the same counter.
         const digest = digestOf(first);

@@ -21,6 +21,7 @@ import { materialActions } from "./actions/materials.ts";
 import { meterActions } from "./actions/meters.ts";
 import { orderActions } from "./actions/orders.ts";
 import { paymentActions } from "./actions/payments.ts";
+import { recallActions } from "./actions/recalls.ts";
 import { remanufactureActions } from "./actions/remanufacture.ts";
 import { rewardActions } from "./actions/rewards.ts";
 import { rfqActions } from "./actions/rfqs.ts";
@@ -47,6 +48,7 @@ const ALL_ACTIONS: ActionTable<Op["kind"]> = {
   ...rewardActions,
   ...sealActions,
   ...contractActions,
+  ...recallActions,
   ...fabricationActions,
   ...unitActions,
   ...meterActions,
@@ -99,6 +101,7 @@ const THEMES: readonly ActionPicker[] = [
   new ActionPicker(orderActions, kitActions, fabricationActions, unitActions, sealActions, sealActions),
   new ActionPicker(designActions, fabricationActions, unitActions, meterActions, meterActions),
   new ActionPicker(designActions, fabricationActions, meterActions, contractActions, contractActions),
+  new ActionPicker(fabricationActions, unitActions, recallActions, recallActions),
   FILE_THEME,
   new ActionPicker(
     designActions,

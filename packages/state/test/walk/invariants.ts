@@ -21,6 +21,7 @@ import { licences } from "../../src/records/licences.ts";
 import { lots } from "../../src/records/materials.ts";
 import { type Order, offers, orders } from "../../src/records/orders.ts";
 import { currencies, holds } from "../../src/records/payments.ts";
+import { recallFunds } from "../../src/records/recalls.ts";
 import { coreDeposits } from "../../src/records/remanufacture.ts";
 import { rewardClaims, rewards } from "../../src/records/rewards.ts";
 import { bids, type Rfq, rfqs } from "../../src/records/rfqs.ts";
@@ -40,6 +41,7 @@ import { meterViolations } from "../invariants/meters.ts";
 import { orderViolations } from "../invariants/orders.ts";
 import { moneyViolations } from "../invariants/payments.ts";
 import { projectionViolations } from "../invariants/projections.ts";
+import { recallViolations } from "../invariants/recalls.ts";
 import { remanufactureViolations } from "../invariants/remanufacture.ts";
 import { rewardViolations } from "../invariants/rewards.ts";
 import { rfqViolations } from "../invariants/rfqs.ts";
@@ -71,6 +73,7 @@ export function violationsOf(store: WalkStore, registry: Registry): readonly Vio
     ...violationsNamed("rewards", rewardViolations(store)),
     ...violationsNamed("seals", sealViolations(store)),
     ...violationsNamed("contracts", contractViolations(store)),
+    ...violationsNamed("recalls", recallViolations(store)),
     ...violationsNamed("identity", identityViolations(store, registry)),
     ...violationsNamed("fabrication", fabricationViolations(store)),
     ...violationsNamed("units", unitViolations(store)),
@@ -277,6 +280,7 @@ function* expectedTimers(store: WalkStore): Iterable<string> {
   for (const [id, { until }] of store.all(warrantyClaims))
     if (until !== undefined) yield timerName("warranty.claimEnds", until, id);
   for (const [id, { until }] of store.all(sealCases)) yield timerName("seal.caseEnds", until, id);
+  for (const [id, { until }] of store.all(recallFunds)) yield timerName("recall.fundEnds", until, id);
   for (const [id, { status, dueBy }] of store.all(jobs))
     if (status === "OPEN" || status === "RUNNING") yield timerName("job.overdue", dueBy, id);
   for (const [id, { offer }] of store.all(units))

@@ -35,6 +35,7 @@ const PURPOSES: Readonly<Record<HoldPurpose, readonly [name: string, outcome: st
   reportBond: ["Bond for a seal report", "Returns to you unless the seal is genuine"],
   contractEscrow: ["Service contract", "Pays for each period, and the rest returns with the deposit"],
   contractBond: ["Reserve for an arbiter", "Returns to you unless you lose a dispute"],
+  recallFund: ["Refunds for a recall", "What owners do not claim returns at the deadline"],
   payment: ["Set aside for a payee", "Paid when the releaser decides"],
   redemption: ["Payout to your bank", "Ends when the issuer confirms the payout"],
 };

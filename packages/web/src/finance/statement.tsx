@@ -34,6 +34,7 @@ const REASONS: Readonly<Record<MovementReason, string>> = {
   contract: "Service contract",
   bidBonus: "Bonus for an early bid",
   reward: "Reward",
+  recallRefund: "Refund for a recalled unit",
   production: "Royalties for units made",
   fund: "Community fund payment",
   royalty: "Royalty",

@@ -15,6 +15,7 @@ import {
   proposeSpending,
   type Role,
   resolveParticipant,
+  resolveRecall,
   VERSION_MAX,
   validatorAction,
   type WorkflowClient,
@@ -37,6 +38,7 @@ export interface Draft {
   readonly decimals: string;
   readonly amount: string;
   readonly operation: string;
+  readonly recall: string;
   readonly version: string;
   readonly height: string;
   readonly file: File | undefined;
@@ -52,7 +54,14 @@ export function emptyDraft(kind: ProposalKind): Draft {
     attestor: "",
   } as const;
   const money = { currency: "", decimals: "2", amount: "" };
-  const ledger = { parameter: "fundBps", value: "", operation: "", version: "", height: "" } as const;
+  const ledger = {
+    parameter: "fundBps",
+    value: "",
+    operation: "",
+    recall: "",
+    version: "",
+    height: "",
+  } as const;
   return { kind, ...people, ...money, ...ledger, file: undefined, votingPeriod: inDays("") };
 }
 
@@ -64,6 +73,7 @@ export const KIND_LABELS: Readonly<Record<ProposalKind, string>> = {
   "participant.suspend": "Suspend a participant",
   "participant.reinstate": "Reinstate a participant",
   "recovery.stop": "Stop the recovery of an account",
+  "recall.withdraw": "Withdraw a recall",
   "arbiter.add": "Add an arbiter",
   "arbiter.remove": "Remove an arbiter",
   "validator.add": "Add a validator",
@@ -126,6 +136,8 @@ async function actionOf(
     case "kind.withdraw":
     case "kind.restore":
       return { kind, operation: operationNamed(draft.operation) };
+    case "recall.withdraw":
+      return { kind, recall: await resolveRecall(client, draft.recall.trim()) };
     case "version.activate": {
       const height =
         draft.height.trim() === ""

@@ -234,6 +234,12 @@ function VersionFields({ draft, change }: FieldsProps) {
   );
 }
 
+function RecallField({ draft, change }: FieldsProps) {
+  return (
+    <TextField label="Recall id" required value={draft.recall} onChange={(recall) => change({ recall })} />
+  );
+}
+
 export const PROPOSAL_FIELDS: Readonly<Record<ProposalKind, ComponentType<FieldsProps>>> = {
   "params.set": ParameterFields,
   "fund.spend": SpendingFields,
@@ -242,6 +248,7 @@ export const PROPOSAL_FIELDS: Readonly<Record<ProposalKind, ComponentType<Fields
   "participant.suspend": Participant,
   "participant.reinstate": Participant,
   "recovery.stop": Participant,
+  "recall.withdraw": RecallField,
   "arbiter.add": Participant,
   "arbiter.remove": Participant,
   "validator.add": ValidatorRequest,

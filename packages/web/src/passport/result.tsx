@@ -25,6 +25,7 @@ const WARNINGS = {
     "Do not accept this item. Its seal was opened, so its contents or parts may have been changed.",
   ],
   stolen: ["Reported stolen or lost", "Do not buy this item. Contact the police or its maker."],
+  recalled: ["Recalled", "Stop using this item, and follow the instructions of the recall."],
   "blocked material": ["Made from blocked material", "Do not use this item until you have asked its maker."],
 } as const;
 
@@ -129,7 +130,9 @@ function Verdict({ authenticity, failure, isFromFile }: ResultProps) {
     const title = isFromFile ? "Genuine record when saved" : "Genuine record";
     return (
       <Banner tone="success" icon={ShieldCheck} title={isPresent ? "Genuine item" : title}>
-        <p>Your browser found no cloned or opened seal, no theft report and no blocked material.</p>
+        <p>
+          Your browser found no cloned or opened seal, no theft report, no recall and no blocked material.
+        </p>
         {authenticity.unitRecord?.quality === "FAIL" && (
           <p>
             <strong>This unit failed its inspection.</strong>

@@ -43,6 +43,7 @@ import { contestTasks, designTasks, fileTasks, requestTasks } from "./designs.ts
 import { orderTasks } from "./orders.ts";
 import { jobTasks, lotTasks, machineTasks, programmeTasks, sealTasks, unitTasks } from "./production.ts";
 import { rewardClaimTasks } from "./rewards.ts";
+import { recallTasks } from "./recalls.ts";
 import { type InboxContext, isMe, type Task } from "./rule.ts";
 
 /** N-214: the newest records that one query examines. */
@@ -178,6 +179,8 @@ export async function collectInbox(
   const inbox = new Collector(sql, bidderOf(state, participant, now));
   inbox.add("acct", participant, accountTasks(me));
   await addOwnRecords(inbox);
+  const recalls = await recallTasks(sql, inbox.ctx);
+  inbox.add("acct", participant, recalls.tasks);
   // Anyone can publish RFQs and proposals, so they must not push the participant's own tasks past the limit.
   inbox.items.sort(byDeadline);
   await addOpenRecords(inbox, me);
@@ -186,6 +189,6 @@ export async function collectInbox(
   const names = new Map(rows.map((it) => [textIn(it, "id"), textIn(it, "name") || textIn(it, "title")]));
   return {
     items: items.map((it) => ({ ...it, name: names.get(it.record) || undefined })),
-    isComplete: inbox.isComplete && items.length === inbox.items.length,
+    isComplete: inbox.isComplete && recalls.isComplete && items.length === inbox.items.length,
   };
 }

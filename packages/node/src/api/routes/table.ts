@@ -10,6 +10,7 @@ import { EVENT_ROUTES } from "./events.ts";
 import { FILE_ROUTES } from "./files.ts";
 import { LEDGER_ROUTES } from "./ledger.ts";
 import { NODE_ROUTES } from "./node.ts";
+import { RECALL_ROUTES } from "./recalls.ts";
 import { SEARCH_ROUTES } from "./search.ts";
 import { SHARE_ROUTES } from "./shares.ts";
 import { STATEMENT_ROUTES } from "./statement.ts";
@@ -28,6 +29,7 @@ export const ROUTES: readonly Route[] = [
   ...TRADE_ROUTES,
   ...SHARE_ROUTES,
   ...SEARCH_ROUTES,
+  ...RECALL_ROUTES,
   ...STATEMENT_ROUTES,
   ...NODE_ROUTES,
   ...BLOCK_PROOF_ROUTES,

@@ -26,6 +26,11 @@ const EU = "AT BE BG CY CZ DE DK EE ES FI FR GR HR HU IE IT LT LU LV MT NL PL PT
 /** The candidates that one request examines. A page can therefore be short and still have a `next`. */
 const CANDIDATES_MAX = 250;
 
+/** `region` is EU or a country code, in upper case. */
+export function countriesOf(region: string): readonly string[] {
+  return region === "EU" ? [region, ...EU] : [region];
+}
+
 type Qualification = BidResources["qualifications"][number];
 
 export interface Present {
@@ -148,7 +153,7 @@ export interface MakerQuery extends Pick<CandidateQuery, "after" | "limit"> {
 function inRegion(name: string): Condition {
   const region = name.toUpperCase();
   if (region.includes("-")) return ["m.region = ?", region];
-  const countries = region === "EU" ? [region, ...EU] : [region];
+  const countries = countriesOf(region);
   return [`m.country IN (${marks(countries)})`, ...countries];
 }
 

@@ -67,6 +67,7 @@ import {
   requireOwnMachine,
   requireRole,
 } from "../identity/guards.ts";
+import { recordJobOutput, recordJobStart } from "../job-lifecycle/periods.ts";
 import {
   changeJob,
   END_EVENTS,
@@ -359,6 +360,7 @@ const start = operation({
     changeJob(ctx, id, { status: "RUNNING" });
     if (ctx.version >= 2)
       ctx.put(jobOrigins, id, { startedAt: ctx.now, region: ctx.require(machines, machine).region });
+    recordJobStart(ctx, id);
     emitJobEvent(ctx, started, { job: id, machine, content });
   },
 });
@@ -439,6 +441,7 @@ export const produce = operation({
     const ids = newUnits.map((unit) => createUnit(ctx, id, job, unit));
     recordMaterialShares(ctx, version, { units: ids, scrap, consumed });
     if (type === "test") changeJob(ctx, id, { tested: [...job.tested, ...ids] });
+    if (count > 0) recordJobOutput(ctx, id);
     if (count > 0) unitsMade(ctx, job.order, ids);
   },
 });

@@ -73,6 +73,7 @@ import {
   resumeCurrency,
 } from "../payments/currency.ts";
 import { DEBIT_CODES, fundAccount, transfer } from "../payments/money.ts";
+import { WITHDRAWAL_EVENTS, withdrawRecall } from "../recalls/module.ts";
 import {
   executeValidatorAdd,
   executeValidatorRemove,
@@ -211,6 +212,7 @@ const EXECUTION_EVENTS: readonly EventDefinition[] = [
   currencyLicensed,
   currencyPaused,
   currencyResumed,
+  ...WITHDRAWAL_EVENTS,
 ];
 
 const EXECUTION_CODES: readonly RefusalCode[] = [
@@ -251,6 +253,8 @@ function execute(ctx: Context, action: Action): void {
       return endSuspension(ctx, action.participant);
     case "recovery.stop":
       return stopRecovery(ctx, action.participant);
+    case "recall.withdraw":
+      return withdrawRecall(ctx, action.recall, undefined);
     case "version.activate":
       return activateVersion(ctx, action.version, action.height);
     case "kind.withdraw":

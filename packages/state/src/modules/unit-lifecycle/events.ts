@@ -27,6 +27,7 @@ import { coreChargeField, offeredRight, serialText, slotName, unitId, units } fr
 import { either, named, readersOf } from "../../store/visibility.ts";
 import { LATER_LIFE_EVENTS } from "./later-life-events.ts";
 import { METER_THREAD_EVENTS } from "./meter-events.ts";
+import { RECALL_THREAD_EVENTS } from "./recall-events.ts";
 
 const seal = { seal: sealId } as const;
 const sealOnUnit = { ...seal, unit: unitId } as const;
@@ -276,6 +277,7 @@ export const THREAD_EVENTS: readonly EventDefinition[] = [
   ...[offered, accepted, rescinded, offerLapsed, pledged, released, flagged],
   ...[contractStarted, contractEnded],
   ...[installed, partInstalled, removed, partRemoved, conditionReported, fingerprinted, noted],
+  ...RECALL_THREAD_EVENTS,
   ...[attached, activated, proven, tampered, suspected, cleared, suspended, resumed, sealRetired],
   ...METER_THREAD_EVENTS,
 ];

@@ -22,6 +22,7 @@ import {
   scrapped,
   sealRetired,
 } from "./events.ts";
+import { uncountRemovedPart } from "./recalls.ts";
 import { endAccrual } from "./usage.ts";
 
 export const offerExpires = timer({
@@ -159,6 +160,7 @@ export function releasePart(ctx: Context, from: Id<"unit">, id: Id<"unit">): voi
   changeUnit(ctx, id, { parent: undefined, slot: undefined, status: "LIVE", ...holders });
   emitUnitEvent(ctx, removed, { unit: id, from, slot, ...holders });
   emitUnitEvent(ctx, partRemoved, { unit: from, part: id, slot });
+  uncountRemovedPart(ctx, id, from);
 }
 
 export function releaseParts(ctx: Context, id: Id<"unit">): void {

@@ -14,6 +14,7 @@ import { choice, countSchema, measureSchema } from "../../records/fields.ts";
 import { acct, hasRole, machines, participants } from "../../records/identity.ts";
 import { priceSchema } from "../../records/materials.ts";
 import { orders } from "../../records/orders.ts";
+import { recallAcknowledgement } from "../../records/recalls.ts";
 import {
   ASSEMBLY_DEPTH_MAX,
   CHILDREN_MAX,
@@ -63,6 +64,8 @@ import {
 } from "../unit-lifecycle/events.ts";
 import { depositHeld, warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
 import { inspectionRequired } from "../unit-lifecycle/meter-events.ts";
+import { partRecalled, recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
+import { requireAcknowledged, updateAssemblies } from "../unit-lifecycle/recalls.ts";
 import {
   endOffer,
   heightOf,
@@ -131,17 +134,31 @@ const offer = operation({
 export const accept = operation({
   name: "unit.accept",
   number: 801,
-  fields: { unit: unitId, what: offeredRight, price: priceSchema, ...coreChargeField },
+  fields: {
+    unit: unitId,
+    what: offeredRight,
+    price: priceSchema,
+    ...coreChargeField,
+    acknowledged: recallAcknowledgement,
+  },
   who: "The offer's receiver",
   description:
-    "Accept an offered unit, and pay its price if the offer has one. `what`, `price` and `coreCharge` must match the offer. When a buyer accepts an order's last unit, the order is delivered.",
+    "Accept an offered unit, and pay its price if the offer has one. `what`, `price` and `coreCharge` must match the offer. Taking ownership of a recalled unit needs `acknowledged`. When a buyer accepts an order's last unit, the order is delivered.",
   // AMOUNT_ZERO is not listed, because `unit.offer` refuses a price of zero.
-  codes: ["TERMS_CHANGED", ...SELLABLE_CODES, ...HOLDING_CODES],
-  events: [accepted, transferred, depositHeld, warrantyStarted, offerLapsed, ...ORDER_HOOK_EVENTS],
+  codes: ["TERMS_CHANGED", "RECALL_UNACKNOWLEDGED", ...SELLABLE_CODES, ...HOLDING_CODES],
+  events: [
+    accepted,
+    recallAcknowledged,
+    transferred,
+    depositHeld,
+    warrantyStarted,
+    offerLapsed,
+    ...ORDER_HOOK_EVENTS,
+  ],
   alwaysAllowed: true,
   objects: (fields) => [fields.unit],
   since: 1,
-  run(ctx, { unit: id, what, price, coreCharge }) {
+  run(ctx, { unit: id, what, price, coreCharge, acknowledged }) {
     const unit = requireUnit(ctx, id);
     const { offer: terms } = unit;
     if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
@@ -151,6 +168,7 @@ export const accept = operation({
     check(isSameCoreCharge(coreCharge, terms.coreCharge), "TERMS_CHANGED");
     // The unit may have been flagged or pledged since the offer.
     if (what !== "custody" || price !== undefined) requireSellable(unit);
+    if (what !== "custody") requireAcknowledged(ctx, id, acknowledged);
     const from = transferorOf(unit, what);
     payPrice(ctx, from, price);
     endOffer(ctx, id);
@@ -216,7 +234,12 @@ function qualityAfterChange({ status, quality, owner, maker }: Unit): Unit["qual
   return (status === "MADE" || isSameId(owner, maker)) && quality !== "FAIL" ? "NONE" : quality;
 }
 
-const installFields = { unit: unitId, into: unitId, slot: slotName } as const;
+const installFields = {
+  unit: unitId,
+  into: unitId,
+  slot: slotName,
+  acknowledged: recallAcknowledgement,
+} as const;
 
 export const install = operation({
   name: "unit.install",
@@ -224,16 +247,17 @@ export const install = operation({
   fields: installFields,
   who: "The owner of both units",
   description:
-    "Install a LIVE unit in a free slot of another unit with the same custodian. Neither may be offered or pledged. An unsold assembly must then be inspected again.",
+    "Install a LIVE unit in a free slot of another unit with the same custodian. Neither may be offered or pledged. A recalled part needs `acknowledged`. An unsold assembly must then be inspected again.",
   codes: [
     ...SELLABLE_CODES,
     "CUSTODY_MISMATCH",
     "SLOT_TAKEN",
     "LIST_FULL",
     "ASSEMBLY_TOO_DEEP",
+    "RECALL_UNACKNOWLEDGED",
     ...SERVICEABLE_CODES,
   ],
-  events: [installed, partInstalled, offerLapsed],
+  events: [installed, partInstalled, recallAcknowledged, partRecalled, offerLapsed],
   objects: ({ unit, into }) => [unit, into],
   since: 1,
   run(ctx, fields) {
@@ -245,7 +269,7 @@ export const install = operation({
 export function installUnit(
   ctx: Context,
   owner: Id<"acct">,
-  { unit: id, into, slot }: TupleOf<typeof installFields>,
+  { unit: id, into, slot, acknowledged }: TupleOf<typeof installFields>,
 ): void {
   check(!equalBytes(id, into), "DUPLICATE");
   const part = requireOwnUnit(ctx, id, owner);
@@ -260,6 +284,7 @@ export function installUnit(
   check(children.length < max, "LIST_FULL", { max });
   const height = Math.max(assembly.height, part.height + 1);
   check(height <= ASSEMBLY_DEPTH_MAX, "ASSEMBLY_TOO_DEEP");
+  requireAcknowledged(ctx, id, acknowledged);
   startAccrual(ctx, id, into);
   changeUnit(ctx, into, {
     children: [...children, { unit: id, slot }],
@@ -270,6 +295,7 @@ export function installUnit(
   changeUnit(ctx, id, { parent: into, slot, status: "INSTALLED", ...noHolders });
   emitUnitEvent(ctx, installed, { unit: id, into, slot });
   emitUnitEvent(ctx, partInstalled, { unit: into, part: id, slot });
+  updateAssemblies(ctx, id);
 }
 
 export const remove = operation({

@@ -7,6 +7,7 @@ import { type Action, type ActionKind, arbiterRoster } from "../../../src/record
 import { hasRole, type Participant, participants, ROLES, type Role } from "../../../src/records/identity.ts";
 import { PARAMETER_NAMES, parameterOf, type StoredParameter } from "../../../src/records/parameters.ts";
 import { balances, currencies } from "../../../src/records/payments.ts";
+import { recalls } from "../../../src/records/recalls.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import type { World } from "../world.ts";
 
@@ -187,6 +188,13 @@ const ACTIONS: Readonly<Record<ActionKind, readonly [weight: number, draw: DrawA
       const found = withdrawnOps.length === 0 ? undefined : ([world.pick(withdrawnOps), undefined] as const);
       const operation = keyOrFallback(world, found, () => operationNumber(world));
       return operation === undefined ? undefined : { kind: "kind.restore", operation };
+    },
+  ],
+  "recall.withdraw": [
+    2,
+    (world) => {
+      const recall = world.pickLikely(recalls, (it) => it.status === "OPEN")?.[0];
+      return recall && { kind: "recall.withdraw", recall };
     },
   ],
   "fund.spend": [2, spending],

@@ -8,6 +8,7 @@ import { balances } from "../../../src/records/payments.ts";
 import { type Unit, units } from "../../../src/records/units.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { ownMachine, registerMachine } from "./fabrication.ts";
+import { acknowledgementOf } from "./recalls.ts";
 
 type UnitEntry = Entry<Id<"unit">, Unit>;
 
@@ -85,6 +86,7 @@ function acceptUnit(world: World): WalkAction | undefined {
     what: offer.what,
     price: expectedPrice,
     coreCharge: world.chance(0.95) ? offer.coreCharge : undefined,
+    ...acknowledgementOf(world, unit),
   });
 }
 
@@ -107,7 +109,13 @@ function install(world: World): WalkAction | undefined {
   if (pair === undefined) return undefined;
   const [part, [into]] = pair;
   const slot = world.pick(["left", "right", "core"]);
-  return byHolder(world, "owner", part, (unit) => ({ kind: "unit.install", unit, into, slot }));
+  return byHolder(world, "owner", part, (unit) => ({
+    kind: "unit.install",
+    unit,
+    into,
+    slot,
+    ...acknowledgementOf(world, unit),
+  }));
 }
 
 function concede(world: World): WalkAction | undefined {

@@ -75,7 +75,16 @@ function open(ctx: OracleContext, op: OpOf<"job.open">): Effect {
     const hold =
       owed === 0n ? undefined : createHold(ctx, { ...holdRecord, owner: { kind: "object", id: job } });
     const reserved = new Map(lots.map(({ lot, quantity }) => [lot, quantity]));
-    model.jobs.set(job, { ...charges, maker, type: purpose.kind, lots: reserved, qty, made: 0n, hold });
+    model.jobs.set(job, {
+      ...charges,
+      maker,
+      machine: show(op.machine),
+      type: purpose.kind,
+      lots: reserved,
+      qty,
+      made: 0n,
+      hold,
+    });
     model.setTimer("job.overdue", op.dueBy, job);
   };
 }
@@ -190,7 +199,12 @@ function produce(ctx: OracleContext, op: OpOf<"job.produce">): Effect {
       model.lots.set(name, { ...lot, left: rest, reserved, consumed: used, status });
       ctx.emit("lot.consumed", { lot: name, owner: lot.owner, quantity });
     }
-    model.jobs.set(id, { ...job, lots: left, made: job.made + made });
+    model.jobs.set(id, {
+      ...job,
+      lots: left,
+      made: job.made + made,
+      ...(made > 0n && ctx.version >= 2 && { lastOutputAt: ctx.now }),
+    });
     if (type === "stock" && job.hold !== undefined) {
       payRoyalties(ctx, job.hold, job.table, made);
       payFee(model, job.hold, job, made);
@@ -200,6 +214,7 @@ function produce(ctx: OracleContext, op: OpOf<"job.produce">): Effect {
       const unit = ctx.newId("unit");
       model.unitJobs.set(unit, id);
       noteShares(model, unit, version, consumed, made + scrap);
+      if (type === "stock") model.paidUnits.add(unit);
     }
   };
 }

@@ -131,6 +131,24 @@ export interface ModelJob extends UnitCharges {
   readonly qty: bigint;
   readonly made: bigint;
   readonly hold: string | undefined;
+  readonly lastOutputAt?: bigint;
+  readonly machine: string;
+  readonly startedAt?: bigint;
+}
+
+export interface ModelRecall {
+  readonly issuer: string;
+  readonly openedAt: bigint;
+  readonly isWithdrawn: boolean;
+  readonly period: { readonly from: bigint; readonly to: bigint; readonly isCertified: boolean } | undefined;
+  /** The ids of the versions, jobs, lots, machines and units that it has reached. */
+  readonly marked: ReadonlySet<string>;
+  readonly fund:
+    | { readonly currency: string; readonly perUnit: bigint; readonly until: bigint; readonly hold: string }
+    | undefined;
+  /** Keyed by unit, like `remedies`. */
+  readonly offers: ReadonlyMap<string, { readonly remedy: string; readonly until: bigint }>;
+  readonly remedies: ReadonlyMap<string, string>;
 }
 
 /** A licence's remaining allowances. */
@@ -216,6 +234,7 @@ export const TIMERS = {
   "job.overdue": { number: 700, field: "job" },
   "core.depositEnds": { number: 1410, field: "deposit" },
   "warranty.claimEnds": { number: 1450, field: "claim" },
+  "recall.fundEnds": { number: 1300, field: "recall" },
   "programme.lapses": { number: 201, field: "programme" },
   "programme.ends": { number: 202, field: "programme" },
 } as const;
@@ -251,6 +270,9 @@ export class Model {
   /** The number of dismissed contests per version. */
   dismissals = new Map<string, number>();
   jobs = new Map<string, ModelJob>();
+  recalls = new Map<string, ModelRecall>();
+  /** The units whose royalties are paid. */
+  paidUnits = new Set<string>();
   /** Keyed by order id. */
   orderCharges = new Map<string, UnitCharges>();
   kits = new Map<string, { readonly author: string; readonly fee: bigint }>();
@@ -304,6 +326,8 @@ export class Model {
     copy.lapses = new Map(this.lapses);
     copy.dismissals = new Map(this.dismissals);
     copy.jobs = new Map(this.jobs);
+    copy.recalls = new Map(this.recalls);
+    copy.paidUnits = new Set(this.paidUnits);
     copy.orderCharges = new Map(this.orderCharges);
     copy.kits = new Map(this.kits);
     copy.serials = new Set(this.serials);

@@ -36,6 +36,7 @@ import { followJobAbort, followOrder } from "./orders.ts";
 import { type Effect, expireHold, paymentEffect } from "./payments.ts";
 import { expireProgramme, programmeEffect } from "./programmes.ts";
 import { proposalEffect } from "./proposals.ts";
+import { endRecallFund, recallEffect } from "./recalls.ts";
 import { laterLifeEffect } from "./remanufacture.ts";
 import { endReward, endRewardClaim, rewardEffect } from "./rewards.ts";
 import { followRfq } from "./rfqs.ts";
@@ -87,6 +88,7 @@ const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
   "contract.acceptReturn",
   "contract.dispute",
   "contract.rule",
+  "recall.acceptRemedy",
   "job.abort",
   "unit.accept",
   "unit.rescind",
@@ -362,6 +364,7 @@ export class Oracle {
       programmeEffect(ctx, op, this.identities.bodies),
       designEffect(ctx, op),
       laterLifeEffect(ctx, op),
+      recallEffect(ctx, op),
       jobEffect(ctx, op),
     ])
       if (effect !== "other") return effect;
@@ -443,6 +446,7 @@ export class Oracle {
     else if (kind === "reward.claimLapses") endRewardClaim(ctx, entity, "LAPSED");
     else if (kind === "design.offerExpires") expireDesignOffer(ctx, entity);
     else if (kind === "design.contestLapses") lapseContest(ctx, entity, events);
+    else if (kind === "recall.fundEnds") endRecallFund(ctx, entity);
     else if (kind === "job.overdue") endJob(ctx, entity);
     else if (kind === "core.depositEnds") expireDeposit(ctx, entity);
     else if (kind === "warranty.claimEnds") expireClaim(ctx, entity, events);
@@ -478,6 +482,7 @@ function followEvents(execution: Execution): void {
     const [prefix] = event.kind.split(".");
     if (prefix === "order") followOrder(execution, event);
     if (prefix === "rfq") followRfq(execution, event);
+    if (event.kind === "unit.paid") execution.ctx.model.paidUnits.add(show(event["unit"]));
     if (prefix === "file") followFile(execution, event);
     if (prefix === "warranty") followWarranty(execution, event);
     if (event.kind === "unit.offered") noteCoreCharge(execution.ctx, event);

@@ -2,6 +2,7 @@ import type { Action } from "../../../src/records/governance.ts";
 import { show } from "./encoding.ts";
 import type { OracleContext } from "./model.ts";
 import { addFree, checkCredit, checkDebit, type Effect } from "./payments.ts";
+import { withdrawRecall } from "./recalls.ts";
 
 function license(ctx: OracleContext, action: Extract<Action, { kind: "currency.license" }>): Effect {
   const { currency } = action;
@@ -50,6 +51,8 @@ export function proposalEffect(ctx: OracleContext, action: Action): Effect | "ot
       return pause(ctx, action.currency, action.kind === "currency.pause");
     case "fund.spend":
       return spend(ctx, action);
+    case "recall.withdraw":
+      return withdrawRecall(ctx, show(action.recall));
     default:
       return "other";
   }

@@ -9,6 +9,7 @@ const UNMODELLED_CODES: ReadonlySet<string> = new Set([
   "NOT_VERIFIED",
   "NOT_INDEPENDENT",
   "TOO_MANY_OPEN",
+  "RECALL_UNACKNOWLEDGED",
 ]);
 
 const AUDIT = [
@@ -31,6 +32,12 @@ const DESIGN = [
 const JOB = [
   ...["NOT_FOUND", "WRONG_STATUS", "MACHINE_UNSUITABLE", "LICENCE_MISMATCH", "LICENCE_EXHAUSTED", "OVERFLOW"],
   ...["DEADLINE_PASSED", "DEADLINE_OUT_OF_BOUNDS"],
+] as const;
+
+/** These depend on who owns the recalled unit and its replacement. */
+const REMEDY = [
+  ...["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS", "SAME_PARTY", "CLOSED"],
+  ...["UNIT_FLAGGED", "UNIT_PLEDGED", "UNIT_UNDER_CONTRACT", "REPLACEMENT_RECALLED"],
 ] as const;
 
 const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
@@ -66,6 +73,10 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "job.close": ["WRONG_STATUS"],
   "job.abort": ["WRONG_STATUS"],
   "unit.regularise": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS"],
+  "recall.open": ["NOT_FOUND", "NOT_YOURS", "NOT_ACCREDITED", "DUPLICATE", "DEADLINE_OUT_OF_BOUNDS"],
+  "recall.extend": ["NOT_FOUND"],
+  "recall.offerRemedy": [...REMEDY, "DEADLINE_PASSED", "DEADLINE_OUT_OF_BOUNDS"],
+  "recall.acceptRemedy": REMEDY,
   "programme.revoke": ["NOT_ACCREDITED"],
   "unit.accept": [
     "NOT_FOUND",

@@ -9,6 +9,7 @@ import { materialsSamples } from "./materials.ts";
 import { meterSamples } from "./meters.ts";
 import { orderSamples } from "./orders.ts";
 import { paymentsSamples } from "./payments.ts";
+import { recallSamples } from "./recalls.ts";
 import { remanufactureSamples } from "./remanufacture.ts";
 import { rewardSamples } from "./rewards.ts";
 import { rfqSamples } from "./rfqs.ts";
@@ -30,6 +31,7 @@ export const SAMPLES: readonly Samples[] = [
   rewardSamples,
   sealSamples,
   contractSamples,
+  recallSamples,
   fabricationSamples,
   unitSamples,
   meterSamples,

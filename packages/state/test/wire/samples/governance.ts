@@ -51,6 +51,7 @@ export const ACTION_SAMPLES: readonly Named[] = [
   { kind: "fundBps", bps: 200 },
   { kind: "arbiter.add", participant },
   { kind: "arbiter.remove", participant },
+  { kind: "recall.withdraw", recall: sampleId("rcll", 1) },
 ];
 
 export const PROOF_SAMPLES: readonly Named[] = [

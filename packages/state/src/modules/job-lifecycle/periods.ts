@@ -1,0 +1,12 @@
+/** RC-3, RC-9: when each job ran. Machine recalls and refunds depend on it. */
+import type { Id } from "@touchmark/core";
+import type { Context } from "../../engine/module.ts";
+import { jobPeriods } from "../../records/recalls.ts";
+
+export function recordJobStart(ctx: Context, job: Id<"job">): void {
+  if (ctx.version >= 2) ctx.put(jobPeriods, job, { from: ctx.now, to: ctx.now });
+}
+
+export function recordJobOutput(ctx: Context, job: Id<"job">): void {
+  if (ctx.version >= 2) ctx.put(jobPeriods, job, { from: ctx.get(jobPeriods, job)?.from, to: ctx.now });
+}

@@ -1,0 +1,115 @@
+/** RC-8: the escrow from which a recall pays refunds. */
+import { Amount, type Id, integer, Nanos } from "@touchmark/core";
+import { requireActing, requireWithin } from "../../engine/checks.ts";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import { currencyCode } from "../../records/fields.ts";
+import { acct } from "../../records/identity.ts";
+import { holds } from "../../records/payments.ts";
+import { type Recall, type RecallFund, recallFunds, recallId, recalls } from "../../records/recalls.ts";
+import { named } from "../../store/visibility.ts";
+import {
+  addToHold,
+  DEBIT_CODES,
+  moneyFields,
+  multiplyAmount,
+  postHold,
+  releaseHold,
+  takeHold,
+} from "../payments/money.ts";
+import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import { refunded } from "../unit-lifecycle/recall-events.ts";
+
+const funded = event(
+  "recall.funded",
+  1303,
+  { recall: recallId, issuer: acct, ...moneyFields, perUnit: Amount.schema, until: Nanos.schema },
+  named("issuer"),
+);
+/** The unused money went back to the issuer. */
+export const fundReturned = event(
+  "recall.fundReturned",
+  1304,
+  { recall: recallId, issuer: acct, ...moneyFields },
+  named("issuer"),
+);
+
+export function requireOpenRecall(ctx: Context, id: Id<"rcll">): Recall {
+  const recall = ctx.require(recalls, id);
+  check(recall.status === "OPEN", "WRONG_STATUS", { reason: "the recall is withdrawn" });
+  return recall;
+}
+
+export const fundEnds = timer({
+  name: "recall.fundEnds",
+  number: 1300,
+  fields: { recall: recallId },
+  description: "Return what is left of a recall's refund fund to the issuer.",
+  events: [fundReturned],
+  run(ctx, { recall }) {
+    returnFund(ctx, recall);
+  },
+});
+
+function removeFund(ctx: Context, recall: Id<"rcll">, { until }: RecallFund): void {
+  ctx.cancelTimer(fundEnds, until, { recall });
+  ctx.remove(recallFunds, recall);
+}
+
+/** Does nothing if the recall has no fund. */
+export function returnFund(ctx: Context, recall: Id<"rcll">): void {
+  const record = ctx.get(recallFunds, recall);
+  if (record === undefined) return;
+  removeFund(ctx, recall, record);
+  const amount = releaseHold(ctx, record.hold);
+  const { issuer } = ctx.require(recalls, recall);
+  ctx.emit(fundReturned, { recall, issuer, currency: record.currency, amount });
+}
+
+export function payRefund(ctx: Context, recall: Id<"rcll">, unit: Id<"unit">, owner: Id<"acct">): void {
+  const record = ctx.require(recallFunds, recall);
+  const { hold, currency, perUnit: amount } = record;
+  postHold(ctx, hold, owner, amount);
+  if (ctx.get(holds, hold) === undefined) removeFund(ctx, recall, record);
+  const { issuer } = ctx.require(recalls, recall);
+  emitUnitEvent(ctx, refunded, { recall, unit, issuer, owner, currency, amount });
+}
+
+export const fund = operation({
+  name: "recall.fund",
+  number: 1304,
+  fields: {
+    recall: recallId,
+    currency: currencyCode,
+    perUnit: Amount.schema,
+    units: integer(1, Number.MAX_SAFE_INTEGER),
+    until: Nanos.schema,
+  },
+  who: "The recall's issuer",
+  description:
+    "Escrow a refund of `perUnit` for each of `units` units. What is left returns at `until`. To add to a fund, repeat its currency and `perUnit` with the same or a later deadline.",
+  codes: [...DEBIT_CODES, "TERMS_CHANGED"],
+  events: [funded],
+  objects: (fields) => [fields.recall],
+  since: 2,
+  run(ctx, { recall, currency, perUnit, units, until }) {
+    const { issuer } = requireOpenRecall(ctx, recall);
+    requireActing(ctx, issuer);
+    requireWithin(ctx, until, "holdMax");
+    const amount = multiplyAmount(perUnit, units);
+    const before = ctx.get(recallFunds, recall);
+    if (before !== undefined) {
+      check(
+        before.currency === currency && before.perUnit === perUnit && before.until <= until,
+        "TERMS_CHANGED",
+      );
+      ctx.cancelTimer(fundEnds, before.until, { recall });
+      addToHold(ctx, before.hold, amount);
+    }
+    const owner = { kind: "object", id: recall } as const;
+    const hold = before?.hold ?? takeHold(ctx, { payer: issuer, currency, amount, owner });
+    ctx.setTimer(fundEnds, until, { recall });
+    ctx.put(recallFunds, recall, { currency, perUnit, hold, until });
+    ctx.emit(funded, { recall, issuer, currency, amount, perUnit, until });
+  },
+});

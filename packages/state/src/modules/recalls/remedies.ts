@@ -1,0 +1,138 @@
+/** RC-9: remedies. The issuer offers one and the owner accepts it. Most refunds need no offer. */
+import { encode, equalBytes, type Id, Nanos } from "@touchmark/core";
+import { requireActing, requireWithin } from "../../engine/checks.ts";
+import { type Context, operation } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import {
+  type JobPeriod,
+  jobPeriods,
+  type Recall,
+  type Remedy,
+  recallFunds,
+  recallId,
+  recallRemedy,
+  remedies,
+  remedyOffers,
+} from "../../records/recalls.ts";
+import { type Unit, unitId, units } from "../../records/units.ts";
+import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import { accepted, offerLapsed } from "../unit-lifecycle/events.ts";
+import { partRecalled, refunded, remedied, remedyOffered } from "../unit-lifecycle/recall-events.ts";
+import { hasReachedUnit, isAffected, updateAssemblies } from "../unit-lifecycle/recalls.ts";
+import { holdersOf, requireSellable, requireUnit, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
+import { payRefund, requireOpenRecall } from "./fund.ts";
+
+interface RemedyKey {
+  readonly recall: Id<"rcll">;
+  readonly unit: Id<"unit">;
+}
+
+const REMEDY_CODES = ["NOT_RECALLED", "ALREADY_REMEDIED", "REPLACEMENT_RECALLED", ...SELLABLE_CODES] as const;
+
+function requireRemediable(ctx: Context, key: RemedyKey): Unit {
+  const unit = ctx.require(units, key.unit);
+  check(hasReachedUnit(ctx, key.recall, key.unit), "NOT_RECALLED");
+  check(ctx.get(remedies, key) === undefined, "ALREADY_REMEDIED");
+  return unit;
+}
+
+function requireReplacement(ctx: Context, id: Id<"unit">, { issuer }: Recall): void {
+  const unit = requireUnit(ctx, id);
+  check(equalBytes(holdersOf(ctx, unit).owner, issuer), "NOT_YOURS");
+  requireSellable(unit);
+  check(unit.offer === undefined, "WRONG_STATUS", { reason: "the replacement is on offer" });
+  check(!isAffected(ctx, id), "REPLACEMENT_RECALLED");
+}
+
+function requireFunded(ctx: Context, recall: Id<"rcll">, refund: Extract<Remedy, { kind: "refund" }>): void {
+  const fund = ctx.get(recallFunds, recall);
+  const isSame = fund?.currency === refund.currency && fund.perUnit === refund.amount;
+  check(isSame && ctx.now <= fund.until, "REMEDY_NOT_OFFERED");
+}
+
+export const offerRemedy = operation({
+  name: "recall.offerRemedy",
+  number: 1305,
+  fields: { recall: recallId, unit: unitId, remedy: recallRemedy, until: Nanos.schema },
+  who: "The recall's issuer",
+  description:
+    "Offer the owner of a recalled unit a repair, a replacement that you own, or a refund from the fund. The offer replaces any earlier one for the unit, and expires at `until`.",
+  codes: [...REMEDY_CODES, "REMEDY_NOT_OFFERED"],
+  events: [remedyOffered, offerLapsed],
+  objects: ({ recall, unit, remedy }) => [
+    recall,
+    unit,
+    ...(remedy.kind === "replacement" ? [remedy.unit] : []),
+  ],
+  since: 2,
+  run(ctx, { recall: id, unit, remedy, until }) {
+    const recall = requireOpenRecall(ctx, id);
+    requireActing(ctx, recall.issuer);
+    const key = { recall: id, unit };
+    requireRemediable(ctx, key);
+    if (remedy.kind === "replacement") requireReplacement(ctx, remedy.unit, recall);
+    if (remedy.kind === "refund") requireFunded(ctx, id, remedy);
+    check(ctx.now < until, "DEADLINE_PASSED");
+    requireWithin(ctx, until, "deadlineMax");
+    ctx.put(remedyOffers, key, { remedy, until });
+    emitUnitEvent(ctx, remedyOffered, { ...key, issuer: recall.issuer, remedy: remedy.kind, until });
+  },
+});
+
+/**
+ * Whether the unit's owner can claim a refund without an offer. A holder of recalled material could otherwise
+ * make cheap units from it after the recall, and drain the fund.
+ */
+export function isRefundable(
+  { royalty }: Pick<Unit, "royalty">,
+  period: Pick<JobPeriod, "to"> | undefined,
+  { openedAt }: Pick<Recall, "openedAt">,
+): boolean {
+  return royalty === "PAID" && (period === undefined || period.to < openedAt);
+}
+
+function isOffered(ctx: Context, key: RemedyKey, remedy: Remedy): boolean {
+  const offer = ctx.get(remedyOffers, key);
+  if (offer === undefined || ctx.now > offer.until) return false;
+  return equalBytes(encode(recallRemedy, offer.remedy), encode(recallRemedy, remedy));
+}
+
+function transferReplacement(ctx: Context, id: Id<"unit">, recall: Recall): void {
+  const [from, to] = [recall.issuer, ctx.acting];
+  requireReplacement(ctx, id, recall);
+  check(!equalBytes(from, to), "SAME_PARTY");
+  changeUnit(ctx, id, { owner: to });
+  emitUnitEvent(ctx, accepted, { unit: id, what: "ownership", from, to, price: undefined });
+}
+
+export const acceptRemedy = operation({
+  name: "recall.acceptRemedy",
+  number: 1306,
+  fields: { recall: recallId, unit: unitId, remedy: recallRemedy },
+  who: "The unit's owner",
+  description:
+    "Accept the offered remedy, once per unit and recall. A refund needs no offer if the unit is paid for and its job made its last unit before the recall opened. Only a repair clears the recall from the unit.",
+  codes: [...REMEDY_CODES, "REMEDY_NOT_OFFERED", "SAME_PARTY"],
+  events: [remedied, refunded, accepted, partRecalled, offerLapsed],
+  // A suspension must not make the owner miss the fund's deadline.
+  alwaysAllowed: true,
+  objects: ({ recall, unit }) => [recall, unit],
+  since: 2,
+  run(ctx, { recall: id, unit: recalled, remedy }) {
+    const recall = requireOpenRecall(ctx, id);
+    const key = { recall: id, unit: recalled };
+    const unit = requireRemediable(ctx, key);
+    requireActing(ctx, holdersOf(ctx, unit).owner);
+    const isClaim = remedy.kind === "refund" && isRefundable(unit, ctx.get(jobPeriods, unit.job), recall);
+    check(isClaim || isOffered(ctx, key, remedy), "REMEDY_NOT_OFFERED");
+    if (remedy.kind === "replacement") transferReplacement(ctx, remedy.unit, recall);
+    if (remedy.kind === "refund") {
+      requireFunded(ctx, id, remedy);
+      payRefund(ctx, id, recalled, ctx.acting);
+    }
+    ctx.remove(remedyOffers, key);
+    ctx.put(remedies, key, { kind: remedy.kind, at: ctx.now });
+    emitUnitEvent(ctx, remedied, { ...key, remedy: remedy.kind });
+    updateAssemblies(ctx, recalled);
+  },
+});

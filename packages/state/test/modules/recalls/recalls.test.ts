@@ -1,0 +1,278 @@
+import { type Id, must, Nanos } from "@touchmark/core";
+import { describe, expect, test } from "vitest";
+import { lots } from "../../../src/records/materials.ts";
+import { jobPeriods, MARKS_CHECKED_MAX, recalls } from "../../../src/records/recalls.ts";
+import { eventsOf } from "../../support/ledger.ts";
+import { amount } from "../../support/money.ts";
+import { keyOf } from "../../support/parties.ts";
+import { enact } from "../governance/support.ts";
+import { REPAIR, RecallFixture } from "./recall-fixture.ts";
+
+describe("opening a recall", () => {
+  test("RC-1 the designer, maker and supplier can each recall only what they made", () => {
+    const it = new RecallFixture();
+    const lot = it.giveLot("Mia", 100);
+    const { job, unit } = it.madeFrom(lot);
+    const { now } = it.ledger;
+    const sources = [
+      { kind: "version", id: it.version },
+      { kind: "job", id: job },
+      { kind: "lot", id: lot },
+      { kind: "machine", id: it.printer, from: now, to: now },
+      { kind: "units", ids: [unit] },
+    ] as const;
+    it.sell(unit, "Mia", "Cy");
+    const allowed = (by: string) => sources.filter((source) => it.trySend(by, it.recallOp(source)) === "ok");
+    expect(["Ada", "Mia", "Sue", "Cy", "Cert"].map((by) => allowed(by).map(({ kind }) => kind))).toEqual([
+      ["version", "job", "units"],
+      ["job", "machine", "units"],
+      ["lot"],
+      [],
+      [],
+    ]);
+    it.expectInvariants();
+  });
+
+  test("RC-1 an accredited certifier can recall what its certificate or programme covers", () => {
+    const it = new RecallFixture();
+    const [certified, other] = [it.liveUnit(), it.liveUnit()];
+    const ofUnit = it.certify("Cert", { kind: "unit", id: certified });
+    const both = { kind: "units", ids: [certified, other] } as const;
+    expect(it.trySend("Cert", it.recallOp({ kind: "units", ids: [certified] }, [ofUnit]))).toBe("ok");
+    expect(it.trySend("Cert", it.recallOp(both, [ofUnit]))).toBe("NOT_YOURS");
+    const ofVersion = it.certify("Cert", { kind: "version", id: it.version });
+    expect(it.trySend("Cert2", it.recallOp(both, [ofVersion]))).toBe("NOT_YOURS");
+    expect(it.trySend("Cert", it.recallOp(both, [ofVersion]))).toBe("ok");
+    const lot = { kind: "lot", id: it.register(10, { programme: it.programme() }) } as const;
+    expect(it.trySend("Cert2", it.recallOp(lot))).toBe("NOT_YOURS");
+    expect(it.view.get(recalls, it.recall("Cert", lot))?.as).toBe("certifier");
+  });
+
+  test("RC-2 RC-4 a flood of withdrawn recalls neither blocks nor hides another issuer's recall", () => {
+    const it = new RecallFixture();
+    const lot = it.giveLot("Mia", 100);
+    const { job, unit } = it.madeFrom(lot);
+    for (let i = 0; i < MARKS_CHECKED_MAX; i++)
+      it.mustSend("Mia", { kind: "recall.withdraw", recall: it.recall("Mia", { kind: "job", id: job }) });
+    expect(it.isAffected(unit)).toBe(false);
+    const recall = it.recall("Sue", { kind: "lot", id: lot });
+    it.mustSend("Cy", it.extendOp(recall, { kind: "lotToJob", from: lot, to: job }));
+    expect(it.isAffected(unit)).toBe(true);
+    it.expectInvariants();
+  });
+});
+
+describe("links", () => {
+  test("RC-3 splitting and merging a lot 40 times does not stop a recall, and each link must follow the last", () => {
+    const it = new RecallFixture();
+    const root = it.giveLot("Mia", 100);
+    const links: { kind: "lotToLot"; from: Id<"lot">; to: Id<"lot"> }[] = [];
+    let lot = root;
+    for (let i = 0; i < 40; i++) {
+      const part = it.split(lot, 50);
+      const merged = it.merge(part, lot);
+      links.push({ kind: "lotToLot", from: lot, to: part }, { kind: "lotToLot", from: part, to: merged });
+      lot = merged;
+    }
+    const { job, unit } = it.madeFrom(lot);
+    const recall = it.recall("Sue", { kind: "lot", id: root });
+    const last = it.extendOp(recall, { kind: "lotToJob", from: lot, to: job });
+    expect(it.trySend("Cy", last)).toBe("RECALL_LINK_INVALID");
+    expect(it.trySend("Cy", it.extendOp(recall, must(links[1], "a link")))).toBe("RECALL_LINK_INVALID");
+    for (const link of links) it.mustSend("Cy", it.extendOp(recall, link));
+    expect(it.isAffected(unit)).toBe(false);
+    expect(eventsOf(it.mustSend("Cy", last))).toEqual(["recall.extended"]);
+    expect(it.isAffected(unit)).toBe(true);
+    expect(eventsOf(it.mustSend("Cy", last))).toEqual([]);
+    it.expectInvariants();
+  });
+
+  test("RC-3 a recall cannot be extended to a parent lot, an unrelated lot or an unrelated job", () => {
+    const it = new RecallFixture();
+    const [parent, unrelated] = [it.giveLot("Mia", 100), it.giveLot("Mia", 100)];
+    const from = it.split(parent, 50);
+    const recall = it.recall("Sue", { kind: "lot", id: from });
+    const { job, unit } = it.madeFrom(parent);
+    for (const link of [
+      { kind: "lotToLot", from, to: parent },
+      { kind: "lotToLot", from, to: unrelated },
+      { kind: "lotToJob", from, to: job },
+      { kind: "machineToJob", from: it.printer, to: job },
+      { kind: "unitToLot", from: unit, to: unrelated },
+    ] as const)
+      expect(it.trySend("Cy", it.extendOp(recall, link))).toBe("RECALL_LINK_INVALID");
+  });
+
+  test("RC-3 a machine recall reaches a job if their periods share one nanosecond", () => {
+    const it = new RecallFixture();
+    const { job } = it.madeFrom(it.giveLot("Mia", 100));
+    const period = must(it.view.get(jobPeriods, job), "a period");
+    const [start, end] = [must(period.from, "a start"), period.to];
+    const result = (from: bigint, to: bigint) => {
+      const range = { from: Nanos.of(from), to: Nanos.of(to) };
+      const recall = it.recall("Mia", { kind: "machine", id: it.printer, ...range });
+      return it.trySend("Cy", it.extendOp(recall, { kind: "machineToJob", from: it.printer, to: job }));
+    };
+    expect([result(0n, start), result(end, end + 1n)]).toEqual(["ok", "ok"]);
+    for (const code of [result(0n, start - 1n), result(end + 1n, end + 1n)])
+      expect(code).toBe("RECALL_LINK_INVALID");
+  });
+
+  test("RC-3 the buyer of a used machine cannot recall the previous owner's jobs", () => {
+    const it = new RecallFixture();
+    const { job } = it.madeFrom(it.giveLot("Mia", 100));
+    it.mustSend("Mia", { kind: "machine.offer", machine: it.printer, to: it.ledger.id("Max") });
+    it.mustSend("Max", { kind: "machine.accept", machine: it.printer });
+    const recall = it.recall("Max", {
+      kind: "machine",
+      id: it.printer,
+      from: Nanos.of(0n),
+      to: it.ledger.now,
+    });
+    const link = { kind: "machineToJob", from: it.printer, to: job } as const;
+    expect(it.trySend("Max", it.extendOp(recall, link))).toBe("RECALL_LINK_INVALID");
+  });
+
+  test("RC-3 only the issuer can add a job that started before ledger version 2 to a machine recall", () => {
+    const it = new RecallFixture();
+    const { job } = it.madeFrom(it.giveLot("Mia", 100));
+    it.ledger.plant(jobPeriods, job, { from: undefined, to: it.ledger.now });
+    const recall = it.recall("Mia", {
+      kind: "machine",
+      id: it.printer,
+      from: Nanos.of(0n),
+      to: it.ledger.now,
+    });
+    const op = it.extendOp(recall, { kind: "machineToJob", from: it.printer, to: job });
+    expect([it.trySend("Cy", op), it.trySend("Mia", op)]).toEqual(["RECALL_LINK_INVALID", "ok"]);
+  });
+
+  test("RC-3 a recall follows a recycled unit into the lot that it became", () => {
+    const it = new RecallFixture();
+    const [{ recall, unit }, other] = [it.recalled(), it.recalled()];
+    const to = it.giveLot("Mia", 100);
+    it.ledger.plant(lots, to, { ...must(it.view.get(lots, to), "a lot"), recycledFrom: unit });
+    const link = { kind: "unitToLot", from: unit, to } as const;
+    expect(it.trySend("Cy", it.extendOp(other.recall, link))).toBe("RECALL_LINK_INVALID");
+    expect(eventsOf(it.mustSend("Cy", it.extendOp(recall, link)))).toEqual(["recall.extended"]);
+  });
+});
+
+describe("assemblies", () => {
+  /** A part inside a subassembly inside a product. */
+  function nested(it: RecallFixture) {
+    const [part, middle, top] = [it.liveUnit(), it.liveUnit(), it.liveUnit()];
+    it.mustSend("Mia", it.installOp(part, middle), it.installOp(middle, top));
+    const { recall } = it.recalled(part);
+    it.mustSend("Cy", { kind: "recall.updateAssemblies", part });
+    const affected = () => [part, middle, top].map((unit) => it.isAffected(unit));
+    expect(affected()).toEqual([true, true, true]);
+    return { part, middle, top, recall, affected };
+  }
+
+  test("RC-5 removing the recalled part clears the assemblies, and installing it again marks them at once", () => {
+    const it = new RecallFixture();
+    const { part, middle, top, affected } = nested(it);
+    it.mustSend("Mia", { kind: "unit.remove", unit: middle });
+    expect(affected()).toEqual([true, true, false]);
+    it.mustSend("Mia", { kind: "unit.remove", unit: part });
+    expect(affected()).toEqual([true, false, false]);
+    it.mustSend("Mia", it.installOp(part, middle, 1));
+    expect(it.trySend("Mia", it.installOp(middle, top))).toBe("RECALL_UNACKNOWLEDGED");
+    it.mustSend("Mia", it.installOp(middle, top, 1));
+    expect(affected()).toEqual([true, true, true]);
+    it.mustSend("Mia", { kind: "unit.scrap", unit: top, how: "destroyed" });
+    it.expectInvariants();
+  });
+
+  test("RC-5 RC-9 repairing an installed part clears every assembly above it", () => {
+    const it = new RecallFixture();
+    const { part: unit, recall, affected } = nested(it);
+    it.mustSend(
+      "Mia",
+      it.offerRemedyOp({ recall, unit }, REPAIR),
+      it.acceptRemedyOp({ recall, unit }, REPAIR),
+    );
+    expect(affected()).toEqual([false, false, false]);
+    it.expectInvariants();
+  });
+
+  test("RC-7 after governance withdraws a recall, its fund returns and anyone can clear the assemblies", () => {
+    const it = new RecallFixture();
+    const { part, recall, affected } = nested(it);
+    const before = it.free("Mia");
+    it.mustSend("Mia", it.fundOp(recall));
+    expect(enact(it.ledger, { kind: "recall.withdraw", recall })).toBe("EXECUTED");
+    expect(it.free("Mia")).toBe(before);
+    expect(affected()).toEqual([false, true, true]);
+    it.mustSend("Cy", { kind: "recall.updateAssemblies", part });
+    expect(affected()).toEqual([false, false, false]);
+    it.expectInvariants();
+  });
+});
+
+describe("acknowledgement", () => {
+  test("RC-6 an acknowledgement does not cover a recall that arrives after the buyer signed it", () => {
+    const it = new RecallFixture();
+    const { unit } = it.recalled();
+    it.mustSend("Mia", it.offerOp(unit));
+    expect(it.trySend("Cy", it.acceptOp(unit))).toBe("RECALL_UNACKNOWLEDGED");
+    it.recall("Ada", { kind: "version", id: it.version });
+    expect(it.trySend("Cy", it.acceptOp(unit, { acknowledged: 1 }))).toBe("RECALL_UNACKNOWLEDGED");
+    const receipt = it.mustSend("Cy", it.acceptOp(unit, { acknowledged: 2 }));
+    expect(eventsOf(receipt)).toEqual(["unit.recallAcknowledged", "unit.accepted"]);
+  });
+
+  test("RC-6 a recall does not block a transfer of custody, with or without a price", () => {
+    const it = new RecallFixture();
+    for (const price of [undefined, { currency: "EUR", amount: amount(5) }]) {
+      const { unit } = it.recalled();
+      it.mustSend("Mia", it.offerOp(unit, { what: "custody", price }));
+      expect(it.trySend("Cy", it.acceptOp(unit, { what: "custody", price }))).toBe("ok");
+    }
+  });
+
+  test("RC-6 a recalled order is shipped, received and settled without an acknowledgement", () => {
+    const it = new RecallFixture();
+    const free = { unitPrice: amount(0), table: [{ version: it.version, amount: amount(0) }] };
+    const order = it.plantOrder({}, { releaseInspection: false, inspector: undefined, ...free });
+    const made = it.orderUnits(order);
+    it.recall("Ada", { kind: "version", id: it.version });
+    it.mustSend("Mia", { kind: "order.ship", order });
+    for (const unit of made) it.mustSend("Cy", it.acceptOp(unit, { what: "custody" }));
+    it.mustSend("Cy", { kind: "order.confirm", order });
+    expect(made.map((unit) => [it.unit(unit).status, it.isAffected(unit)])).toEqual([
+      ["LIVE", true],
+      ["LIVE", true],
+    ]);
+  });
+});
+
+describe("scratch-off codes and markets", () => {
+  test("RC-10 a relayer cannot alter a use or move it to another unit", () => {
+    const it = new RecallFixture();
+    const [unit, other] = [it.coded(), it.coded()];
+    for (const change of [{ nonce: new Uint8Array(16) }, { country: "FR" }, { unit: other }])
+      expect(it.trySend("Max", { ...it.useCodeOp(unit), ...change })).toBe("CODE_INVALID");
+    expect(it.trySend("Max", it.useCodeOp(unit))).toBe("ok");
+  });
+
+  test("RC-10 the maker cannot make a used code look new", () => {
+    const it = new RecallFixture();
+    const unit = it.coded();
+    it.mustSend("Cy", it.useCodeOp(unit));
+    expect(it.trySend("Mia", { kind: "code.register", unit, key: keyOf("new label") })).toBe("DUPLICATE");
+    expect(it.trySend("Cy", it.useCodeOp(unit))).toBe("CODE_USED");
+  });
+
+  test("RC-10 RC-11 nobody can add a code or a market after the unit is sold", () => {
+    const it = new RecallFixture();
+    const unit = it.liveUnit();
+    it.sell(unit, "Mia", "Cy");
+    for (const op of [
+      { kind: "code.register", unit, key: keyOf("label") },
+      { kind: "unit.assignMarket", unit, market: "US" },
+    ])
+      expect([it.trySend("Cy", op), it.trySend("Mia", op)]).toEqual(["NOT_YOURS", "WRONG_STATUS"]);
+  });
+});

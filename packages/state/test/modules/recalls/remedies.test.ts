@@ -1,0 +1,122 @@
+import { DAY, must, Nanos } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { recallFunds } from "../../../src/records/recalls.ts";
+import { change } from "../../refusals/cases.ts";
+import { freeze, pause } from "../../refusals/orders.ts";
+import { codeOf } from "../../support/ledger.ts";
+import { amount } from "../../support/money.ts";
+import { REFUND, REPAIR, RecallFixture } from "./recall-fixture.ts";
+
+test("RC-9 a unit is refunded once, however often it is resold", () => {
+  const it = new RecallFixture();
+  const recalled = it.recalledFromCy();
+  const { recall, unit } = recalled;
+  it.mustSend("Mia", it.fundOp(recall));
+  const before = it.free("Cy");
+  it.mustSend("Cy", it.acceptRemedyOp(recalled, REFUND));
+  expect(it.free("Cy")).toBe(before + 50);
+  it.mustSend("Cy", it.offerOp(unit, { to: it.ledger.id("Max") }));
+  it.mustSend("Max", it.acceptOp(unit, { acknowledged: 1 }));
+  expect(it.trySend("Max", it.acceptRemedyOp(recalled, REFUND))).toBe("ALREADY_REMEDIED");
+  it.expectInvariants();
+});
+
+test("RC-9 the custodian cannot claim the owner's refund", () => {
+  const it = new RecallFixture();
+  const recalled = it.recalled();
+  it.mustSend("Mia", it.fundOp(recalled.recall), it.offerOp(recalled.unit, { what: "custody" }));
+  it.mustSend("Cy", it.acceptOp(recalled.unit, { what: "custody" }));
+  expect(it.trySend("Cy", it.acceptRemedyOp(recalled, REFUND))).toBe("NOT_YOURS");
+});
+
+test("RC-9 units made from recalled material after the recall get a refund only if the issuer offers it", () => {
+  const it = new RecallFixture();
+  it.mustSend("Cy", { kind: "pay.transfer", to: it.ledger.id("Sue"), currency: "EUR", amount: amount(100) });
+  const lot = it.giveLot("Mia", 100);
+  // Starting the job before the recall does not help.
+  const job = it.running(it.stock(), { lot });
+  const recall = it.recall("Sue", { kind: "lot", id: lot });
+  it.mustSend("Sue", it.fundOp(recall), it.extendOp(recall, { kind: "lotToJob", from: lot, to: job }));
+  const farmed = { recall, unit: must(it.produce(job, 1)[0], "a unit") };
+  expect(it.trySend("Mia", it.acceptRemedyOp(farmed, REFUND))).toBe("REMEDY_NOT_OFFERED");
+  it.mustSend("Sue", it.offerRemedyOp(farmed, REFUND));
+  expect(it.trySend("Mia", it.acceptRemedyOp(farmed, REFUND))).toBe("ok");
+  it.expectInvariants();
+});
+
+test("RC-9 a maker cannot claim refunds for test units or for units that nobody has paid for", () => {
+  const it = new RecallFixture();
+  const made = [...it.produce(it.running(it.test()), 1), ...it.orderUnits()];
+  const recall = it.recall("Mia", { kind: "units", ids: made });
+  it.mustSend("Mia", it.fundOp(recall));
+  for (const unit of made)
+    expect(it.trySend("Mia", it.acceptRemedyOp({ recall, unit }, REFUND))).toBe("REMEDY_NOT_OFFERED");
+});
+
+test("RC-8 RC-7 the issuer cannot lower, shorten or withdraw a fund", () => {
+  const it = new RecallFixture();
+  const { recall } = it.recalledFromCy();
+  it.mustSend("Mia", it.fundOp(recall));
+  expect(it.trySend("Mia", it.fundOp(recall, { perUnit: amount(1) }))).toBe("TERMS_CHANGED");
+  expect(it.trySend("Mia", it.fundOp(recall, { until: it.after(DAY) }))).toBe("TERMS_CHANGED");
+  expect(it.trySend("Mia", { kind: "recall.withdraw", recall })).toBe("RECALL_FUNDED");
+});
+
+test("RC-8 a refund can be claimed at the deadline but not after it, and the rest returns despite a freeze", () => {
+  const it = new RecallFixture();
+  const made = it.made(2);
+  for (const unit of made) it.sell(unit, "Mia", "Cy");
+  const recall = it.recall("Mia", { kind: "units", ids: made });
+  const before = it.free("Mia");
+  it.mustSend("Mia", it.fundOp(recall));
+  it.mustSend("Mia", it.fundOp(recall, { units: 3, until: it.after(20n * DAY) }));
+  const { until } = must(it.view.get(recallFunds, recall), "a fund");
+  freeze(it, "Mia");
+  pause(it);
+  change(it.ledger, "Cy", { status: "SUSPENDED" });
+  it.ledger.wait(15n * DAY);
+  const claims = made.map((unit, delay) => {
+    const ops = [it.acceptRemedyOp({ recall, unit }, REFUND)];
+    return codeOf(it.ledger.sendAny({ by: "Cy", ops, time: Nanos.of(until + BigInt(delay)) }));
+  });
+  expect(claims).toEqual(["ok", "REMEDY_NOT_OFFERED"]);
+  expect(it.free("Mia")).toBe(before - 50);
+  it.expectInvariants();
+});
+
+test("RC-8 the last refund closes the fund and cancels its timer", () => {
+  const it = new RecallFixture();
+  const recalled = it.recalledFromCy();
+  it.mustSend("Mia", it.fundOp(recalled.recall, { units: 1 }));
+  it.mustSend("Cy", it.acceptRemedyOp(recalled, REFUND));
+  expect(it.view.get(recallFunds, recalled.recall)).toBeUndefined();
+  expect(it.ledger.wait(11n * DAY).receipts).toEqual([]);
+});
+
+test("RC-9 a repair needs both parties, and clears only its own recall", () => {
+  const it = new RecallFixture();
+  const first = it.recalledFromCy();
+  const second = it.recalled(first.unit);
+  expect(it.trySend("Cy", it.acceptRemedyOp(first, REPAIR))).toBe("REMEDY_NOT_OFFERED");
+  it.mustSend("Mia", it.offerRemedyOp(first, REPAIR), it.offerRemedyOp(second, REPAIR));
+  expect(it.trySend("Mia", it.acceptRemedyOp(first, REPAIR))).toBe("NOT_YOURS");
+  it.mustSend("Cy", it.acceptRemedyOp(first, REPAIR));
+  expect(it.isAffected(first.unit)).toBe(true);
+  it.mustSend("Cy", it.acceptRemedyOp(second, REPAIR));
+  expect(it.isAffected(first.unit)).toBe(false);
+  it.expectInvariants();
+});
+
+test("RC-9 one replacement remedies one unit, and the replaced unit stays recalled", () => {
+  const it = new RecallFixture();
+  const [first, second] = [it.recalledFromCy(), it.recalledFromCy()];
+  const [spare, better] = [it.liveUnit(), it.liveUnit()];
+  const remedy = { kind: "replacement", unit: spare } as const;
+  it.mustSend("Mia", it.offerRemedyOp(first, remedy), it.offerRemedyOp(second, remedy));
+  expect(it.trySend("Cy", it.acceptRemedyOp(first, { ...remedy, unit: better }))).toBe("REMEDY_NOT_OFFERED");
+  it.mustSend("Cy", it.acceptRemedyOp(first, remedy));
+  expect(it.unit(spare).owner).toEqual(it.ledger.id("Cy"));
+  expect(it.isAffected(first.unit)).toBe(true);
+  expect(it.trySend("Cy", it.acceptRemedyOp(second, remedy))).toBe("NOT_YOURS");
+  it.expectInvariants();
+});

@@ -1,0 +1,206 @@
+import { DAY, type Id, Nanos, toId } from "@touchmark/core";
+import type { Named } from "../../src/engine/registry.ts";
+import { units } from "../../src/records/units.ts";
+import { plantRole } from "../modules/certification/world.ts";
+import { NO_UNIT } from "../modules/fabrication/fabrication-fixture.ts";
+import {
+  NO_RECALL,
+  REFUND,
+  REPAIR,
+  type Recalled,
+  RecallFixture,
+} from "../modules/recalls/recall-fixture.ts";
+import type { LedgerOptions } from "../support/ledger.ts";
+import { amount } from "../support/money.ts";
+import { keyOf } from "../support/parties.ts";
+import { type Case, casesOf, session } from "./cases.ts";
+import { freeze, pause } from "./orders.ts";
+
+const setUp = (options: LedgerOptions) => new RecallFixture(options);
+
+function withdrawn(it: RecallFixture): Id<"rcll"> {
+  const { recall } = it.recalled();
+  it.mustSend("Mia", { kind: "recall.withdraw", recall });
+  return recall;
+}
+
+function funded(it: RecallFixture): Recalled {
+  const recalled = it.recalledFromCy();
+  it.mustSend("Mia", it.fundOp(recalled.recall));
+  return recalled;
+}
+
+function refunded(it: RecallFixture): Recalled {
+  const recalled = funded(it);
+  it.mustSend("Cy", it.acceptRemedyOp(recalled, REFUND));
+  return recalled;
+}
+
+function lotLink(
+  it: RecallFixture,
+  recallOf = (id: Id<"lot">) => it.recall("Sue", { kind: "lot", id }),
+): Named {
+  const from = it.giveLot("Mia", 100);
+  return it.extendOp(recallOf(from), { kind: "lotToLot", from, to: it.split(from, 10) });
+}
+
+function fund(it: RecallFixture, changes: Partial<Named> = {}, by = "Mia"): string {
+  return it.trySend(by, it.fundOp(it.recalled().recall, changes));
+}
+
+const RECALLS = casesOf(setUp, {
+  "recall.open": {
+    ok: (it) => it.recalled(),
+    NOT_FOUND: (it) => it.trySend("Mia", it.recallOp({ kind: "units", ids: [NO_UNIT] })),
+    NOT_YOURS: (it) => it.trySend("Mia", it.recallOp({ kind: "version", id: it.version })),
+    DUPLICATE: (it) => it.trySend("Mia", it.recallOp({ kind: "units", ids: [NO_UNIT, NO_UNIT] })),
+    DEADLINE_OUT_OF_BOUNDS: (it) =>
+      it.trySend(
+        "Mia",
+        it.recallOp({ kind: "machine", id: it.printer, from: Nanos.of(0n), to: it.after(DAY) }),
+      ),
+    NOT_ACCREDITED: (it) => {
+      const id = it.register(10);
+      it.trySend("Otto", it.recallOp({ kind: "lot", id }, [it.issue(id)]));
+    },
+  },
+  "recall.extend": {
+    ok: (it) => it.trySend("Cy", lotLink(it)),
+    NOT_FOUND: (it) =>
+      it.trySend(
+        "Cy",
+        lotLink(it, () => NO_RECALL),
+      ),
+    WRONG_STATUS: (it) =>
+      it.trySend(
+        "Cy",
+        lotLink(it, () => withdrawn(it)),
+      ),
+    RECALL_LINK_INVALID: (it) =>
+      it.trySend(
+        "Cy",
+        lotLink(it, () => it.recalled().recall),
+      ),
+  },
+  "recall.updateAssemblies": {
+    ok: (it) => it.trySend("Cy", { kind: "recall.updateAssemblies", part: it.liveUnit() }),
+    NOT_FOUND: (it) => it.trySend("Cy", { kind: "recall.updateAssemblies", part: NO_UNIT }),
+  },
+  "recall.withdraw": {
+    ok: withdrawn,
+    NOT_YOURS: (it) => it.trySend("Cy", { kind: "recall.withdraw", recall: it.recalled().recall }),
+    WRONG_STATUS: (it) => it.trySend("Mia", { kind: "recall.withdraw", recall: withdrawn(it) }),
+    RECALL_FUNDED: (it) => it.trySend("Mia", { kind: "recall.withdraw", recall: funded(it).recall }),
+  },
+  "recall.fund": {
+    ok: funded,
+    NOT_YOURS: (it) => fund(it, {}, "Cy"),
+    AMOUNT_ZERO: (it) => fund(it, { perUnit: amount(0) }),
+    INSUFFICIENT_FUNDS: (it) => fund(it, { units: 1_000 }),
+    OVERFLOW: (it) => fund(it, { units: Number.MAX_SAFE_INTEGER }),
+    DEADLINE_PASSED: (it) => fund(it, { until: it.ledger.now }),
+    DEADLINE_OUT_OF_BOUNDS: (it) => fund(it, { until: it.after(731n * DAY) }),
+    SPENDING_LIMIT: (it) => fund(it, {}, session(it.ledger, "Mia", 1304)),
+    TERMS_CHANGED: (it) => it.trySend("Mia", it.fundOp(funded(it).recall, { perUnit: amount(49) })),
+    FROZEN: (it) => {
+      const { recall } = it.recalled();
+      freeze(it, "Mia");
+      it.trySend("Mia", it.fundOp(recall));
+    },
+    CURRENCY_PAUSED: (it) => {
+      const { recall } = it.recalled();
+      pause(it);
+      it.trySend("Mia", it.fundOp(recall));
+    },
+  },
+  "recall.fundEnds": { ok: (it) => [funded(it), it.ledger.wait(11n * DAY)] },
+  "unit.accept": {
+    RECALL_UNACKNOWLEDGED: (it) => {
+      const { unit } = it.recalled();
+      it.mustSend("Mia", it.offerOp(unit));
+      it.trySend("Cy", it.acceptOp(unit));
+    },
+  },
+  "unit.install": {
+    RECALL_UNACKNOWLEDGED: (it) => it.trySend("Mia", it.installOp(it.recalled().unit, it.liveUnit())),
+  },
+});
+
+/** Offers a replacement, spoils it, and then offers it again and accepts it. */
+function replaceWith(spoil: (it: RecallFixture, unit: Id<"unit">) => unknown) {
+  return (it: RecallFixture) => {
+    const recalled = it.recalledFromCy();
+    const remedy = { kind: "replacement", unit: it.liveUnit() } as const;
+    it.mustSend("Mia", it.offerRemedyOp(recalled, remedy));
+    spoil(it, remedy.unit);
+    it.trySend("Mia", it.offerRemedyOp(recalled, remedy));
+    it.trySend("Cy", it.acceptRemedyOp(recalled, remedy));
+  };
+}
+
+const REPLACEMENTS = {
+  ok: replaceWith(() => undefined),
+  NOT_YOURS: replaceWith((it, unit) => it.sell(unit, "Mia", "Max")),
+  WRONG_STATUS: replaceWith((it, unit) => it.mustSend("Mia", it.offerOp(unit))),
+  REPLACEMENT_RECALLED: replaceWith((it, unit) => it.recalled(unit)),
+  UNIT_UNDER_CONTRACT: replaceWith((it, unit) =>
+    it.ledger.plant(units, unit, { ...it.unit(unit), contract: toId("ctrt", new Uint8Array(20)) }),
+  ),
+  UNIT_FLAGGED: replaceWith((it, unit) => it.mustSend("Mia", { kind: "unit.flag", unit, flag: "lost" })),
+  UNIT_PLEDGED: replaceWith((it, unit) => {
+    plantRole(it.ledger, "Max", "financier");
+    it.mustSend("Mia", { kind: "unit.pledge", unit, to: it.ledger.id("Max") });
+  }),
+};
+
+const REMEDIES = casesOf(setUp, {
+  "recall.offerRemedy": {
+    ...REPLACEMENTS,
+    NOT_RECALLED: (it) =>
+      it.trySend("Mia", it.offerRemedyOp({ ...it.recalled(), unit: it.liveUnit() }, REPAIR)),
+    ALREADY_REMEDIED: (it) => it.trySend("Mia", it.offerRemedyOp(refunded(it), REPAIR)),
+    REMEDY_NOT_OFFERED: (it) => it.trySend("Mia", it.offerRemedyOp(it.recalled(), REFUND)),
+    DEADLINE_PASSED: (it) => it.trySend("Mia", it.offerRemedyOp(it.recalled(), REPAIR, it.ledger.now)),
+  },
+  "recall.acceptRemedy": {
+    ...REPLACEMENTS,
+    NOT_RECALLED: (it) =>
+      it.trySend("Mia", it.acceptRemedyOp({ ...funded(it), unit: it.liveUnit() }, REFUND)),
+    ALREADY_REMEDIED: (it) => it.trySend("Cy", it.acceptRemedyOp(refunded(it), REFUND)),
+    REMEDY_NOT_OFFERED: (it) => {
+      const recalled = it.recalledFromCy();
+      it.mustSend("Mia", it.offerRemedyOp(recalled, REPAIR));
+      it.ledger.wait(DAY);
+      it.trySend("Cy", it.acceptRemedyOp(recalled, REPAIR));
+    },
+    SAME_PARTY: (it) => {
+      const [recalled, remedy] = [it.recalled(), { kind: "replacement", unit: it.liveUnit() } as const];
+      it.trySend("Mia", it.offerRemedyOp(recalled, remedy), it.acceptRemedyOp(recalled, remedy));
+    },
+  },
+});
+
+const CODES = casesOf(setUp, {
+  "code.register": {
+    ok: (it) => it.coded(),
+    DUPLICATE: (it) => it.trySend("Mia", { kind: "code.register", unit: it.coded(), key: keyOf("other") }),
+    KEY_INVALID: (it) =>
+      it.trySend("Mia", { kind: "code.register", unit: it.liveUnit(), key: new Uint8Array(32).with(0, 1) }),
+  },
+  "code.use": {
+    ok: (it) => it.trySend("Cy", it.useCodeOp(it.coded())),
+    NOT_FOUND: (it) => it.trySend("Cy", it.useCodeOp(it.liveUnit())),
+    CODE_INVALID: (it) => it.trySend("Cy", it.useCodeOp(it.coded(), "guess")),
+    CODE_USED: (it) => {
+      const op = it.useCodeOp(it.coded());
+      it.trySend("Cy", op, op);
+    },
+  },
+  "unit.assignMarket": {
+    ok: (it) => it.trySend("Mia", { kind: "unit.assignMarket", unit: it.liveUnit(), market: "EU" }),
+    DUPLICATE: (it) =>
+      it.trySend("Mia", { kind: "unit.assignMarket", unit: it.orderUnits()[0], market: "US" }),
+  },
+});
+
+export const RECALLS_AND_CODES: readonly Case[] = [...RECALLS, ...REMEDIES, ...CODES];

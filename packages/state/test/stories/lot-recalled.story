@@ -1,0 +1,23 @@
+A supplier recalls a lot, one bracket is repaired, the other is refunded, and the rest of the fund returns
+rules: RC-1, RC-3, RC-5, RC-6, RC-7, RC-8, RC-9
+after: made-for-stock.story
+times: end = @20 d
+
+when | who    | action                                                                       | result
++1 s | Mia    | unit.install unit=b2 into=b1 slot=left                                       | ok
+=    | Mia    | pay.transfer to=Sue currency=EUR amount=300                                  | ok
++1 s | Sue    | recall.open source={lot id=powder} reason="Damp powder" certificates=[] -> rcll damp | ok
+# Anyone can carry the recall from the lot to the job, and from a part to its assembly.
+=    | Cy     | recall.extend recall=damp link={lotToJob from=powder to=batch}               | ok
+=    | Cy     | recall.updateAssemblies part=b2                                              | ok; unit.partRecalled unit=b1 part=b2
+=    | Mia    | unit.offer unit=b1 what=both to=Cy until=end                                 | ok
+# The buyer must acknowledge two marks: the job's, and the affected part.
++1 s | Cy     | unit.accept unit=b1 what=both                                                | RECALL_UNACKNOWLEDGED marks=2
++1 s | Cy     | unit.accept unit=b1 what=both acknowledged=2                                 | ok
+=    | Sue    | recall.fund recall=damp currency=EUR perUnit=120 units=2 until=end           | ok
++1 s | Sue    | recall.offerRemedy recall=damp unit=b2 remedy={repair report=digest(r)} until=end | ok
++1 s | Cy     | recall.acceptRemedy recall=damp unit=b2 remedy={repair report=digest(r)}     | ok; unit.partRecalled isAffected=no
++1 s | Cy     | recall.acceptRemedy recall=damp unit=b1 remedy={refund currency=EUR amount=120} | ok
+     | expect | balance Cy EUR free=1120                                                     |
+end  | clock  | waits                                                                        | runs recall.fundEnds recall=damp; recall.fundReturned amount=120
++1 s | Sue    | recall.withdraw recall=damp                                                  | ok

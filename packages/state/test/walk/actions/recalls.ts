@@ -1,0 +1,196 @@
+import { bytesToHex, DAY, type Id, Nanos } from "@touchmark/core";
+import { codeUseDigest } from "../../../src/modules/recalls/codes.ts";
+import type { recallsModule } from "../../../src/modules/recalls/module.ts";
+import { hasReachedUnit, isAffected, markCountOf } from "../../../src/modules/unit-lifecycle/recalls.ts";
+import { holdersOf } from "../../../src/modules/unit-lifecycle/transitions.ts";
+import { certificates } from "../../../src/records/certification.ts";
+import { designs, designVersions } from "../../../src/records/designs.ts";
+import { jobs } from "../../../src/records/fabrication.ts";
+import { lots } from "../../../src/records/materials.ts";
+import { balances } from "../../../src/records/payments.ts";
+import {
+  type RecallLink,
+  type RecallSource,
+  type Remedy,
+  recallFunds,
+  recallMarkIndexes,
+  recalls,
+  remedies,
+  remedyOffers,
+  scratchCodes,
+} from "../../../src/records/recalls.ts";
+import { type Unit, units } from "../../../src/records/units.ts";
+import type { StateView } from "../../../src/store/keyspace.ts";
+import { signerOf } from "../keys.ts";
+import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
+
+function viewOf(world: World): StateView {
+  return { get: world.find.bind(world) };
+}
+
+/** The acknowledgement for a sale or installation. It is sometimes missing. */
+export function acknowledgementOf(world: World, unit: Id<"unit">): { readonly acknowledged?: number } {
+  const view = viewOf(world);
+  return isAffected(view, unit) && world.chance(0.6) ? { acknowledged: markCountOf(view, unit) } : {};
+}
+
+function openBy(
+  world: World,
+  issuer: Id<"acct"> | undefined,
+  source: RecallSource,
+  own: readonly Id<"cert">[] = [],
+): WalkAction | undefined {
+  const op = { kind: "recall.open", source, reason: "Defect", notice: undefined, certificates: own } as const;
+  return issuer && world.by(issuer, op);
+}
+
+function openCertified(world: World): WalkAction | undefined {
+  const [id, { subject, issuer } = { subject: undefined, issuer: undefined }] =
+    world.pickMatching(certificates, (it) => it.subject.kind === "lot") ?? [];
+  return id && subject?.kind === "lot" ? openBy(world, issuer, subject, [id]) : undefined;
+}
+
+function open(world: World): WalkAction | undefined {
+  if (world.chance(0.1)) return openCertified(world);
+  const [id, unit] = world.pickLikely(units, (it) => it.royalty === "PAID") ?? [];
+  const job = unit && world.find(jobs, unit.job);
+  if (id === undefined || unit === undefined || job === undefined) return undefined;
+  const design = world.find(designVersions, unit.version)?.design;
+  const lot = job.lots[0]?.lot;
+  const origin = lot && (world.find(lots, lot)?.parents[0] ?? lot);
+  const period = { from: world.pick([Nanos.of(0n), world.after(-DAY)]), to: world.now };
+  return world.pick([
+    openBy(world, unit.maker, { kind: "units", ids: [id] }),
+    openBy(world, unit.maker, { kind: "units", ids: [id] }),
+    openBy(world, unit.maker, { kind: "job", id: unit.job }),
+    openBy(world, unit.maker, { kind: "machine", id: job.machine, ...period }),
+    openBy(world, design && world.find(designs, design)?.owner, { kind: "version", id: unit.version }),
+    origin && openBy(world, world.find(lots, origin)?.producers[0], { kind: "lot", id: origin }),
+  ]);
+}
+
+function extend(world: World): WalkAction | undefined {
+  const found = world.pickMatching(recallMarkIndexes, (_, { subject }) => subject.kind !== "version");
+  if (found === undefined) return undefined;
+  const [{ recall, subject }] = found;
+  const isSource = (id: Uint8Array | undefined) => isSame(id, subject.id) || world.chance(0.01);
+  const links = [
+    ...world
+      .all(lots)
+      .flatMap(([to, { parents, recycledFrom }]): RecallLink[] => [
+        ...parents.map((from) => ({ kind: "lotToLot", from, to }) as const),
+        ...(recycledFrom === undefined ? [] : [{ kind: "unitToLot", from: recycledFrom, to } as const]),
+      ]),
+    ...world
+      .all(jobs)
+      .flatMap(([to, job]): RecallLink[] => [
+        ...job.lots.map(({ lot: from }) => ({ kind: "lotToJob", from, to }) as const),
+        { kind: "machineToJob", from: job.machine, to },
+      ]),
+  ].filter((it) => isSource(it.from));
+  if (links.length === 0) return undefined;
+  return world.by(world.anyParticipant(), { kind: "recall.extend", recall, link: world.pick(links) });
+}
+
+function fund(world: World): WalkAction | undefined {
+  const [recall, record] = world.pickLikely(recalls, (it) => it.status === "OPEN") ?? [];
+  if (recall === undefined || record === undefined) return undefined;
+  const own = world.pickLikely(balances, (it, key) => it.free > 0 && isSame(key.account, record.issuer));
+  const before = world.chance(0.8) ? world.find(recallFunds, recall) : undefined;
+  const { currency = own?.[0].currency ?? world.currency(), perUnit = world.amountNear(9) } = before ?? {};
+  const until = world.deadline(world.parameter("holdMax"));
+  const count = world.pick([1, 2, 3]);
+  return world.by(record.issuer, { kind: "recall.fund", recall, currency, perUnit, units: count, until });
+}
+
+/** An open recall and a unit that it has usually reached. Funded recalls are preferred. */
+function target(world: World) {
+  const funded = world.chance(0.6)
+    ? world.pickMatching(recalls, (_, id) => !!world.find(recallFunds, id))
+    : undefined;
+  const [recall, record] = funded ?? world.pickLikely(recalls, (it) => it.status === "OPEN") ?? [];
+  if (recall === undefined || record === undefined) return undefined;
+  const isWanted = (_: Unit, unit: Id<"unit">) =>
+    hasReachedUnit(viewOf(world), recall, unit) &&
+    (!world.find(remedies, { recall, unit }) || world.chance(0.3));
+  const unit = world.pickLikely(units, isWanted)?.[0];
+  const money = world.find(recallFunds, recall);
+  const refund: Remedy | undefined = money && {
+    kind: "refund",
+    currency: money.currency,
+    amount: money.perUnit,
+  };
+  return unit && { recall, unit, issuer: record.issuer, refund };
+}
+
+function offerRemedy(world: World): WalkAction | undefined {
+  const found = target(world);
+  if (found === undefined) return undefined;
+  const { recall, unit, issuer, refund } = found;
+  const spare = world.pickMatching(units, (it) => it.status === "LIVE" && isSame(it.owner, issuer))?.[0];
+  const repair = { kind: "repair", report: world.digest() } as const;
+  const remedy =
+    world.pick<Remedy | undefined>([refund, spare && { kind: "replacement", unit: spare }]) ?? repair;
+  const until = world.deadline(world.parameter("deadlineMax"));
+  return world.by(issuer, { kind: "recall.offerRemedy", recall, unit, remedy, until });
+}
+
+function acceptRemedy(world: World): WalkAction | undefined {
+  const offer = world.chance(0.5) ? world.pickLikely(remedyOffers, (it) => world.now <= it.until) : undefined;
+  const claim = target(world);
+  const [key, remedy] = offer === undefined ? [claim, claim?.refund] : [offer[0], offer[1].remedy];
+  const unit = key && world.find(units, key.unit);
+  if (key === undefined || remedy === undefined || unit === undefined) return undefined;
+  const op = { kind: "recall.acceptRemedy", recall: key.recall, unit: key.unit, remedy } as const;
+  return world.by(holdersOf(viewOf(world), unit).owner, op);
+}
+
+function codeOf(unit: Id<"unit">) {
+  return signerOf(`code of ${bytesToHex(unit)}`);
+}
+
+function byMaker(world: World, op: (unit: Id<"unit">) => WalkAction["op"]): WalkAction | undefined {
+  const found = world.pickLikely(units, (it) => isSame(it.owner, it.maker) && it.status !== "SCRAPPED");
+  return found && world.by(found[1].maker, op(found[0]));
+}
+
+function useCode(world: World): WalkAction | undefined {
+  const unit = world.pickMatching(scratchCodes, (it) => it.firstUse === undefined || world.chance(0.3))?.[0];
+  if (unit === undefined) return undefined;
+  const use = { unit, nonce: world.prng.bytes(16), country: world.pick([undefined, "DE"]) };
+  const signature = (world.chance(0.8) ? codeOf(unit) : signerOf("guess")).sign(
+    codeUseDigest(world.chain, use),
+  );
+  return world.by(world.anyParticipant(), { kind: "code.use", ...use, signature });
+}
+
+export const recallActions: ActionTable<keyof (typeof recallsModule)["operations"]> = {
+  "recall.open": [4, open],
+  "recall.extend": [6, extend],
+  "recall.updateAssemblies": [
+    3,
+    (world) => {
+      const part = world.pickLikely(units, (it) => it.parent !== undefined)?.[0];
+      return part && world.by(world.anyParticipant(), { kind: "recall.updateAssemblies", part });
+    },
+  ],
+  "recall.withdraw": [
+    2,
+    (world) => {
+      const found = world.pickLikely(recalls, (it) => it.status === "OPEN");
+      return found && world.by(found[1].issuer, { kind: "recall.withdraw", recall: found[0] });
+    },
+  ],
+  "recall.fund": [6, fund],
+  "recall.offerRemedy": [7, offerRemedy],
+  "recall.acceptRemedy": [9, acceptRemedy],
+  "code.register": [
+    2,
+    (world) => byMaker(world, (unit) => ({ kind: "code.register", unit, key: codeOf(unit).publicKey })),
+  ],
+  "code.use": [3, useCode],
+  "unit.assignMarket": [
+    1,
+    (world) => byMaker(world, (unit) => ({ kind: "unit.assignMarket", unit, market: "EU" })),
+  ],
+};

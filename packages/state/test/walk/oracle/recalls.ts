@@ -1,0 +1,213 @@
+/**
+ * RC-3, RC-7, RC-8, RC-9: the oracle's model of which records a recall reaches, and of its refunds. Who may open
+ * a recall, and who owns a unit, are taken from the receipts.
+ */
+import type { Op } from "../../../src/modules/all.ts";
+import { show } from "./encoding.ts";
+import { type Model, type ModelJob, type ModelRecall, type OracleContext, SAFE_MAX } from "./model.ts";
+import {
+  addFree,
+  addHeld,
+  checkDebit,
+  createHold,
+  deductFromHold,
+  type Effect,
+  type OpOf,
+  refundHold,
+  spend,
+} from "./payments.ts";
+
+function change(model: Model, id: string, changes: Partial<ModelRecall>): void {
+  const recall = model.recalls.get(id);
+  if (recall !== undefined) model.recalls.set(id, { ...recall, ...changes });
+}
+
+function openRecall(ctx: OracleContext, id: string): ModelRecall | undefined {
+  const recall = ctx.model.recalls.get(id);
+  ctx.check(recall !== undefined, "NOT_FOUND");
+  ctx.check(recall?.isWithdrawn !== true, "WRONG_STATUS");
+  return recall;
+}
+
+function reaches(model: Model, { marked }: ModelRecall, unit: string): boolean {
+  const job = model.unitJobs.get(unit) ?? "";
+  return [unit, job, model.jobs.get(job)?.version ?? ""].some((it) => marked.has(it));
+}
+
+function open(ctx: OracleContext, { source, certificates }: OpOf<"recall.open">): Effect {
+  const marked = new Set((source.kind === "units" ? source.ids : [source.id]).map(show));
+  const period = source.kind === "machine" ? { ...source, isCertified: certificates.length > 0 } : undefined;
+  const opening = {
+    period,
+    issuer: ctx.acting ?? "",
+    openedAt: ctx.now,
+    isWithdrawn: false,
+    fund: undefined,
+  };
+  return () =>
+    void ctx.model.recalls.set(ctx.newId("rcll"), {
+      ...opening,
+      marked,
+      remedies: new Map(),
+      offers: new Map(),
+    });
+}
+
+function ranInPeriod(
+  { period, issuer }: ModelRecall,
+  job: ModelJob | undefined,
+  machine: string,
+  by: string,
+): boolean {
+  if (period === undefined || job?.machine !== machine || (job.maker !== issuer && !period.isCertified))
+    return false;
+  const { startedAt, lastOutputAt = startedAt ?? period.from } = job;
+  return lastOutputAt >= period.from && (startedAt === undefined ? by === issuer : startedAt <= period.to);
+}
+
+function extend(ctx: OracleContext, op: OpOf<"recall.extend">): Effect {
+  const { model } = ctx;
+  const [id, from, to] = [show(op.recall), show(op.link.from), show(op.link.to)];
+  const recall = openRecall(ctx, id);
+  if (recall === undefined) return undefined;
+  const isMarked = recall.marked.has(from);
+  const isValid = {
+    lotToLot: isMarked && model.lots.get(to)?.parents.includes(from) === true,
+    lotToJob: isMarked && model.jobs.get(to)?.lots.has(from) === true,
+    machineToJob: isMarked && ranInPeriod(recall, model.jobs.get(to), from, ctx.acting ?? ""),
+    unitToLot: reaches(model, recall, from) && model.lots.get(to)?.recycledFrom === from,
+  }[op.link.kind];
+  ctx.check(isValid, "RECALL_LINK_INVALID");
+  return () => change(model, id, { marked: new Set([...recall.marked, to]) });
+}
+
+function fund(ctx: OracleContext, op: OpOf<"recall.fund">): Effect {
+  const { model, now, acting: payer = "" } = ctx;
+  const { currency, until } = op;
+  const [id, perUnit] = [show(op.recall), BigInt(op.perUnit)];
+  const recall = openRecall(ctx, id);
+  if (recall === undefined) return undefined;
+  const [before, amount] = [recall.fund, perUnit * BigInt(op.units)];
+  const isSame = before?.currency === currency && before.perUnit === perUnit && before.until <= until;
+  ctx.check(recall.issuer === payer, "NOT_YOURS");
+  ctx.check(before === undefined || isSame, "TERMS_CHANGED");
+  ctx.check(amount <= SAFE_MAX, "OVERFLOW");
+  ctx.check(until > now, "DEADLINE_PASSED");
+  ctx.check(until <= now + ctx.parameter("holdMax"), "DEADLINE_OUT_OF_BOUNDS");
+  checkDebit(ctx, payer, currency, amount);
+  return () => {
+    const held = before && model.holds.get(before.hold);
+    if (before !== undefined && held !== undefined) {
+      spend(ctx, currency, amount);
+      addHeld(model, payer, currency, amount);
+      model.holds.set(before.hold, { ...held, left: held.left + amount });
+    }
+    const owner = { kind: "object", id } as const;
+    const hold = before?.hold ?? createHold(ctx, { payer, currency, left: amount, owner, until: undefined });
+    change(model, id, { fund: { currency, perUnit, until, hold } });
+    model.setTimer("recall.fundEnds", until, id);
+  };
+}
+
+export function endRecallFund(ctx: OracleContext, id: string): void {
+  const { model } = ctx;
+  const hold = model.recalls.get(id)?.fund?.hold ?? "";
+  const held = model.holds.get(hold);
+  if (held !== undefined) refundHold(ctx, hold, held);
+  model.cancelTimer("recall.fundEnds", id);
+  change(model, id, { fund: undefined });
+}
+
+/** Also the effect of a governance proposal. */
+export function withdrawRecall(ctx: OracleContext, id: string): Effect {
+  openRecall(ctx, id);
+  return () => {
+    endRecallFund(ctx, id);
+    change(ctx.model, id, { isWithdrawn: true });
+  };
+}
+
+function withdraw(ctx: OracleContext, op: OpOf<"recall.withdraw">): Effect {
+  const recall = ctx.model.recalls.get(show(op.recall));
+  ctx.check(recall?.issuer === ctx.acting, "NOT_YOURS");
+  ctx.check(recall?.fund === undefined || ctx.now > recall.fund.until, "RECALL_FUNDED");
+  return withdrawRecall(ctx, show(op.recall));
+}
+
+function remediable(ctx: OracleContext, op: OpOf<"recall.offerRemedy" | "recall.acceptRemedy">) {
+  const { remedy } = op;
+  const recall = openRecall(ctx, show(op.recall));
+  if (recall === undefined) return undefined;
+  ctx.check(reaches(ctx.model, recall, show(op.unit)), "NOT_RECALLED");
+  ctx.check(!recall.remedies.has(show(op.unit)), "ALREADY_REMEDIED");
+  if (remedy.kind !== "refund") return recall;
+  const { currency, perUnit, until = 0n } = recall.fund ?? {};
+  const isFunded = currency === remedy.currency && perUnit === BigInt(remedy.amount) && ctx.now <= until;
+  ctx.check(isFunded, "REMEDY_NOT_OFFERED");
+  return recall;
+}
+
+function offerRemedy(ctx: OracleContext, op: OpOf<"recall.offerRemedy">): Effect {
+  const recall = remediable(ctx, op);
+  if (recall === undefined) return undefined;
+  ctx.check(recall.issuer === ctx.acting, "NOT_YOURS");
+  const offers = new Map(recall.offers).set(show(op.unit), { remedy: show(op.remedy), until: op.until });
+  return () => change(ctx.model, show(op.recall), { offers });
+}
+
+function acceptRemedy(ctx: OracleContext, op: OpOf<"recall.acceptRemedy">): Effect {
+  const { model, now, acting: owner = "" } = ctx;
+  const [id, unit, isRefund] = [show(op.recall), show(op.unit), op.remedy.kind === "refund"];
+  const recall = remediable(ctx, op);
+  if (recall === undefined) return undefined;
+  const offer = recall.offers.get(unit);
+  const job = model.jobs.get(model.unitJobs.get(unit) ?? "");
+  const isClaim = isRefund && model.paidUnits.has(unit) && (job?.lastOutputAt ?? 0n) < recall.openedAt;
+  ctx.check(isClaim || (offer?.remedy === show(op.remedy) && now <= offer.until), "REMEDY_NOT_OFFERED");
+  return () => {
+    change(model, id, { remedies: new Map(recall.remedies).set(unit, op.remedy.kind) });
+    const held = recall.fund && model.holds.get(recall.fund.hold);
+    if (!isRefund || recall.fund === undefined || held === undefined) return;
+    const { hold, currency, perUnit } = recall.fund;
+    deductFromHold(model, hold, held, perUnit);
+    addFree(model, owner, currency, perUnit);
+    if (held.left === perUnit) endRecallFund(ctx, id);
+  };
+}
+
+/** RC-6: a unit that an open recall has reached changes hands or is installed only with an acknowledgement. */
+function checkAcknowledged(ctx: OracleContext, op: OpOf<"unit.accept" | "unit.install">): void {
+  const unit = show(op.unit);
+  const isAffected = [...ctx.model.recalls.values()].some(
+    (it) => !it.isWithdrawn && reaches(ctx.model, it, unit) && it.remedies.get(unit) !== "repair",
+  );
+  ctx.check(!isAffected || op.acknowledged !== undefined, "RECALL_UNACKNOWLEDGED");
+}
+
+/** A refused transaction restores the model, so this needs no checks. */
+function noteStart({ model, now }: OracleContext, id: string): void {
+  const job = model.jobs.get(id);
+  if (job !== undefined) model.jobs.set(id, { ...job, startedAt: now });
+}
+
+export function recallEffect(ctx: OracleContext, op: Op): Effect | "other" {
+  if (op.kind === "unit.install" || (op.kind === "unit.accept" && op.what !== "custody"))
+    checkAcknowledged(ctx, op);
+  if (op.kind === "job.start" && ctx.version >= 2) noteStart(ctx, show(op.job));
+  switch (op.kind) {
+    case "recall.open":
+      return open(ctx, op);
+    case "recall.extend":
+      return extend(ctx, op);
+    case "recall.fund":
+      return fund(ctx, op);
+    case "recall.withdraw":
+      return withdraw(ctx, op);
+    case "recall.offerRemedy":
+      return offerRemedy(ctx, op);
+    case "recall.acceptRemedy":
+      return acceptRemedy(ctx, op);
+    default:
+      return "other";
+  }
+}

@@ -1,0 +1,45 @@
+import { SAMPLE_AMOUNT, SAMPLE_TIME, type Samples, sampleDigest, sampleId } from "./sample.ts";
+
+const recall = sampleId("rcll", 1);
+const [unit, part] = [sampleId("unit", 2), sampleId("unit", 3)];
+const [issuer, by] = [sampleId("acct", 4), sampleId("acct", 5)];
+const until = SAMPLE_TIME;
+const money = { currency: "EUR", amount: SAMPLE_AMOUNT };
+const perUnit = SAMPLE_AMOUNT;
+const source = { kind: "machine", id: sampleId("mach", 6), from: SAMPLE_TIME, to: SAMPLE_TIME };
+const link = { kind: "lotToJob", from: sampleId("lot", 7), to: sampleId("job", 8) };
+const reason = "May crack";
+const evidence = { notice: sampleDigest(9), certificates: [sampleId("cert", 10)] };
+const use = { nonce: new Uint8Array(16).fill(11), country: "DE", signature: new Uint8Array(64).fill(12) };
+
+export const recallSamples: Samples = {
+  operations: [
+    { kind: "recall.open", source, reason, ...evidence },
+    { kind: "recall.extend", recall, link },
+    { kind: "recall.updateAssemblies", part },
+    { kind: "recall.withdraw", recall },
+    { kind: "recall.fund", recall, currency: "EUR", perUnit, units: 40, until },
+    { kind: "recall.offerRemedy", recall, unit, remedy: { kind: "replacement", unit: part }, until },
+    { kind: "recall.acceptRemedy", recall, unit, remedy: { kind: "refund", ...money } },
+    { kind: "code.register", unit, key: new Uint8Array(32).fill(13) },
+    { kind: "code.use", unit, ...use },
+    { kind: "unit.assignMarket", unit, market: "US,CA" },
+  ],
+  timers: [{ kind: "recall.fundEnds", recall }],
+  events: [
+    { kind: "recall.opened", recall, issuer, source, reason },
+    { kind: "recall.extended", recall, link },
+    { kind: "recall.withdrawn", recall, by },
+    { kind: "recall.funded", recall, issuer, ...money, perUnit, until },
+    { kind: "recall.fundReturned", recall, issuer, ...money },
+    { kind: "unit.recalled", unit, recall },
+    { kind: "unit.partRecalled", unit, part, isAffected: true },
+    { kind: "unit.recallAcknowledged", unit, by },
+    { kind: "unit.remedyOffered", unit, recall, issuer, remedy: "repair", until },
+    { kind: "unit.recallRefunded", unit, recall, issuer, owner: by, ...money },
+    { kind: "unit.remedied", unit, recall, remedy: "refund" },
+    { kind: "unit.codeRegistered", unit },
+    { kind: "unit.codeUsed", unit, by, country: "DE" },
+    { kind: "unit.marketAssigned", unit, by, market: "US,CA" },
+  ],
+};
