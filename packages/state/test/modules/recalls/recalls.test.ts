@@ -2,6 +2,7 @@ import { type Id, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { lots } from "../../../src/records/materials.ts";
 import { jobPeriods, MARKS_CHECKED_MAX, recalls } from "../../../src/records/recalls.ts";
+import { change } from "../../refusals/cases.ts";
 import { eventsOf } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { keyOf } from "../../support/parties.ts";
@@ -236,6 +237,9 @@ describe("acknowledgement", () => {
     const it = new RecallFixture();
     const free = { unitPrice: amount(0), table: [{ version: it.version, amount: amount(0) }] };
     const order = it.plantOrder({}, { releaseInspection: false, inspector: undefined, ...free });
+    // The planted order is missing from the counters that settlement decrements.
+    for (const name of ["Cy", "Mia", "Arb", "Backup"])
+      change(it.ledger, name, { openObjects: 9, dependents: 9 });
     const made = it.orderUnits(order);
     it.recall("Ada", { kind: "version", id: it.version });
     it.mustSend("Mia", { kind: "order.ship", order });
@@ -252,8 +256,8 @@ describe("scratch-off codes and markets", () => {
   test("RC-10 a relayer cannot alter a use or move it to another unit", () => {
     const it = new RecallFixture();
     const [unit, other] = [it.coded(), it.coded()];
-    for (const change of [{ nonce: new Uint8Array(16) }, { country: "FR" }, { unit: other }])
-      expect(it.trySend("Max", { ...it.useCodeOp(unit), ...change })).toBe("CODE_INVALID");
+    for (const altered of [{ nonce: new Uint8Array(16) }, { country: "FR" }, { unit: other }])
+      expect(it.trySend("Max", { ...it.useCodeOp(unit), ...altered })).toBe("CODE_INVALID");
     expect(it.trySend("Max", it.useCodeOp(unit))).toBe("ok");
   });
 
