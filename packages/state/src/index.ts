@@ -100,6 +100,8 @@ export { readingOf as contractReadingOf, terminatesAtOnce } from "./modules/cont
 export { minContestBond } from "./modules/designs/contests.ts";
 export { computePayoutTable, royaltyPerUnit, splitAmongAuthors } from "./modules/designs/royalty-split.ts";
 export { claimDigest } from "./modules/designs/versions.ts";
+export { ADVANCE_ORDER_STATUSES } from "./modules/finance/advances.ts";
+export { amountDue } from "./modules/finance/interest.ts";
 export * from "./modules/governance/consensus-messages.ts";
 export { currentValidators, majorityOf, quorumOf, votersOf } from "./modules/governance/proposals.ts";
 export { CREDENTIAL_ISSUER_ROLES } from "./modules/identity/credentials.ts";
@@ -114,7 +116,8 @@ export { consentDigest, TRADING_ROLES } from "./modules/identity/participants.ts
 export { licenceCovers } from "./modules/licences/module.ts";
 export { materialShareOf } from "./modules/materials/shares.ts";
 export { meterReadingDigest } from "./modules/meters/reading-digest.ts";
-export { ORDER_PROPOSAL_STATUSES } from "./modules/orders/proposals.ts";
+export { needsConsent } from "./modules/orders/financing.ts";
+export { earnedUnder, ORDER_PROPOSAL_STATUSES } from "./modules/orders/proposals.ts";
 export { PAY_IN_FULL, releasesMaker, settlementOf, shippingObstacles } from "./modules/orders/settlement.ts";
 export {
   bpsOf,
@@ -122,6 +125,8 @@ export {
   dividePayment,
   escrowTotal,
   finalDeadline,
+  makerShare,
+  orderTotal,
   priceCoversDues,
 } from "./modules/orders/terms.ts";
 export { codeUseDigest } from "./modules/recalls/codes.ts";

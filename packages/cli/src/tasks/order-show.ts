@@ -1,7 +1,6 @@
 import {
   describeDueDate,
   describeGoods,
-  escrowTotal,
   formatDeadline,
   type Id,
   InputError,
@@ -12,6 +11,7 @@ import {
   type OrderPage,
   orderOutcomes,
   orders,
+  orderTotal,
   participantName,
   partyIn,
   payoutLines,
@@ -82,7 +82,7 @@ export async function printDocuments(task: Task, documents: readonly ListedDocum
 async function moneySections({ client }: Task, page: OrderPage): Promise<readonly Summary[]> {
   const { order, outcome, payouts, payoutNotes, termNotes } = page;
   const { terms } = order;
-  const agreed = await moneyLine(client, "Agreed total", escrowTotal(terms), terms.currency);
+  const agreed = await moneyLine(client, "Agreed total", orderTotal(terms), terms.currency);
   const lines = await payoutLines(client, payouts, terms.currency);
   const notes = [describeDueDate(terms), ...termNotes];
   if (outcome === undefined) return [{ title: "Terms", lines: [agreed, ...lines], notes }];

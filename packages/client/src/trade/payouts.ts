@@ -32,9 +32,11 @@ export interface OrderPayout {
     | "refund"
     | "forfeited bond";
   readonly amount: number;
+  /** FI-2: the amount is owed under an invoice, and does not come from the escrow. */
+  readonly isInvoiced?: true;
 }
 
-/** The payouts if every unit is delivered on time. They add up to the escrow. */
+/** The payouts if every unit is delivered on time. They add up to the order's total. */
 export function plannedPayouts(state: StateView, terms: Terms): readonly OrderPayout[] {
   const division = dividePayment(terms, { units: terms.qty, tenderedAt: terms.dueAt }, PAY_IN_FULL);
   const thirdParties = [inspectionPayout(terms), ...terms.lines.map(linePayout)];
@@ -88,7 +90,8 @@ function closingPayouts(
   forfeited: number,
 ): readonly OrderPayout[] {
   const { terms, ruling } = order;
-  const refund = escrowTotal(terms) - payoutTotal(paidFees(order)) - payoutTotal(forUnits);
+  const fromEscrow = [...paidFees(order), ...forUnits.filter((it) => !it.isInvoiced)];
+  const refund = escrowTotal(terms) - payoutTotal(fromEscrow);
   return [
     { payee: terms.buyer, purpose: "refund", amount: refund },
     { payee: terms.buyer, purpose: "forfeited bond", amount: forfeited },
@@ -112,7 +115,12 @@ function unitPayouts(
   });
   const kitAuthor = terms.kit && state.get(kits, terms.kit)?.author;
   return [
-    { payee: terms.maker, purpose: "maker", amount: division.earned },
+    {
+      payee: terms.maker,
+      purpose: "maker",
+      amount: division.earned,
+      ...(terms.paymentTerms && { isInvoiced: true }),
+    },
     ...royalties.map((it) => ({ ...it, purpose: "royalty" }) as const),
     { payee: kitAuthor, purpose: "kit fee", amount: division.kitFee },
     { payee: undefined, purpose: "community fund", amount: division.fund },

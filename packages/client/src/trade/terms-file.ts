@@ -81,6 +81,21 @@ export const TERMS = {
     help: "How long after delivery the buyer can dispute. Default: 3d",
     example: "3d",
   },
+  "payment-terms": {
+    argument: "duration",
+    help: "How long after settlement the buyer pays the maker's share, such as 60d for net 60. Default: none, so it is held in escrow",
+    example: "60d",
+  },
+  "late-interest": {
+    argument: "percent",
+    help: "With payment terms, the yearly interest on an overdue invoice. Default: 8%",
+    example: "8%",
+  },
+  "late-interest-max": {
+    argument: "percent",
+    help: "The limit of that interest. Default: 10% of the overdue amount",
+    example: "10%",
+  },
   bond: {
     argument: "amount|percent",
     help: "The maker's deposit, lost if it does not deliver. Default: 10% of the price",

@@ -20,8 +20,8 @@ import {
   bids,
   certificateStatus,
   certificates,
-  escrowTotal,
   kits,
+  orderTotal,
   programmes,
   type Quote,
   quoteFields,
@@ -165,7 +165,7 @@ async function confirmBid(
   await client.confirm({
     title: `Bid ${await client.money(unitPrice, currency)} each for ${await describeGoods(client, terms)}`,
     lines: [
-      await moneyLine(client, "If you win, the buyer pays", escrowTotal(terms), currency),
+      await moneyLine(client, "If you win, the buyer pays", orderTotal(terms), currency),
       ...(await plannedLines(client, terms)),
       await moneyLine(client, "Your deposit, which becomes the bond", bond, currency),
     ],

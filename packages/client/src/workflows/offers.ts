@@ -2,12 +2,12 @@
 import { type Amount, type Duration, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   designVersions,
-  escrowTotal,
   kits,
   type Machine,
   machines,
   type Offer,
   offers,
+  orderTotal,
 } from "@touchmark/state";
 import { InputError } from "../errors.ts";
 import { op } from "../transaction.ts";
@@ -67,7 +67,7 @@ export function publishOffer(
       await client.confirm({
         title: `Offer up to ${qty} × ${await versionTitle(client, version)} until ${formatDeadline(until)}`,
         lines: [
-          await moneyLine(client, "A buyer of one unit pays", escrowTotal(sample), currency),
+          await moneyLine(client, "A buyer of one unit pays", orderTotal(sample), currency),
           ...(await plannedLines(client, sample)),
         ],
         notes: [

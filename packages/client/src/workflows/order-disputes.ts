@@ -10,6 +10,7 @@ import {
   type OrderProposal,
   orderProposals,
   orders,
+  orderTotal,
   PARTY_DOCUMENTS_MAX,
   PAY_IN_FULL,
   publicUnits,
@@ -280,11 +281,11 @@ export async function describeProposal(
   const isReconfigured = !equalBytes(after.configDigest ?? ZERO_DIGEST, terms.configDigest ?? ZERO_DIGEST);
   return {
     lines: [
-      await moneyLine(client, "The buyer's total so far", escrowTotal(terms), currency),
+      await moneyLine(client, "The buyer's total so far", orderTotal(terms), currency),
       await moneyLine(
         client,
         `The new total, for ${after.qty} at ${await client.money(after.unitPrice, currency)} each`,
-        escrowTotal(after),
+        orderTotal(after),
         currency,
       ),
       ...(await plannedLines(client, after)),

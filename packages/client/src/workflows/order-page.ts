@@ -114,11 +114,12 @@ async function describeOutcome(
   outcome: OrderOutcome,
 ): Promise<readonly string[]> {
   if (outcome.kind === "cancelled") return [CANCELLATION_TEXTS[outcome.reason]];
-  const { qty, currency } = order.terms;
+  const { qty, currency, paymentTerms } = order.terms;
   const { units, penalty } = outcome;
   return [
     units < qty && `The buyer paid for ${units} of ${qty} ${qty === 1 ? "unit" : "units"}.`,
-    penalty > 0 && `The refund includes a late penalty of ${await client.money(penalty, currency)}.`,
+    penalty > 0 &&
+      `${paymentTerms ? "The invoice is net of" : "The refund includes"} a late penalty of ${await client.money(penalty, currency)}.`,
     order.ruling !== undefined && (await describeArbiterFee(client, order.terms, outcome.feeOnBuyerBps)),
   ].filter((it) => it !== false);
 }

@@ -1,8 +1,18 @@
 /** N-221: describes an order's money and terms for people. */
 import { equalBytes, type Id, MILLISECOND, type Nanos, ZERO_DIGEST } from "@touchmark/core";
-import { finalDeadline, type Offer, standards, type Terms } from "@touchmark/state";
+import {
+  creditRecords,
+  escrowTotal,
+  finalDeadline,
+  type LateInterest,
+  NO_DEFAULTS,
+  type Offer,
+  type PaymentTerms,
+  standards,
+  type Terms,
+} from "@touchmark/state";
 import { durationInWords } from "../time-text.ts";
-import { type OrderPayout, plannedPayouts } from "../trade/payouts.ts";
+import { type OrderPayout, payoutTotal, plannedPayouts } from "../trade/payouts.ts";
 import type { SummaryLine, WorkflowClient } from "./client.ts";
 import { versionTitle } from "./design-metadata.ts";
 import { participantName } from "./names.ts";
@@ -37,9 +47,10 @@ export function payoutLines(
   currency: string,
 ): Promise<readonly SummaryLine[]> {
   return Promise.all(
-    payouts.map(async ({ payee, purpose, amount }) => {
+    payouts.map(async ({ payee, purpose, amount, isInvoiced }) => {
+      const reason = isInvoiced ? `${purpose}, by invoice` : purpose;
       const label =
-        payee === undefined ? `the ${purpose}` : `${await participantName(client, payee)} (${purpose})`;
+        payee === undefined ? `the ${reason}` : `${await participantName(client, payee)} (${reason})`;
       return await moneyLine(client, `  to ${label}`, amount, currency);
     }),
   );
@@ -52,6 +63,36 @@ export async function plannedLines(client: WorkflowClient, terms: Terms, { isMak
     it.purpose === "maker" && !isMakerKnown ? { ...it, payee: undefined } : it,
   );
   return await payoutLines(client, shown, terms.currency);
+}
+
+/** What the buyer pays now and later, each with its payees. */
+export async function buyerLines(client: WorkflowClient, terms: Terms): Promise<readonly SummaryLine[]> {
+  const { currency } = terms;
+  const payouts = await withProvenState(client, (state) => plannedPayouts(state, terms));
+  const [now, later] = [payouts.filter((it) => !it.isInvoiced), payouts.filter((it) => it.isInvoiced)];
+  const invoice = await moneyLine(client, "You owe after settlement", payoutTotal(later), currency);
+  return [
+    await moneyLine(client, "You pay into escrow", escrowTotal(terms), currency),
+    ...(await payoutLines(client, now, currency)),
+    ...(later.length === 0 ? [] : [invoice, ...(await payoutLines(client, later, currency))]),
+  ];
+}
+
+export function describeLateInterest({ bpsPerYear, capBps }: LateInterest): string {
+  if (bpsPerYear === 0 || capBps === 0) return "Late payment carries no interest.";
+  return `Late payment costs ${formatPercent(bpsPerYear)} a year, up to ${formatPercent(capBps)} in total.`;
+}
+
+function describePaymentTerms({ period, lateInterest }: PaymentTerms): string {
+  return `The maker's share is not in escrow. It becomes an invoice, which is debited from the buyer ${durationInWords(period)} after settlement. ${describeLateInterest(lateInterest)}`;
+}
+
+/** FI-8: a participant's proven record as a debtor, as a sentence. */
+export async function describeCredit(client: WorkflowClient, debtor: Id<"acct">): Promise<string> {
+  const { defaults, overdue } = (await client.get(creditRecords, debtor)) ?? NO_DEFAULTS;
+  const name = await participantName(client, debtor);
+  if (defaults === 0) return `${name} has never defaulted on an invoice.`;
+  return `${name} has defaulted on ${defaults} ${defaults === 1 ? "invoice" : "invoices"}. Still unpaid: ${overdue}.`;
 }
 
 export function describeDueDate(terms: Pick<Terms, "dueAt" | "lateMax">): string {
@@ -77,6 +118,7 @@ export async function describeTerms(
     await certified("Each unit", terms.unitStandards),
     carrier !== undefined && `${await name(carrier)} transports the units.`,
     `The payment is released when the buyer ${releaseAction(terms)}, or ${durationInWords(terms.window)} after delivery.`,
+    terms.paymentTerms !== undefined && describePaymentTerms(terms.paymentTerms),
     `Late delivery costs the maker ${formatPercent(lateBpsPerDay)} per day, up to ${formatPercent(lateCapBps)}. Its bond is ${await client.money(terms.bond, currency)}.`,
     `A ruling on a dispute costs ${await client.money(terms.arbiterFee, currency)}. Arbiters: ${await name(terms.arbiter)}, then ${await name(terms.backupArbiter)}.`,
     !equalBytes(terms.termsDigest, ZERO_DIGEST) && "A contract document also applies.",

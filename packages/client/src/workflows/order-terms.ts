@@ -19,6 +19,7 @@ import {
   hasRole,
   isIndependent,
   kits,
+  type LateInterest,
   LINES_MAX,
   type Offer,
   participants,
@@ -42,10 +43,16 @@ export type Charge = Amount | { readonly bps: number };
 
 /** An absent term has its default. `inspector: undefined` removes the inspector that an offer names. */
 export type OrderTerms = Partial<
-  Omit<Agreement, "version" | "currency" | "termsDigest" | "releaseCertificates" | "bond" | "arbiterFee"> & {
-    readonly bond: Charge;
-    readonly arbiterFee: Charge;
-  }
+  Omit<
+    Agreement,
+    "version" | "currency" | "termsDigest" | "releaseCertificates" | "bond" | "arbiterFee" | "paymentTerms"
+  > &
+    LateInterest & {
+      /** FI-1: the period of the payment terms. Undefined removes those of an offer. */
+      readonly paymentPeriod: Duration | undefined;
+      readonly bond: Charge;
+      readonly arbiterFee: Charge;
+    }
 >;
 
 const DEFAULT_GRACE_DAYS = 7n;
@@ -54,6 +61,7 @@ const DEFAULT_LATE_BPS_PER_DAY = 100;
 const DEFAULT_LATE_CAP_BPS = 1_000;
 const DEFAULT_BOND: Charge = { bps: 1_000 };
 const DEFAULT_ARBITER_FEE: Charge = { bps: 500 };
+export const DEFAULT_LATE_INTEREST: LateInterest = { bpsPerYear: 800, capBps: 1_000 };
 const LABEL_BYTES_MAX = 32;
 /** Other participants' delegations can be private. The ledger checks independence with all of them. */
 const AS_FAR_AS_READABLE = { isDenialAbsent: true };
@@ -140,6 +148,9 @@ async function readTerm(
     "late-penalty": () => ({ lateBpsPerDay: parsePercent(text) }),
     "late-penalty-max": () => ({ lateCapBps: parsePercent(text) }),
     "review-window": () => ({ window: durationOf(text) }),
+    "payment-terms": () => ({ paymentPeriod: text === "none" ? undefined : durationOf(text) }),
+    "late-interest": () => ({ bpsPerYear: parsePercent(text) }),
+    "late-interest-max": () => ({ capBps: parsePercent(text) }),
     bond: () => ({ bond: charge() }),
     arbiter: async () => ({ arbiter: await party() }),
     "backup-arbiter": async () => ({ backupArbiter: await party() }),
@@ -172,7 +183,16 @@ export async function readTerms(
   return terms;
 }
 
-async function checkLimits(client: WorkflowClient, { window, lateBpsPerDay, lateCapBps }: OrderTerms) {
+async function checkLimits(client: WorkflowClient, terms: OrderTerms) {
+  const { window, lateBpsPerDay, lateCapBps, paymentPeriod } = terms;
+  if (paymentPeriod !== undefined) {
+    const max = await client.parameter("paymentPeriodMax");
+    if (paymentPeriod === 0n || paymentPeriod > max)
+      throw new InputError(
+        `${durationToText(paymentPeriod)} is outside this network's limits`,
+        `Choose more than zero and at most ${durationToText(max)}.`,
+      );
+  }
   if (window !== undefined) {
     const [min, max] = [await client.parameter("windowMin"), await client.parameter("windowMax")];
     const range = `${durationToText(min)} to ${durationToText(max)}`;
@@ -202,6 +222,20 @@ export interface Deal {
   readonly contract: Digest | undefined;
 }
 
+/** FI-1: applies the chosen period and interest to the payment terms of an offer. */
+function paymentTermsOf(chosen: OrderTerms, offered: Agreement | undefined): Agreement["paymentTerms"] {
+  const period = "paymentPeriod" in chosen ? chosen.paymentPeriod : offered?.paymentTerms?.period;
+  const usual = offered?.paymentTerms?.lateInterest ?? DEFAULT_LATE_INTEREST;
+  const { bpsPerYear = usual.bpsPerYear, capBps = usual.capBps } = chosen;
+  if (period !== undefined) return { period, lateInterest: { bpsPerYear, capBps } };
+  if ((chosen.bpsPerYear ?? chosen.capBps) === undefined) return undefined;
+  throw new InputError(
+    "late interest needs payment terms",
+    "Add --payment-terms, such as 60d.",
+    "TERMS_INCOMPLETE",
+  );
+}
+
 /** Applies the chosen terms to those of an offer or, without one, to the defaults. */
 export async function completeTerms(
   client: WorkflowClient,
@@ -210,7 +244,8 @@ export async function completeTerms(
   offered?: Agreement,
 ): Promise<Agreement> {
   const { version, currency } = deal;
-  const terms = { ...(await defaultTerms(client)), ...offered, ...impliedByInspector(chosen), ...chosen };
+  const { paymentPeriod: _, bpsPerYear: __, capBps: ___, ...others } = chosen;
+  const terms = { ...(await defaultTerms(client)), ...offered, ...impliedByInspector(chosen), ...others };
   const price = deal.unitPrice * deal.qty;
   if (!Amount.is(price))
     throw new InputError("the total price is too large", "Lower the price or the quantity.");
@@ -237,6 +272,7 @@ export async function completeTerms(
     currency,
     bond,
     arbiterFee,
+    paymentTerms: paymentTermsOf(chosen, offered),
     releaseCertificates: terms.lotStandards.length + terms.unitStandards.length > 0,
     termsDigest: deal.contract ?? offered?.termsDigest ?? ZERO_DIGEST,
   };

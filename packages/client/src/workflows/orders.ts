@@ -16,6 +16,7 @@ import {
   type Order,
   offers,
   orders,
+  orderTotal,
   type Terms,
 } from "@touchmark/state";
 import { InputError } from "../errors.ts";
@@ -29,6 +30,8 @@ import { findOffers, listOffers } from "./offers.ts";
 import { ORDER_ACTIONS, requireOrderFor } from "./order-checks.ts";
 import { type HashedFile, storeDocuments } from "./order-documents.ts";
 import {
+  buyerLines,
+  describeCredit,
   describeDueDate,
   describeGoods,
   describeTerms,
@@ -217,8 +220,7 @@ async function confirmPlacement(client: WorkflowClient, terms: Terms, isFirm: bo
   await client.confirm({
     title: `Order ${await describeGoods(client, terms)} from ${maker} at ${await client.money(unitPrice, currency)} each`,
     lines: [
-      await moneyLine(client, "You pay into escrow", escrow, currency),
-      ...(await plannedLines(client, terms)),
+      ...(await buyerLines(client, terms)),
       await moneyLine(client, "Arbiter reserve, returned unless one rules", arbiterFee, currency),
       await moneyLine(client, "Total held now", escrow + arbiterFee, currency),
     ],
@@ -263,13 +265,14 @@ async function confirmAcceptance(client: WorkflowClient, terms: Terms, hasLicenc
   await client.confirm({
     title: `Accept the order for ${await describeGoods(client, terms)} from ${await participantName(client, terms.buyer)}`,
     lines: [
-      await moneyLine(client, "The buyer pays", escrowTotal(terms), currency),
+      await moneyLine(client, "The buyer pays", orderTotal(terms), currency),
       ...(await plannedLines(client, terms)),
       await moneyLine(client, "Your bond, held until the order ends", bond, currency),
     ],
     notes: [
       describeDueDate(terms),
       ...(await describeTerms(client, terms)),
+      ...(terms.paymentTerms === undefined ? [] : [await describeCredit(client, terms.buyer)]),
       ...(hasLicence ? [] : await licenceNotes(client, terms.version)),
     ],
   });

@@ -6,8 +6,8 @@ import {
   bids,
   type Eligibility,
   earlyBidBonus,
-  escrowTotal,
   orders,
+  orderTotal,
   type Rfq,
   rfqs,
   termsOfBid,
@@ -21,6 +21,7 @@ import { getIfReadable } from "./ledger-reads.ts";
 import { type Found, participantName, resolve } from "./names.ts";
 import { type HashedFile, storeDocuments } from "./order-documents.ts";
 import {
+  buyerLines,
   describeDueDate,
   describeGoods,
   describeTerms,
@@ -97,14 +98,14 @@ async function buildRfq(client: WorkflowClient, input: RfqInput) {
   const dearest = { ...agreement, ...dues, ...deal, maker: buyer, acceptBy: dueAt, dueAt };
   const { arbiterFee, bond } = agreement;
   const { bonus } = input;
-  const total = escrowTotal(dearest) + arbiterFee + bond + (bonus ?? 0);
+  const total = orderTotal(dearest) + arbiterFee + bond + (bonus ?? 0);
   const isPublic =
     (contract ?? configuration) !== undefined && (input.eligibility?.invited ?? []).length === 0;
   await requireFunds(client, total, currency);
   await client.confirm({
     title: `Request ${bidding.kind} bids for ${await describeGoods(client, deal)} at up to ${await client.money(maxUnitPrice, currency)} each`,
     lines: [
-      await moneyLine(client, "You pay at most", escrowTotal(dearest), currency),
+      await moneyLine(client, "You pay at most", orderTotal(dearest), currency),
       ...(await plannedLines(client, dearest, { isMakerKnown: false })),
       await moneyLine(client, "Arbiter reserve, returned unless one rules", arbiterFee, currency),
       await moneyLine(client, "Deposit, paid to the bidders if you back out", bond, currency),
@@ -234,8 +235,7 @@ export async function chooseBid(
     await client.confirm({
       title: `Order ${await describeGoods(client, terms)} from ${await participantName(client, terms.maker)}`,
       lines: [
-        await moneyLine(client, "You pay into escrow", escrowTotal(terms), terms.currency),
-        ...(await plannedLines(client, terms)),
+        ...(await buyerLines(client, terms)),
         ...(bonus > 0 ? [await moneyLine(client, "Bonus for the early bid", bonus, terms.currency)] : []),
       ],
       notes: [describeDueDate(terms), "Your deposit and the rest of your budget return to you."],
@@ -258,7 +258,7 @@ export async function cancelRfq(client: WorkflowClient, input: { readonly rfq: I
     const { agreement, maxUnitPrice: unitPrice } = rfq;
     const { currency, bond, arbiterFee } = agreement;
     const lost = rfq.bids.length === 0 ? 0 : bond;
-    const held = escrowTotal({ ...agreement, unitPrice }) + arbiterFee + bond + (rfq.bonus?.amount ?? 0);
+    const held = orderTotal({ ...agreement, unitPrice }) + arbiterFee + bond + (rfq.bonus?.amount ?? 0);
     await client.confirm({
       title: `Cancel the RFQ for ${await describeGoods(client, agreement)}`,
       lines: [

@@ -15,6 +15,7 @@ import { contractsModule } from "./contracts/module.ts";
 import { designsModule } from "./designs/module.ts";
 import { fabricationModule } from "./fabrication/module.ts";
 import { filesModule } from "./files/module.ts";
+import { financeModule } from "./finance/module.ts";
 import { governanceModule } from "./governance/module.ts";
 import { identityModule } from "./identity/module.ts";
 import { kitsModule } from "./kits/module.ts";
@@ -35,9 +36,9 @@ import { warrantiesModule } from "./warranties/module.ts";
  * Every module of the ledger. A directory under `modules/` may import only the ones listed before it here:
  *
  * identity, payments, unit-lifecycle, certification, materials, designs, kits, licences, files, reputation,
- * job-lifecycle, orders, rfqs, fabrication, units, meters, seals, recalls, governance.
+ * job-lifecycle, invoice-lifecycle, orders, rfqs, finance, fabrication, units, meters, seals, recalls, governance.
  *
- * `unit-lifecycle`, `job-lifecycle` and `reputation` have no operations. They hold the transitions that several
+ * The `-lifecycle` directories and `reputation` have no operations. They hold the transitions that several
  * modules trigger. Any module may import any file in `records/`.
  */
 export const MODULES = [
@@ -52,6 +53,7 @@ export const MODULES = [
   ordersModule,
   rfqsModule,
   rewardsModule,
+  financeModule,
   sealsModule,
   contractsModule,
   fabricationModule,

@@ -7,6 +7,7 @@ import { designsManifest } from "./designs.ts";
 import { engineManifest } from "./engine.ts";
 import { fabricationManifest } from "./fabrication.ts";
 import { filesManifest } from "./files.ts";
+import { financeManifest } from "./finance.ts";
 import { governanceManifest } from "./governance.ts";
 import { identityManifest } from "./identity.ts";
 import { kitsManifest } from "./kits.ts";
@@ -30,6 +31,7 @@ export * from "./contracts.ts";
 export * from "./designs.ts";
 export * from "./fabrication.ts";
 export * from "./files.ts";
+export * from "./finance.ts";
 export * from "./governance.ts";
 export * from "./identity.ts";
 export * from "./kits.ts";
@@ -59,6 +61,7 @@ const ALL = [
   paymentsManifest,
   ordersManifest,
   rfqsManifest,
+  financeManifest,
   fabricationManifest,
   unitsManifest,
   metersManifest,

@@ -4,6 +4,7 @@
  */
 import {
   Amount,
+  added,
   boolean,
   Duration,
   digestSchema,
@@ -23,6 +24,7 @@ import { canRead, isAmong, recordParties } from "../store/visibility.ts";
 import { standardId } from "./certification.ts";
 import { bps, payoutTable, versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
+import { advanceId, advances, invoiceId, paymentTermsSchema } from "./finance.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 
@@ -76,8 +78,10 @@ const agreementFields = {
   qty: integer(1, ORDER_UNITS_MAX),
   configDigest: optional(digestSchema),
 } as const;
-export const offerTermsSchema = tuple(offerTermsFields);
-export const agreementSchema = tuple(agreementFields);
+/** FI-1: absent if the maker is paid from the escrow. */
+const paymentTerms = added(2, paymentTermsSchema);
+export const offerTermsSchema = tuple({ ...offerTermsFields, paymentTerms });
+export const agreementSchema = tuple({ ...agreementFields, paymentTerms });
 
 const terms = tuple({
   ...agreementFields,
@@ -94,6 +98,7 @@ const terms = tuple({
   acceptBy: Nanos.schema,
   dueAt: Nanos.schema,
   fundBps: bps,
+  paymentTerms,
 });
 export type Terms = ValueOf<typeof terms>;
 
@@ -165,9 +170,18 @@ const order = tuple({
   dispute: optional(tuple({ by: optional(acct), at: Nanos.schema, isBackup: boolean })),
   ruling: optional(tuple({ by: acct, at: Nanos.schema, ruling })),
   /** A change that buyer or maker has proposed to the other. Any status change discards it. */
-  proposal: optional(tuple({ by: acct, digest: digestSchema })),
+  proposal: optional(
+    tuple({
+      by: acct,
+      digest: digestSchema,
+      /** FI-13: set once the financier of the order's advance has consented. */
+      hasConsent: added(2, boolean),
+    }),
+  ),
   until: optional(Nanos.schema),
   status: choice(ORDER_STATUSES),
+  /** FI-12: the advance that the maker has requested or received against this order. */
+  advance: added(2, advanceId),
 });
 export type Order = ValueOf<typeof order>;
 export const orders = entity(
@@ -176,8 +190,11 @@ export const orders = entity(
     101,
     orderId,
     order,
-    recordParties("The buyer, maker, inspector, carrier and both arbiters", (member, { terms: it }) =>
-      isAmong(member, [it.buyer, it.maker, it.inspector, it.carrier, it.arbiter, it.backupArbiter]),
+    recordParties(
+      "The buyer, maker, inspector, carrier, both arbiters and the financier of an advance",
+      (member, { terms: it, advance }) =>
+        isAmong(member, [it.buyer, it.maker, it.inspector, it.carrier, it.arbiter, it.backupArbiter]) ||
+        canRead(member, advances, advance),
     ),
   ),
   {
@@ -231,6 +248,7 @@ const orderOutcome = variant({
       earned: Amount.schema,
       forfeited: Amount.schema,
       feeOnBuyerBps: bps,
+      invoice: added(2, invoiceId),
     },
   ],
   cancelled: [2, { at: Nanos.schema, reason: cancellationReason }],

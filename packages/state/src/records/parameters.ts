@@ -103,6 +103,11 @@ export const PARAMETERS = {
   contractReturnTerm: duration(262, 7n * DAY, [DAY, 60n * DAY]),
   /** The greatest age of the readings with which a contract starts and ends. */
   contractReadingAge: duration(263, HOUR, [MINUTE, 7n * DAY]),
+  // Finance: 280 to 299.
+  paymentPeriodMax: duration(280, 365n * DAY, [DAY, 730n * DAY]),
+  /** The time to pay an invoice for recourse or for the shortfall of an advance. */
+  repaymentTerm: duration(281, 14n * DAY, [DAY, 90n * DAY]),
+  recourseTerm: duration(282, 90n * DAY, [7n * DAY, 365n * DAY]),
   // Seals: 120 to 129.
   proofAge: duration(120, 5n * MINUTE, [MINUTE, 5n * MINUTE]),
   caseTerm: duration(121, 14n * DAY, [DAY, 60n * DAY]),

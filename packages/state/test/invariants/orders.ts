@@ -36,6 +36,13 @@ export function orderViolations(reader: Reader): readonly string[] {
   return violations;
 }
 
+/** FI-1: payment terms leave only the royalties, the kit fee and the fund's share in escrow. */
+function escrowPerUnit({ paymentTerms, unitPrice, table, fee, fundBps }: Order["terms"]): bigint {
+  if (paymentTerms === undefined) return BigInt(unitPrice);
+  const fund = (BigInt(unitPrice) * BigInt(fundBps) + 9_999n) / 10_000n;
+  return table.reduce((sum, it) => sum + BigInt(it.amount), BigInt(fee) + fund);
+}
+
 /** each hold contains exactly the amount still owed from it, and no hold is orphaned. */
 function* moneyFaults(view: StateView, order: Order, owned: number): Iterable<string> {
   const { terms, status, escrow, reserve, bond, isInspectionPaid, shippedAt, deliveredAt } = order;
@@ -44,7 +51,7 @@ function* moneyFaults(view: StateView, order: Order, owned: number): Iterable<st
     .filter(({ when }) => (when === "shipped" ? shippedAt : deliveredAt) === undefined)
     .reduce(
       (sum, { amount }) => sum + BigInt(amount),
-      BigInt(terms.qty) * BigInt(terms.unitPrice) + (isInspectionPaid ? 0n : BigInt(terms.inspectionFee)),
+      BigInt(terms.qty) * escrowPerUnit(terms) + (isInspectionPaid ? 0n : BigInt(terms.inspectionFee)),
     );
   const expected = [
     ["escrow", escrow, isOrderEnded(order) ? 0n : owed],

@@ -6,6 +6,7 @@ import { ENGINE } from "./engine.ts";
 import { EQUIPMENT_AND_RIGHTS } from "./equipment.ts";
 import { FABRICATION } from "./fabrication.ts";
 import { FILES } from "./files.ts";
+import { FINANCE } from "./finance.ts";
 import { GOVERNANCE } from "./governance.ts";
 import { LICENCES } from "./licences.ts";
 import { MATERIALS } from "./materials.ts";
@@ -37,6 +38,7 @@ export const CASES: readonly Case[] = [
   ...ORDERS,
   ...RFQS,
   ...REWARDS,
+  ...FINANCE,
   ...SEALS,
   ...CONTRACTS,
   ...RECALLS_AND_CODES,

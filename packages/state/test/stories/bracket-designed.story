@@ -1,6 +1,6 @@
 One designer publishes a bracket, another derives a version from it, and a maker publishes a kit for it
 rules: D-3, D-9, J-1, J-4
-participants: Std standards, Aud auditor, Ivo auditor, Ada designer, Ben designer, Otto maker, Mia maker, Max maker,
+participants: Std standards, Aud auditor, Ivo auditor, Ada designer, Ben designer, Otto maker, Mia maker, Max maker and financier,
               ... Moe maker and carrier, Sue supplier, SealIss sealIssuer, Arb arbiter, Backup arbiter, Fund no role, Cy no role
 balances: Cy 30000, Mia 2000, Max 2000, Moe 2000
 times: due = @30 d

@@ -13,6 +13,7 @@ import { contractActions } from "./actions/contracts.ts";
 import { designActions } from "./actions/designs.ts";
 import { fabricationActions } from "./actions/fabrication.ts";
 import { advanceChallenge, fileActions } from "./actions/files.ts";
+import { advanceFinance, financeActions } from "./actions/finance.ts";
 import { governanceActions } from "./actions/governance.ts";
 import { identityActions } from "./actions/identity.ts";
 import { kitActions } from "./actions/kits.ts";
@@ -46,6 +47,7 @@ const ALL_ACTIONS: ActionTable<Op["kind"]> = {
   ...kitActions,
   ...rfqActions,
   ...rewardActions,
+  ...financeActions,
   ...sealActions,
   ...contractActions,
   ...recallActions,
@@ -79,6 +81,7 @@ class ActionPicker {
 
 const ANY_ACTION = new ActionPicker(ALL_ACTIONS);
 
+const FINANCE_THEME = new ActionPicker(designActions, orderActions, financeActions, financeActions);
 const FILE_THEME = new ActionPicker(designActions, orderActions, licenceActions, fileActions, fileActions);
 
 /**
@@ -88,6 +91,7 @@ const FILE_THEME = new ActionPicker(designActions, orderActions, licenceActions,
 const THEMES: readonly ActionPicker[] = [
   new ActionPicker(identityActions, certificationActions, governanceActions),
   new ActionPicker(designActions, orderActions, fabricationActions),
+  FINANCE_THEME,
   new ActionPicker(materialActions, paymentActions, designActions, licenceActions),
   new ActionPicker(designActions, rfqActions, rfqActions, paymentActions),
   new ActionPicker(
@@ -159,6 +163,8 @@ const NEXT_FOR_ORDER = {
 const LATE: ReadonlySet<Order["status"]> = new Set(["READY", "SHIPPED", "DELIVERED", "DISPUTED", "RULED"]);
 
 function advanceOrder(world: World): WalkAction | undefined {
+  const financing = themeOf(world) === FINANCE_THEME && world.chance(0.4) ? advanceFinance(world) : undefined;
+  if (financing !== undefined) return financing;
   const late = world.chance(0.6) ? world.pickMatching(orders, ({ status }) => LATE.has(status)) : undefined;
   const found = late ?? world.pickMatching(orders, ({ status }) => NEXT_FOR_ORDER[status].length > 0);
   const kinds: readonly Op["kind"][] = found === undefined ? [] : NEXT_FOR_ORDER[found[1].status];

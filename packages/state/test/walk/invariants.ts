@@ -7,6 +7,7 @@ import { contracts } from "../../src/records/contracts.ts";
 import { claims, contests, designOffers, designs, designVersions } from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { fileRequests } from "../../src/records/files.ts";
+import { invoices } from "../../src/records/finance.ts";
 import { arbiterRoster, deposits, proposals } from "../../src/records/governance.ts";
 import {
   accountUsage,
@@ -34,6 +35,7 @@ import { CONTRACT_TIMERS, contractViolations } from "../invariants/contracts.ts"
 import { designViolations } from "../invariants/designs.ts";
 import { fabricationViolations } from "../invariants/fabrication.ts";
 import { fileViolations } from "../invariants/files.ts";
+import { financeDependents, financeViolations } from "../invariants/finance.ts";
 import { governanceViolations } from "../invariants/governance.ts";
 import { identityViolations } from "../invariants/identity.ts";
 import { materialViolations } from "../invariants/materials.ts";
@@ -71,6 +73,7 @@ export function violationsOf(store: WalkStore, registry: Registry): readonly Vio
     ...violationsNamed("orders", orderViolations(store)),
     ...violationsNamed("rfqs", rfqViolations(store)),
     ...violationsNamed("rewards", rewardViolations(store)),
+    ...violationsNamed("finance", financeViolations(store)),
     ...violationsNamed("seals", sealViolations(store)),
     ...violationsNamed("contracts", contractViolations(store)),
     ...violationsNamed("recalls", recallViolations(store)),
@@ -175,6 +178,7 @@ function countDependents(store: WalkStore): Tally {
   for (const [, { terms, account, until }] of store.all(contracts))
     if (account !== undefined && until !== undefined)
       for (const id of [terms.customer, terms.arbiter]) dependents.add(id);
+  for (const id of financeDependents(store)) dependents.add(id);
   for (const [, { authors }] of store.all(designVersions))
     for (const { payee } of authors) dependents.add(payee);
   for (const [, { owner, custodian, status }] of store.all(units)) {
@@ -272,6 +276,10 @@ function* expectedTimers(store: WalkStore): Iterable<string> {
     if (status === "OPEN") yield timerName("reward.ends", until, id);
   for (const [id, { status, until }] of store.all(rewardClaims))
     if (status === "PENDING") yield timerName("reward.claimLapses", until, id);
+  for (const [id, { status, dueAt, recourseUntil }] of store.all(invoices)) {
+    if (status === "OPEN") yield timerName("invoice.matures", dueAt, id);
+    if (recourseUntil !== undefined) yield timerName("invoice.recourseEnds", recourseUntil, id);
+  }
   for (const [{ seal, statement }, { until }] of store.all(attestations))
     yield timerName("seal.attestationEnds", until, seal, statement);
   for (const [id, { statusAt }] of openFileRequests(store)) yield timerName("file.requestEnds", statusAt, id);

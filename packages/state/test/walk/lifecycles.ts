@@ -8,6 +8,7 @@ import { accreditations, certificates, programmes, standards } from "../../src/r
 import { designs, designVersions } from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { fileRequests, files } from "../../src/records/files.ts";
+import { advances, invoices } from "../../src/records/finance.ts";
 import { proposals } from "../../src/records/governance.ts";
 import { credentials, keys, machines, participants, sessions } from "../../src/records/identity.ts";
 import { kits } from "../../src/records/kits.ts";
@@ -345,6 +346,24 @@ const LIFECYCLES: readonly Lifecycle[] = [
       isSame(previous.recipient, current.recipient) && previous.until === current.until
         ? undefined
         : "recipient or expiry changed",
+  }),
+  lifecycle(invoices, {
+    statusOf: (it) => it.status,
+    transitions: { OPEN: ["DEFAULTED", "PAID"], DEFAULTED: ["PAID", "WAIVED"], PAID: [], WAIVED: [] },
+    fieldViolation: (previous, current) =>
+      previous.amount === current.amount && isSame(previous.debtor, current.debtor)
+        ? undefined
+        : "the debt changed",
+  }),
+  lifecycle(advances, {
+    statusOf: (it) => it.status,
+    transitions: {
+      REQUESTED: ["FUNDED", "CANCELLED"],
+      FUNDED: ["REPAID", "INVOICED"],
+      REPAID: [],
+      INVOICED: [],
+      CANCELLED: [],
+    },
   }),
   lifecycle(jobs, {
     statusOf: (it) => it.status,

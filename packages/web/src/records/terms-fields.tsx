@@ -24,6 +24,8 @@ export interface TermsForm {
   readonly carrier: string;
   readonly reviewWindow: DurationText;
   readonly bond: string;
+  readonly paymentPeriod: DurationText;
+  readonly lateInterest: string;
 }
 
 export const DEFAULT_TERMS: TermsForm = {
@@ -33,6 +35,8 @@ export const DEFAULT_TERMS: TermsForm = {
   carrier: "",
   reviewWindow: inDays(""),
   bond: "",
+  paymentPeriod: inDays(""),
+  lateInterest: "",
 };
 
 const OFFERED = {
@@ -54,6 +58,7 @@ const PRESETS = [
   },
 ] as const;
 const REVIEW_LABEL = "Time to dispute after delivery";
+const PAYMENT_LABEL = "Payment terms";
 
 export function lacksInspector({ preset, inspector }: TermsForm): boolean {
   return preset === "inspected" && inspector.trim() === "";
@@ -68,6 +73,7 @@ export function readTermsForm(
   if (preset === "offered") return Promise.resolve({});
   const filled = (text: string) => text.trim() || undefined;
   const reviewWindow = parseOptionalDuration(REVIEW_LABEL, form.reviewWindow);
+  const paymentPeriod = parseOptionalDuration(PAYMENT_LABEL, form.paymentPeriod);
   const values = {
     ...(preset === "inspected" && {
       inspector: filled(form.inspector),
@@ -76,6 +82,8 @@ export function readTermsForm(
     carrier: filled(form.carrier),
     "review-window": reviewWindow && durationToText(reviewWindow),
     bond: filled(form.bond) && `${form.bond.trim()}%`,
+    "payment-terms": paymentPeriod && durationToText(paymentPeriod),
+    "late-interest": filled(form.lateInterest) && `${form.lateInterest.trim()}%`,
   };
   return readTerms(client, { ...presetTerms(preset), ...writtenTerms(values, humanize) }, currency);
 }
@@ -137,6 +145,20 @@ export function TermsFields({ value, onChange, currency, hasOffer, children }: T
                 inputMode="decimal"
                 unit="%"
                 {...bind("bond")}
+              />
+            </div>
+            <div class="columns">
+              <DurationField
+                label={PAYMENT_LABEL}
+                hint="The maker is paid this long after settlement, by invoice. Without them, its share is held in escrow."
+                {...bind("paymentPeriod")}
+              />
+              <TextField
+                label="Interest on an overdue invoice"
+                hint="Per year. Usually 8%."
+                inputMode="decimal"
+                unit="%"
+                {...bind("lateInterest")}
               />
             </div>
             {children}

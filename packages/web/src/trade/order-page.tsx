@@ -1,4 +1,4 @@
-import { escrowTotal, finalDeadline, idToText, ORDER_PARTIES, payoutTotal, shortId } from "@touchmark/client";
+import { finalDeadline, idToText, ORDER_PARTIES, orderTotal, payoutTotal, shortId } from "@touchmark/client";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
@@ -74,7 +74,7 @@ function OrderDetails({ view: { id, order } }: { readonly view: OrderView }) {
         items={[
           ["Quantity", terms.qty],
           ["Price per unit", <Money amount={terms.unitPrice} currency={currency} />],
-          ["Agreed total", <Money amount={escrowTotal(terms)} currency={currency} />],
+          ["Agreed total", <Money amount={orderTotal(terms)} currency={currency} />],
           ["Due", <Time value={terms.dueAt} />],
           ["Final deadline", <Time value={finalDeadline(terms)} />],
           ...parties,

@@ -2,9 +2,12 @@
 import {
   balances,
   describeTerms,
+  durationInWords,
   escrowTotal,
   getIfReadable,
+  makerShare,
   needsLicenceGrant,
+  orderTotal,
   previewOrder,
   type WorkflowClient,
 } from "@touchmark/client";
@@ -55,7 +58,15 @@ function Breakdown({ preview, choices }: { readonly preview: Preview; readonly c
     <>
       <dl class="amounts">
         <PayoutRows payouts={payouts} currency={currency} />
-        <AmountRow isTotal label="Price" amount={escrowTotal(terms)} currency={currency} />
+        <AmountRow isTotal label="Price" amount={orderTotal(terms)} currency={currency} />
+        {terms.paymentTerms && (
+          <AmountRow
+            label="Paid later"
+            note={`${durationInWords(terms.paymentTerms.period)} after settlement`}
+            amount={makerShare(terms)}
+            currency={currency}
+          />
+        )}
         <AmountRow
           label="Arbiter reserve"
           note="returned unless an arbiter rules"

@@ -1,10 +1,10 @@
 import {
-  escrowTotal,
   type Found,
   idToText,
   type Order,
   type OrderParty,
   orders,
+  orderTotal,
   partyIn,
 } from "@touchmark/client";
 import { ClipboardList } from "lucide-preact";
@@ -69,7 +69,7 @@ const COLUMNS: readonly Column<Row>[] = [
   {
     header: "Price",
     number: true,
-    cell: ({ record: { terms } }) => <Money amount={escrowTotal(terms)} currency={terms.currency} />,
+    cell: ({ record: { terms } }) => <Money amount={orderTotal(terms)} currency={terms.currency} />,
   },
 ];
 

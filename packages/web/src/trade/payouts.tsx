@@ -49,9 +49,9 @@ export function PayoutRows({
 }) {
   return (
     <>
-      {payouts.map(({ payee, purpose, amount }) => (
+      {payouts.map(({ payee, purpose, amount, isInvoiced }) => (
         <AmountRow
-          label={PURPOSES[purpose]}
+          label={isInvoiced ? `${PURPOSES[purpose]}, by invoice` : PURPOSES[purpose]}
           note={payee && <ParticipantName id={payee} />}
           amount={amount}
           currency={currency}

@@ -8,6 +8,7 @@
 
 import {
   Amount,
+  added,
   boolean,
   type Digest,
   digestSchema,
@@ -22,6 +23,7 @@ import { check, refuse } from "../../engine/refusal.ts";
 import { bps, versionId } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { choice, countSchema, currencyCode } from "../../records/fields.ts";
+import { invoiceId } from "../../records/finance.ts";
 import { acct } from "../../records/identity.ts";
 import {
   type CancellationReason,
@@ -41,6 +43,7 @@ import { holds } from "../../records/payments.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
 import { royaltiesPaid, royaltiesWithheld } from "../designs/royalty-split.ts";
 import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
+import { ORDER_FINANCE_EVENTS } from "../invoice-lifecycle/events.ts";
 import { ABORT_EVENTS, endJob } from "../job-lifecycle/transitions.ts";
 import { feePaid } from "../kits/module.ts";
 import { releaseQuota } from "../licences/module.ts";
@@ -48,6 +51,7 @@ import { moveHold, postHold, releaseHold, takeHold } from "../payments/money.ts"
 import { PAY_UNITS_EVENTS, VOID_UNIT_EVENTS } from "../unit-lifecycle/events.ts";
 import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
 import { bonusPaid, refundBonus } from "./bonus.ts";
+import { closeAdvance } from "./financing.ts";
 
 const fields = { order: orderId } as const;
 /** Timer names only. The handlers are defined next to the related operations. */
@@ -165,7 +169,9 @@ export function endOrder(ctx: Context, id: Id<"ordr">, status: "SETTLED" | "CANC
 export function cancelOrder(ctx: Context, id: Id<"ordr">, reason: CancellationReason): Order {
   ctx.put(orderOutcomes, id, { kind: "cancelled", at: ctx.now, reason });
   refundBonus(ctx, id);
-  return endOrder(ctx, id, "CANCELLED");
+  const order = endOrder(ctx, id, "CANCELLED");
+  closeAdvance(ctx, order, Amount.of(0));
+  return order;
 }
 
 /** Records a document of the acting party. The limit is per party, so no party can displace another's evidence. */
@@ -372,6 +378,8 @@ export const settled = event(
     earned: Amount.schema,
     /** The part of the maker's bond paid to the buyer. */
     forfeited: Amount.schema,
+    /** FI-2: set if `earned` is owed under payment terms, and was not paid from the escrow. */
+    invoice: added(2, invoiceId),
   },
   readersOf(orders, "order"),
 );
@@ -388,6 +396,7 @@ export const SETTLEMENT_EVENTS = [
   ...PAY_UNITS_EVENTS,
   warrantyStarted,
   ...VOID_UNIT_EVENTS,
+  ...ORDER_FINANCE_EVENTS,
 ] as const;
-export const CANCELLATION_EVENTS = [statusChanged, ...ABORT_EVENTS] as const;
+export const CANCELLATION_EVENTS = [statusChanged, ...ABORT_EVENTS, ...ORDER_FINANCE_EVENTS] as const;
 export const ORDER_HOOK_EVENTS = [...SETTLEMENT_EVENTS, disputed] as const;

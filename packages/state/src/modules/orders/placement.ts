@@ -44,6 +44,7 @@ import {
   requireRole,
   requireVerified,
 } from "../identity/guards.ts";
+import { requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
 import { RESERVE_QUOTA_CODES, reserveQuota } from "../licences/module.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import {
@@ -61,7 +62,7 @@ import {
   TIMERS,
   unplannedUnits,
 } from "./lifecycle.ts";
-import { escrowTotal, finalDeadline, priceCoversDues } from "./terms.ts";
+import { escrowTotal, finalDeadline, orderTotal, priceCoversDues } from "./terms.ts";
 
 export const PRICE_CODES: readonly RefusalCode[] = ["CURRENCY_MISMATCH", "KIT_MISMATCH"];
 
@@ -106,6 +107,7 @@ function checkPlacement(ctx: Context, terms: Terms): void {
   });
   checkRoles(ctx, terms);
   checkIndependence(ctx, terms);
+  if (terms.paymentTerms !== undefined) requireCreditworthy(ctx);
 }
 
 /** Validates the amounts and deadlines. Amendments and RFQs use this too. */
@@ -113,7 +115,7 @@ export function checkTerms(ctx: Context, terms: Omit<Terms, "maker">): void {
   const { inspector, lotStandards, unitStandards, releaseCertificates } = terms;
   check(priceCoversDues(terms), "PRICE_TOO_LOW");
   // Called only to refuse a total that overflows.
-  escrowTotal(terms);
+  orderTotal(terms);
   // The bond must cover the arbiter's fee in case the ruling charges it to the maker.
   check(terms.bond >= terms.arbiterFee, "BOND_TOO_LOW");
   const maxLateBps = ctx.parameter("lateBpsMax");
@@ -127,6 +129,12 @@ export function checkTerms(ctx: Context, terms: Omit<Terms, "maker">): void {
     field: "window",
     min: durationToText(minWindow),
     max: durationToText(maxWindow),
+  });
+  const period = terms.paymentTerms?.period;
+  const maxPeriod = ctx.parameter("paymentPeriodMax");
+  check(period === undefined || (period > 0n && period <= maxPeriod), "DEADLINE_OUT_OF_BOUNDS", {
+    field: "paymentTerms",
+    max: durationToText(maxPeriod),
   });
   const deadline = finalDeadline(terms);
   if (ctx.now >= deadline) refuse("DEADLINE_PASSED");
@@ -265,7 +273,7 @@ export const place = operation({
   who: "Any verified participant, as the buyer",
   description:
     "Place an order with a maker. The total is held in escrow and refunded if the maker does not accept by `acceptBy`. All parties must be independent of each other, and `unitPrice` must cover royalties and fees.",
-  codes: [...PLACEMENT_CODES, ...PRICE_CODES, ...HOLDING_CODES],
+  codes: [...PLACEMENT_CODES, ...PRICE_CODES, ...HOLDING_CODES, "IN_DEFAULT"],
   events: [placed],
   since: 1,
   run(ctx, { maker, agreement, kit, unitPrice, acceptBy, dueAt }) {
@@ -479,6 +487,7 @@ const TAKE_OFFER_CODES: readonly RefusalCode[] = [
   "CURRENCY_MISMATCH",
   "PRICE_TOO_LOW",
   "PENALTY_TOO_HIGH",
+  "IN_DEFAULT",
   ...OPEN_ORDER_CODES,
 ];
 

@@ -5,7 +5,16 @@
  * An arbiter's ruling counts as a proposal too: it takes effect at once if either party approves it.
  */
 
-import { Amount, concatBytes, type Digest, digestSchema, encode, equalBytes, type Id } from "@touchmark/core";
+import {
+  Amount,
+  concatBytes,
+  type Digest,
+  digestSchema,
+  encode,
+  equalBytes,
+  type Id,
+  type Nanos,
+} from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type ChainHasher, type Context, chainDigest, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -23,6 +32,7 @@ import {
 import { requireOwnKey, requireVerified } from "../identity/guards.ts";
 import { releaseQuota, reserveQuota } from "../licences/module.ts";
 import { addToHold, HOLDING_CODES, releaseHold } from "../payments/money.ts";
+import { dropAdvanceRequest, requireConsent } from "./financing.ts";
 import { updateProductionStatus } from "./hooks.ts";
 import {
   addDocument,
@@ -42,8 +52,8 @@ import {
   unplannedUnits,
 } from "./lifecycle.ts";
 import { checkTerms } from "./placement.ts";
-import { checkVoidUnits, settle } from "./settlement.ts";
-import { escrowTotal, finalDeadline } from "./terms.ts";
+import { checkVoidUnits, settle, settlementOf } from "./settlement.ts";
+import { escrowTotal, finalDeadline, orderTotal } from "./terms.ts";
 
 const AMENDMENT_CODES: readonly RefusalCode[] = [
   "ALREADY_PAID",
@@ -68,14 +78,22 @@ function amend(ctx: Context, id: Id<"ordr">, change: Amendment): void {
   checkTerms(ctx, terms);
   const missing = unplannedUnits(ctx, { ...order, terms });
   if (missing < 0) refuse("QUANTITY_EXCEEDED", { missing });
+  // FI-3: a session's limit would cover only the escrow, and not the larger invoice.
+  if (terms.paymentTerms !== undefined) requireOwnKeyToPayMore(ctx, before, change);
   retainParties(ctx, terms);
   releaseParties(ctx, before);
   const escrow = adjustEscrow(ctx, id, order, terms);
   const quota = adjustQuota(ctx, id, order, terms);
   replaceOrder(ctx, id, { ...order, terms, escrow, quota, until: finalDeadline(terms) });
+  dropAdvanceRequest(ctx, order);
   const { version, currency, unitPrice, qty, dueAt } = terms;
   ctx.emit(amended, { order: id, version, currency, unitPrice, qty, escrow: escrowTotal(terms), dueAt });
   if (order.status === "MAKING") updateProductionStatus(ctx, id);
+}
+
+function requireOwnKeyToPayMore(ctx: Context, terms: Terms, change: Amendment): void {
+  const raisesTotal = orderTotal({ ...terms, ...change }) > orderTotal(terms);
+  if (raisesTotal && equalBytes(terms.buyer, ctx.acting)) requireOwnKey(ctx);
 }
 
 function adjustEscrow(ctx: Context, id: Id<"ordr">, { terms, escrow }: Order, after: Terms): Order["escrow"] {
@@ -131,10 +149,7 @@ export const propose = operation({
   since: 1,
   run(ctx, { order: id, proposal }) {
     const order = requireBuyerOrMaker(ctx, id, proposal);
-    const { terms } = order;
-    const raisesTotal =
-      proposal.kind === "amend" && escrowTotal({ ...terms, ...proposal.terms }) > escrowTotal(terms);
-    if (raisesTotal && equalBytes(terms.buyer, ctx.acting)) requireOwnKey(ctx);
+    if (proposal.kind === "amend") requireOwnKeyToPayMore(ctx, order.terms, proposal.terms);
     const digest = proposalDigest(ctx.chain, id, proposal);
     replaceOrder(ctx, id, { ...order, proposal: { by: ctx.acting, digest } });
     ctx.put(orderProposals, id, proposal);
@@ -148,8 +163,8 @@ export const approve = operation({
   fields: { order: orderId, proposal: orderProposal },
   who: "The buyer or maker that did not make the proposal. Either one can approve a ruling",
   description:
-    "Approve the pending proposal or the arbiter's ruling by repeating it in `proposal`. It takes effect at once. An amendment is validated like a new order, and the escrow is adjusted to the new total.",
-  codes: ["TERMS_CHANGED", "INVALID_VOID_UNITS", ...AMENDMENT_CODES],
+    "Approve the pending proposal or the arbiter's ruling by repeating it in `proposal`. It takes effect at once. An amendment is validated like a new order, and the escrow is adjusted to the new total. With a funded advance, its financier must have consented, except to a ruling or to a settlement that repays it in full.",
+  codes: ["TERMS_CHANGED", "INVALID_VOID_UNITS", "CONSENT_MISSING", ...AMENDMENT_CODES],
   events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, amended],
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
@@ -171,6 +186,12 @@ function requireApprovable(ctx: Context, id: Id<"ordr">, order: Order, proposal:
   if (isRuling) return;
   if (pending === undefined || !equalBytes(pending.digest, digest)) refuse("TERMS_CHANGED");
   check(!equalBytes(pending.by, ctx.acting), "NOT_YOURS");
+  if (order.advance !== undefined) requireConsent(ctx, order, earnedUnder(order, proposal, ctx.now));
+}
+
+/** The maker's share under a proposal to settle. Undefined for other proposals. */
+export function earnedUnder(order: Order, proposal: OrderProposal, now: Nanos): Amount | undefined {
+  return proposal.kind === "settle" ? settlementOf(order, proposal.ruling, now).division.earned : undefined;
 }
 
 function applyProposal(ctx: Context, id: Id<"ordr">, order: Order, proposal: OrderProposal): void {

@@ -60,6 +60,7 @@ import {
 } from "../unit-lifecycle/transitions.ts";
 import { startWarrantiesOnSettlement } from "../unit-lifecycle/warranties.ts";
 import { payBonus } from "./bonus.ts";
+import { payMaker } from "./financing.ts";
 import {
   addDocument,
   CANCELLATION_EVENTS,
@@ -121,7 +122,9 @@ export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
   const { terms } = order;
   const { voidUnits, feeOnBuyerBps } = ruling;
   const { payable, tenderedAt, division } = settlementOf(order, ruling, ctx.now);
-  payEscrow(ctx, order, division, payable.length);
+  payDues(ctx, order, division, payable.length);
+  const invoice = payMaker(ctx, id, order, division.earned);
+  refundHold(ctx, order.escrow);
   const forfeited = settleArbiterFeeAndBond(ctx, id, order, ruling);
   payBonus(ctx, id, terms, payable.length, ruling.buyerBps);
   markUnitsPaid(ctx, payable, terms.buyer);
@@ -139,20 +142,27 @@ export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
     ruledAgainst: loserOf(order),
   });
   const { fund, kitFee, penalty, earned } = division;
-  const amounts = { fund, kitFee, penalty, earned, forfeited, feeOnBuyerBps };
+  const amounts = { fund, kitFee, penalty, earned, forfeited, feeOnBuyerBps, ...(invoice && { invoice }) };
   ctx.put(orderOutcomes, id, { kind: "settled", at: ctx.now, units: payable.length, ...amounts });
   const counts = { units: payable.length, voided: voidUnits.length };
-  ctx.emit(settled, { order: id, buyer, maker, currency, ...counts, ...division, forfeited });
+  ctx.emit(settled, {
+    order: id,
+    buyer,
+    maker,
+    currency,
+    ...counts,
+    ...division,
+    forfeited,
+    ...(invoice && { invoice }),
+  });
 }
 
-function payEscrow(ctx: Context, { terms, escrow }: Order, division: Division, count: number): void {
-  const { table, kit, fee, maker } = terms;
+function payDues(ctx: Context, { terms, escrow }: Order, division: Division, count: number): void {
+  const { table, kit, fee } = terms;
   if (escrow === undefined) return;
   payFromHold(ctx, escrow, fundAccount(ctx), division.fund);
   postRoyalties(ctx, escrow, table, count);
   if (kit !== undefined) postKitFee(ctx, escrow, kit, fee, count);
-  payFromHold(ctx, escrow, maker, division.earned);
-  refundHold(ctx, escrow);
 }
 
 /** Pays an arbiter that ruled, even if the parties then agreed otherwise. Returns the forfeited bond. */

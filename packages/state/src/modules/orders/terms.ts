@@ -7,11 +7,32 @@ import type { Ruling, Terms } from "../../records/orders.ts";
 import { royaltyPerUnit } from "../designs/royalty-split.ts";
 import { addAmounts, multiplyAmount } from "../payments/money.ts";
 
-/** A-3: the amount held in escrow at placement. */
-export function escrowTotal(terms: Pick<Terms, "qty" | "unitPrice" | "inspectionFee" | "lines">): Amount {
+/** What the buyer pays if every unit is delivered on time. */
+export function orderTotal(terms: Pick<Terms, "qty" | "unitPrice" | "inspectionFee" | "lines">): Amount {
   const { qty, unitPrice, inspectionFee, lines } = terms;
   const fees = lines.reduce((sum, { amount }) => addAmounts(sum, amount), inspectionFee);
   return addAmounts(multiplyAmount(unitPrice, qty), fees);
+}
+
+type Dues = Pick<Terms, "unitPrice" | "table" | "fee" | "fundBps">;
+
+/** Rounds the fund's share of each unit up, so that the result covers it for any number of units. */
+function duesPerUnit({ unitPrice, table, fee, fundBps }: Dues): bigint {
+  const fund = (BigInt(unitPrice) * BigInt(fundBps) + BigInt(BPS - 1)) / BigInt(BPS);
+  return BigInt(royaltyPerUnit(table)) + BigInt(fee) + fund;
+}
+
+/** A-3, FI-1: the amount held in escrow at placement. Payment terms leave out the maker's share. */
+export function escrowTotal(
+  terms: Dues & Pick<Terms, "qty" | "inspectionFee" | "lines" | "paymentTerms">,
+): Amount {
+  if (terms.paymentTerms === undefined || !priceCoversDues(terms)) return orderTotal(terms);
+  return orderTotal({ ...terms, unitPrice: Amount.of(Number(duesPerUnit(terms))) });
+}
+
+/** What the maker earns if every unit is delivered on time. */
+export function makerShare(terms: Terms): Amount {
+  return dividePayment(terms, { units: terms.qty, tenderedAt: terms.dueAt }, { buyerBps: 0 }).earned;
 }
 
 /** The deadline at which an unshipped order fails and an undelivered order goes to the arbiter. */
@@ -20,11 +41,8 @@ export function finalDeadline({ dueAt, lateMax }: Pick<Terms, "dueAt" | "lateMax
 }
 
 /** Whether the unit price covers the royalties, the kit fee and the fund's share. */
-export function priceCoversDues(terms: Pick<Terms, "unitPrice" | "table" | "fee" | "fundBps">): boolean {
-  const { unitPrice, table, fee, fundBps } = terms;
-  // Round the fund's share of each unit up, so that the price covers it for any number of units.
-  const fund = (BigInt(unitPrice) * BigInt(fundBps) + BigInt(BPS - 1)) / BigInt(BPS);
-  return BigInt(royaltyPerUnit(table)) + BigInt(fee) + fund <= BigInt(unitPrice);
+export function priceCoversDues(terms: Dues): boolean {
+  return duesPerUnit(terms) <= BigInt(terms.unitPrice);
 }
 
 /** `bps` basis points of the amount, rounded to the nearest integer. A half rounds up. */

@@ -40,6 +40,7 @@ import {
   rfqs,
 } from "../../records/rfqs.ts";
 import { isIndependent, openObject, requireRole } from "../identity/guards.ts";
+import { requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
 import { RESERVE_QUOTA_CODES } from "../licences/module.ts";
 import { retainParties } from "../orders/lifecycle.ts";
 import {
@@ -52,7 +53,7 @@ import {
   PRICE_CODES,
   priceOf,
 } from "../orders/placement.ts";
-import { escrowTotal, priceCoversDues } from "../orders/terms.ts";
+import { orderTotal, priceCoversDues } from "../orders/terms.ts";
 import { addAmounts, DEBIT_CODES, HOLDING_CODES, takeHold } from "../payments/money.ts";
 import { hasMatchingMachine, hasReputation, meetsStandard } from "./eligibility.ts";
 import {
@@ -107,7 +108,7 @@ const publish = operation({
   who: "Any verified participant, as the buyer",
   description:
     "Publish a request for quotes. The ledger holds the buyer's money for the most expensive possible order, plus a deposit equal to the order's bond. The deadlines for bidding, revealing, choosing and delivery must follow in that sequence. An optional `bonus` for the winner is also held. It shrinks with the time that the winning bid took.",
-  codes: [...PLACEMENT_CODES, ...DEBIT_CODES, "CURRENCY_MISMATCH"],
+  codes: [...PLACEMENT_CODES, ...DEBIT_CODES, "CURRENCY_MISMATCH", "IN_DEFAULT"],
   events: [published],
   since: 1,
   run(ctx, { agreement, maxUnitPrice, dueAt, eligibility, bidding, closesAt, chooseBy, bonus }) {
@@ -121,6 +122,7 @@ const publish = operation({
     checkTerms(ctx, maxTerms);
     checkRoles(ctx, maxTerms);
     checkIndependence(ctx, maxTerms);
+    if (agreement.paymentTerms !== undefined) requireCreditworthy(ctx);
     requireRoleUntil(ctx, agreement.carrier, "carrier", decidedBy);
     for (const id of [agreement.arbiter, agreement.backupArbiter])
       requireRoleUntil(ctx, id, "arbiter", decidedBy);
@@ -129,7 +131,8 @@ const publish = operation({
     retainParties(ctx, agreement);
     const id = ctx.newId("rfq");
     const owner = { kind: "object", id } as const;
-    const maxTotal = addAmounts(escrowTotal(maxTerms), agreement.arbiterFee);
+    // FI-1: the budget ignores payment terms, because the kit fee in the escrow depends on the winning bid.
+    const maxTotal = addAmounts(orderTotal(maxTerms), agreement.arbiterFee);
     const money = {
       budget: takeHold(ctx, { payer: buyer, currency, amount: maxTotal, owner }),
       deposit: takeHold(ctx, { payer: buyer, currency, amount: bond, owner }),

@@ -4,6 +4,7 @@ import type { ordersModule } from "../../../src/modules/orders/module.ts";
 import { proposalDigest } from "../../../src/modules/orders/proposals.ts";
 import { designVersions, type Version } from "../../../src/records/designs.ts";
 import { fileRequests } from "../../../src/records/files.ts";
+import type { LateInterest, PaymentTerms } from "../../../src/records/finance.ts";
 import { arbiterRoster } from "../../../src/records/governance.ts";
 import { hasRole, keys, participants, type Role } from "../../../src/records/identity.ts";
 import { kits } from "../../../src/records/kits.ts";
@@ -67,6 +68,15 @@ function arbiters(world: World): readonly Id<"acct">[] {
   return eligible.length > 1 ? eligible : roster;
 }
 
+export function drawLateInterest(world: World): LateInterest {
+  return { bpsPerYear: world.pick([0, 800, 10_000, 10_000]), capBps: world.pick([0, 2_000, 10_000]) };
+}
+
+function drawPaymentTerms(world: World): PaymentTerms {
+  const period = Duration.of(BigInt(world.prng.below(60)) * DAY);
+  return { period, lateInterest: drawLateInterest(world) };
+}
+
 /** Draws agreement terms for these parties. Most are valid. */
 function agreement(world: World, id: Id<"vers">, { currency }: Version, parties: Id<"acct">[]): Agreement {
   const roster = world.prng.shuffle([...arbiters(world)]);
@@ -118,10 +128,18 @@ export function drawDeal(world: World, parties: Id<"acct">[], cash: number) {
   const [kit, { fee }] = maybe(world, () =>
     world.pickMatching(kits, (it) => it.status === "LIVE" && equalBytes(it.version, id)),
   ) ?? [undefined, { fee: 0 }];
-  return {
+  const deal = {
     agreement: agreement(world, id, version, parties),
     kit,
     unitPrice: unitPrice(world, version, fee),
+  };
+  if (world.chance(0.7)) return deal;
+  // A buyer on credit can order more than it can pay for, so that some invoices default.
+  const price = Amount.of(Math.min(Amount.max, deal.unitPrice + world.pick([0, 100, cash])));
+  return {
+    ...deal,
+    agreement: { ...deal.agreement, paymentTerms: drawPaymentTerms(world) },
+    unitPrice: price,
   };
 }
 

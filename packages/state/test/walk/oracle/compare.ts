@@ -1,6 +1,7 @@
 import { registry } from "../../../src/modules/all.ts";
 import { type Programme, programmes } from "../../../src/records/certification.ts";
 import { designVersions, type Version } from "../../../src/records/designs.ts";
+import { advances, invoices, receivables } from "../../../src/records/finance.ts";
 import { delegations, type Scope, sessions } from "../../../src/records/identity.ts";
 import { type Licence, licences } from "../../../src/records/licences.ts";
 import { lots } from "../../../src/records/materials.ts";
@@ -10,6 +11,7 @@ import { warrantyClaims } from "../../../src/records/warranties.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import { contractDifferences } from "./contracts.ts";
 import { show } from "./encoding.ts";
+import { showAdvance, showInvoice, showModelInvoice, showReceivable } from "./finance-model.ts";
 import { isTimerKind, type Model, type ModelVersion, type StateEntries, TIMERS } from "./model.ts";
 
 /** Records are immutable on both sides, so their string forms can be cached. */
@@ -110,6 +112,9 @@ export function differences(
     ...differencesOf(balances, model.balances, state, (it) => `${show(it.account)} ${it.currency}`),
     ...differencesOf(currencies, model.currencies, state, (it) => it),
     ...differencesOf(holds, model.holds, state, show),
+    ...differencesOf(invoices, model.invoices, state, show, showInvoice, showModelInvoice),
+    ...differencesOf(receivables, model.receivables, state, show, showReceivable, showReceivable),
+    ...differencesOf(advances, model.advances, state, show, showAdvance, showAdvance),
     ...differencesOf(lots, model.lots, state, show),
     ...differencesOf(unitMaterials, model.laterLife.shares, state, show),
     ...differencesOf(recycledContent, model.laterLife.recycledContent, state, show),

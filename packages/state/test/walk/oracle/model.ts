@@ -6,6 +6,7 @@ import type { Keyspace } from "../../../src/store/keyspace.ts";
 import type { ContractUsage, ModelReading } from "./contract-usage.ts";
 import { idOf, timerIdOf } from "./encoding.ts";
 import { LaterLifeModel } from "./later-life-model.ts";
+import type { ModelAdvance, ModelInvoice, ModelReceivable } from "./finance-model.ts";
 import type { Ancestor } from "./payouts.ts";
 
 /**
@@ -291,6 +292,9 @@ export class Model {
   biddingPeriods = new Map<string, { readonly from: bigint; readonly to: bigint }>();
   rewards = new Map<string, ModelReward>();
   rewardClaims = new Map<string, ModelRewardClaim>();
+  invoices = new Map<string, ModelInvoice>();
+  receivables = new Map<string, ModelReceivable>();
+  advances = new Map<string, ModelAdvance>();
   /** Hold ids, keyed by entity and purpose. */
   stakes = new Map<string, string>();
   escrowAmounts = new Map<string, bigint>();
@@ -341,6 +345,9 @@ export class Model {
     copy.biddingPeriods = new Map(this.biddingPeriods);
     copy.rewards = new Map(this.rewards);
     copy.rewardClaims = new Map(this.rewardClaims);
+    copy.invoices = new Map(this.invoices);
+    copy.receivables = new Map(this.receivables);
+    copy.advances = new Map(this.advances);
     copy.stakes = new Map(this.stakes);
     copy.escrowAmounts = new Map(this.escrowAmounts);
     copy.timers = new Map(this.timers);
@@ -506,6 +513,7 @@ const PARAMETER_DEFAULTS: Readonly<Record<string, readonly [number: number, defa
   claimReviewTerm: [243, 30n * DAY],
   deadlineMax: [90, 730n * DAY],
   rulingTerm: [93, 14n * DAY],
+  repaymentTerm: [281, 14n * DAY],
   reportBond: [122, 1_000n],
 };
 

@@ -14,6 +14,7 @@ import { expireDeposit, noteCoreCharge } from "./cores.ts";
 import { designEffect, expireDesignOffer, lapseContest } from "./designs.ts";
 import { show } from "./encoding.ts";
 import { followFile } from "./files.ts";
+import { followFinance } from "./finance.ts";
 import { IdentityModel } from "./identity.ts";
 import { endJob, jobEffect } from "./jobs.ts";
 import { VersionModel } from "./ledger-version.ts";
@@ -76,6 +77,10 @@ const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
   "order.rule",
   "order.approve",
   "order.leave",
+  "invoice.pay",
+  "receivable.rescind",
+  "receivable.claimRecourse",
+  "advance.cancel",
   "file.challenge",
   "core.refund",
   "core.dispute",
@@ -475,7 +480,7 @@ export class Oracle {
 
 /** Operations whose effect on money is derived from their events, after the whole transaction has run. */
 const EVENT_DRIVEN_OPS =
-  /^(?:contract|order|offer|rfq|seal|file)\.|^(?:job\.inspect|job\.produce|unit\.accept|unit\.scrap)$/;
+  /^(?:contract|order|offer|rfq|invoice|receivable|advance|seal|file)\.|^(?:job\.inspect|job\.produce|unit\.accept|unit\.scrap)$/;
 
 function followEvents(execution: Execution): void {
   for (const event of execution.events) {
@@ -483,6 +488,8 @@ function followEvents(execution: Execution): void {
     if (prefix === "order") followOrder(execution, event);
     if (prefix === "rfq") followRfq(execution, event);
     if (event.kind === "unit.paid") execution.ctx.model.paidUnits.add(show(event["unit"]));
+    if (prefix === "invoice" || prefix === "receivable" || prefix === "advance")
+      followFinance(execution, event);
     if (prefix === "file") followFile(execution, event);
     if (prefix === "warranty") followWarranty(execution, event);
     if (event.kind === "unit.offered") noteCoreCharge(execution.ctx, event);

@@ -8,6 +8,7 @@ import type { Op } from "../../../src/modules/all.ts";
 import { type Order, offers, orders, type Ruling } from "../../../src/records/orders.ts";
 import { settleBonus } from "./bid-bonus.ts";
 import { show } from "./encoding.ts";
+import { checkConsent, payMakerShare } from "./finance.ts";
 import { endJob, payFee, payRoyalties } from "./jobs.ts";
 import type { UnitCharges } from "./model.ts";
 import { awardOf, passToOrder } from "./rfqs.ts";
@@ -58,7 +59,9 @@ function place(execution: Execution, event: Named, id: string, order: Order): vo
   ctx.model.orderCharges.set(id, chargesOf(order));
 }
 
-function amend({ ctx }: Execution, event: Named, id: string, order: Order): void {
+function amend(execution: Execution, event: Named, id: string, order: Order): void {
+  const { ctx } = execution;
+  checkConsent(execution, id);
   const [before, after] = [ctx.model.escrowAmounts.get(id) ?? 0n, BigInt(String(event["escrow"]))];
   const escrow = stakeOf(id, order, "escrow");
   ctx.model.escrowAmounts.set(id, after);
@@ -69,7 +72,10 @@ function amend({ ctx }: Execution, event: Named, id: string, order: Order): void
 /**
  * A-10: the buyer gets the bond if the order timed out. If both parties cancelled, it returns to the maker.
  */
-function cancel({ ctx }: Execution, id: string, order: Order): void {
+function cancel(execution: Execution, id: string, order: Order): void {
+  const { ctx, ops } = execution;
+  if (ops.some((it) => it.kind === "order.approve" && show(it.order) === id)) checkConsent(execution, id);
+  payMakerShare(execution, order, stakeOf(id, order, "escrow"), 0n);
   const bond = stakeOf(id, order, "bond");
   if (ctx.acting === undefined) payOut(ctx, bond, show(order.terms.buyer), leftIn(ctx, bond));
   for (const part of PARTS) release(ctx, stakeOf(id, order, part));
@@ -131,7 +137,7 @@ function settle(execution: Execution, event: Named, id: string, order: Order): v
   payOut(ctx, escrow, fund, shares.fund);
   payRoyalties(ctx, holdOf(ctx, escrow), owed.table, units);
   payFee(ctx.model, holdOf(ctx, escrow), owed, units);
-  payOut(ctx, escrow, show(terms.maker), shares.earned);
+  payMakerShare(execution, order, escrow, shares.earned);
   const arbiter = ruling === undefined ? "" : show(ruling.by);
   payOut(ctx, reserve, arbiter, shares.arbiterByBuyer);
   payOut(ctx, bond, arbiter, shares.arbiter - shares.arbiterByBuyer);

@@ -3,6 +3,7 @@ import { contractSamples } from "./contracts.ts";
 import { designSamples } from "./designs.ts";
 import { fabricationSamples } from "./fabrication.ts";
 import { fileSamples } from "./files.ts";
+import { financeSamples } from "./finance.ts";
 import { governanceSamples } from "./governance.ts";
 import { identitySamples } from "./identity.ts";
 import { materialsSamples } from "./materials.ts";
@@ -29,6 +30,7 @@ export const SAMPLES: readonly Samples[] = [
   orderSamples,
   rfqSamples,
   rewardSamples,
+  financeSamples,
   sealSamples,
   contractSamples,
   recallSamples,

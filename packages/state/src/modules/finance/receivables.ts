@@ -1,0 +1,275 @@
+/**
+ * FI-4 to FI-6, FI-10: selling, pledging and splitting receivables. A receivable has one holder and at most one
+ * offer or pledge, and acceptance changes it in the same step as the payment. It therefore cannot be used twice.
+ */
+import { Amount, equalBytes, type Id, Nanos } from "@touchmark/core";
+import { isSameId, requireActing } from "../../engine/checks.ts";
+import { type Context, operation } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import {
+  type Invoice,
+  invoices,
+  type Receivable,
+  receivableId,
+  receivables,
+  receivableTermsFields,
+} from "../../records/finance.ts";
+import { acct } from "../../records/identity.ts";
+import { requireIndependent, requireNotClosed, requireRole, requireVerified } from "../identity/guards.ts";
+import {
+  invoiceClosed,
+  invoiceIssued,
+  receivableOffered,
+  receivablePledged,
+  receivableRedeemed,
+  receivableRescinded,
+  receivableReturned,
+  receivableSold,
+  receivableSplit,
+  receivableWaived,
+} from "../invoice-lifecycle/events.ts";
+import { issueInvoice, putReceivable, requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
+import { balanceOf, HOLDING_CODES, transfer } from "../payments/money.ts";
+import { chargeInterest, closeIfNothingOwed } from "./payments.ts";
+
+const objects = (fields: { readonly receivable: Id<"rcv"> }) => [fields.receivable];
+
+/**
+ * Until maturity, nothing has been paid out, so a receivable is worth its full amount. A payment therefore
+ * cannot reduce its value between an offer and its acceptance.
+ */
+function requireBeforeMaturity(ctx: Context, receivable: Receivable): Invoice {
+  const invoice = ctx.require(invoices, receivable.invoice);
+  check(invoice.status === "OPEN", "WRONG_STATUS", { status: invoice.status });
+  check(ctx.now <= invoice.dueAt, "DEADLINE_PASSED");
+  return invoice;
+}
+
+function requireInDefault(ctx: Context, receivable: Receivable): Invoice {
+  const invoice = ctx.require(invoices, receivable.invoice);
+  check(receivable.status === "OPEN", "WRONG_STATUS", { status: receivable.status });
+  check(invoice.status === "DEFAULTED", "WRONG_STATUS", { expected: "DEFAULTED" });
+  return invoice;
+}
+
+/** FI-5: a frozen account must not redirect the money that it is about to receive. */
+export function requireNotFrozen(ctx: Context, account: Id<"acct">, currency: string): void {
+  check(balanceOf(ctx, account, currency).frozen === undefined, "FROZEN");
+}
+
+/**
+ * FI-4: moves `amount` into a new receivable. The right to split further is divided in proportion, so that no
+ * holder can use up the parts that the other holders need.
+ */
+function splitOff(ctx: Context, source: Id<"rcv">, amount: Amount): Id<"rcv"> {
+  const before = ctx.require(receivables, source);
+  const { invoice, holder, currency } = before;
+  check(before.partsMax > 1, "TOO_MANY_PARTS");
+  const whole = BigInt(before.amount);
+  const share = Number((BigInt(before.partsMax) * BigInt(amount) + whole - 1n) / whole);
+  const partsMax = Math.min(share, before.partsMax - 1);
+  const rest = Amount.of(before.amount - amount);
+  const id = ctx.newId("rcv");
+  const common = { ...before, offer: undefined };
+  putReceivable(ctx, source, { ...common, amount: rest, unpaid: rest, partsMax: before.partsMax - partsMax });
+  putReceivable(ctx, id, { ...common, amount, unpaid: amount, partsMax });
+  const record = ctx.require(invoices, invoice);
+  ctx.put(invoices, invoice, { ...record, receivables: [...record.receivables, id] });
+  ctx.emit(receivableSplit, { invoice, receivable: id, source, holder, currency, amount });
+  return id;
+}
+
+export const offer = operation({
+  name: "receivable.offer",
+  number: 1610,
+  fields: { receivable: receivableId, to: acct, ...receivableTermsFields, until: Nanos.schema },
+  who: "The receivable's holder",
+  description:
+    "Offer `amount` of a receivable to one participant, before the invoice matures. Less than the whole amount is split off into a new receivable at once. Without `repayment` this is a sale, and the price may be zero. With it, this is a pledge for a loan of `price`. An offer with recourse must be signed with your own key.",
+  codes: [
+    "RECEIVABLE_PLEDGED",
+    "RECEIVABLE_OFFERED",
+    "AMOUNT_NOT_COVERED",
+    "AMOUNT_ZERO",
+    "TOO_MANY_PARTS",
+    "SAME_PARTY",
+    "IN_DEFAULT",
+  ],
+  events: [receivableSplit, receivableOffered],
+  objects,
+  since: 2,
+  run(ctx, { receivable: source, to, amount, price, repayment, hasRecourse, until }) {
+    const before = ctx.require(receivables, source);
+    const { invoice, holder: from, currency } = before;
+    requireActing(ctx, from);
+    requireBeforeMaturity(ctx, before);
+    check(before.pledge === undefined, "RECEIVABLE_PLEDGED");
+    check(before.offer === undefined || ctx.now > before.offer.until, "RECEIVABLE_OFFERED");
+    check(!equalBytes(from, to), "SAME_PARTY");
+    requireNotClosed(ctx, to);
+    check(ctx.now <= until, "DEADLINE_PASSED");
+    check(amount > 0 && (repayment === undefined || price > 0), "AMOUNT_ZERO");
+    check(amount <= before.amount, "AMOUNT_NOT_COVERED", { max: before.amount });
+    const owed = repayment ?? amount;
+    check(price <= owed && owed <= amount, "AMOUNT_NOT_COVERED", { max: amount });
+    if (hasRecourse) requireCreditworthy(ctx);
+    const id = amount === before.amount ? source : splitOff(ctx, source, amount);
+    const terms = { to, price, repayment, hasRecourse, until };
+    putReceivable(ctx, id, { ...ctx.require(receivables, id), offer: terms });
+    ctx.emit(receivableOffered, { invoice, receivable: id, from, currency, amount, ...terms });
+  },
+});
+
+export const rescind = operation({
+  name: "receivable.rescind",
+  number: 1611,
+  fields: { receivable: receivableId },
+  who: "The receivable's holder or the recipient of its offer",
+  description: "Withdraw or decline the offer of a receivable. A split that the offer made is not undone.",
+  events: [receivableRescinded],
+  alwaysAllowed: true,
+  objects,
+  since: 2,
+  run(ctx, { receivable: id }) {
+    const receivable = ctx.require(receivables, id);
+    const { invoice, holder: from, offer: pending } = receivable;
+    requireActing(ctx, from, pending?.to);
+    if (pending === undefined) refuse("WRONG_STATUS", { reason: "the receivable is not on offer" });
+    putReceivable(ctx, id, { ...receivable, offer: undefined });
+    ctx.emit(receivableRescinded, { invoice, receivable: id, from, to: pending.to });
+  },
+});
+
+export const accept = operation({
+  name: "receivable.accept",
+  number: 1612,
+  fields: { receivable: receivableId, from: acct, ...receivableTermsFields },
+  who: "The verified recipient of the offer. For a pledge, a financier",
+  description:
+    "Accept the offer of a receivable by repeating its holder and terms, and pay the price. A sale makes you the holder and ends any recourse against earlier sellers. To accept recourse, you must be independent of the debtor.",
+  codes: ["TERMS_CHANGED", ...HOLDING_CODES],
+  events: [receivableSold, receivablePledged],
+  objects,
+  since: 2,
+  run(ctx, { receivable: id, from, amount, price, repayment, hasRecourse }) {
+    const receivable = ctx.require(receivables, id);
+    const { invoice, holder, currency, offer: pending } = receivable;
+    const to = ctx.acting;
+    if (pending === undefined || !equalBytes(pending.to, to)) refuse("NOT_YOURS");
+    const { debtor } = requireBeforeMaturity(ctx, receivable);
+    check(ctx.now <= pending.until, "DEADLINE_PASSED");
+    // Recourse is only as good as the seller, so the holder is a term too.
+    const isSameGoods = equalBytes(from, holder) && amount === receivable.amount;
+    const isSamePrice = price === pending.price && repayment === pending.repayment;
+    check(isSameGoods && isSamePrice && hasRecourse === pending.hasRecourse, "TERMS_CHANGED");
+    for (const party of [from, to]) requireVerified(ctx, party);
+    if (repayment !== undefined) requireRole(ctx, to, "financier");
+    // FI-10: otherwise a debtor could buy its own debt, default, and collect from the seller.
+    if (hasRecourse) requireIndependent(ctx, to, debtor);
+    requireNotFrozen(ctx, from, currency);
+    if (price > 0) transfer(ctx, { from: to, to: from, currency, amount: price });
+    const change =
+      repayment === undefined
+        ? { holder: to, recourse: hasRecourse ? from : undefined }
+        : { pledge: { financier: to, owed: repayment, hasRecourse } };
+    putReceivable(ctx, id, { ...receivable, ...change, offer: undefined });
+    const deal = { invoice, receivable: id, from, to, currency, amount, price, repayment, hasRecourse };
+    ctx.emit(repayment === undefined ? receivableSold : receivablePledged, deal);
+  },
+});
+
+export const redeem = operation({
+  name: "receivable.redeem",
+  number: 1613,
+  fields: { receivable: receivableId },
+  who: "The receivable's holder",
+  description: "Pay the financier of a pledge what it is still owed, which ends the pledge.",
+  codes: HOLDING_CODES,
+  events: [receivableRedeemed],
+  objects,
+  since: 2,
+  run(ctx, { receivable: id }) {
+    const receivable = ctx.require(receivables, id);
+    const { invoice, holder, currency, pledge } = receivable;
+    requireActing(ctx, holder);
+    if (pledge === undefined) refuse("WRONG_STATUS", { reason: "the receivable is not pledged" });
+    const { financier, owed: amount } = pledge;
+    transfer(ctx, { from: holder, to: financier, currency, amount });
+    putReceivable(ctx, id, { ...receivable, pledge: undefined });
+    ctx.emit(receivableRedeemed, { invoice, receivable: id, holder, financier, currency, amount });
+  },
+});
+
+/** The financier of a pledge ranks before the holder. Returns the pledge if that financier is acting. */
+function requireFirstClaimant(ctx: Context, { holder, pledge }: Receivable): Receivable["pledge"] {
+  requireActing(ctx, holder, pledge?.financier);
+  check(pledge === undefined || isSameId(pledge.financier, ctx.acting), "RECEIVABLE_PLEDGED");
+  return pledge;
+}
+
+export const claimRecourse = operation({
+  name: "receivable.claimRecourse",
+  number: 1614,
+  fields: { receivable: receivableId },
+  who: "The participant that bought the receivable, or lent against it, with recourse",
+  description:
+    "After a default, and within the `recourseTerm` parameter, return the receivable to the participant that sold or pledged it to you. You receive an invoice against that participant for the unpaid amount or the rest of the repayment, due after the `repaymentTerm` parameter.",
+  codes: ["NO_RECOURSE", "RECEIVABLE_PLEDGED"],
+  events: [invoiceIssued, receivableReturned],
+  alwaysAllowed: true,
+  objects,
+  since: 2,
+  run(ctx, { receivable: id }) {
+    const receivable = ctx.require(receivables, id);
+    const { invoice, holder, currency } = receivable;
+    const pledge = requireFirstClaimant(ctx, receivable);
+    const { order, lateInterest, recourseUntil } = requireInDefault(ctx, receivable);
+    const pledgor = pledge?.hasRecourse === true ? holder : undefined;
+    const seller = pledge === undefined ? receivable.recourse : pledgor;
+    if (seller === undefined || recourseUntil === undefined || ctx.now > recourseUntil) refuse("NO_RECOURSE");
+    const [by, amount] = [ctx.acting, pledge?.owed ?? receivable.unpaid];
+    const debt = { debtor: seller, creditor: by, order, currency, amount, lateInterest };
+    const claim = issueInvoice(ctx, { ...debt, origin: "recourse" }, ctx.parameter("repaymentTerm"));
+    const change = pledge === undefined ? { holder: seller, recourse: undefined } : { pledge: undefined };
+    putReceivable(ctx, id, { ...receivable, ...change, offer: undefined });
+    ctx.emit(receivableReturned, { invoice, receivable: id, by, seller, claim });
+  },
+});
+
+export const waive = operation({
+  name: "receivable.waive",
+  number: 1615,
+  fields: { receivable: receivableId },
+  who: "The receivable's holder or, if it is pledged, the financier",
+  description:
+    "Give up your claim on an invoice in default, for example after a settlement off the chain. A holder's waiver reduces the debt. A financier's waiver only ends the pledge.",
+  codes: ["RECEIVABLE_PLEDGED"],
+  events: [receivableWaived, invoiceClosed],
+  objects,
+  since: 2,
+  run(ctx, { receivable: id }) {
+    const before = ctx.require(receivables, id);
+    const { invoice, holder, currency } = before;
+    const pledge = requireFirstClaimant(ctx, before);
+    requireInDefault(ctx, before);
+    const amount = pledge?.owed ?? before.unpaid;
+    const waiver = { invoice, receivable: id, by: ctx.acting, holder, currency, amount };
+    ctx.emit(receivableWaived, { ...waiver, isPledge: pledge !== undefined });
+    if (pledge === undefined) writeOff(ctx, id, invoice);
+    else putReceivable(ctx, id, { ...before, pledge: undefined });
+  },
+});
+
+/** FI-11: removes a receivable and its interest from the debt. */
+function writeOff(ctx: Context, id: Id<"rcv">, invoice: Id<"inv">): void {
+  chargeInterest(ctx, invoice);
+  const [receivable, debt] = [ctx.require(receivables, id), ctx.require(invoices, invoice)];
+  const nothingOwed = { unpaid: Amount.of(0), interest: Amount.of(0), offer: undefined, recourse: undefined };
+  putReceivable(ctx, id, { ...receivable, ...nothingOwed, status: "WAIVED" });
+  ctx.put(invoices, invoice, {
+    ...debt,
+    unpaid: Amount.of(debt.unpaid - receivable.unpaid),
+    interest: Amount.of(debt.interest - receivable.interest),
+  });
+  closeIfNothingOwed(ctx, invoice);
+}

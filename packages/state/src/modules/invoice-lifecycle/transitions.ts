@@ -1,0 +1,89 @@
+/** Issuing invoices and storing receivables. Orders, advances and recourse claims all create invoices. */
+import { Amount, addNanos, type Duration, type Id } from "@touchmark/core";
+import { includesId } from "../../engine/checks.ts";
+import type { Context } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import {
+  creditRecords,
+  INVOICE_PARTS_MAX,
+  type Invoice,
+  invoiceId,
+  invoices,
+  type Receivable,
+  receivables,
+} from "../../records/finance.ts";
+import { addDependent, removeDependent, requireOwnKey } from "../identity/guards.ts";
+import { invoiceIssued } from "./events.ts";
+
+/** The timer's name only. Its handler is in the finance module. */
+export const MATURITY_TIMER = { name: "invoice.matures", fields: { invoice: invoiceId } } as const;
+
+const ZERO = Amount.of(0);
+
+type Debt = Pick<
+  Invoice,
+  "debtor" | "creditor" | "origin" | "order" | "currency" | "amount" | "lateInterest"
+>;
+
+/**
+ * FI-2: creates an invoice that is due after `period`, with one receivable. Never refuses, provided that the
+ * caller has kept the accounts of debtor and creditor open. Emits `invoiceIssued`.
+ */
+export function issueInvoice(ctx: Context, debt: Debt, period: Duration): Id<"inv"> {
+  const { debtor, creditor, origin, order, currency, amount } = debt;
+  const [invoice, receivable] = [ctx.newId("inv"), ctx.newId("rcv")];
+  const dueAt = addNanos(ctx.now, period);
+  const balance = { unpaid: amount, interest: ZERO, paid: ZERO, status: "OPEN" } as const;
+  ctx.put(invoices, invoice, {
+    ...debt,
+    ...balance,
+    issuedAt: ctx.now,
+    dueAt,
+    pool: undefined,
+    pooled: ZERO,
+    interestDays: 0,
+    interestLeft: ZERO,
+    recourseUntil: undefined,
+    receivables: [receivable],
+  });
+  putReceivable(ctx, receivable, {
+    ...balance,
+    invoice,
+    holder: creditor,
+    currency,
+    amount,
+    partsMax: INVOICE_PARTS_MAX,
+    recourse: undefined,
+    offer: undefined,
+    pledge: undefined,
+  });
+  addDependent(ctx, debtor);
+  ctx.setTimer(MATURITY_TIMER, dueAt, { invoice });
+  ctx.emit(invoiceIssued, { invoice, debtor, creditor, receivable, origin, order, currency, amount, dueAt });
+  return invoice;
+}
+
+/** The participants that an open receivable pays or binds, each listed once. */
+function partiesOf(it: Receivable | undefined): readonly Id<"acct">[] {
+  if (it?.status !== "OPEN") return [];
+  const all = [it.holder, it.pledge?.financier, it.recourse].filter((party) => party !== undefined);
+  return all.filter((party, i) => !includesId(all.slice(0, i), party));
+}
+
+/** FI-11: every write of a receivable goes through here, so that the accounts of its parties stay open. */
+export function putReceivable(ctx: Context, id: Id<"rcv">, receivable: Receivable): void {
+  const [before, after] = [partiesOf(ctx.get(receivables, id)), partiesOf(receivable)];
+  for (const party of after) if (!includesId(before, party)) addDependent(ctx, party);
+  for (const party of before) if (!includesId(after, party)) removeDependent(ctx, party);
+  ctx.put(receivables, id, receivable);
+}
+
+/**
+ * FI-3: the acting participant takes on a debt. An invoice debits its debtor at maturity, when no spending limit
+ * applies, so a session or delegate must not create one. Callers declare IN_DEFAULT.
+ */
+export function requireCreditworthy(ctx: Context): void {
+  requireOwnKey(ctx);
+  const overdue = ctx.get(creditRecords, ctx.acting)?.overdue ?? 0;
+  check(overdue === 0, "IN_DEFAULT", { overdue });
+}

@@ -1,0 +1,193 @@
+import { Amount, DAY, type Id } from "@touchmark/core";
+import { ADVANCE_ORDER_STATUSES } from "../../../src/modules/finance/advances.ts";
+import { amountDue } from "../../../src/modules/finance/interest.ts";
+import type { financeModule } from "../../../src/modules/finance/module.ts";
+import { makerShare } from "../../../src/modules/orders/terms.ts";
+import {
+  type Advance,
+  advances,
+  invoices,
+  type Receivable,
+  receivables,
+} from "../../../src/records/finance.ts";
+import { type Order, orderProposals, orders } from "../../../src/records/orders.ts";
+import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
+import { drawLateInterest, pickBuyer } from "./orders.ts";
+
+function invoiceStatus(world: World, { invoice }: Receivable) {
+  return world.find(invoices, invoice)?.status;
+}
+
+/** Mostly low enough for the participants of a walk to afford. */
+function priceUpTo(world: World, max: number): Amount {
+  return world.chance(0.8) ? Amount.of(Math.min(max, world.prng.between(1, 5))) : world.amountNear(max);
+}
+
+function pay(world: World): WalkAction | undefined {
+  const found = world.pickLikely(invoices, (it) => it.status === "OPEN" || it.status === "DEFAULTED");
+  if (found === undefined) return undefined;
+  const [invoice, record] = found;
+  const due = amountDue(record, world.now);
+  const amount = world.chance(0.75) ? world.amountUpTo(Math.ceil(due / 4) + 1) : world.amountNear(due);
+  return world.by(record.debtor, { kind: "invoice.pay", invoice, amount });
+}
+
+function offer(world: World): WalkAction | undefined {
+  const isTaken = world.chance(0.15);
+  const found = world.pickLikely(
+    receivables,
+    (it) => invoiceStatus(world, it) === "OPEN" && isTaken === ((it.offer ?? it.pledge) !== undefined),
+  );
+  if (found === undefined) return undefined;
+  const [receivable, record] = found;
+  // Leaving a small rest uses up the right to split it further.
+  const amount = world.amountNear(world.pick([record.amount, record.amount - 2]));
+  const repayment = world.chance(0.4) ? world.amountNear(amount) : undefined;
+  const isFinanced = repayment !== undefined || world.chance(0.3);
+  return world.by(record.holder, {
+    kind: "receivable.offer",
+    receivable,
+    to: isFinanced ? world.withRole("financier") : pickBuyer(world, record.currency)[0],
+    amount,
+    price: isFinanced ? priceUpTo(world, repayment ?? amount) : Amount.of(world.prng.below(2)),
+    repayment,
+    hasRecourse: world.chance(0.6),
+    until: world.chance(0.9) ? world.after(30n * DAY) : world.deadline(DAY),
+  });
+}
+
+function accept(world: World): WalkAction | undefined {
+  const found = world.pickLikely(
+    receivables,
+    (it) => it.offer !== undefined && world.now <= it.offer.until && invoiceStatus(world, it) === "OPEN",
+  );
+  if (found?.[1].offer === undefined) return undefined;
+  const [receivable, { holder: from, amount }] = found;
+  const { to, price, repayment, hasRecourse } = found[1].offer;
+  return world.by(to, { kind: "receivable.accept", receivable, from, amount, price, repayment, hasRecourse });
+}
+
+type ReceivableKind = `receivable.${"rescind" | "redeem" | "claimRecourse" | "waive"}`;
+
+function onReceivable(
+  kind: ReceivableKind,
+  fits: (it: Receivable, world: World) => boolean,
+  sender: (it: Receivable, world: World) => Id<"acct">,
+) {
+  return (world: World): WalkAction | undefined => {
+    const found = world.pickLikely(receivables, (it) => fits(it, world));
+    return found && world.by(sender(found[1], world), { kind, receivable: found[0] });
+  };
+}
+
+function isInDefault(it: Receivable, world: World): boolean {
+  return it.status === "OPEN" && invoiceStatus(world, it) === "DEFAULTED";
+}
+
+function claimant({ holder, pledge }: Receivable, world: World): Id<"acct"> {
+  return world.chance(0.8) ? (pledge?.financier ?? holder) : holder;
+}
+
+function isFinanceable({ status }: Order): boolean {
+  return ADVANCE_ORDER_STATUSES.some((it) => it === status);
+}
+
+function request(world: World): WalkAction | undefined {
+  const found = world.pickLikely(
+    orders,
+    (it) =>
+      isFinanceable(it) &&
+      it.advance === undefined &&
+      (it.terms.paymentTerms === undefined || world.chance(0.1)),
+  );
+  if (found === undefined) return undefined;
+  const [order, { terms }] = found;
+  const repayment = world.amountNear(makerShare(terms));
+  return world.by(terms.maker, {
+    kind: "advance.request",
+    order,
+    financier: world.withRole("financier"),
+    amount: priceUpTo(world, repayment),
+    repayment,
+    lateInterest: drawLateInterest(world),
+  });
+}
+
+function onAdvance(
+  kind: `advance.${"cancel" | "fund" | "repay"}`,
+  status: Advance["status"],
+  ...senders: readonly ("maker" | "financier")[]
+) {
+  return (world: World): WalkAction | undefined => {
+    const found = world.pickLikely(advances, (it) => it.status === status);
+    return found && world.by(found[1][world.pick(senders)], { kind, advance: found[0] });
+  };
+}
+
+function consent(world: World): WalkAction | undefined {
+  const found = world.pickLikely(
+    advances,
+    (it) => it.status === "FUNDED" && world.find(orderProposals, it.order) !== undefined,
+  );
+  if (found === undefined) return undefined;
+  const [advance, { order, financier }] = found;
+  const proposal = world.find(orderProposals, order) ?? { kind: "cancel" };
+  return world.by(financier, { kind: "advance.consent", advance, proposal });
+}
+
+/** Steps towards cancelling a financed order by agreement, which is the quickest way to an invoice. */
+function cancelFinanced(world: World): WalkAction | undefined {
+  const found = world.pickMatching(advances, (it) => it.status === "FUNDED");
+  const record = found && world.find(orders, found[1].order);
+  if (found === undefined || record === undefined) return undefined;
+  const [{ order }, { buyer, maker }] = [found[1], record.terms];
+  const proposal = world.find(orderProposals, order);
+  if (proposal === undefined)
+    return world.by(maker, { kind: "order.propose", order, proposal: { kind: "cancel" } });
+  if (record.proposal?.hasConsent !== true && world.chance(0.8)) return consent(world);
+  const other = isSame(record.proposal?.by, buyer) ? maker : buyer;
+  return world.by(other, { kind: "order.approve", order, proposal });
+}
+
+/** Gives a financier some money, because the mints at the start of a walk seldom choose one. */
+function fundFinancier(world: World): WalkAction | undefined {
+  const currency = world.currency();
+  const [from, cash] = pickBuyer(world, currency);
+  if (cash === 0) return undefined;
+  const amount = world.amountUpTo(Math.min(cash, 30));
+  return world.by(from, { kind: "pay.transfer", to: world.withRole("financier"), currency, amount });
+}
+
+/** Without this bias, few walks would issue an invoice, and fewer would trade one. */
+export function advanceFinance(world: World): WalkAction | undefined {
+  return world.chance(0.05) ? fundFinancier(world) : world.pick([cancelFinanced, offer, accept])(world);
+}
+
+export const financeActions: ActionTable<keyof (typeof financeModule)["operations"]> = {
+  "invoice.pay": [2, pay],
+  "receivable.offer": [10, offer],
+  "receivable.accept": [14, accept],
+  "receivable.rescind": [
+    1,
+    onReceivable(
+      "receivable.rescind",
+      (it) => it.offer !== undefined,
+      (it, world) => world.pick([it.holder, it.offer?.to ?? it.holder]),
+    ),
+  ],
+  "receivable.redeem": [
+    0.7,
+    onReceivable(
+      "receivable.redeem",
+      (it) => it.pledge !== undefined,
+      (it) => it.holder,
+    ),
+  ],
+  "receivable.claimRecourse": [2, onReceivable("receivable.claimRecourse", isInDefault, claimant)],
+  "receivable.waive": [0.4, onReceivable("receivable.waive", isInDefault, claimant)],
+  "advance.request": [6, request],
+  "advance.cancel": [0.7, onAdvance("advance.cancel", "REQUESTED", "maker", "financier")],
+  "advance.fund": [8, onAdvance("advance.fund", "REQUESTED", "financier")],
+  "advance.consent": [2, consent],
+  "advance.repay": [0.7, onAdvance("advance.repay", "FUNDED", "maker")],
+};

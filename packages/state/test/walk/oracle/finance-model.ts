@@ -1,0 +1,59 @@
+/** The oracle's records of invoices and advances, and how they are compared with the ledger's. */
+import type { Op } from "../../../src/modules/all.ts";
+import type { Advance, Invoice, LateInterest, Receivable } from "../../../src/records/finance.ts";
+import { show } from "./encoding.ts";
+
+export interface ModelInvoice {
+  readonly debtor: string;
+  readonly order: string;
+  readonly currency: string;
+  readonly face: bigint;
+  readonly dueAt: bigint;
+  readonly lateInterest: LateInterest;
+  /** The days for which interest has been charged, and how much more interest the cap allows. */
+  readonly days: bigint;
+  readonly cap: bigint;
+  readonly isDefaulted: boolean;
+  readonly parts: readonly string[];
+}
+
+export interface ModelReceivable {
+  readonly invoice: string;
+  readonly holder: string;
+  readonly amount: bigint;
+  readonly unpaid: bigint;
+  readonly interest: bigint;
+  readonly paid: bigint;
+  readonly recourse: string | undefined;
+  readonly offer: Extract<Op, { kind: "receivable.offer" }> | undefined;
+  readonly pledge:
+    | { readonly financier: string; readonly owed: bigint; readonly hasRecourse: boolean }
+    | undefined;
+}
+
+export interface ModelAdvance extends Pick<Advance, "currency" | "lateInterest" | "status"> {
+  readonly order: string;
+  readonly maker: string;
+  readonly financier: string;
+  readonly amount: bigint;
+  readonly repayment: bigint;
+  readonly hasConsent: boolean;
+}
+
+export function showInvoice(it: Invoice): string {
+  const { debtor, order, amount, dueAt, interestDays, interestLeft, receivables } = it;
+  return show([debtor, order, amount, dueAt, interestDays, interestLeft, receivables]);
+}
+
+export function showModelInvoice({ debtor, order, face, dueAt, days, cap, parts }: ModelInvoice): string {
+  return show([debtor, order, face, dueAt, days, cap, parts]);
+}
+
+export function showReceivable(it: Receivable | ModelReceivable): string {
+  const { invoice, holder, amount, unpaid, interest, paid, recourse, pledge } = it;
+  return show({ invoice, holder, amount, unpaid, interest, paid, recourse, pledge });
+}
+
+export function showAdvance({ order, financier, amount, repayment, status }: Advance | ModelAdvance): string {
+  return show({ order, financier, amount, repayment, status });
+}
