@@ -102,10 +102,13 @@ export {
   lots,
   MANIFESTS,
   type Machine,
+  METER_TOTAL_MAX,
   METERS,
   type Meter,
+  type MeterValues,
   machines,
   makerShare,
+  meterTotals,
   OFFICES,
   type Offer,
   OPS_MAX,
@@ -121,6 +124,7 @@ export {
   PARTY_DOCUMENTS_MAX,
   type ParameterName,
   type Participant,
+  type PlannedMeter,
   type Programme,
   type Proposal,
   type PublicUnit,
@@ -151,10 +155,16 @@ export {
   rewardClaims,
   rewards,
   rfqs,
+  SERVICE_WORK,
+  type Service,
+  type ServicePlan,
+  type ServiceWork,
   SUPPORTED_VERSION,
   scratchCodes,
   seals,
   sealUids,
+  serviceAuthorisations,
+  servicePlans,
   sessions,
   standards,
   storageUsage,
@@ -232,9 +242,11 @@ export * from "./light/right-of-use.ts";
 export { isUnrepaired, type UnitRecall } from "./light/recalls.ts";
 export * from "./light/trusted-set.ts";
 export * from "./light/unit-label.ts";
+export * from "./light/usage.ts";
 export * from "./light/verified-events.ts";
 export { LightApi } from "./light-api.ts";
 export * from "./light-schemas.ts";
+export * from "./maintenance.ts";
 export * from "./measurements.ts";
 export * from "./money.ts";
 export * from "./operation-text.ts";
@@ -259,7 +271,7 @@ export * from "./statement.ts";
 export * from "./submission/failure.ts";
 export * from "./submission/submit.ts";
 export * from "./submission/submit-once.ts";
-export { durationInWords, timeFromText, timeToText } from "./time-text.ts";
+export { durationInWords, TIME_FORMAT, timeFromText, timeToText } from "./time-text.ts";
 export * from "./trade/payouts.ts";
 export * from "./trade/terms-file.ts";
 export * from "./transaction.ts";
@@ -310,6 +322,7 @@ export * from "./workflows/licences.ts";
 export * from "./workflows/lots.ts";
 export * from "./workflows/machines.ts";
 export * from "./workflows/manage-file.ts";
+export * from "./workflows/meters.ts";
 export * from "./workflows/names.ts";
 export * from "./workflows/offers.ts";
 export * from "./workflows/order-checks.ts";
@@ -353,6 +366,7 @@ export * from "./workflows/scopes.ts";
 export * from "./workflows/scratch-codes.ts";
 export * from "./workflows/seal-scans.ts";
 export * from "./workflows/seals.ts";
+export * from "./workflows/servicing.ts";
 export * from "./workflows/sessions.ts";
 export type { Spool } from "./workflows/spool.ts";
 export * from "./workflows/standards.ts";

@@ -118,6 +118,8 @@ export { materialShareOf } from "./modules/materials/shares.ts";
 export { meterReadingDigest } from "./modules/meters/reading-digest.ts";
 export { needsConsent } from "./modules/orders/financing.ts";
 export { earnedUnder, ORDER_PROPOSAL_STATUSES } from "./modules/orders/proposals.ts";
+export { meterReadingDigest, signedReadingFields } from "./modules/meters/reading-digest.ts";
+export { ORDER_PROPOSAL_STATUSES } from "./modules/orders/proposals.ts";
 export { PAY_IN_FULL, releasesMaker, settlementOf, shippingObstacles } from "./modules/orders/settlement.ts";
 export {
   bpsOf,
@@ -161,7 +163,11 @@ export {
   isMarked,
   markCountOf,
 } from "./modules/unit-lifecycle/recalls.ts";
+  meterCertified as meterCertifiedEvent,
+  serviceRecorded as serviceRecordedEvent,
+} from "./modules/unit-lifecycle/meter-events.ts";
 export { type Holders, holdersOf, sealsOf } from "./modules/unit-lifecycle/transitions.ts";
+export { secondsUnmetered } from "./modules/unit-lifecycle/usage.ts";
 export * from "./records/all.ts";
 export * from "./records/fields.ts";
 export * from "./records/manifest.ts";

@@ -61,6 +61,7 @@ const PUBLIC_LISTS = [
   "designs",
   "versions",
   "kits",
+  "services",
 ];
 const MEMBER_LISTS = ["proposals", "machines", "programmes", "audits", "offers", "rewards"];
 const WITHOUT_FILTERS = ["participants", "currencies", "proposals"];
@@ -230,6 +231,14 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
     [
       "GET /v1/inbox",
       caseOf(PARTY_KEY, `/v1/inbox?participant=${world.account("cy")}`, { evidence: "isComplete" }),
+    ],
+    [
+      "GET /v1/maintenance",
+      caseOf(PARTY_KEY, `/v1/maintenance?owner=${world.account("cy")}`, { evidence: "isComplete" }),
+    ],
+    [
+      "GET /v1/units/{id}/maintenance",
+      caseOf(ANYONE, `/v1/units/${firstOf(world, "units")}/maintenance`, { evidence: "isComplete" }),
     ],
     ["GET /v1/search/makers", caseOf(MEMBERS, "/v1/search/makers", { evidence: world.account("mia") })],
     [

@@ -2,12 +2,15 @@ import {
   type Api,
   designVersions,
   formatMeasurement,
+  formatTotals,
+  fromJson,
   type Id,
   idFromText,
   idToText,
   isRejection,
   type Json,
   type LightClient,
+  meterTotals,
   type ProvenThread,
   participantName,
   publicJobs,
@@ -164,6 +167,9 @@ export class ThreadFormatter {
 
   /** Shows participants by name. Digests and nested values appear only in JSON output. */
   private async field(name: string, value: Json): Promise<string> {
+    const totals = Array.isArray(value) ? fromJson(meterTotals, value) : undefined;
+    if (totals !== undefined && !isRejection(totals) && totals.length > 0)
+      return `${name} ${formatTotals(totals)}`;
     if (Array.isArray(value) || isObject(value) || value === null) return "";
     const text = textOf(value);
     if (/^[0-9a-f]{32,}$/.test(text)) return "";

@@ -17,6 +17,7 @@ import { addKitTasks } from "./kit.ts";
 import { addLicenceTasks } from "./licence.ts";
 import { addLotTasks } from "./lot.ts";
 import { addMachineTasks } from "./machine.ts";
+import { addMeterTasks } from "./meter.ts";
 import { addOfferTasks } from "./offer.ts";
 import { addOrderTasks } from "./order.ts";
 import { addDisputeTasks } from "./order-disputes.ts";
@@ -31,6 +32,7 @@ import { addRfqTasks } from "./rfq.ts";
 import { addRfqShowTask } from "./rfq-show.ts";
 import { addSealTasks } from "./seal.ts";
 import { addSearchTasks } from "./search.ts";
+import { addServiceTasks } from "./service.ts";
 
 import { addSessionTasks } from "./session.ts";
 import { addStandardTasks } from "./standard.ts";
@@ -70,6 +72,8 @@ const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
   addUnitPassportTasks,
   addUnitDocumentTasks,
   addUnitTasks,
+  addMeterTasks,
+  addServiceTasks,
   addSealTasks,
   // Participants and governance
   addParticipantTasks,

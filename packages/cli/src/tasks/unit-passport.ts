@@ -8,6 +8,7 @@ import {
   parseSubject,
   participantName,
   publicUnits,
+  readUnitUsage,
   resolveSeal,
   sealsOnUnits,
   shortId,
@@ -26,6 +27,7 @@ import { findUnit, makerOption, type UnitFlags } from "../common/production.ts";
 import type { SessionOf } from "../common/session.ts";
 import { defineTask, onRead, type Task, withTask } from "../common/task.ts";
 import { ThreadFormatter } from "../common/thread-formatter.ts";
+import { usageFields } from "./meter.ts";
 
 async function findSubject(task: Task, text: string, flags: UnitFlags): Promise<AuthenticitySubject> {
   if (text.startsWith("seal1")) return { seal: (await resolveSeal(task.client, text)).id };
@@ -71,6 +73,7 @@ async function unitFields({ client }: Task, id: Id<"unit">, unit: PublicUnit & P
     seals: seals.join(", ") || "none",
     "installed in": parent && `${await serialOf(parent)} (${unit.slot})`,
     parts: parts.join(", ") || undefined,
+    ...usageFields(await readUnitUsage(client, id)),
     "best before": bestBefore && `${bestBefore}`,
     order: order && shortId("ordr", order),
     job: shortId("job", unit.job),

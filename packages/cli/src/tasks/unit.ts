@@ -224,18 +224,18 @@ function addTransferTasks(noun: Command, sessionOf: SessionOf): void {
   );
 }
 
-interface NoteFlags {
+export interface NoteFlags {
   readonly note?: string;
   readonly report?: string;
 }
 
-function withNoteFlags(command: Command, subject: string): Command {
+export function withNoteFlags(command: Command, subject: string): Command {
   return command
     .addOption(new Option("--note <text>", `${subject}, in a sentence`).conflicts("report"))
     .option("--report <file>", `${subject}, as a file`);
 }
 
-async function noteOf({ note, report }: NoteFlags) {
+export async function noteOf({ note, report }: NoteFlags) {
   if (note !== undefined) return textDocument(note);
   if (report !== undefined) return await fileInput(report);
   throw usageError(

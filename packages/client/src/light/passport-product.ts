@@ -27,6 +27,11 @@ import {
   type EventDefinition,
   inspectedEvent,
   type Keyspace,
+  type MeterValues,
+  meterCertifiedEvent,
+  meterTotals,
+  SINGLETON_KEY,
+  versions,
   type PublicLot,
   type PublicSeal,
   type PublicUnit,
@@ -36,7 +41,9 @@ import {
   publicMachines,
   publicSeals,
   publicUnits,
+  type ServiceWork,
   sealSlots,
+  serviceRecordedEvent,
   standards,
   threadEventSchema,
   type Version,
@@ -49,9 +56,11 @@ import {
 } from "../catalogue/metadata.ts";
 import { ClientError } from "../errors.ts";
 import type { ThreadEntry } from "../light-schemas.ts";
+import { formatTotals } from "../maintenance.ts";
 import type { ProvenThread } from "./digital-thread.ts";
 import { provenName } from "./participant-names.ts";
 import type { PassportSource } from "./passport-source.ts";
+import { type MeterPoint, meterHistory, NO_USAGE_YET, readUsage, type Usage } from "./usage.ts";
 
 export interface PassportParty {
   readonly id: Id<"acct">;
@@ -122,6 +131,26 @@ export interface PassportEvent extends Pick<ThreadEntry, "kind" | "time" | "heig
   readonly fields: Readonly<Record<string, string>> | undefined;
 }
 
+export interface PassportService {
+  readonly time: Nanos;
+  readonly work: ServiceWork;
+  readonly summary: string;
+  readonly organisation: PassportParty;
+  readonly totals: MeterValues;
+  /** Serial numbers. */
+  readonly removed: readonly string[];
+  readonly installed: readonly string[];
+}
+
+export interface PassportUsage extends Usage {
+  /** The totals over time, in the order of `meters`. */
+  readonly histories: readonly (readonly MeterPoint[])[];
+  /** Newest first. */
+  readonly services: readonly PassportService[];
+  /** N-302: how often a certifier has lowered a total. */
+  readonly decreases: number;
+}
+
 export interface Product {
   readonly id: Id<"unit">;
   readonly unit: PublicUnit;
@@ -137,6 +166,7 @@ export interface Product {
   /** Newest first. */
   readonly inspections: readonly PassportInspection[];
   readonly seals: readonly PassportSeal[];
+  readonly usage: PassportUsage;
   readonly parts: readonly RelatedUnit[];
   readonly assembly: RelatedUnit | undefined;
   /** SC-12: the unit is rented out, so neither its owner nor its holder can sell it. */
@@ -148,8 +178,15 @@ export interface Product {
 }
 
 /** These limits bound the number of proofs for a unit with a long history. */
-const LIMITS = { "source lots": 32, certificates: 48, inspections: 8, events: 200, "remixed designs": 32 };
-const PARTY_FIELDS = ["by", "from", "to", "maker", "inspector"];
+const LIMITS = {
+  "source lots": 32,
+  certificates: 48,
+  inspections: 8,
+  "service records": 20,
+  events: 200,
+  "remixed designs": 32,
+};
+const PARTY_FIELDS = ["by", "from", "to", "maker", "inspector", "certifier", "organisation"];
 
 export function readProduct(source: PassportSource, id: Id<"unit">, thread: ProvenThread): Promise<Product> {
   return new ProductReader(source, thread).read(id);
@@ -174,7 +211,11 @@ class ProductReader {
   async read(id: Id<"unit">): Promise<Product> {
     const { unit, items } = this;
     const job = await this.require(publicJobs, unit.job);
-    const events = this.limit("events", items.toReversed()).toReversed();
+    // Readings would push every other event past the limit. The usage has them.
+    const events = this.limit(
+      "events",
+      items.filter((it) => it.kind !== "meter.read").toReversed(),
+    ).toReversed();
     const [
       design,
       lineage,
@@ -182,6 +223,7 @@ class ProductReader {
       machine,
       [materials, certified],
       inspections,
+      usage,
       seals,
       parts,
       assembly,
@@ -193,13 +235,14 @@ class ProductReader {
       this.require(publicMachines, job.machine),
       this.materialsAndCertificates(job.lots),
       this.inspections(),
+      this.usage(id),
       this.seals(id),
       Promise.all(unit.children.map((it) => this.relatedUnit(it.unit))),
       unit.parent && this.relatedUnit(unit.parent),
       Promise.all(events.map((it) => this.event(it))),
     ]);
     const origin = { madeAt: items[0]?.time, design, lineage, maker, machine, materials };
-    const quality = { certificates: certified, inspections, seals };
+    const quality = { certificates: certified, inspections, seals, usage };
     return {
       id,
       unit,
@@ -313,6 +356,29 @@ class ProductReader {
     );
   }
 
+  private async usage(id: Id<"unit">): Promise<PassportUsage> {
+    const serialsOf = (ids: readonly Id<"unit">[]) =>
+      Promise.all(ids.map(async (it) => (await this.require(publicUnits, it)).serial));
+    const recorded = this.limit("service records", this.eventsOf(serviceRecordedEvent));
+    // A node that has not been upgraded yet does not know the keyspaces of ledger version 2.
+    const { value: activations = [], height } = await this.source.read(versions, SINGLETON_KEY);
+    const hasMeters = activations.some((it) => it.version >= 2 && it.from <= height);
+    const [usage, ...services] = await Promise.all([
+      hasMeters ? readUsage(async (space, key) => (await this.source.read(space, key)).value, id, this.unit.version) : NO_USAGE_YET,
+      ...recorded.map(async ({ time, work, summary, totals, ...event }) => ({
+        ...{ time, work, summary, totals },
+        organisation: await this.party(event.organisation),
+        removed: await serialsOf(event.removed),
+        installed: await serialsOf(event.installed.map((it) => it.unit)),
+      })),
+    ]);
+    const decreases = this.eventsOf(meterCertifiedEvent).filter(({ before, totals }) =>
+      before.some(({ meter, value }) => value > (totals.find((it) => it.meter === meter)?.value ?? 0)),
+    ).length;
+    const histories = usage.meters.map((it) => meterHistory(this.items, it.meter));
+    return { ...usage, histories, services, decreases };
+  }
+
   private async seals(unit: Id<"unit">): Promise<readonly PassportSeal[]> {
     const slots = (await this.source.read(sealSlots, unit)).value ?? [];
     return await Promise.all(
@@ -333,6 +399,8 @@ class ProductReader {
     const simple = Object.entries(toJson(threadEventSchema, disclosed.event) ?? {}).filter(
       ([, value]) => typeof value !== "object",
     );
+    const totals = validate(meterTotals, disclosed.event["totals"]);
+    if (!isRejection(totals)) simple.push(["totals", formatTotals(totals)]);
     const named = simple.map(async ([name, value]) => {
       const account = PARTY_FIELDS.includes(name) ? idFromText("acct", `${value}`) : undefined;
       const isParty = account !== undefined && !isRejection(account);

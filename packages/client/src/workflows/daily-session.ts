@@ -33,6 +33,7 @@ export const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
   job: ["open", "produce", "inspect", "close"],
   lot: ["register", "split", "merge", "accept"],
   unit: ["accept", "install", "note"],
+  meter: ["submit"],
   seal: ["provision", "bind", "prove", "attest", "reportClone"],
   contract: ["fund", "reportOutage", "restore"],
   recall: ["extend", "updateAssemblies"],

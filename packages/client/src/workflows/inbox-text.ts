@@ -49,6 +49,10 @@ const ACTIONS: Readonly<Record<InboxAction, readonly [task: string, ...commands:
   "unit.recalled": ["Read the recall of a unit that you own or hold", "unit verify ID", "recall accept ID"],
   "unit.partRecalled": ["Find the recalled part in an assembly", "unit verify ID"],
   "recall.extend": ["Extend your recall to newer lots and jobs", "recall extend ID"],
+  "unit.service": ["Have a unit serviced", "service due ID", "service record ID --work maintenance"],
+  "unit.lifeLimit": ["Replace a unit that is near or past its life limit", "service due ID", "meter show ID"],
+  "unit.inspectDamage": ["Have a damaged unit inspected", "service record ID --work inspection"],
+  "unit.certifyUsage": ["Have a certifier establish a unit's usage", "service authorise ID --to CERTIFIER"],
   "seal.rule": [
     "Rule on a suspect seal",
     "seal rule ID --finding genuine",

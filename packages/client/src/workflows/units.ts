@@ -18,6 +18,7 @@ import type { WorkflowClient } from "./client.ts";
 import { type DocumentPlan, type DocumentResult, submitWithDocument } from "./documents.ts";
 import { shortId } from "./ids.ts";
 import { type Acknowledgement, acknowledgementFor } from "./recall-remedies.ts";
+import { confirmRemoval } from "./meters.ts";
 import { confirmPurchase, dueLines, type TransferOffer } from "./sales.ts";
 import type { FileInput } from "./store-file.ts";
 
@@ -107,7 +108,12 @@ export async function changeUnit(
   client: WorkflowClient,
   input: UnitInput & { readonly action: "rescind" | "remove" | "unflag" | "release" },
 ): Promise<void> {
-  await client.submit("unit.change", input, () => op(`unit.${input.action}`, { unit: input.unit }));
+  await client.submit("unit.change", input, async () => {
+    const assembly =
+      input.action === "remove" ? (await client.get(publicUnits, input.unit))?.parent : undefined;
+    if (assembly !== undefined) await confirmRemoval(client, assembly, [input.unit]);
+    return op(`unit.${input.action}`, { unit: input.unit });
+  });
 }
 
 export async function flagUnit(client: WorkflowClient, input: FieldsOf<"unit.flag">): Promise<void> {
@@ -128,10 +134,15 @@ export async function disposeOfUnit(
 ): Promise<void> {
   const { unit, how, action } = input;
   await client.submit("unit.dispose", input, async () => {
-    const { serial, owner } = await (action === "retire"
+    const { serial, owner, children } = await (action === "retire"
       ? requireLive(client, unit)
       : client.require(units, unit));
     await requireActingAs(client, [owner], `${action} ${serial}`);
+    await confirmRemoval(
+      client,
+      unit,
+      children.map((it) => it.unit),
+    );
     const notes = ["Its seals are retired and its parts become separate units. This cannot be undone."];
     await client.confirm({ title: `${action === "scrap" ? "Scrap" : "Retire"} ${serial}`, lines: [], notes });
     return op(`unit.${action}`, { unit, how });

@@ -7,6 +7,8 @@ import { type MetadataResult, storeMetadata } from "./catalogue.ts";
 import { Changes } from "./changes.ts";
 import { insert, numberIn, type Row, type Sql, textIn } from "./database.ts";
 import { INDEXED_ENTITIES } from "./ids.ts";
+import { meterRows } from "./meter-rows.ts";
+import type { NewRow } from "./rows.ts";
 import {
   clearTables,
   createTables,
@@ -32,7 +34,7 @@ const GROUP_RECEIPTS_MAX = 10_000;
 const GROUP_BLOCKS_MAX = 10_000;
 
 /** The index keeps these rows for as long as the node keeps their blocks. */
-const HISTORY_TABLES: readonly TableName[] = ["events", "unit_locations", "movement_blocks", "earnings"];
+const HISTORY_TABLES: readonly TableName[] = ["events", "meter_readings", "unit_locations", "movement_blocks", "earnings"];
 
 interface ScanPosition {
   /** The kinds that are not complete yet. */
@@ -176,6 +178,7 @@ export class IndexWriter {
     const { chain, sql } = this;
     const changes = new Changes();
     const statements = new StatementRows();
+    const readings: NewRow[] = [];
     const last = Math.min(finalHeight, from + GROUP_BLOCKS_MAX);
     let height = Height.of(from);
     let receipts = 0;
@@ -193,10 +196,12 @@ export class IndexWriter {
       receipts += outcome.receipts;
       const block = [...chain.receipts(height)];
       changes.addBlock(height, block);
+      for (const row of meterRows(height, block)) readings.push(row);
       statements.addBlock(height, block, chain.view);
     }
     await changes.write(sql, chain.view);
     await statements.write(sql);
+    await insert(sql, "meter_readings", readings);
     for (const table of HISTORY_TABLES)
       await sql.query(`DELETE FROM ${table} WHERE height < ?`, [chain.first]);
     await this.moveCursor(height);

@@ -48,6 +48,7 @@ import {
   standards,
   subjectOwner,
   units,
+  unitUsage,
 } from "@touchmark/state";
 import { idsIn } from "../execution/block-records.ts";
 import type { SqlValue } from "./database.ts";
@@ -260,11 +261,15 @@ const SPECIFICS = new Map([
     },
   })),
   specificsOf("unit", units, (unit, { state, id, text }) => {
-    const { serial, job, maker, order } = unit;
+    const { serial, job, maker, order, owner, children } = unit;
     const row = { id: text, job: idToText("job", job), maker: accountText(maker), serial };
     return {
       name: serial,
-      parties: orderParties(state, order),
+      parties: {
+        ...orderParties(state, order),
+        // N-300: only these units can have limits that are near, in themselves or in their parts.
+        maintainer: children.length > 0 || state.get(unitUsage, id) !== undefined ? owner : undefined,
+      },
       details: {
         units: [{ ...row, ...unitRecallColumns(state, id, unit) }],
         ...unitRecallRows(state, id, unit, text),

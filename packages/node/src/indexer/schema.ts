@@ -46,6 +46,8 @@ const TABLES = {
   remedies: "unit TEXT NOT NULL, recall TEXT NOT NULL, kind TEXT NOT NULL, PRIMARY KEY (unit, recall)",
   unit_locations: `height INTEGER NOT NULL, position INTEGER NOT NULL, time INTEGER NOT NULL, unit TEXT NOT NULL,
     source TEXT NOT NULL, country TEXT NOT NULL, PRIMARY KEY (height, position)`,
+  meter_readings: `unit TEXT NOT NULL, meter TEXT NOT NULL, height INTEGER NOT NULL, position INTEGER NOT NULL,
+    time INTEGER NOT NULL, source TEXT NOT NULL, total INTEGER NOT NULL, PRIMARY KEY (unit, meter, height, position)`,
   holds:
     "record TEXT NOT NULL, purpose TEXT NOT NULL, hold TEXT NOT NULL, payer TEXT NOT NULL, PRIMARY KEY (record, purpose)",
   movement_blocks: "height INTEGER NOT NULL, participant TEXT NOT NULL, PRIMARY KEY (height, participant)",
@@ -74,6 +76,7 @@ const INDEXES = {
   units_by_version: "units (version)",
   jobs_by_machine: "job_machines (machine)",
   marks_by_recall: "recall_marks (recall, subject)",
+  readings_by_height: "meter_readings (height)",
   holds_by_payer: "holds (payer)",
   movements_by_participant: "movement_blocks (participant, height)",
   earnings_by_payee: "earnings (payee, time)",

@@ -161,6 +161,12 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
       get(`/v1/balances/{id}/${it}`, `/v1/balances/${ada}/${it}`),
     ),
     get("/v1/inbox", `/v1/inbox?participant=${ada}`),
+    get("/v1/maintenance", `/v1/maintenance?owner=${ada}`),
+    get(
+      "/v1/units/{id}/maintenance",
+      `/v1/units/${idToText("unit", toId("unit", new Uint8Array(20)))}/maintenance`,
+      404,
+    ),
     get("/v1/search/makers", "/v1/search/makers?process=fdm&region=EU"),
     get("/v1/rfqs/{id}/makers", `/v1/rfqs/${idToText("rfq", toId("rfq", new Uint8Array(20)))}/makers`, 404),
     get("/v1/lots/{id}/trace", `/v1/lots/${idToText("lot", toId("lot", new Uint8Array(20)))}/trace`),

@@ -1,7 +1,9 @@
 import type { Demo } from "./demo.ts";
+import { runFleetDemo } from "./fleet.ts";
 import { runPaymentsDemo } from "./payments.ts";
 
 /** The demos that `devnet --demo NAME` runs. Each throws `mismatchError` if a result is wrong. */
 export const DEMOS: Readonly<Record<string, (demo: Demo) => Promise<void>>> = {
   payments: runPaymentsDemo,
+  fleet: runFleetDemo,
 };

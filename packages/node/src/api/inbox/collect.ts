@@ -33,6 +33,7 @@ import {
 } from "@touchmark/state";
 import { queryEach, type Sql, textIn } from "../../indexer/database.ts";
 import { accountText } from "../../indexer/ids.ts";
+import { examineFleet } from "../search/maintenance.ts";
 import { examineMakers, type Present } from "../search/makers.ts";
 import { findRecords, type RecordQuery } from "../search/records.ts";
 import { matchOf } from "../search/rfq-matches.ts";
@@ -40,6 +41,7 @@ import { accountTasks, applicantTasks, delegationTasks, holdTasks, proposalTasks
 import { bidTasks, buyerTasks, makerTasks } from "./bidding.ts";
 import { contractTasks } from "./contracts.ts";
 import { contestTasks, designTasks, fileTasks, requestTasks } from "./designs.ts";
+import { maintenanceTasks } from "./maintenance.ts";
 import { orderTasks } from "./orders.ts";
 import { jobTasks, lotTasks, machineTasks, programmeTasks, sealTasks, unitTasks } from "./production.ts";
 import { rewardClaimTasks } from "./rewards.ts";
@@ -114,6 +116,9 @@ async function addOwnRecords(inbox: Collector): Promise<void> {
   await inbox.apply("job", jobs, { party, roles: ["maker"], statuses: ["OPEN", "RUNNING"] }, jobTasks);
   await inbox.apply("unit", units, offered, unitTasks);
   await inbox.apply("ctrt", contracts, { party, statuses: OPEN_CONTRACT_STATUSES }, contractTasks);
+  const fleet = await examineFleet(inbox.sql, inbox.ctx, party);
+  for (const unit of fleet.found) inbox.add("unit", unit.id, maintenanceTasks(unit));
+  inbox.isComplete &&= fleet.isComplete;
   await inbox.apply("lot", lots, offered, lotTasks);
   await inbox.apply("mach", machines, offered, machineTasks);
   await inbox.apply("dsgn", designs, offered, designTasks);

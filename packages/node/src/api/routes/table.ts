@@ -9,6 +9,7 @@ import { ENTITY_ROUTES } from "./entities.ts";
 import { EVENT_ROUTES } from "./events.ts";
 import { FILE_ROUTES } from "./files.ts";
 import { LEDGER_ROUTES } from "./ledger.ts";
+import { MAINTENANCE_ROUTES } from "./maintenance.ts";
 import { NODE_ROUTES } from "./node.ts";
 import { RECALL_ROUTES } from "./recalls.ts";
 import { SEARCH_ROUTES } from "./search.ts";
@@ -26,6 +27,7 @@ export const ROUTES: readonly Route[] = [
   ...LEDGER_ROUTES,
   ...ENTITY_ROUTES,
   ...FILE_ROUTES,
+  ...MAINTENANCE_ROUTES,
   ...TRADE_ROUTES,
   ...SHARE_ROUTES,
   ...SEARCH_ROUTES,

@@ -18,7 +18,6 @@ import {
 } from "../../records/meters.ts";
 import { unitId, units } from "../../records/units.ts";
 import { requireIndependent, requireRole } from "../identity/guards.ts";
-import { proofSchema } from "../identity/key-registry.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { meterBound, meterCertified, meterRead } from "../unit-lifecycle/meter-events.ts";
 import { holdersOf } from "../unit-lifecycle/transitions.ts";
@@ -33,7 +32,7 @@ import {
   updateAncestors,
 } from "../unit-lifecycle/usage.ts";
 import { requireAuthorised, requireInService } from "./access.ts";
-import { meterReadingDigest, readingFields } from "./reading-digest.ts";
+import { meterReadingDigest, signedReadingFields } from "./reading-digest.ts";
 
 const CERTIFIER =
   "A certifier that the owner has authorised, and that is independent of the owner and custodian";
@@ -127,7 +126,7 @@ function advance(last: DeviceMeter, value: number, elapsed: Duration, { amount, 
 export const submit = operation({
   name: "meter.submit",
   number: 1202,
-  fields: { ...readingFields, signature: proofSchema },
+  fields: signedReadingFields,
   who: "Anyone who has the device's signature",
   description:
     "Submit a reading that the unit's device signed. The device time must be later than the previous one and not in the future, allowing for clock skew. No value may fall, or rise faster than its maximum rate.",

@@ -1,0 +1,247 @@
+/** N-305: the fleet demo. Two engines report their hours, and a fan with a life limit moves between them. */
+import {
+  authoriseService,
+  bindMeter,
+  certifyTotals,
+  changeUnit,
+  DAY,
+  Duration,
+  declareServicePlan,
+  type Id,
+  installUnit,
+  MINUTE,
+  newKey,
+  op,
+  type PlannedMeter,
+  readMaintenance,
+  readServiceHistory,
+  readUnitUsage,
+  recordService,
+  reportDamage,
+  SECOND,
+  type SignedReading,
+  type Signer,
+  signerOf,
+  signReading,
+  submitReading,
+  TransactionError,
+  textDocument,
+  type WorkflowClient,
+} from "@touchmark/client";
+import { MAINTENANCE_COLUMNS, maintenanceRow } from "../../tasks/service.ts";
+import { type Demo, mismatchError } from "./demo.ts";
+import { makeStock, publishProduct } from "./products.ts";
+
+const SERVICE_HOURS = 500;
+const FAN_LIFE_HOURS = 1_000;
+/** A real hour meter has the rate 1 per hour. This one lets months of use pass in a moment. */
+const DEMO_RATE = { amount: 100_000, per: SECOND };
+
+interface Part {
+  readonly unit: Id<"unit">;
+  readonly serial: string;
+}
+
+interface Engine extends Part {
+  readonly device: Signer;
+}
+
+interface Fleet {
+  readonly demo: Demo;
+  readonly owner: WorkflowClient;
+  readonly workshop: WorkflowClient;
+  readonly certifier: WorkflowClient;
+  readonly engines: readonly [Engine, Engine];
+  readonly fans: readonly [Part, Part, Part];
+}
+
+async function makeParts({ actors }: Demo, title: string, qty: number, meter: Partial<PlannedMeter>) {
+  const design = await publishProduct(actors, { title });
+  const none = { maxRate: undefined, serviceInterval: undefined, lifeLimit: undefined };
+  const plan = { version: design.version, meters: [{ meter: "hours", ...none, ...meter }] } as const;
+  const [{ units, serials }] = await Promise.all([
+    makeStock(actors, design, { qty }),
+    declareServicePlan(await actors.as("ada"), { ...plan, unmeteredMax: Duration.of(5n * MINUTE) }),
+  ]);
+  return (at: number): Part => {
+    const [unit, serial] = [units[at], serials[at]];
+    if (unit === undefined || serial === undefined)
+      throw mismatchError(`the job made too few units of ${title}`);
+    return { unit, serial };
+  };
+}
+
+async function setUp(demo: Demo): Promise<Fleet> {
+  const { actors, apis, out } = demo;
+  out.note(
+    `Ada designs an engine that needs service every ${SERVICE_HOURS} hours, and a fan that lasts ${FAN_LIFE_HOURS} hours.`,
+    "Mia makes two engines and three fans, and operates them. Max is her workshop.",
+  );
+  const [engine, fan, owner, workshop, certifier] = await Promise.all([
+    makeParts(demo, "Diesel engine", 2, { maxRate: DEMO_RATE, serviceInterval: SERVICE_HOURS }),
+    makeParts(demo, "Engine fan", 3, { lifeLimit: FAN_LIFE_HOURS }),
+    actors.as("mia"),
+    actors.as("max", 1 % apis.length),
+    actors.as("certifier", 2 % apis.length),
+  ]);
+  const withDevice = (at: number): Engine => ({ ...engine(at), device: signerOf(newKey()) });
+  const [engines, fans] = [[withDevice(0), withDevice(1)] as const, [fan(0), fan(1), fan(2)] as const];
+  const units = [...engines, ...fans].map((it) => it.unit);
+  await Promise.all([
+    ...["max", "certifier"].map((name) =>
+      authoriseService(owner, { units, organisation: actors.account(name), validFor: DAY }),
+    ),
+    ...engines.map((it, at) => installUnit(owner, { unit: fan(at).unit, into: it.unit, slot: "fan" })),
+  ]);
+  await Promise.all(engines.map(({ unit, device }) => bindMeter(certifier, { unit, key: device.publicKey })));
+  out.note(
+    "An independent certifier binds an hour meter to each engine. The meters run fast, for this demo.",
+  );
+  return { demo, owner, workshop, certifier, engines, fans };
+}
+
+function reading({ owner }: Fleet, { unit, device }: Engine, hours: number): Promise<SignedReading> {
+  return signReading(owner.chainId, device, {
+    unit,
+    at: owner.now(),
+    values: [{ meter: "hours", value: hours }],
+  });
+}
+
+/** `client` must be the one that made the last change, because only its reads are certain to include it. */
+async function expectHours(client: WorkflowClient, { unit, serial }: Part, hours: number): Promise<void> {
+  const total = (await readUnitUsage(client, unit)).meters[0]?.total;
+  if (total !== hours) throw mismatchError(`${serial} has ${total} hours, expected ${hours}`);
+}
+
+async function expectRefusal(
+  { demo }: Fleet,
+  code: string,
+  text: string,
+  attempt: Promise<unknown>,
+): Promise<void> {
+  const actual = await attempt.then(
+    () => "success",
+    (error: unknown) => (error instanceof TransactionError ? error.code : Promise.reject(error)),
+  );
+  if (actual !== code) throw mismatchError(`${text}: got ${actual}, expected ${code}`);
+  demo.out.note(`${text}. The ledger refuses: ${code}.`);
+}
+
+async function showDue({ demo, owner, engines }: Fleet, expected: readonly string[]): Promise<void> {
+  const found = await Promise.all(engines.map(({ unit }) => readMaintenance(owner.api, { unit })));
+  const items = found.flatMap((it) => it.items);
+  demo.out.note("");
+  demo.out.list(MAINTENANCE_COLUMNS, items.map(maintenanceRow), "");
+  demo.out.note("");
+  const actual = items.map((it) => `${it.limit} ${it.status}`).join(", ");
+  if (actual !== expected.join(", "))
+    throw mismatchError(`the index reports ${actual}, expected ${expected.join(", ")}`);
+}
+
+async function runAndRollBack(fleet: Fleet): Promise<void> {
+  const { demo, owner, engines, fans } = fleet;
+  const [first, second] = engines;
+  for (const [a, b] of [
+    [200, 90],
+    [410, 250],
+    [620, 460],
+  ] as const)
+    await Promise.all([
+      submitReading(owner, await reading(fleet, first, a)),
+      submitReading(owner, await reading(fleet, second, b)),
+    ]);
+  await Promise.all([expectHours(owner, fans[0], 620), expectHours(owner, fans[1], 460)]);
+  demo.out.note("The engines report 620 and 460 hours. Their fans accrue the same hours.");
+  await showDue(fleet, ["service overdue", "life ok", "service due", "life ok"]);
+  // The workflow would catch this before signing, so the operation is sent directly.
+  const lower = await reading(fleet, first, 100);
+  const attempt = owner.submit("demo.rollback", lower, () => op("meter.submit", lower));
+  await expectRefusal(
+    fleet,
+    "METER_ROLLBACK",
+    `Mia turns the meter of ${first.serial} back to 100 hours`,
+    attempt,
+  );
+}
+
+async function swapAndExpire(fleet: Fleet): Promise<void> {
+  const { demo, owner, workshop, engines, fans } = fleet;
+  const [[first, second], [old, other, spare]] = [engines, fans];
+  const exchange = async (engine: Engine, hours: number, out: Part, into: Part) =>
+    recordService(workshop, {
+      ...{ unit: engine.unit, work: "maintenance", summary: "Changed the oil and the fan" },
+      ...{ removed: [out.unit], installed: [{ unit: into.unit, slot: "fan" }] },
+      reading: await reading(fleet, engine, hours),
+    });
+  await exchange(first, 650, old, spare);
+  await exchange(second, 480, other, old);
+  await Promise.all([
+    expectHours(workshop, old, 650),
+    expectHours(workshop, other, 480),
+    expectHours(workshop, spare, 0),
+  ]);
+  demo.out.note(
+    `Max services both engines, and moves ${old.serial} to the engine with 480 hours. It keeps its 650.`,
+  );
+  await submitReading(owner, await reading(fleet, second, 830));
+  await expectHours(owner, old, 650 + (830 - 480));
+  demo.out.note(`That engine runs another 350 hours, so the fan reaches its limit of ${FAN_LIFE_HOURS}.`);
+  await showDue(fleet, ["service ok", "life ok", "life overdue", "service ok"]);
+  const hide = installUnit(owner, { unit: second.unit, into: first.unit, slot: "auxiliary" });
+  await expectRefusal(
+    fleet,
+    "LIFE_EXPIRED",
+    "Mia tries to install the whole engine, with the fan inside",
+    hide,
+  );
+}
+
+async function damageAndRepair(fleet: Fleet): Promise<void> {
+  const { demo, owner, workshop, certifier, engines, fans } = fleet;
+  const [[, engine], [old, other]] = [engines, fans];
+  await Promise.all([
+    changeUnit(owner, { unit: old.unit, action: "remove" }),
+    reportDamage(owner, { unit: other.unit, reason: "Dropped in the store", needsInspection: true }),
+  ]);
+  const fit = installUnit(owner, { unit: other.unit, into: engine.unit, slot: "fan" });
+  await expectRefusal(
+    fleet,
+    "INSPECTION_REQUIRED",
+    `Mia drops ${other.serial}, reports it, and tries to install it`,
+    fit,
+  );
+  const document = textDocument("The fan ran 20 hours on a test bench.");
+  await Promise.all([
+    recordService(workshop, { unit: other.unit, work: "inspection", summary: "No cracks" }),
+    certifyTotals(certifier, { unit: other.unit, totals: [{ meter: "hours", value: 500 }], document }),
+  ]);
+  await recordService(workshop, {
+    unit: engine.unit,
+    work: "repair",
+    installed: [{ unit: other.unit, slot: "fan" }],
+  });
+  await Promise.all([expectHours(workshop, other, 500), expectHours(workshop, old, FAN_LIFE_HOURS)]);
+  const [{ faults }, { items }] = await Promise.all([
+    readUnitUsage(workshop, engine.unit),
+    readServiceHistory(workshop, engine.unit, 10),
+  ]);
+  const fitted = items.flatMap((it) => it.record.installed).length;
+  if (faults.length > 0 || fitted !== 2)
+    throw mismatchError(
+      `${engine.serial} has ${faults.length} faults and ${fitted} replacements, expected 0 and 2`,
+    );
+  demo.out.note(
+    "Max inspects and installs it. The certifier adds 20 hours that it ran on a test bench.",
+    `${engine.serial} is serviceable again, and its history proves ${fitted} fan replacements. To see it:`,
+    `  touchmark service history ${engine.serial}`,
+  );
+}
+
+export async function runFleetDemo(demo: Demo): Promise<void> {
+  demo.out.note("", "== Fleet ==");
+  const fleet = await setUp(demo);
+  await runAndRollBack(fleet);
+  await swapAndExpire(fleet);
+  await damageAndRepair(fleet);
+}

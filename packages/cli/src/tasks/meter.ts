@@ -1,0 +1,251 @@
+import {
+  bindMeter,
+  bytesToHex,
+  certifyTotals,
+  FAULT_TEXT,
+  formatTotals,
+  fromJson,
+  hexToBytes,
+  type Id,
+  idToText,
+  isRejection,
+  MILLISECOND,
+  Nanos,
+  parseMeterValue,
+  participantName,
+  readUnitUsage,
+  refreshLimits,
+  relayReadings,
+  type SignedReading,
+  shortId,
+  signedReadingSchema,
+  signerOf,
+  signReading,
+  submitReading,
+  TIME_FORMAT,
+  timeFromText,
+  timeToText,
+  toJson,
+  type Usage,
+} from "@touchmark/client";
+import type { Command } from "commander";
+import { usageError } from "../common/errors.ts";
+import { readText } from "../common/files.ts";
+import { collect, parseId, requiredOption, subcommand } from "../common/flags.ts";
+import type { Row } from "../common/output.ts";
+import { fileField, findUnit, makerOption, type UnitFlags } from "../common/production.ts";
+import type { SessionOf } from "../common/session.ts";
+import { defineTask, onRead, onWrite, type Task } from "../common/task.ts";
+import { type NoteFlags, noteOf, withNoteFlags } from "./unit.ts";
+
+const PUBLIC_KEY_HEX = /^[0-9a-f]{64}$/;
+
+/** The lines that `unit show` and `meter show` have in common. */
+export function usageFields({ meters, faults, chain: [{ inspection }] }: Usage): Row {
+  return {
+    usage: formatTotals(meters.map(({ meter, total }) => ({ meter, value: total }))) || undefined,
+    "not serviceable": faults.map((it) => FAULT_TEXT[it]).join(", ") || undefined,
+    "inspect for": inspection?.reason,
+  };
+}
+
+/** Signs the values with the unit's device key, which must be in the key store. */
+export async function readingNow(
+  task: Task,
+  unit: Id<"unit">,
+  texts: readonly string[],
+): Promise<SignedReading> {
+  const values = texts.map(parseMeterValue);
+  const { chain, unit: record } = await readUnitUsage(task.client, unit);
+  const { device } = chain[0];
+  if (device === undefined)
+    throw usageError(
+      `${record.serial} has no meter device`,
+      "A certifier can bind one with `touchmark meter bind`.",
+    );
+  const signer = await task.signerFor(device.key);
+  if (signer === undefined)
+    throw usageError(
+      `the device key of ${record.serial} is not in your key store`,
+      "Run `touchmark meter sign` on the device, and pass its output to `touchmark meter relay`.",
+    );
+  return await signReading(task.client.chainId, signer, { unit, at: task.client.now(), values });
+}
+
+function parseReadings(text: string): readonly SignedReading[] {
+  return text.split("\n").flatMap((line, at) => {
+    if (line.trim() === "") return [];
+    const invalid = usageError(
+      `line ${at + 1} is not a signed reading`,
+      "Expected the output of `touchmark meter sign`.",
+    );
+    let json: unknown;
+    try {
+      json = JSON.parse(line);
+    } catch {
+      throw invalid;
+    }
+    const reading = fromJson(signedReadingSchema, json);
+    if (isRejection(reading)) throw invalid;
+    return [reading];
+  });
+}
+
+function addReadingTasks(noun: Command, sessionOf: SessionOf): void {
+  const submit = defineTask(noun, "submit <unit> <values...>", {
+    summary: "Sign a reading with the unit's device key, and submit it",
+    details:
+      "The device key must be in your key store. --as names the participant or session that sends the transaction.",
+    examples: ["meter submit PUMP-1 hours=120 --as mia"],
+  }).addOption(makerOption());
+  onWrite(submit, sessionOf, async (task, name: string, values: readonly string[], flags: UnitFlags) => {
+    const { id, record } = await findUnit(task, name, flags);
+    await submitReading(task.client, await readingNow(task, id, values));
+    const fields = { unit: idToText("unit", id), ...usageFields(await readUnitUsage(task.client, id)) };
+    task.done({
+      message: `Recorded the reading of ${record.serial}.`,
+      fields,
+      next: [`service due ${shortId("unit", id)}`],
+    });
+  });
+
+  const sign = defineTask(noun, "sign <unit-id> <values...>", {
+    summary: "Sign a reading on a device, and print it as one line of JSON",
+    details:
+      "With --chain it needs no network. Append the lines to a file, and submit it with `meter relay`.",
+    examples: ["meter sign unit1… hours=120 --device pump-counter"],
+  })
+    .addOption(requiredOption("--device <key>", "The name of the device's key"))
+    .option("--at <time>", "When the meter showed these values (default: now)")
+    .option("--chain <id>", "The chain id (default: that of the network)");
+  type SignFlags = { readonly device: string; readonly at?: string; readonly chain?: string };
+  sign.action(async (unit: string, values: readonly string[], flags: SignFlags) => {
+    const session = sessionOf(sign);
+    const now = Date.now();
+    const at = flags.at === undefined ? Nanos.of(BigInt(now) * MILLISECOND) : timeFromText(flags.at, now);
+    if (at === undefined) throw usageError(`invalid --at ${flags.at}`, `Expected a ${TIME_FORMAT}.`);
+    const reading = { unit: parseId("unit", unit), at, values: values.map(parseMeterValue) };
+    const device = signerOf(await session.keys.read(flags.device));
+    const signed = await signReading(flags.chain ?? (await session.chainId()), device, reading);
+    session.io.out(`${JSON.stringify(toJson(signedReadingSchema, signed))}\n`);
+  });
+
+  const relay = defineTask(noun, "relay <file>", {
+    summary: "Submit readings that devices have signed",
+    details:
+      "The file has one reading per line. Use - for standard input. Readings that are not newer than a unit's last one are skipped.",
+    examples: ["meter relay readings.jsonl --as carl"],
+  });
+  onWrite(relay, sessionOf, async (task, file: string) => {
+    const readings = parseReadings(await readText(task.session.io, file));
+    const submitted = await relayReadings(task.client, readings);
+    const fields = { submitted, skipped: readings.length - submitted };
+    task.done({
+      message: `Submitted ${submitted} of ${readings.length} readings.`,
+      fields,
+      next: ["service due"],
+    });
+  });
+}
+
+function addCertifierTasks(noun: Command, sessionOf: SessionOf): void {
+  const bind = defineTask(noun, "bind <unit>", {
+    summary: "Bind a meter device to a unit, or replace its device, as a certifier",
+    details:
+      "The unit's owner must authorise you first, with `service authorise`. The unit's totals carry forward.",
+    examples: ["meter bind PUMP-1 --device pump-counter --as certifier"],
+  })
+    .addOption(
+      requiredOption(
+        "--device <key>",
+        "The device's public key in hex, or the name of a key in your key store",
+      ),
+    )
+    .option("--shows <meter=value>", "What the device shows now, once for each meter (default: 0)", collect)
+    .addOption(makerOption());
+  type BindFlags = UnitFlags & { readonly device: string; readonly shows?: readonly string[] };
+  onWrite(bind, sessionOf, async (task, name: string, flags: BindFlags) => {
+    const { id, record } = await findUnit(task, name, flags);
+    const key =
+      (PUBLIC_KEY_HEX.test(flags.device) && hexToBytes(flags.device)) || (await task.publicKey(flags.device));
+    await bindMeter(task.client, { unit: id, key, values: flags.shows?.map(parseMeterValue) });
+    const next = [`meter submit ${shortId("unit", id)} METER=VALUE`];
+    task.done({
+      message: `Bound the device to ${record.serial}.`,
+      fields: { unit: idToText("unit", id) },
+      next,
+    });
+  });
+
+  const certify = defineTask(noun, "certify <unit> <totals...>", {
+    summary: "Correct a unit's totals, or establish usage that is unknown, as a certifier",
+    details: "The unit's owner must authorise you first. The evidence is public.",
+    examples: ['meter certify IMPELLER-1 hours=950 --note "From the logbook" --as certifier'],
+  }).addOption(makerOption());
+  withNoteFlags(certify, "The evidence");
+  onWrite(
+    certify,
+    sessionOf,
+    async (task, name: string, texts: readonly string[], flags: UnitFlags & NoteFlags) => {
+      const { id, record } = await findUnit(task, name, flags);
+      const totals = texts.map(parseMeterValue);
+      const stored = await certifyTotals(task.client, { unit: id, totals, document: await noteOf(flags) });
+      const fields = { unit: idToText("unit", id), ...fileField(stored) };
+      task.done({
+        message: `Certified ${record.serial} at ${formatTotals(totals)}.`,
+        fields,
+        next: [`meter show ${shortId("unit", id)}`],
+      });
+    },
+  );
+}
+
+function addShowTask(noun: Command, sessionOf: SessionOf): void {
+  const show = defineTask(noun, "show <unit>", {
+    summary: "Show a unit's verified totals, limits and device",
+    examples: ["meter show PUMP-1"],
+  }).addOption(makerOption());
+  onRead(show, sessionOf, async (task, name: string, flags: UnitFlags) => {
+    const { id, record } = await findUnit(task, name, flags);
+    const usage = await readUnitUsage(task.client, id);
+    const { device } = usage.chain[0];
+    const meters = usage.meters.map((it) => ({ ...it, readAt: it.readAt && timeToText(it.readAt) }));
+    const fields = {
+      serial: record.serial,
+      id: idToText("unit", id),
+      device: device && bytesToHex(device.key),
+    };
+    if (task.session.isJson)
+      return task.out.record({ ...fields, faults: usage.faults, meters, isProven: true });
+    const certifier = device && (await participantName(task.client, device.certifier));
+    task.out.record({ ...fields, "bound by": certifier, ...usageFields(usage), usage: undefined });
+    const rows = meters.map((it) => ({
+      ...it,
+      "service at": it.serviceDueAt,
+      "life limit": it.lifeLimit,
+      "first part expires at": it.partsLimit,
+      "last reading": it.readAt,
+    }));
+    const columns = ["meter", "total", "service at", "life limit", "first part expires at", "last reading"];
+    task.out.list(columns, rows, "No meter counts for this unit.");
+    task.out.verification(true);
+    task.hint(`service history ${shortId("unit", id)}`);
+  });
+}
+
+export function addMeterTasks(program: Command, sessionOf: SessionOf): void {
+  const noun = subcommand(program, "meter");
+  addReadingTasks(noun, sessionOf);
+  addCertifierTasks(noun, sessionOf);
+  addShowTask(noun, sessionOf);
+  const refresh = defineTask(noun, "refresh <part>", {
+    summary: "Apply an installed part's limits to its assemblies",
+    details: "Needed only if the part was installed before its design had a service plan.",
+    examples: ["meter refresh IMPELLER-1 --as mia"],
+  }).addOption(makerOption());
+  onWrite(refresh, sessionOf, async (task, name: string, flags: UnitFlags) => {
+    const { id, record } = await findUnit(task, name, flags);
+    await refreshLimits(task.client, { unit: id });
+    task.done({ message: `Applied the limits of ${record.serial}.`, fields: { unit: idToText("unit", id) } });
+  });
+}

@@ -1,0 +1,361 @@
+import {
+  authoriseService,
+  declareServicePlan,
+  describePlan,
+  formatTotals,
+  type Id,
+  idToText,
+  type MaintenanceItem,
+  METER_TOTAL_MAX,
+  METERS,
+  type PlannedMeter,
+  parseCondition,
+  parseMeter,
+  parseMeterValue,
+  participantName,
+  publicUnits,
+  readMaintenance,
+  readServiceHistory,
+  recordService,
+  reportDamage,
+  resolveVersion,
+  revokeService,
+  SERVICE_WORK,
+  type ServiceWork,
+  servicePlans,
+  shortId,
+  timeToText,
+} from "@touchmark/client";
+import type { Command } from "commander";
+import { usageError } from "../common/errors.ts";
+import { collect, parseInteger, requiredOption, subcommand } from "../common/flags.ts";
+import type { Row } from "../common/output.ts";
+import {
+  fileField,
+  findUnit,
+  findUnits,
+  makerOption,
+  optionalFile,
+  optionalPeriod,
+  optionalStandard,
+  type UnitFlags,
+} from "../common/production.ts";
+import type { SessionOf } from "../common/session.ts";
+import { defineTask, onRead, onWrite, parsePeriod, type Task } from "../common/task.ts";
+import { readingNow } from "./meter.ts";
+
+type Repeated = readonly string[];
+
+interface PlanFlags {
+  readonly maxRate?: Repeated;
+  readonly serviceEvery?: Repeated;
+  readonly lifeLimit?: Repeated;
+  readonly track?: Repeated;
+  readonly condition?: Repeated;
+  readonly unmeteredMax: string;
+  readonly standard?: string;
+  readonly warranty?: string;
+}
+
+function parseRate(text: string) {
+  const [, name, amount = "", per = ""] = /^([^=]+)=([^/]+)\/(.+)$/.exec(text) ?? [];
+  if (name === undefined)
+    throw usageError(`invalid --max-rate ${text}`, "Write it as hours=1/1h or kilometres=250/1h.");
+  const maxRate = {
+    amount: parseInteger("--max-rate", amount, 1, METER_TOTAL_MAX),
+    per: parsePeriod("--max-rate", per),
+  };
+  return { meter: parseMeter(name), maxRate };
+}
+
+function plannedMeters({
+  maxRate = [],
+  serviceEvery = [],
+  lifeLimit = [],
+  track = [],
+}: PlanFlags): readonly PlannedMeter[] {
+  const [rates, intervals, limits] = [
+    maxRate.map(parseRate),
+    serviceEvery.map(parseMeterValue),
+    lifeLimit.map(parseMeterValue),
+  ];
+  const named = [...[...rates, ...intervals, ...limits].map((it) => it.meter), ...track.map(parseMeter)];
+  return METERS.filter((it) => named.includes(it)).map((meter) => ({
+    meter,
+    maxRate: rates.findLast((it) => it.meter === meter)?.maxRate,
+    serviceInterval: intervals.findLast((it) => it.meter === meter)?.value,
+    lifeLimit: limits.findLast((it) => it.meter === meter)?.value,
+  }));
+}
+
+function addPlanTasks(noun: Command, sessionOf: SessionOf): void {
+  const plan = defineTask(noun, "plan <design>", {
+    summary: "Declare a design version's meters, service intervals, life limits and warranty",
+    details: `The meters are ${METERS.join(", ")}. A plan cannot be changed. Repeat a flag for each meter.`,
+    examples: [
+      "service plan Pump --max-rate hours=1/1h --service-every hours=500 --warranty 730d --as ada",
+      "service plan Impeller --life-limit hours=9000 --as ada",
+    ],
+  })
+    .option("--max-rate <meter=amount/period>", "Lets a unit count this meter with its own device", collect)
+    .option("--service-every <meter=value>", "The usage between two services", collect)
+    .option("--life-limit <meter=value>", "The total at which a unit expires", collect)
+    .option("--track <meter>", "A meter without limits, whose total must still be known", collect)
+    .option(
+      "--unmetered-max <duration>",
+      "The time without readings after which a removed part's usage is unknown",
+      "1h",
+    )
+    .option(
+      "--condition <name=min..max>",
+      "A sensor report outside this range requires an inspection",
+      collect,
+    )
+    .option("--standard <code>", "The standard under which a workshop needs a certified machine")
+    .option("--warranty <duration>", "The warranty period of a new unit");
+  onWrite(plan, sessionOf, async (task, design: string, flags: PlanFlags) => {
+    const { id: version } = await resolveVersion(task.client, design);
+    await declareServicePlan(task.client, {
+      version,
+      meters: plannedMeters(flags),
+      unmeteredMax: parsePeriod("--unmetered-max", flags.unmeteredMax),
+      conditions: flags.condition?.map(parseCondition),
+      standard: await optionalStandard(task, flags.standard),
+      warranty: optionalPeriod("--warranty", flags.warranty),
+    });
+    const next = ["service authorise UNIT --to CERTIFIER --as OWNER"];
+    task.done({
+      message: "Declared the service plan.",
+      fields: { version: idToText("vers", version) },
+      next,
+    });
+  });
+
+  const show = defineTask(noun, "show-plan <design>", {
+    summary: "Show a design version's verified service plan",
+    examples: ["service show-plan Pump"],
+  });
+  onRead(show, sessionOf, async (task, design: string) => {
+    const found = await task.client.get(servicePlans, (await resolveVersion(task.client, design)).id);
+    const lines = found === undefined ? [] : await describePlan(task.client, found);
+    const rows = lines.map(({ label, value }) => ({ term: label, value }));
+    task.out.list(["term", "value"], rows, "This version has no service plan.");
+    task.out.verification(true);
+  });
+}
+
+function addAuthorisationTasks(noun: Command, sessionOf: SessionOf): void {
+  const authorise = defineTask(noun, "authorise <units...>", {
+    summary: "Let a workshop service your units, or a certifier bind their meters",
+    details: "It covers the parts inside the units. Also name the spare parts that a workshop may install.",
+    examples: ["service authorise PUMP-1 IMPELLER-2 --to max --as mia"],
+  })
+    .addOption(requiredOption("--to <participant>", "The workshop or certifier"))
+    .option("--valid-for <duration>", "How long it lasts, unless the unit is sold first", "30d")
+    .addOption(makerOption());
+  type Flags = UnitFlags & { readonly to: string; readonly validFor: string };
+  onWrite(authorise, sessionOf, async (task, names: Repeated, flags: Flags) => {
+    const [units, organisation] = [await findUnits(task, names, flags), await task.participant(flags.to)];
+    await authoriseService(task.client, {
+      units,
+      organisation,
+      validFor: parsePeriod("--valid-for", flags.validFor),
+    });
+    const next = [
+      "service record UNIT --work maintenance --as WORKSHOP",
+      "meter bind UNIT --device KEY --as CERTIFIER",
+    ];
+    task.done({ message: `Authorised ${flags.to} for ${names.join(", ")}.`, next });
+  });
+
+  const revoke = defineTask(noun, "revoke <units...>", {
+    summary: "End an authorisation to work on your units",
+    examples: ["service revoke PUMP-1 --from max --as mia"],
+  })
+    .addOption(requiredOption("--from <participant>", "The workshop or certifier"))
+    .addOption(makerOption());
+  onWrite(revoke, sessionOf, async (task, names: Repeated, flags: UnitFlags & { readonly from: string }) => {
+    const [units, organisation] = [await findUnits(task, names, flags), await task.participant(flags.from)];
+    await revokeService(task.client, { units, organisation });
+    task.done({ message: `Revoked the authorisation of ${flags.from}.` });
+  });
+}
+
+interface RecordFlags extends UnitFlags {
+  readonly work: ServiceWork;
+  readonly summary?: string;
+  readonly remove?: Repeated;
+  readonly install?: Repeated;
+  readonly reading?: Repeated;
+  readonly report?: string;
+  readonly public?: boolean;
+}
+
+async function parseInstallation(task: Task, text: string) {
+  const [, slot, part] = /^([^=]+)=(.+)$/.exec(text) ?? [];
+  if (slot === undefined || part === undefined)
+    throw usageError(`invalid --install ${text}`, "Write it as SLOT=PART.");
+  return { unit: (await findUnit(task, part)).id, slot };
+}
+
+function addWorkTasks(noun: Command, sessionOf: SessionOf): void {
+  const record = defineTask(noun, "record <unit>", {
+    summary: "Record work on a unit, and exchange its parts",
+    details:
+      "An inspection or overhaul clears a required inspection. Maintenance or an overhaul restarts the service intervals.",
+    examples: [
+      "service record PUMP-1 --work repair --remove IMPELLER-1 --install rotor=IMPELLER-2 --reading hours=950 --as max",
+    ],
+  })
+    .addOption(requiredOption("--work <kind>", "The kind of work").choices(SERVICE_WORK))
+    .option("--summary <text>", "What was done, in a public sentence")
+    .option("--remove <part>", "A part to take out, repeatable", collect)
+    .option("--install <slot=part>", "A part to put in, repeatable", collect)
+    .option(
+      "--reading <meter=value>",
+      "A reading to submit first, if the device key is in your key store",
+      collect,
+    )
+    .option("--report <file>", "The service report. It is stored encrypted: share it with `file grant`")
+    .option("--public", "Let anyone read the report")
+    .addOption(makerOption());
+  onWrite(record, sessionOf, async (task, name: string, flags: RecordFlags) => {
+    const { id: unit, record: found } = await findUnit(task, name, flags);
+    const { service, ...stored } = await recordService(task.client, {
+      ...{ unit, work: flags.work, summary: flags.summary, isPublic: flags.public },
+      removed: flags.remove && (await findUnits(task, flags.remove, {})),
+      installed: await Promise.all((flags.install ?? []).map((it) => parseInstallation(task, it))),
+      document: await optionalFile(flags.report),
+      reading: flags.reading && (await readingNow(task, unit, flags.reading)),
+    });
+    const fields = { service: idToText("srvc", service), ...fileField(stored) };
+    task.done({
+      message: `Recorded the ${flags.work} of ${found.serial}.`,
+      fields,
+      next: [`service history ${shortId("unit", unit)}`],
+    });
+  });
+
+  const damage = defineTask(noun, "report-damage <unit>", {
+    summary: "Report damage or an incident, which requires an inspection",
+    examples: ['service report-damage PUMP-1 --reason "Ran dry" --as mia'],
+  })
+    .addOption(
+      requiredOption(
+        "--reason <text>",
+        "What happened, in a few words. It is public if an inspection is required",
+      ),
+    )
+    .option("--no-inspection", "Only record it. The unit can still be installed and certified")
+    .option("--report <file>", "A report or photograph. It is stored encrypted")
+    .addOption(makerOption());
+  type DamageFlags = UnitFlags & {
+    readonly reason: string;
+    readonly inspection: boolean;
+    readonly report?: string;
+  };
+  onWrite(damage, sessionOf, async (task, name: string, { reason, inspection, ...flags }: DamageFlags) => {
+    const { id: unit, record: found } = await findUnit(task, name, flags);
+    const document = await optionalFile(flags.report);
+    const stored = await reportDamage(task.client, { unit, reason, needsInspection: inspection, document });
+    task.done({
+      message: inspection
+        ? `${found.serial} now requires an inspection.`
+        : `Recorded the report on ${found.serial}.`,
+      fields: fileField(stored),
+      next: inspection ? [`service record ${shortId("unit", unit)} --work inspection`] : [],
+    });
+  });
+}
+
+export const MAINTENANCE_COLUMNS = [
+  "serial",
+  "in",
+  "limit",
+  "meter",
+  "total",
+  "due at",
+  "status",
+  "forecast",
+];
+
+export function maintenanceRow({ unit, assembly, dueAt, forecast, ...rest }: MaintenanceItem): Row {
+  return {
+    ...rest,
+    unit: idToText("unit", unit),
+    in: assembly?.serial,
+    "due at": dueAt,
+    forecast: forecast && timeToText(forecast),
+  };
+}
+
+const HISTORY_MAX = 1_000;
+
+function addReadTasks(noun: Command, sessionOf: SessionOf): void {
+  const due = defineTask(noun, "due [unit]", {
+    summary: "List service intervals and life limits, with the date that recent usage forecasts",
+    details: "Without a unit, it lists all units that you own. Parts are included.",
+    examples: ["service due --as mia", "service due PUMP-1"],
+  }).addOption(makerOption());
+  onRead(due, sessionOf, async (task, name: string | undefined, flags: UnitFlags) => {
+    const subject =
+      name === undefined
+        ? { owner: await task.client.me() }
+        : { unit: (await findUnit(task, name, flags)).id };
+    const { items, isComplete } = await readMaintenance(task.client.api, subject);
+    task.out.list(
+      MAINTENANCE_COLUMNS,
+      items.map(maintenanceRow),
+      "No unit has a service interval or a life limit.",
+    );
+    if (!isComplete) task.warn("There are more units than one request lists. Name one unit at a time.");
+    task.out.unproven("`touchmark meter show UNIT` verifies a unit's totals.");
+  });
+
+  const history = defineTask(noun, "history <unit>", {
+    summary: "Show a unit's verified service records, newest first",
+    examples: ["service history PUMP-1"],
+  })
+    .option("--limit <count>", "How many records to show", "50")
+    .addOption(makerOption());
+  onRead(history, sessionOf, async (task, name: string, flags: UnitFlags & { readonly limit: string }) => {
+    const { client } = task;
+    const limit = parseInteger("--limit", flags.limit, 1, HISTORY_MAX);
+    const { items, isComplete } = await readServiceHistory(
+      client,
+      (await findUnit(task, name, flags)).id,
+      limit,
+    );
+    const serials = async (ids: readonly Id<"unit">[]) =>
+      (await Promise.all(ids.map(async (id) => (await client.get(publicUnits, id))?.serial))).join(", ");
+    const rows: Row[] = [];
+    for (const { id, record } of items)
+      rows.push({
+        ...{
+          id: idToText("srvc", id),
+          time: timeToText(record.at),
+          work: record.work,
+          summary: record.summary,
+        },
+        by: await participantName(client, record.organisation),
+        usage: formatTotals(record.totals),
+        removed: await serials(record.removed),
+        installed: await serials(record.installed.map((it) => it.unit)),
+      });
+    task.out.list(
+      ["time", "work", "by", "usage", "removed", "installed", "summary"],
+      rows,
+      "The unit has no service records.",
+    );
+    if (!isComplete) task.warn("There are older records. Raise --limit to see them.");
+    task.out.verification(true);
+  });
+}
+
+export function addServiceTasks(program: Command, sessionOf: SessionOf): void {
+  const noun = subcommand(program, "service");
+  addPlanTasks(noun, sessionOf);
+  addAuthorisationTasks(noun, sessionOf);
+  addWorkTasks(noun, sessionOf);
+  addReadTasks(noun, sessionOf);
+}

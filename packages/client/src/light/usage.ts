@@ -1,0 +1,104 @@
+/** N-302: a unit's totals, limits and faults, computed from proven entries by the ledger's own functions. */
+import { type Id, isRejection, Nanos, validate } from "@touchmark/core";
+import {
+  ASSEMBLY_DEPTH_MAX,
+  faultsOf,
+  type Keyspace,
+  METERS,
+  type Meter,
+  meterStateOf,
+  meterTotals,
+  meterUsageOf,
+  NO_UNIT_USAGE,
+  publicUnits,
+  type ServicePlan,
+  servicePlans,
+  type UnitFault,
+  type UsageChain,
+  unitUsage,
+} from "@touchmark/state";
+import { ClientError } from "../errors.ts";
+import type { ThreadEntry } from "../light-schemas.ts";
+
+type Get = <K, V>(space: Keyspace<K, V>, key: K) => Promise<V | undefined>;
+
+export interface MeterStatus {
+  readonly meter: Meter;
+  readonly total: number;
+  /** The device time of the last reading that counts for the unit. */
+  readonly readAt: Nanos | undefined;
+  /** The totals at which the unit needs service, at which it expires, and at which its first part expires. */
+  readonly serviceDueAt: number | undefined;
+  readonly lifeLimit: number | undefined;
+  readonly partsLimit: number | undefined;
+}
+
+export interface Usage {
+  readonly plan: ServicePlan | undefined;
+  readonly chain: UsageChain;
+  /** The meters that the plan declares, or that have counted for the unit. */
+  readonly meters: readonly MeterStatus[];
+  /** Including those of the unit's parts. */
+  readonly faults: readonly UnitFault[];
+}
+
+/** The usage of every unit before ledger version 2. */
+export const NO_USAGE_YET: Usage = { plan: undefined, chain: [NO_UNIT_USAGE], meters: [], faults: [] };
+
+export const FAULT_TEXT: Readonly<Record<UnitFault, string>> = {
+  expired: "Life limit reached",
+  unknownLife: "Usage unknown",
+  inspectionRequired: "Inspection required",
+};
+
+function inconsistent(): ClientError {
+  return new ClientError("UNPROVEN", "unit usage", "the records of the unit and its assembly do not agree");
+}
+
+async function readChain(get: Get, id: Id<"unit">, depth = 0): Promise<UsageChain> {
+  const [unit, record = NO_UNIT_USAGE] = await Promise.all([get(publicUnits, id), get(unitUsage, id)]);
+  if (unit === undefined || depth > ASSEMBLY_DEPTH_MAX) throw inconsistent();
+  if (unit.parent !== undefined) return [record, ...(await readChain(get, unit.parent, depth + 1))];
+  // The entries can be from different blocks. An offset without its parent would understate the total.
+  if (record.installedAt !== undefined) throw inconsistent();
+  return [record];
+}
+
+export function meterStatuses(chain: UsageChain, plan: ServicePlan | undefined): readonly MeterStatus[] {
+  return METERS.flatMap((meter) => {
+    const { total, readAt } = meterStateOf(chain, meter);
+    const planned = plan?.meters.find((it) => it.meter === meter);
+    if (planned === undefined && total === 0 && readAt === undefined) return [];
+    const { servicedAt, total: counter } = meterUsageOf(chain[0], meter);
+    const serviceDueAt = planned?.serviceInterval && servicedAt + planned.serviceInterval;
+    return [
+      { meter, total, readAt, serviceDueAt, lifeLimit: planned?.lifeLimit, partsLimit: counter.partsLimit },
+    ];
+  });
+}
+
+/** `get` must prove what it returns, as `WorkflowClient.get` does. */
+export async function readUsage(get: Get, unit: Id<"unit">, version: Id<"vers">): Promise<Usage> {
+  const [chain, plan] = await Promise.all([readChain(get, unit), get(servicePlans, version)]);
+  const meters = meterStatuses(chain, plan);
+  if (meters.some((it) => it.total < 0)) throw inconsistent();
+  return { plan, chain, meters, faults: faultsOf(chain, plan) };
+}
+
+export interface MeterPoint {
+  readonly time: Nanos;
+  readonly total: number;
+}
+
+/** The totals that the events of a verified digital thread state, oldest first. */
+export function meterHistory(items: readonly ThreadEntry[], meter: Meter): readonly MeterPoint[] {
+  return items.flatMap(({ time, disclosed }) => {
+    const totals = disclosed && validate(meterTotals, disclosed.event["totals"]);
+    const found =
+      totals === undefined || isRejection(totals) ? undefined : totals.find((it) => it.meter === meter);
+    const at = disclosed?.event["at"];
+    return found === undefined
+      ? []
+      : [{ time: typeof at === "bigint" ? Nanos.of(at) : time, total: found.value }];
+  });
+}
