@@ -137,14 +137,14 @@ export {
   publicMachines,
   publicSeals,
   publicUnits,
+  RECALL_UNITS_MAX,
   REWARD_ACTIVITIES,
+  type Recall,
+  type RecallSource,
   type Reward,
   type RewardActivity,
   type RewardClaim,
   type RewardWork,
-  RECALL_UNITS_MAX,
-  type Recall,
-  type RecallSource,
   type Rfq,
   ROLES,
   type Role,
@@ -238,8 +238,8 @@ export type * from "./light/passport-product.ts";
 export * from "./light/passport-proof.ts";
 export * from "./light/passport-source.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./light/proof-file.ts";
-export * from "./light/right-of-use.ts";
 export { isUnrepaired, type UnitRecall } from "./light/recalls.ts";
+export * from "./light/right-of-use.ts";
 export * from "./light/trusted-set.ts";
 export * from "./light/unit-label.ts";
 export * from "./light/usage.ts";
@@ -313,6 +313,7 @@ export * from "./workflows/file-names.ts";
 export * from "./workflows/ids.ts";
 export * from "./workflows/inbox-text.ts";
 export * from "./workflows/inspections.ts";
+export { materialKindsOf } from "./workflows/job-materials.ts";
 export * from "./workflows/job-plans.ts";
 export * from "./workflows/jobs.ts";
 export * from "./workflows/key-requests.ts";

@@ -31,6 +31,24 @@ describe("N-227 material for a job", () => {
     expect(reserve([stock(1, 120)])).toEqual([[1, 120]]);
   });
 
+  test("a design without materials reserves all of the chosen lots, and needs the total of each material", () => {
+    const chosen = [stock(1, 100), stock(2, 100), stock(3, 50, "ABS")];
+    const use = (...used: string[]) =>
+      gramsOf(planConsumption([], 3, { reserved: chosen, used: used.map(parseNamedMeasurement) }));
+    expect(planReservations([], 3, { owned: chosen, chosen: [] })).toEqual([]);
+    expect(gramsOf(planReservations([], 3, { owned: [], chosen })).map(([, grams]) => grams)).toEqual([
+      100, 100, 50,
+    ]);
+    expect(use("PLA=130g", "ABS=5g")).toEqual([
+      [1, 100],
+      [2, 30],
+      [3, 5],
+    ]);
+    expect(() => use("PLA=130g")).toThrow("how much ABS");
+    expect(() => use("PLA=201g", "ABS=5g")).toThrow("200g of PLA reserved");
+    expect(() => use("Steel=1g")).toThrow("reserved no");
+  });
+
   test("chosen lots are drawn in order, and unneeded ones are left alone", () => {
     expect(reserve([stock(9, 500)], [stock(1, 100), stock(2, 100), stock(3, 100)])).toEqual([
       [1, 100],

@@ -112,7 +112,7 @@ function withOpenFlags(command: Command): Command {
     .option("--machine <serial>", "The machine (default: your only one that fits)")
     .option(
       "--lot <lot>",
-      "A lot to use, repeatable (default: your only one that fits each material)",
+      "A lot to use, repeatable (default: your only one that fits each material of the design). If the design lists none, all of the lot is reserved",
       collect,
     )
     .option(
@@ -271,7 +271,7 @@ function addFinishTask(noun: Command, sessionOf: SessionOf): void {
     .option("--scrap <count>", "How many pieces failed")
     .option(
       "--used <material=quantity>",
-      "Total used, such as PLA=150g, repeatable (default: the middle of the design's range)",
+      "Total used, such as PLA=150g, repeatable (default: the middle of the design's range, if it has one)",
       collect,
     )
     .option("--shelf-life <duration>", "How long the units may be used");

@@ -46,6 +46,7 @@ import { defineTask, onWrite, type Task, type TaskHelp, type TaskResult } from "
 
 interface InspectFlags extends UnitsFlags {
   readonly measure?: readonly string[];
+  readonly defect?: string;
   readonly instrument?: string;
   readonly standard?: string;
   readonly report?: string;
@@ -59,9 +60,11 @@ function addInspectTask(noun: Command, sessionOf: SessionOf): void {
     examples: [
       "unit inspect WHEEL-HUB-1 --measure width=40.02mm --as ivo",
       'unit inspect --order "Wheel hub" --measure width=40.02mm --as ivo',
+      'unit inspect WHEEL-HUB-1 --measure width=40.02mm --defect "Cracked rim" --as ivo',
     ],
   })
     .option("--measure <name=value>", "A measured value with its unit, once for each characteristic", collect)
+    .option("--defect <text>", "A defect that you observed, which fails the unit. Anyone can read it")
     .option("--instrument <serial>", "The instrument (default: your only calibrated one)")
     .option(
       "--standard <code>",
@@ -77,6 +80,7 @@ function addInspectTask(noun: Command, sessionOf: SessionOf): void {
     const { verdict, results, ...stored } = await inspectUnits(task.client, {
       units,
       measurements,
+      defect: flags.defect,
       instrument: flags.instrument === undefined ? undefined : (await findMachine(task, flags.instrument)).id,
       standard: await optionalStandard(task, flags.standard),
       document: await optionalFile(flags.report),

@@ -110,6 +110,7 @@ export interface PassportInspection {
   readonly time: Nanos;
   readonly verdict: "PASS" | "FAIL";
   readonly inspector: PassportParty;
+  readonly defect: string | undefined;
   readonly instrument: PassportMachine;
   readonly results: readonly (Characteristic & { readonly value: number; readonly isWithin: boolean })[];
 }
@@ -340,7 +341,7 @@ class ProductReader {
     const { characteristics } = await this.require(designVersions, this.unit.version);
     const events = this.limit("inspections", this.eventsOf(inspectedEvent));
     return await Promise.all(
-      events.map(async ({ time, verdict, values, ...event }) => {
+      events.map(async ({ time, verdict, values, defect, ...event }) => {
         const [inspector, instrument] = await Promise.all([
           this.party(event.inspector),
           this.require(publicMachines, event.instrument),
@@ -351,7 +352,7 @@ class ProductReader {
             ? []
             : [{ ...it, value, isWithin: it.lower <= value && value <= it.upper }];
         });
-        return { time, verdict, inspector, instrument, results };
+        return { time, verdict, defect, inspector, instrument, results };
       }),
     );
   }

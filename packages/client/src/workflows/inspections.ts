@@ -27,6 +27,8 @@ export interface InspectionInput {
   readonly units: readonly Id<"unit">[];
   /** One for each characteristic of the design. */
   readonly measurements: readonly NamedMeasurement[];
+  /** A public description of a defect, which fails the units whatever the measurements are. */
+  readonly defect?: string | undefined;
   /** The default is the caller's only calibrated instrument. */
   readonly instrument?: Id<"mach"> | undefined;
   /** For a laboratory that the order does not name. The default is the only one that it is accredited for. */
@@ -57,7 +59,7 @@ export function compareWithTolerances(
   const flags = characteristics.map((it) => `--measure ${it.code}=${formatMeasurement(it.nominal, it.unit)}`);
   const advice =
     flags.length === 0
-      ? "The design has no tolerances, so leave out --measure."
+      ? "The design has no tolerances, so leave out --measure. To fail the unit, use --defect."
       : `Give your measured value for each characteristic, as in ${flags.join(" ")}`;
   const mismatch = (message: string) => new InputError(message, advice, "MEASUREMENTS_MISMATCH");
   for (const { name } of measurements)
@@ -159,6 +161,8 @@ export async function inspectUnits(
   const { characteristics } = await client.require(designVersions, version);
   const results = compareWithTolerances(characteristics, input.measurements);
   const failed = results.filter((it) => !it.isWithin);
+  const { defect } = input;
+  const verdict = failed.length === 0 && defect === undefined ? "PASS" : "FAIL";
   const values = results.map(({ code, value }) => ({ code, value }));
   const digest = await documentDigest(input.document);
   return await client.run("unit.inspect", { ...input, document: digest }, async (run) => {
@@ -170,10 +174,13 @@ export async function inspectUnits(
         value: formatMeasurement(it.value, it.unit),
       }));
       const title = `Record a FAIL for ${remaining.map((it) => it.serial).join(", ")}`;
-      const notes = ["A failed unit cannot be inspected again until it is reworked."];
-      if (lines.length > 0) await client.confirm({ title, lines, notes });
+      const notes = [
+        ...(defect === undefined ? [] : [`Anyone can read the defect: ${defect}`]),
+        "A failed unit cannot be inspected again until it is reworked.",
+      ];
+      if (verdict === "FAIL") await client.confirm({ title, lines, notes });
       await storeDocument(client, run, input.document, readers);
-      return { instrument, values, digest, standard };
+      return { instrument, values, digest, standard, defect };
     };
     const batches = batchesOf(found);
     let prepared: ReturnType<typeof prepare> | undefined;
@@ -184,6 +191,6 @@ export async function inspectUnits(
         return batch.map(({ id }) => op("job.inspect", { unit: id, ...fields }));
       });
     const file = await storeDocument(client, run, input.document, []);
-    return { verdict: failed.length === 0 ? "PASS" : "FAIL", results, file };
+    return { verdict, results, file };
   });
 }

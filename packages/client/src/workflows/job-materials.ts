@@ -7,6 +7,7 @@ import { shortId } from "./ids.ts";
 import { onlyChoice } from "./related.ts";
 
 type Material = Version["materials"][number];
+type MaterialKind = Pick<Material, "class" | "unit">;
 
 /** A quantity of a lot that a job can draw on. */
 export interface Stock extends Pick<Lot, "class" | "unit"> {
@@ -14,7 +15,7 @@ export interface Stock extends Pick<Lot, "class" | "unit"> {
   readonly available: number;
 }
 
-function isOf(material: Material, stock: Stock): boolean {
+function isOf(material: MaterialKind, stock: MaterialKind): boolean {
   return stock.class === material.class && stock.unit === material.unit;
 }
 
@@ -34,18 +35,20 @@ function draw(stocks: readonly Stock[], wanted: number): LotQuantities {
 
 /**
  * Reserves the design's maximum for `pieces`, or what there is if that covers the minimum. It uses the chosen
- * lots of a material, or else the only owned lot that is large enough.
+ * lots of a material, or else the only owned lot that is large enough. A design without materials sets no
+ * maximum, so all that is available in the chosen lots is reserved.
  */
 export function planReservations(
   materials: readonly Material[],
   pieces: number,
   { chosen, owned }: { readonly chosen: readonly Stock[]; readonly owned: readonly Stock[] },
 ): LotQuantities {
+  if (materials.length === 0) return draw(chosen, Number.POSITIVE_INFINITY);
   const unlisted = chosen.find((stock) => !materials.some((it) => isOf(it, stock)));
   if (unlisted !== undefined)
     throw new InputError(
       `the design does not list ${unlisted.class} in ${unlisted.unit} as a material`,
-      `Leave out that --lot. The design lists: ${materials.map((it) => `${it.class} in ${it.unit}`).join(", ") || "none"}.`,
+      `Leave out that --lot. The design lists: ${materials.map((it) => `${it.class} in ${it.unit}`).join(", ")}.`,
       "MATERIAL_MISMATCH",
     );
   return materials.flatMap((material) => {
@@ -76,11 +79,12 @@ export function planConsumption(
   pieces: number,
   { reserved, used }: { readonly reserved: readonly Stock[]; readonly used: readonly NamedMeasurement[] },
 ): LotQuantities {
+  if (materials.length === 0) return planUnlistedConsumption(pieces, reserved, used);
   const unknown = used.find(({ name }) => !materials.some((it) => it.class === name));
   if (unknown !== undefined)
     throw new InputError(
       `the design does not list the material ${JSON.stringify(unknown.name)}`,
-      `Its materials are: ${materials.map((it) => it.class).join(", ") || "none"}.`,
+      `Its materials are: ${materials.map((it) => it.class).join(", ")}.`,
       "MATERIAL_MISMATCH",
     );
   return materials.flatMap((material) => {
@@ -97,12 +101,53 @@ export function planConsumption(
         "Give the total that was used for all pieces, and count the failed pieces as scrap.",
         "MASS_OUT_OF_BOUNDS",
       );
-    if (total > totalOf(stocks))
+    return drawReserved(material, stocks, total);
+  });
+}
+
+function drawReserved(
+  { class: name, unit }: MaterialKind,
+  stocks: readonly Stock[],
+  total: number,
+): LotQuantities {
+  if (total <= totalOf(stocks)) return draw(stocks, total);
+  throw new InputError(
+    `the job has ${formatMeasurement(totalOf(stocks), unit)} of ${name} reserved, not ${formatMeasurement(total, unit)}`,
+    "Record fewer pieces. Next time, reserve material for spare pieces when you start the job.",
+    "QUANTITY_EXCEEDED",
+  );
+}
+
+/** The different materials among these lots. */
+export function materialKindsOf(lots: readonly MaterialKind[]): readonly MaterialKind[] {
+  return lots.filter((lot, at) => lots.findIndex((it) => isOf(it, lot)) === at);
+}
+
+/** A design without materials has no range to take a default from, so each reserved material needs a total. */
+function planUnlistedConsumption(
+  pieces: number,
+  reserved: readonly Stock[],
+  used: readonly NamedMeasurement[],
+): LotQuantities {
+  const unknown = used.find(({ name }) => !reserved.some((it) => it.class === name));
+  if (unknown !== undefined)
+    throw new InputError(
+      `the job has reserved no ${JSON.stringify(unknown.name)}`,
+      "Name each lot with --lot when you start a job.",
+      "MATERIAL_MISMATCH",
+    );
+  return (pieces === 0 ? [] : materialKindsOf(reserved)).flatMap((material) => {
+    const { class: name, unit } = material;
+    const given = used.find((it) => it.name === name)?.measurement;
+    if (given === undefined)
       throw new InputError(
-        `the job has ${text(totalOf(stocks))} of ${name} reserved, not ${text(total)}`,
-        "Record fewer pieces. Next time, reserve material for spare pieces when you start the job.",
-        "QUANTITY_EXCEEDED",
+        `the design does not say how much ${name} a unit needs`,
+        `Give the total, as in --used ${name}=${formatMeasurement(1, unit)}.`,
       );
-    return draw(stocks, total);
+    return drawReserved(
+      material,
+      reserved.filter((it) => isOf(material, it)),
+      quantityIn(given, unit),
+    );
   });
 }

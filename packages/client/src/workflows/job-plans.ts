@@ -94,7 +94,7 @@ async function chooseMachine(
   );
 }
 
-/** The caller's lots that a job can draw these materials from. */
+/** The caller's lots that a job can draw these materials from. A design without materials can use any. */
 export async function usableLots(
   client: WorkflowClient,
   materials: Version["materials"],
@@ -102,9 +102,10 @@ export async function usableLots(
   const isUsable = (it: Lot, me: Id<"acct">) =>
     equalBytes(it.owner, me) &&
     it.status === "OPEN" &&
-    materials.some((material) => material.class === it.class && material.unit === it.unit) &&
+    (materials.length === 0 ||
+      materials.some((material) => material.class === it.class && material.unit === it.unit)) &&
     (it.bestBefore === undefined || it.bestBefore > client.now());
-  return materials.length === 0 ? [] : await findMine(client, lots, isUsable);
+  return await findMine(client, lots, isUsable);
 }
 
 async function reserveMaterial(
@@ -121,7 +122,8 @@ async function reserveMaterial(
     requireStatus(`lot ${shortId("lot", id)}`, record.status, ["OPEN"], "Choose another --lot.");
     chosen.push(stockOf(id, record));
   }
-  const owned = (await usableLots(client, materials)).map(({ id, record }) => stockOf(id, record));
+  const usable = materials.length === 0 ? [] : await usableLots(client, materials);
+  const owned = usable.map(({ id, record }) => stockOf(id, record));
   return planReservations(materials, qty + (input.spare ?? 0), { chosen, owned });
 }
 

@@ -165,14 +165,11 @@ export const rewardTotals = keyspace(
   },
 );
 
-/** RW-3: when a job started, and its machine's region at that time. The owner can change the region later. */
-export const jobOrigins = keyspace(
-  "jobOrigins",
-  324,
-  jobId,
-  tuple({ startedAt: Nanos.schema, region: text(0, 32) }),
-  { who: "Readers of the job", includes: (member, { key }) => canRead(member, jobs, key) },
-);
+/** RW-3: the region of a job's machine when the job started. The machine's owner can change it later. */
+export const jobRegions = keyspace("jobRegions", 324, jobId, text(0, 32), {
+  who: "Readers of the job",
+  includes: (member, { key }) => canRead(member, jobs, key),
+});
 
 /** RW-3: the first kit for each design version and machine model, among those published since ledger version 2. */
 export const firstKits = keyspace(
@@ -185,7 +182,7 @@ export const firstKits = keyspace(
 
 export const rewardsManifest = {
   name: "rewards",
-  keyspaces: [rewards, rewardClaims, claimedWork, rewardTotals, jobOrigins, firstKits],
+  keyspaces: [rewards, rewardClaims, claimedWork, rewardTotals, jobRegions, firstKits],
   commands: { reward: "Fund and claim rewards for repair, recycling and local production" },
   refusals: {
     REWARD_TERMS_INVALID: [1700, "Reward terms are inconsistent", "See `reason` in the error details."],

@@ -31,6 +31,8 @@ export const FINGERPRINTS_MAX = 4;
 export const UNIT_SEALS_MAX = 8;
 export const slotName = text(1, 32);
 export const serialText = text(1, 64);
+/** J-5: a defect that an inspector observed, such as a crack. */
+export const defectText = text(1, 128);
 
 export const offeredRight = choice(["ownership", "custody", "both"]);
 

@@ -6,10 +6,11 @@ import { kits } from "../../src/records/kits.ts";
 import { services } from "../../src/records/meters.ts";
 import { orderBonuses, orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
+import { jobPeriods } from "../../src/records/recalls.ts";
 import { unitConditions } from "../../src/records/remanufacture.ts";
 import {
   claimedWork,
-  jobOrigins,
+  jobRegions,
   type Reward,
   type RewardClaim,
   rewardClaims,
@@ -107,9 +108,9 @@ function proofsOf(reader: Reader, { regions }: Reward, { work, service }: Reward
   const view = viewOf(reader);
   if (work.kind === "kit") {
     const { author, publishedAt, version, machineModel } = must(view.get(kits, work.id), "a kit");
-    // Only a test job with an origin proves that its kit was published under ledger version 2.
+    // Only a test job with a region proves that its kit was published under ledger version 2.
     const counted = [...readAll(reader, kits)].filter(
-      ([, it]) => view.get(jobOrigins, it.testJob) !== undefined,
+      ([, it]) => view.get(jobRegions, it.testJob) !== undefined,
     );
     const hasEarlier = counted.some(
       ([, it]) =>
@@ -119,9 +120,9 @@ function proofsOf(reader: Reader, { regions }: Reward, { work, service }: Reward
   }
   if (work.kind === "production") {
     const { job, maker, royalty } = must(view.get(units, work.id), "a unit");
-    const origin = view.get(jobOrigins, job);
-    const isLocal = regions.some((it) => `${origin?.region}-`.startsWith(`${it}-`));
-    return origin !== undefined && isLocal && royalty === "PAID" ? [{ by: maker, at: origin.startedAt }] : [];
+    const at = view.get(jobPeriods, job)?.from;
+    const isLocal = regions.some((it) => `${view.get(jobRegions, job)}-`.startsWith(`${it}-`));
+    return at !== undefined && isLocal && royalty === "PAID" ? [{ by: maker, at }] : [];
   }
   const record = service && view.get(services, service);
   if (record !== undefined)

@@ -99,6 +99,7 @@ const THEMES: readonly ActionPicker[] = [
     fabricationActions,
     fabricationActions,
     kitActions,
+    remanufactureActions,
     rewardActions,
     rewardActions,
   ),

@@ -30,7 +30,7 @@ export function Inspections({ product: { inspections, unit, maker } }: { readonl
 }
 
 function Inspection(props: PassportInspection & { readonly isByMaker: boolean }) {
-  const { verdict, time, inspector, instrument, results, isByMaker } = props;
+  const { verdict, defect, time, inspector, instrument, results, isByMaker } = props;
   return (
     <div class="stack">
       <p class="muted small">
@@ -40,6 +40,11 @@ function Inspection(props: PassportInspection & { readonly isByMaker: boolean })
         Measured by {isByMaker && "the maker, "}
         <Party party={inspector} /> on <Time value={time} />, with {instrument.model} ({instrument.serial}).
       </p>
+      {defect !== undefined && (
+        <p class="small">
+          Defect: <bdi>{defect}</bdi>
+        </p>
+      )}
       {results.length === 0 && <p class="muted small">The design specifies no tolerances.</p>}
       {results.map((it) => (
         <Tolerance {...it} />

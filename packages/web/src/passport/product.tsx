@@ -36,7 +36,7 @@ const QUALITIES: Readonly<Record<Product["unit"]["quality"], readonly [string, T
   CONCESSION: ["Accepted with a defect", "warning"],
 };
 
-/** The ledger passes every unit of a design that has no tolerances. */
+/** Without tolerances, a pass means only that the inspector reported no defect. */
 function qualityOf({ unit, design }: Product): readonly [string, Tone] {
   const isUnmeasured = unit.quality === "PASS" && design.record.characteristics.length === 0;
   return isUnmeasured ? ["Inspected without measurements", "neutral"] : QUALITIES[unit.quality];

@@ -68,6 +68,7 @@ function InspectionForm(props: InspectProps & { readonly instruments: readonly F
   const { characteristics } = props.version;
   const [unitId, setUnitId] = useState("");
   const [instrumentId, setInstrumentId] = useState("");
+  const [defect, setDefect] = useState("");
   const [values, setValues] = useState<Readonly<Record<number, string>>>({});
   const unitOptions = units.map(({ id, record }) => ({ value: idToText("unit", id), label: record.serial }));
   const options = [...unitOptions, { value: ALL_UNITS, label: `All ${units.length}, with the same values` }];
@@ -77,6 +78,7 @@ function InspectionForm(props: InspectProps & { readonly instruments: readonly F
     inspectUnits(client, {
       units: units.map((it) => it.id).filter((id) => chosen === ALL_UNITS || idToText("unit", id) === chosen),
       instrument: instrument?.id,
+      defect: defect.trim() || undefined,
       measurements: characteristics.map((it, at) => measurementOf(it, values[at] ?? "")),
     });
   return (
@@ -86,7 +88,10 @@ function InspectionForm(props: InspectProps & { readonly instruments: readonly F
       title="Record an inspection"
       success="You recorded the inspection."
       run={run}
-      onDone={() => setValues({})}
+      onDone={() => {
+        setValues({});
+        setDefect("");
+      }}
     >
       {units.length > 1 && <Select label="Unit" value={chosen} onChange={setUnitId} options={options} />}
       <Select
@@ -95,7 +100,9 @@ function InspectionForm(props: InspectProps & { readonly instruments: readonly F
         onChange={setInstrumentId}
         options={instruments.map(machineOption)}
       />
-      {characteristics.length === 0 && <p>The design has no tolerances, so this records a pass.</p>}
+      {characteristics.length === 0 && (
+        <p>The design has no tolerances, so the unit passes unless you report a defect.</p>
+      )}
       {characteristics.map((it, at) => (
         <MeasurementField
           characteristic={it}
@@ -103,6 +110,13 @@ function InspectionForm(props: InspectProps & { readonly instruments: readonly F
           onChange={(text) => setValues({ ...values, [at]: text })}
         />
       ))}
+      <TextField
+        label="Defect (optional)"
+        hint="A defect fails the unit. Anyone can read this text."
+        example="Cracked rim"
+        value={defect}
+        onChange={setDefect}
+      />
     </ActionPrompt>
   );
 }

@@ -7,7 +7,9 @@ import {
   idToText,
   JOB_UNITS_MAX,
   type Job,
+  lots,
   machines,
+  materialKindsOf,
   parseMeasurement,
   serialPrefixOf,
   startJob,
@@ -100,7 +102,47 @@ interface FinishJobProps extends Pick<JobProps, "job"> {
   readonly style: ButtonStyle;
 }
 
-function FinishJob({ job, version: { materials }, prefix, style }: FinishJobProps) {
+interface UsedField {
+  readonly name: string;
+  /** The unit in which the user types the quantity. */
+  readonly unit: string;
+  /** Absent if the design lists no materials. The field is then required. */
+  readonly range?: string;
+}
+
+async function usedFieldsOf(
+  client: WorkflowClient,
+  job: Job,
+  { materials }: Version,
+): Promise<readonly UsedField[]> {
+  if (materials.length > 0)
+    return materials.map(({ class: name, unit, min, max }) => ({
+      name,
+      unit: familiarUnit(max, unit),
+      range: `${quantityText(min, unit)} to ${quantityText(max, unit)}`,
+    }));
+  const reserved = await Promise.all(
+    job.lots.filter((it) => it.reserved > 0).map((it) => client.require(lots, it.lot)),
+  );
+  return materialKindsOf(reserved).map(({ class: name, unit }) => ({ name, unit }));
+}
+
+function FinishJob(props: FinishJobProps) {
+  const client = useClient();
+  const fields = useLoad(() => usedFieldsOf(client, props.job.record, props.version), [client]);
+  return (
+    <Loaded load={fields} loading={<LoadingText />}>
+      {(it) => <FinishJobForm {...props} fields={it} />}
+    </Loaded>
+  );
+}
+
+function FinishJobForm({
+  job,
+  fields,
+  prefix,
+  style,
+}: FinishJobProps & { readonly fields: readonly UsedField[] }) {
   const left = job.record.qty - job.record.made;
   const [qty, setQty] = useState(`${left}`);
   const [scrap, setScrap] = useState("0");
@@ -113,9 +155,9 @@ function FinishJob({ job, version: { materials }, prefix, style }: FinishJobProp
       qty: parseCount("Good units", qty, failed === 0 ? 1 : 0, left),
       scrap: failed,
       serials: serials.trim() === "" ? undefined : parseList(serials),
-      used: materials.flatMap(({ class: name, max, unit }, at) => {
+      used: fields.flatMap(({ name, unit }, at) => {
         const text = used[at]?.trim();
-        return text ? [{ name, measurement: parseMeasurement(text + familiarUnit(max, unit)) }] : [];
+        return text ? [{ name, measurement: parseMeasurement(text + unit) }] : [];
       }),
       machineKeys,
     });
@@ -138,12 +180,16 @@ function FinishJob({ job, version: { materials }, prefix, style }: FinishJobProp
         value={serials}
         onChange={setSerials}
       />
-      {materials.map(({ class: name, unit, min, max }, at) => (
+      {fields.map(({ name, unit, range }, at) => (
         <TextField
-          label={`Total ${name} used (optional)`}
-          hint={`The design allows ${quantityText(min, unit)} to ${quantityText(max, unit)} for each piece. If you leave this empty, the middle of that range is recorded.`}
+          label={`Total ${name} used${range === undefined ? "" : " (optional)"}`}
+          required={range === undefined}
+          hint={
+            range &&
+            `The design allows ${range} for each piece. If you leave this empty, the middle of that range is recorded.`
+          }
           inputMode="decimal"
-          unit={familiarUnit(max, unit)}
+          unit={unit}
           value={used[at] ?? ""}
           onChange={(text) => setUsed({ ...used, [at]: text })}
         />

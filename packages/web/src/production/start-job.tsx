@@ -7,13 +7,13 @@ import {
   JOB_UNITS_MAX,
   kits,
   type Lot,
+  materialKindsOf,
   type OrderProduction,
   openAndStartJob,
   openJob,
   ownFabricators,
   shortId,
   usableLots,
-  type Version,
   type WorkflowClient,
 } from "@touchmark/client";
 import { useState } from "preact/hooks";
@@ -100,7 +100,8 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
   const [ticks, setTicks] = useState<Readonly<Record<string, boolean>>>({});
   const machine = machines.find((it) => idToText("mach", it.id) === machineId) ?? first;
   const isChosen = (lot: Found<"lot", Lot>) =>
-    ticks[idToText("lot", lot.id)] ?? lots.find((it) => it.record.class === lot.record.class) === lot;
+    ticks[idToText("lot", lot.id)] ??
+    (materials.length > 0 && lots.find((it) => it.record.class === lot.record.class) === lot);
   const run = (client: WorkflowClient) => {
     const chosen = lots.filter(isChosen);
     const unchosen = materials.find(
@@ -131,7 +132,7 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
         options={machines.map(machineOption)}
       />
       <TextField label="Units to make" inputMode="numeric" required value={qty} onChange={setQty} />
-      {materials.map((material) => (
+      {(materials.length > 0 ? materials : materialKindsOf(lots.map((it) => it.record))).map((material) => (
         <LotChoice
           material={material}
           lots={lots}
@@ -152,7 +153,8 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
 }
 
 interface LotChoiceProps {
-  readonly material: Version["materials"][number];
+  /** It has no range if the design lists no materials. */
+  readonly material: Pick<Lot, "class" | "unit"> & { readonly min?: number; readonly max?: number };
   readonly lots: Resources["lots"];
   readonly isChosen: (lot: Found<"lot", Lot>) => boolean;
   readonly onChange: (lot: Id<"lot">, isChosen: boolean) => void;
@@ -162,7 +164,9 @@ function LotChoice({ material: { class: name, unit, min, max }, lots, isChosen, 
   return (
     <fieldset class="stack-tight">
       <legend>
-        {name}: {quantityText(min, unit)} to {quantityText(max, unit)} for each unit
+        {min === undefined || max === undefined
+          ? `${name} (optional): the job reserves all of a selected lot until it ends`
+          : `${name}: ${quantityText(min, unit)} to ${quantityText(max, unit)} for each unit`}
       </legend>
       {lots
         .filter((it) => it.record.class === name)

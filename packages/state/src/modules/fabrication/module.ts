@@ -7,6 +7,7 @@
 
 import {
   Amount,
+  added,
   bytesToKey,
   type Digest,
   digestSchema,
@@ -55,8 +56,16 @@ import { kits } from "../../records/kits.ts";
 import { licences } from "../../records/licences.ts";
 import { lots as lotSpace } from "../../records/materials.ts";
 import { type Order, orders } from "../../records/orders.ts";
-import { jobOrigins } from "../../records/rewards.ts";
-import { FINGERPRINTS_MAX, serialText, type Unit, unitId, unitSerials, units } from "../../records/units.ts";
+import { jobRegions } from "../../records/rewards.ts";
+import {
+  defectText,
+  FINGERPRINTS_MAX,
+  serialText,
+  type Unit,
+  unitId,
+  unitSerials,
+  units,
+} from "../../records/units.ts";
 import { royaltiesPaid, royaltiesWithheld, royaltyPerUnit } from "../designs/royalty-split.ts";
 import { requireAvailableVersion } from "../designs/versions.ts";
 import {
@@ -140,7 +149,7 @@ const open = operation({
   },
   who: "A maker",
   description:
-    "Open a job for an order, for stock or as a test on one of the maker's active fabricators. Material and licence quota are reserved. A stock job also holds its royalties and kit fees, and is refused if they exceed `maxPerUnit`.",
+    "Open a job for an order, for stock or as a test on one of the maker's active fabricators. Material and licence quota are reserved. The lots must be of the design's materials, if it lists any. A stock job also holds its royalties and kit fees, and is refused if they exceed `maxPerUnit`.",
   codes: [
     ...STOCK_CODES,
     ...RESERVE_QUOTA_CODES,
@@ -259,7 +268,8 @@ function reserveLots(ctx: Context, { materials }: Version, lots: LotQuantities):
   for (const { lot, quantity } of lots) {
     const { class: name, unit } = ctx.require(lotSpace, lot);
     const isListed = materials.some((it) => it.class === name && it.unit === unit);
-    check(isListed, "MATERIAL_MISMATCH");
+    // J-1: a recall of a lot must also reach the units of designs that list no materials.
+    check(isListed || (ctx.version >= 2 && materials.length === 0), "MATERIAL_MISMATCH");
     reserveLot(ctx, { lot, quantity, owner: ctx.acting });
   }
 }
@@ -358,8 +368,7 @@ const start = operation({
     const matchesVersion = includesId([contentDigest, ...representations], content);
     check(matchesVersion, "CONTENT_MISMATCH");
     changeJob(ctx, id, { status: "RUNNING" });
-    if (ctx.version >= 2)
-      ctx.put(jobOrigins, id, { startedAt: ctx.now, region: ctx.require(machines, machine).region });
+    if (ctx.version >= 2) ctx.put(jobRegions, id, ctx.require(machines, machine).region);
     recordJobStart(ctx, id);
     emitJobEvent(ctx, started, { job: id, machine, content });
   },
@@ -519,7 +528,8 @@ function createUnit(ctx: Context, id: Id<"job">, job: Job, { serial, ...submitte
 }
 
 // J-5: the inspector submits measurements and the ledger computes the verdict from the design's tolerances. A
-// failed unit stays FAIL until it is reworked or its deviation is accepted (U-4).
+// reported defect fails the unit regardless. A failed unit stays FAIL until it is reworked or its deviation is
+// accepted (U-4).
 
 export const measurements = list(tuple({ code: text(1, 32), value: measureSchema }), 0, CHARACTERISTICS_MAX);
 
@@ -534,26 +544,37 @@ const inspect = operation({
     digest: digestSchema,
     /** The standard for which an independent laboratory is accredited. */
     standard: optional(idSchema("stnd")),
+    defect: added(2, defectText),
   },
   who: "The order's named inspector. If there is none, the maker or an independent accredited laboratory",
   description:
-    "Record one measurement per characteristic of a unit, taken with the inspector's own calibrated instrument. The unit passes if all are within tolerance. The maker must still own the unit and must not have shipped it.",
+    "Record one measurement per characteristic of a unit, taken with the inspector's own calibrated instrument. The unit passes if all are within tolerance and you report no `defect`, which is a public description. The maker must still own the unit and must not have shipped it.",
   codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "MEASUREMENTS_MISMATCH"],
   events: [inspected, ...ORDER_HOOK_EVENTS],
   objects: (fields) => [fields.unit],
   since: 1,
-  run(ctx, { unit: id, instrument, values, digest, standard }) {
+  run(ctx, { unit: id, instrument, values, digest, standard, defect }) {
     const unit = ctx.require(units, id);
     const inspector = ctx.acting;
     requireInspectable(ctx, unit);
     requireInspector(ctx, unit, standard);
     requireCalibrated(ctx, instrument);
     const { characteristics } = ctx.require(designVersions, unit.version);
-    const { verdict, measured } = compareMeasurements(characteristics, values);
+    const { verdict: byTolerances, measured } = compareMeasurements(characteristics, values);
+    const verdict = defect === undefined ? byTolerances : "FAIL";
     changeUnit(ctx, id, { quality: verdict });
     const job = ctx.require(jobs, unit.job);
     changeJob(ctx, unit.job, verdict === "PASS" ? { passed: job.passed + 1 } : { failed: job.failed + 1 });
-    const eventFields = { job: unit.job, unit: id, inspector, instrument, verdict, digest, values: measured };
+    const eventFields = {
+      job: unit.job,
+      unit: id,
+      inspector,
+      instrument,
+      verdict,
+      digest,
+      values: measured,
+      defect,
+    };
     emitUnitEvent(ctx, inspected, eventFields);
     extendJobThread(ctx, inspected, eventFields);
     if (!equalBytes(inspector, unit.maker)) recordVerdict(ctx, unit.maker, inspector, verdict);

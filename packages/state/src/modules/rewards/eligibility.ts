@@ -6,8 +6,9 @@ import { check, refuse } from "../../engine/refusal.ts";
 import { designVersions } from "../../records/designs.ts";
 import { kits } from "../../records/kits.ts";
 import { services } from "../../records/meters.ts";
+import { jobPeriods } from "../../records/recalls.ts";
 import { unitConditions } from "../../records/remanufacture.ts";
-import { firstKits, jobOrigins, type Reward, type RewardWork } from "../../records/rewards.ts";
+import { firstKits, jobRegions, type Reward, type RewardWork } from "../../records/rewards.ts";
 import { units } from "../../records/units.ts";
 
 const TOO_EARLY = "the work was done before the programme opened";
@@ -41,12 +42,13 @@ function producedAt(ctx: Context, { regions }: Reward, id: Id<"unit">): Nanos {
   // A test unit or an unpaid one never has these statuses.
   requireEligible(status === "LIVE" || status === "INSTALLED", "the unit is not in service");
   requireEligible(quality !== "FAIL", "the unit failed inspection");
-  // A job that started under ledger version 1 has no origin, and is older than every programme.
-  const origin = ctx.get(jobOrigins, job);
-  if (origin === undefined) return refuse("WORK_NOT_ELIGIBLE", { reason: TOO_EARLY });
-  const isLocal = regions.some((it) => origin.region === it || origin.region.startsWith(`${it}-`));
+  // A job that started under ledger version 1 has neither record, and is older than every programme.
+  const [startedAt, region] = [ctx.get(jobPeriods, job)?.from, ctx.get(jobRegions, job)];
+  if (startedAt === undefined || region === undefined)
+    return refuse("WORK_NOT_ELIGIBLE", { reason: TOO_EARLY });
+  const isLocal = regions.some((it) => region === it || region.startsWith(`${it}-`));
   requireEligible(isLocal, "the unit was not made in one of the programme's regions");
-  return origin.startedAt;
+  return startedAt;
 }
 
 function kitPublishedAt(ctx: Context, id: Id<"kit">): Nanos {

@@ -5,6 +5,7 @@
 
 import {
   Amount,
+  added,
   boolean,
   digestSchema,
   Height,
@@ -23,7 +24,15 @@ import { acct } from "../../records/identity.ts";
 import { priceSchema } from "../../records/materials.ts";
 import { orders } from "../../records/orders.ts";
 import { sealId, uidSchema } from "../../records/seals.ts";
-import { coreChargeField, offeredRight, serialText, slotName, unitId, units } from "../../records/units.ts";
+import {
+  coreChargeField,
+  defectText,
+  offeredRight,
+  serialText,
+  slotName,
+  unitId,
+  units,
+} from "../../records/units.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
 import { LATER_LIFE_EVENTS } from "./later-life-events.ts";
 import { METER_THREAD_EVENTS } from "./meter-events.ts";
@@ -112,7 +121,7 @@ export const made = event(
   "public",
 );
 /**
- * `values` are in the order of the version's characteristics, and the ledger computed `verdict` from them.
+ * `values` are in the order of the version's characteristics, and the ledger computed `verdict` from them and `defect`.
  * `digest` identifies the full inspection report. The event also extends the job's digital thread (J-2).
  */
 export const inspected = event(
@@ -126,6 +135,7 @@ export const inspected = event(
     verdict,
     digest: digestSchema,
     values: list(measureSchema, 0, CHARACTERISTICS_MAX),
+    defect: added(2, defectText),
   },
   "public",
 );

@@ -2,6 +2,7 @@ import { DAY, must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { THREAD_EVENTS } from "../../../src/index.ts";
 import { reputationOf } from "../../../src/modules/reputation/counters.ts";
+import { AT_VERSION_1 } from "../../support/genesis.ts";
 import { digestOf } from "../../support/parties.ts";
 import { eventsOfJob, headOf } from "../../support/threads.ts";
 import { FabricationFixture } from "./fabrication-fixture.ts";
@@ -115,4 +116,30 @@ test("J-2 a job's digital thread covers all of its events, including inspections
     head: headOf(registry, chain, entries),
     passed: 1,
   });
+});
+
+test.each([
+  ["without tolerances", [], []],
+  [
+    "whose values are within tolerance",
+    [{ code: "D1", nominal: 100, lower: 95, upper: 105, unit: "um" }],
+    [{ code: "D1", value: 100 }],
+  ],
+])("J-5 a reported defect fails a unit %s, until it is reworked", (_, characteristics, values) => {
+  const fixture = new FabricationFixture();
+  fixture.plantVersion({ characteristics });
+  const unit = fixture.liveUnit();
+  const inspection = { ...fixture.inspectOp(unit), values };
+  const { events } = fixture.mustSend("Mia", { ...inspection, defect: "Cracked" });
+  expect(events).toMatchObject([{ kind: "job.inspected", verdict: "FAIL", defect: "Cracked" }]);
+  expect(fixture.job(fixture.unit(unit).job)).toMatchObject({ passed: 0, failed: 1 });
+  expect(fixture.trySend("Mia", inspection)).toBe("WRONG_STATUS");
+  fixture.mustSend("Mia", { kind: "unit.rework", unit, digest: REPORT }, inspection);
+  expect(fixture.unit(unit).quality).toBe("PASS");
+});
+
+test("J-5 ledger version 1 refuses an inspection with a defect", () => {
+  const fixture = new FabricationFixture({ genesis: AT_VERSION_1 });
+  const inspection = { ...fixture.inspectOp(fixture.liveUnit()), defect: "Cracked" };
+  expect(fixture.trySend("Mia", inspection)).toBe("KIND_NOT_ACTIVE");
 });

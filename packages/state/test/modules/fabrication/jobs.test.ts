@@ -1,8 +1,10 @@
 import { DAY, must } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { publicJobs } from "../../../src/records/fabrication.ts";
 import { machines } from "../../../src/records/identity.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { lots } from "../../../src/records/materials.ts";
+import { AT_VERSION_1 } from "../../support/genesis.ts";
 import { free, held } from "../../support/money.ts";
 import { idIn, quantity } from "../certification/world.ts";
 import { FabricationFixture } from "./fabrication-fixture.ts";
@@ -210,4 +212,22 @@ test("J-6 a job that made all its units is completed at dueBy, and test units ar
   expect(fixture.job(job)).toMatchObject({ status: "COMPLETED", tested: [] });
   expect(made.map((it) => fixture.unit(it).status)).toEqual(["SCRAPPED", "SCRAPPED"]);
   fixture.expectInvariants();
+});
+
+test("J-1, J-4 a job for a design without materials records any lot, and consumes at most its reservation", () => {
+  const fixture = new FabricationFixture();
+  fixture.plantVersion({ materials: [] });
+  const lot = fixture.giveLot("Mia", 20, { class: "Steel" });
+  const job = fixture.running(fixture.stock(), { lot, qty: 2, reserve: 7 });
+  fixture.produce(job, 1);
+  expect(fixture.trySend("printer", fixture.produceOp(job, 1))).toBe("QUANTITY_EXCEEDED");
+  expect(fixture.view.get(lots, lot)).toMatchObject({ left: 15, consumed: 5, reserved: 2 });
+  expect(fixture.view.get(publicJobs, job)?.lots).toEqual([lot]);
+  fixture.expectInvariants();
+});
+
+test("J-1 at ledger version 1, a job for a design without materials cannot reserve a lot", () => {
+  const fixture = new FabricationFixture({ genesis: AT_VERSION_1 });
+  fixture.plantVersion({ materials: [] });
+  expect(fixture.trySend("Mia", fixture.openOp(fixture.stock()))).toBe("MATERIAL_MISMATCH");
 });

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { designVersions } from "../../../src/records/designs.ts";
 import { participants } from "../../../src/records/identity.ts";
 import { unitConditions } from "../../../src/records/remanufacture.ts";
-import { jobOrigins, type RewardWork, rewardClaims, rewardTotals } from "../../../src/records/rewards.ts";
+import { jobRegions, type RewardWork, rewardClaims, rewardTotals } from "../../../src/records/rewards.ts";
 import { storeKey } from "../../../src/store/keyspace.ts";
 import { canRead } from "../../../src/store/visibility.ts";
 import { change, mergeLegalEntities, unverify } from "../../refusals/cases.ts";
@@ -115,10 +115,10 @@ describe("eligible work", () => {
     );
   });
 
-  test("RW-3 a unit whose job has no origin, as under ledger version 1, is not eligible", () => {
+  test("RW-3 a unit whose job has no recorded region, as under ledger version 1, is not eligible", () => {
     const reward = it.openReward();
     const id = it.liveUnit();
-    const removal = [{ key: storeKey(jobOrigins, it.unit(id).job), value: undefined }];
+    const removal = [{ key: storeKey(jobRegions, it.unit(id).job), value: undefined }];
     it.ledger.store.write(removal);
     it.ledger.commitment.update(removal);
     it.ledger.restart();

@@ -46,7 +46,8 @@ function stockLots(
   owner: Id<"acct">,
   { materials }: Version,
 ): readonly Entry<Id<"lot">, Lot>[] {
-  const isRequired = (lot: Lot) => materials.some((it) => it.class === lot.class && it.unit === lot.unit);
+  const isRequired = (lot: Lot) =>
+    materials.length === 0 || materials.some((it) => it.class === lot.class && it.unit === lot.unit);
   const isFree = (it: Lot) => it.status === "OPEN" && it.left > it.reserved && isSame(it.owner, owner);
   return world.all(lots).filter(([, it]) => isFree(it) && isRequired(it));
 }
@@ -68,6 +69,8 @@ function reservations(
   qty: number,
 ): JobOpen["lots"] | undefined {
   const stock = world.prng.shuffle([...stockLots(world, owner, version)]);
+  if (version.materials.length === 0)
+    return stock.slice(0, world.prng.below(2)).map(([lot]) => ({ lot, quantity: Quantity.of(1) }));
   const candidates = version.materials.map(({ class: name, max }) => {
     const found = stock.find(([, it]) => it.class === name);
     if (found === undefined) return undefined;
@@ -196,6 +199,8 @@ function isReady(world: World, { status, made, qty, version, stepsDone }: Job): 
 /** For each material, a quantity between the minimum and maximum for this many units. */
 function consumption(world: World, job: Job, unitCount: number): JobOpen["lots"] {
   const { materials } = versionOf(world, job.version);
+  if (materials.length === 0)
+    return job.lots.filter((it) => it.reserved > 0).map(({ lot, reserved }) => ({ lot, quantity: reserved }));
   return materials.flatMap(({ class: name, min, max }) => {
     const from = job.lots.find(({ lot }) => world.find(lots, lot)?.class === name);
     if (from === undefined) return [];
@@ -259,7 +264,8 @@ function inspect(world: World): WalkAction | undefined {
     return { code, value: world.chance(0.6) ? world.prng.between(lower, upper) : upper + 1 };
   });
   const digest = world.digest();
-  const op = { kind: "job.inspect", unit, instrument: instrument[0], values, digest } as const;
+  const defect = world.chance(0.1) ? { defect: "Cracked" } : {};
+  const op = { kind: "job.inspect", unit, instrument: instrument[0], values, digest, ...defect } as const;
   return world.by(inspector, { ...op, standard: undefined });
 }
 

@@ -4,10 +4,10 @@ import { designs } from "../../../src/records/designs.ts";
 import { kits } from "../../../src/records/kits.ts";
 import { services } from "../../../src/records/meters.ts";
 import { balances } from "../../../src/records/payments.ts";
+import { jobPeriods } from "../../../src/records/recalls.ts";
 import { unitConditions } from "../../../src/records/remanufacture.ts";
 import {
   claimedWork,
-  jobOrigins,
   REWARD_ACTIVITIES,
   type RewardWork,
   rewardClaims,
@@ -15,6 +15,7 @@ import {
 } from "../../../src/records/rewards.ts";
 import { units } from "../../../src/records/units.ts";
 import type { ActionTable, WalkAction, World } from "../world.ts";
+import { refurbish } from "./remanufacture.ts";
 
 /** Budgets and caps are a few rates large, so that walks reach both. */
 function open(world: World): WalkAction | undefined {
@@ -32,7 +33,7 @@ function open(world: World): WalkAction | undefined {
     kind: "reward.open",
     name: "Circular region",
     currency,
-    budget: Amount.of(cap + world.pick([0, 0, 2, 10])),
+    budget: Amount.of(cap + world.pick([0, 0, 0, 2, 10])),
     rates,
     cap,
     attestors: Array.from({ length: world.pick([1, 1, 2]) }, () => world.anyParticipant()),
@@ -56,7 +57,7 @@ interface Candidate {
 function* recordedWork(world: World): Iterable<Candidate> {
   for (const [id, { maker, job, status }] of world.all(units))
     if (status === "LIVE")
-      yield { work: { kind: "production", id }, by: maker, at: world.find(jobOrigins, job)?.startedAt };
+      yield { work: { kind: "production", id }, by: maker, at: world.find(jobPeriods, job)?.from };
   for (const [id, it] of world.all(kits))
     yield { work: { kind: "kit", id }, by: it.author, at: it.publishedAt };
   for (const [service, it] of world.all(services))
@@ -71,14 +72,14 @@ function* recordedWork(world: World): Iterable<Candidate> {
 
 function claim(world: World): WalkAction | undefined {
   const found = world.pickLikely(rewards, (it) => it.status === "OPEN");
-  if (found === undefined) return undefined;
+  if (found === undefined) return open(world);
   const [reward, { openedAt }] = found;
   const isNew = ({ work, at }: Candidate) =>
     at !== undefined &&
     at >= openedAt &&
     (world.chance(0.2) || world.find(claimedWork, { reward, work }) === undefined);
   const candidates = [...recordedWork(world)].filter(world.chance(0.9) ? isNew : () => true);
-  if (candidates.length === 0) return undefined;
+  if (candidates.length === 0) return refurbish(world);
   const { work, by, service } = world.pick(candidates);
   return world.by(world.chance(0.93) ? by : world.anyParticipant(), {
     kind: "reward.claim",

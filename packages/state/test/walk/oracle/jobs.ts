@@ -3,10 +3,13 @@
  * invariant checks cover machines, kits and licences.
  */
 
+import type { Named } from "../../../src/engine/registry.ts";
 import type { Op } from "../../../src/modules/all.ts";
+import { designVersions } from "../../../src/records/designs.ts";
+import { units } from "../../../src/records/units.ts";
 import { depositEffect } from "./cores.ts";
 import { show } from "./encoding.ts";
-import type { Model, ModelJob, ModelLot, OracleContext, UnitCharges } from "./model.ts";
+import type { Model, ModelJob, ModelLot, OracleContext, StateEntries, UnitCharges } from "./model.ts";
 import {
   addFree,
   checkCredit,
@@ -22,6 +25,7 @@ import {
 } from "./payments.ts";
 import { splitByWeight } from "./payouts.ts";
 import { noteShares } from "./shares.ts";
+import { findById } from "./stakes.ts";
 
 interface LotQuantity {
   readonly lot: string;
@@ -51,6 +55,31 @@ function reserve(ctx: OracleContext, { lot: id, quantity }: LotQuantity): void {
   ctx.emit("lot.reserved", { lot: id, owner, quantity });
 }
 
+/** J-1: since version 2, a design without materials accepts every lot. */
+function checkMaterials(ctx: OracleContext, version: string, lots: readonly LotQuantity[]): void {
+  const materials = ctx.model.versions.get(version)?.materials;
+  if (materials === undefined || (materials.length === 0 && ctx.version > 1)) return;
+  for (const { lot: id } of lots) {
+    const lot = ctx.model.lots.get(id);
+    ctx.check(
+      materials.some((it) => it.class === lot?.class && it.unit === lot.unit),
+      "MATERIAL_MISMATCH",
+    );
+  }
+}
+
+/** J-5: a defect or a value outside its tolerance fails the unit. Returns the violations of one inspection. */
+export function inspectionViolations(state: StateEntries, event: Named): readonly string[] {
+  const version = findById(state.all(units), show(event["unit"]))?.version;
+  const { characteristics = [] } = findById(state.all(designVersions), show(version)) ?? {};
+  const values = [event["values"]].flat().map(Number);
+  const isOutside = characteristics.some(
+    ({ lower, upper }, at) => Number(values[at]) < lower || Number(values[at]) > upper,
+  );
+  const expected = isOutside || event["defect"] !== undefined ? "FAIL" : "PASS";
+  return event["verdict"] === expected ? [] : [`J-5 unit ${show(event["unit"])}: expected ${expected}`];
+}
+
 function open(ctx: OracleContext, op: OpOf<"job.open">): Effect {
   const { model, acting: maker = "" } = ctx;
   const { purpose } = op;
@@ -64,6 +93,7 @@ function open(ctx: OracleContext, op: OpOf<"job.open">): Effect {
     ctx.check(lot === undefined || lot.owner === maker, "NOT_YOURS");
   }
   const charges = chargesFor(model, purpose);
+  checkMaterials(ctx, charges?.version ?? "", lots);
   const isStock = purpose.kind === "stock";
   const owed = isStock && charges !== undefined ? (sumOf(charges.table) + charges.fee) * qty : 0n;
   if (owed > 0n && charges !== undefined) checkDebit(ctx, maker, charges.currency, owed);

@@ -16,7 +16,7 @@ import { show } from "./encoding.ts";
 import { followFile } from "./files.ts";
 import { followFinance } from "./finance.ts";
 import { IdentityModel } from "./identity.ts";
-import { endJob, jobEffect } from "./jobs.ts";
+import { endJob, inspectionViolations, jobEffect } from "./jobs.ts";
 import { VersionModel } from "./ledger-version.ts";
 import { followLicence } from "./licences.ts";
 import { expireLotOffer, lotEffect } from "./lots.ts";
@@ -498,5 +498,7 @@ function followEvents(execution: Execution): void {
     if (prefix === "meter") followContractMeters(execution, event);
     if (prefix === "licence" || prefix === "job") followLicence(execution, event);
     if (prefix === "job") followJobAbort(execution, event);
+    if (event.kind === "job.inspected")
+      execution.violations.push(...inspectionViolations(execution.state, event));
   }
 }

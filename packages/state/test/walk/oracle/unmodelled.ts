@@ -64,7 +64,6 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
     ...JOB,
     "NOT_YOURS",
     "KIT_MISMATCH",
-    "MATERIAL_MISMATCH",
     "DUPLICATE",
     "CLOSED",
     "QUANTITY_EXCEEDED",
