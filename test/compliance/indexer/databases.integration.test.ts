@@ -15,6 +15,7 @@ import {
   startNode,
   story,
 } from "./indexing-suite.ts";
+import { maintenanceSuite } from "./maintenance-suite.ts";
 import { productionSuite } from "./production-suite.ts";
 import { newSqlite } from "./sqlite-database.ts";
 import { statementSuite } from "./statement-suite.ts";
@@ -66,6 +67,7 @@ describe("PostgreSQL", () => {
   indexingSuite(newPostgres);
   catalogueSuite(newPostgres);
   productionSuite(newPostgres);
+  maintenanceSuite(newPostgres);
   statementSuite(newPostgres);
 
   test("N-203 a second node cannot write to the database", async () => {

@@ -4,14 +4,13 @@ import {
   certifyTotals,
   FAULT_TEXT,
   formatTotals,
-  fromJson,
   hexToBytes,
   type Id,
   idToText,
-  isRejection,
   MILLISECOND,
   Nanos,
   parseMeterValue,
+  parseReadings,
   participantName,
   readUnitUsage,
   refreshLimits,
@@ -70,25 +69,6 @@ export async function readingNow(
       "Run `touchmark meter sign` on the device, and pass its output to `touchmark meter relay`.",
     );
   return await signReading(task.client.chainId, signer, { unit, at: task.client.now(), values });
-}
-
-function parseReadings(text: string): readonly SignedReading[] {
-  return text.split("\n").flatMap((line, at) => {
-    if (line.trim() === "") return [];
-    const invalid = usageError(
-      `line ${at + 1} is not a signed reading`,
-      "Expected the output of `touchmark meter sign`.",
-    );
-    let json: unknown;
-    try {
-      json = JSON.parse(line);
-    } catch {
-      throw invalid;
-    }
-    const reading = fromJson(signedReadingSchema, json);
-    if (isRejection(reading)) throw invalid;
-    return [reading];
-  });
 }
 
 function addReadingTasks(noun: Command, sessionOf: SessionOf): void {

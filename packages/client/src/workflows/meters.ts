@@ -1,5 +1,14 @@
 /** Meter devices and their readings. See docs/guide/how-to/maintenance.md. */
-import { Duration, type Id, type Nanos, portableHasher, SECOND, tuple } from "@touchmark/core";
+import {
+  Duration,
+  fromJson,
+  type Id,
+  isRejection,
+  type Nanos,
+  portableHasher,
+  SECOND,
+  tuple,
+} from "@touchmark/core";
 import {
   hasOwnMeter,
   limitsOf,
@@ -46,6 +55,27 @@ export function parseMeterValue(text: string): MeterValues[number] {
     `invalid meter value ${JSON.stringify(text)}`,
     "Write a whole number, as in hours=1200.",
   );
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Parses one signed reading per line, and ignores empty lines. */
+export function parseReadings(text: string): readonly SignedReading[] {
+  return text.split("\n").flatMap((line, at) => {
+    if (line.trim() === "") return [];
+    const reading = fromJson(signedReadingSchema, parseJson(line));
+    if (!isRejection(reading)) return [reading];
+    throw new InputError(
+      `line ${at + 1} is not a signed reading`,
+      "Expected the output of `touchmark meter sign`.",
+    );
+  });
 }
 
 /** The unit's public record, with its proven totals, limits and faults. */

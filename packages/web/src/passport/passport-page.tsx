@@ -12,6 +12,7 @@ import { Checking, Result, UnreadableResult } from "./result.tsx";
 import type { Site } from "./site.ts";
 import { Timeline } from "./timeline.tsx";
 import { Trust } from "./trust.tsx";
+import { Usage, UsageWarning } from "./usage.tsx";
 import { type OpenedPassport, type PassportRequest, usePassport } from "./use-passport.ts";
 
 /** N-251: the result, followed by the product only if all of it is proven. */
@@ -63,6 +64,7 @@ function ProductSections(props: SectionsProps) {
   const { site, passport, product } = props;
   return (
     <>
+      <UsageWarning product={product} />
       <ProductCard {...props} />
       {product.truncated.length > 0 && (
         <Notice tone="warning" title="This unit has more records than one page can verify">
@@ -72,6 +74,7 @@ function ProductSections(props: SectionsProps) {
       <div class="passport-columns">
         <div class="stack">
           <Origin product={product} />
+          <Usage product={product} />
           <Inspections product={product} />
           <Materials product={product} />
           <Certificates product={product} />

@@ -27,6 +27,12 @@ const TITLES: Readonly<Record<string, string>> = {
   "unit.conditionReported": "Conditions recorded",
   "unit.fingerprinted": "Fingerprint recorded",
   "unit.noted": "Note added",
+  "meter.bound": "Meter device bound",
+  "meter.certified": "Totals certified",
+  "service.authorised": "Service authorisation changed",
+  "service.recorded": "Serviced",
+  "service.damageReported": "Damage reported",
+  "service.inspectionRequired": "Inspection required",
   "unit.scrapped": "Scrapped",
   "unit.retired": "Retired",
   "seal.bound": "Seal attached",
@@ -48,6 +54,9 @@ function describe({ kind, fields = {} }: PassportEvent): readonly [string, Tone]
 
 function detailOf({ kind, fields = {} }: PassportEvent): string | undefined {
   const { maker, inspector, by = maker ?? inspector, from, to, slot, how, measured, min, max } = fields;
+  const { totals, certifier = fields["organisation"] } = fields;
+  if (totals !== undefined) return `By ${certifier}${totals && `, at ${totals}`}`;
+  if (kind === "service.inspectionRequired") return fields["reason"];
   if (kind === "unit.accepted") return `From ${from} to ${to}`;
   if (measured !== undefined)
     return `${humanize(measured)} ${[min, max].map((it) => formatMeasurement(Number(it), fields["in"] ?? "")).join(" to ")}`;

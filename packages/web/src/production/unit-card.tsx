@@ -96,6 +96,9 @@ function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly 
         <ButtonLink small href={`/p/${idToText("unit", id)}`} label={`Passport of ${serial}`}>
           Passport
         </ButtonLink>
+        <ButtonLink small href={`/maintenance/${idToText("unit", id)}`} label={`Maintenance of ${serial}`}>
+          Maintenance
+        </ButtonLink>
         {seals.map(({ seal, record: { status, uid, slot } }) => (
           <>
             {status === "ACTIVE" && (

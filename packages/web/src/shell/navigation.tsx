@@ -5,6 +5,7 @@ import {
   ClipboardList,
   Factory,
   Files,
+  Gauge,
   Gift,
   Inbox,
   KeyRound,
@@ -46,6 +47,7 @@ const WORKSPACE: readonly Item[] = [
   { href: "/orders", label: "Orders", icon: ClipboardList },
   { href: "/contracts", label: "Contracts", icon: KeyRound },
   { href: "/units", label: "My products", icon: Package },
+  { href: "/maintenance", label: "Maintenance", icon: Gauge },
   { href: "/my/designs", alsoAt: "/publish", label: "My designs", icon: PencilRuler, roles: ["designer"] },
   // An inspector needs the workshop too, and has no role.
   { href: "/workshop", label: "Workshop", icon: Wrench },

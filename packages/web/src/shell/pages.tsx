@@ -7,6 +7,7 @@ import { EXPLORER_ROUTES } from "../explorer/routes.ts";
 import { FILES_ROUTES } from "../files/routes.ts";
 import { FINANCE_ROUTES } from "../finance/routes.ts";
 import { GOVERNANCE_ROUTES } from "../governance/routes.ts";
+import { MAINTENANCE_ROUTES } from "../maintenance/routes.ts";
 import { MARKET_ROUTES } from "../market/routes.ts";
 import { MEMBERSHIP_ROUTES } from "../membership/routes.ts";
 import { useLoad } from "../network/use-load.ts";
@@ -24,6 +25,7 @@ const ROUTES: readonly PageRoute[] = [
   ...CONTRACT_ROUTES,
   ...REWARD_ROUTES,
   ...PRODUCTION_ROUTES,
+  ...MAINTENANCE_ROUTES,
   ...MEMBERSHIP_ROUTES,
   ...FINANCE_ROUTES,
   ...FILES_ROUTES,

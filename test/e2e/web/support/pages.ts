@@ -49,6 +49,8 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/balances",
     "/units",
     "/units/check/:seal",
+    "/maintenance",
+    "/maintenance/:unit",
     "/account",
   ],
   ben: ["/publish", "/my/designs", "/earnings", "/files", "/files/:file"],
