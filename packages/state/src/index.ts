@@ -163,6 +163,7 @@ export {
   isMarked,
   markCountOf,
 } from "./modules/unit-lifecycle/recalls.ts";
+export {
   meterCertified as meterCertifiedEvent,
   serviceRecorded as serviceRecordedEvent,
 } from "./modules/unit-lifecycle/meter-events.ts";
