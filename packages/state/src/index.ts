@@ -115,11 +115,9 @@ export {
 export { consentDigest, TRADING_ROLES } from "./modules/identity/participants.ts";
 export { licenceCovers } from "./modules/licences/module.ts";
 export { materialShareOf } from "./modules/materials/shares.ts";
-export { meterReadingDigest } from "./modules/meters/reading-digest.ts";
 export { needsConsent } from "./modules/orders/financing.ts";
 export { earnedUnder, ORDER_PROPOSAL_STATUSES } from "./modules/orders/proposals.ts";
 export { meterReadingDigest, signedReadingFields } from "./modules/meters/reading-digest.ts";
-export { ORDER_PROPOSAL_STATUSES } from "./modules/orders/proposals.ts";
 export { PAY_IN_FULL, releasesMaker, settlementOf, shippingObstacles } from "./modules/orders/settlement.ts";
 export {
   bpsOf,
