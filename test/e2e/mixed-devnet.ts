@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Actors, existingDevnet } from "@touchmark/cli";
 import { Amount, Api, op, Submitter, TransactionBuilder } from "@touchmark/client";
 import { Duration, must, SECOND } from "@touchmark/core";
-import { expect } from "vitest";
+import { expect, vi } from "vitest";
 
 export const CURRENT_RELEASE = join(import.meta.dirname, "../..");
 export const EVENTUALLY = { timeout: 600_000, interval: 250 };
@@ -85,7 +85,7 @@ export class MixedDevnet {
       });
     this.nodes.set(node, { child, exitCode: once(child, "close").then(([code]) => code) });
     const hasAnswered = async () => child.exitCode !== null || (await this.heightOf(node)) > 0;
-    await expect.poll(hasAnswered, EVENTUALLY).toBe(true);
+    await vi.waitUntil(hasAnswered, EVENTUALLY);
   }
 
   homeOf(node: number): string {
