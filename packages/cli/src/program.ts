@@ -35,10 +35,13 @@ interface ProgramHooks {
   /** Receives commander's error output. */
   readonly err: (text: string) => void;
   readonly setExit: (code: number) => void;
+  /** Whether to build the commands under `op NOUN`. They are half of the tree. The default builds them all. */
+  readonly needsVerbs?: (noun: string) => boolean;
 }
 
 /** Builds the command tree. */
-export function createProgram(argv: readonly string[], io: Io, { err, setExit }: ProgramHooks): Command {
+export function createProgram(argv: readonly string[], io: Io, hooks: ProgramHooks): Command {
+  const { err, setExit, needsVerbs = () => true } = hooks;
   const program = new Command("touchmark")
     .description(
       "Run and use Touchmark, a permissioned blockchain for manufacturing.\n\nTo try it, run `touchmark devnet` and follow docs/guide/tutorial.md.",
@@ -63,7 +66,7 @@ export function createProgram(argv: readonly string[], io: Io, { err, setExit }:
   program.commandsGroup(LEDGER_GROUP);
   addNouns(program);
   addTaskCommands(program, sessionOf);
-  addOperationCommands(program, sessionOf);
+  addOperationCommands(program, sessionOf, needsVerbs);
   addReadCommands(program, sessionOf);
   addAuditCommand(program, sessionOf, setExit);
   addValidatorCommands(program, sessionOf);
@@ -118,7 +121,9 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
   const setExit = (code: number) => {
     exit = code;
   };
-  const program = createProgram(argv, io, { err, setExit });
+  const needsVerbs = (noun: string) =>
+    argv.includes("completion") || (argv.includes("op") && argv.includes(noun));
+  const program = createProgram(argv, io, { err, setExit, needsVerbs });
   if (argv.length === 0) {
     io.out(`touchmark ${VERSION}\n\n${program.helpInformation()}`);
     return EXIT.ok;

@@ -232,7 +232,11 @@ function quoted(text: string): string {
   return /[\s{}"|]/.test(text) ? `'${text}'` : text;
 }
 
-export function addOperationCommands(program: Command, sessionOf: SessionOf): void {
+export function addOperationCommands(
+  program: Command,
+  sessionOf: SessionOf,
+  needsVerbs: (noun: string) => boolean,
+): void {
   const op = program
     .command("op")
     .summary("Submit a single ledger operation with raw fields")
@@ -242,7 +246,7 @@ export function addOperationCommands(program: Command, sessionOf: SessionOf): vo
   const nouns = [...new Set(OPERATIONS.map((it) => it.name.slice(0, it.name.indexOf("."))))];
   for (const noun of nouns) {
     const command = op.command(noun).description(describeNoun(noun));
-    for (const operation of verbsOf(noun)) addVerb(command, operation, sessionOf);
+    if (needsVerbs(noun)) for (const operation of verbsOf(noun)) addVerb(command, operation, sessionOf);
   }
   withExample(op.command("list"), "op list")
     .description("List all operations and their fields")

@@ -6,17 +6,16 @@ import {
   encode,
   Height,
   type Id,
-  isRegistrableKey,
   isRejection,
   must,
   type Nanos,
   portableHasher,
-  portableVerifier,
   SECOND,
   SIGNATURE_BYTES,
   type SignedItem,
   toTxid,
 } from "@touchmark/core";
+import { nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { type AppliedBlock, Engine } from "../../src/engine/engine.ts";
 import { type GenesisBody, initialStateOf } from "../../src/engine/genesis.ts";
 import type { Chain } from "../../src/engine/module.ts";
@@ -100,7 +99,11 @@ export class Ledger {
     preverifies = true,
     ...limits
   }: LedgerOptions = {}) {
-    const ports = { hasher: portableHasher, verifier: portableVerifier, isRegistrableKey };
+    const ports = {
+      hasher: portableHasher,
+      verifier: nativeVerifier,
+      isRegistrableKey: nativeIsRegistrableKey,
+    };
     const { chainId, writes, time } = initialOf(ports, genesis);
     this.chain = { ...ports, chainId, secret };
     this.registry = registry;

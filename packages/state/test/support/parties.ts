@@ -1,11 +1,5 @@
-import {
-  type Digest,
-  portableHasher,
-  portableSigner,
-  type Signer,
-  secretKeyFromSeed,
-  utf8ToBytes,
-} from "@touchmark/core";
+import { type Digest, portableHasher, type Signer, secretKeyFromSeed, utf8ToBytes } from "@touchmark/core";
+import { nativeSigner } from "@touchmark/core/native";
 
 /** Deterministic keys and digests, derived from names. */
 const signers = new Map<string, Signer>();
@@ -13,7 +7,7 @@ const signers = new Map<string, Signer>();
 export function signerOf(name: string): Signer {
   const cached = signers.get(name);
   if (cached !== undefined) return cached;
-  const signer = portableSigner(secretKeyFromSeed("ed25519", digestOf(`key of ${name}`)));
+  const signer = nativeSigner(secretKeyFromSeed("ed25519", digestOf(`key of ${name}`)));
   signers.set(name, signer);
   return signer;
 }

@@ -38,7 +38,7 @@ export const PORTS = {
 
 const initialStates = new Map<string, InitialState>();
 
-/** Cached, because building a genesis takes forty signatures in slow portable code. */
+/** Cached, because building a genesis takes forty signatures. */
 export function cachedInitialState(genesis: Partial<GenesisBody>): InitialState {
   const name = genesisName(genesis);
   const state = initialStates.get(name) ?? initialStateOf(PORTS, genesisBytesOf(genesis));
