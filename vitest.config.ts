@@ -1,4 +1,5 @@
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
+import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 const LONG = "**/*.long.test.ts";
 const INTEGRATION = ["test/e2e/**/*.test.ts", "{packages,test}/**/*.integration.test.ts"];
@@ -8,6 +9,17 @@ const UNIT = ["packages/*/test/**/*.test.ts", "test/{compliance,gates,vectors}/*
 const BUNDLE_PROGRAMS = "scripts/bundle-programs.ts";
 /** Node loads these files itself. Vite's module runner would slow down every call between two modules. */
 const NATIVE_SOURCES = /\/packages\/(?!web\/).*(?<!\.test)\.ts$/;
+
+/** Small files that run for minutes. */
+const SLOW_FILES = /\/e2e\/(?:guides|kills|byzantine-peer|membership)[\w-]*\.test\.ts$/;
+
+/** Without timings, Vitest starts the largest files first. A slow file that starts last leaves a core idle. */
+class SlowFilesFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const isSlow = (it: TestSpecification) => Number(SLOW_FILES.test(it.moduleId));
+    return (await super.sort(files)).toSorted((a, b) => isSlow(b) - isSlow(a));
+  }
+}
 
 interface ProjectOptions {
   readonly include: readonly string[];
@@ -48,6 +60,7 @@ export default defineConfig({
     pool: "threads",
     maxWorkers: 2,
     maxConcurrency: 4,
+    sequence: { sequencer: SlowFilesFirst },
     server: { deps: { external: [NATIVE_SOURCES] } },
     passWithNoTests: true,
     // A focused test would skip all others and still pass.
