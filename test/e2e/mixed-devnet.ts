@@ -13,7 +13,9 @@ import { expect, vi } from "vitest";
 export const CURRENT_RELEASE = join(import.meta.dirname, "../..");
 export const EVENTUALLY = { timeout: 600_000, interval: 250 };
 const LOAD_SENDERS = 4;
-const LOAD_PAUSE_MS = 200;
+const LOAD_PAUSE_MS = 1_000;
+/** On a busy host, a node catches up no faster than the others make blocks. The load then waits for it. */
+const LAG_MAX = 20;
 /** Long enough to outlast the restart of a node on a slow host. */
 export const VALID_FOR = Duration.of(200n * SECOND);
 
@@ -111,6 +113,12 @@ export class MixedDevnet {
       );
   }
 
+  /** The distance between the highest and the lowest node that responds. */
+  private async lag(): Promise<number> {
+    const heights = await Promise.all([...this.nodes.keys()].map((it) => this.heightOf(it)));
+    return Math.max(...heights) - Math.min(...heights.filter((it) => it > 0));
+  }
+
   /** Waits until the node is past the height that every other node has now. */
   async caughtUp(node: number): Promise<void> {
     const heights = await Promise.all([...this.nodes.keys()].map((it) => this.heightOf(it)));
@@ -135,7 +143,8 @@ export class MixedDevnet {
       while (isRunning && this.nodes.size > 0) {
         const outcome = submitter.submit(builder.build(payment), { timeoutMs: EVENTUALLY.timeout });
         outcomes.push(await outcome.then((it) => it.kind, String));
-        await sleep(LOAD_PAUSE_MS);
+        do await sleep(LOAD_PAUSE_MS);
+        while (isRunning && (await this.lag()) > LAG_MAX);
       }
     });
     return async () => {

@@ -17,6 +17,7 @@ const EXIT_HALTED = 6;
 
 let net: MixedDevnet;
 let stopLoad: () => Promise<readonly string[]>;
+const outcomes: string[] = [];
 let activation = 0;
 /** One order in each of three states when the upgrade starts. */
 const orders = { placed: "", making: "", shipped: "" };
@@ -117,7 +118,9 @@ describe.skipIf(OLD === "")("a chain of the previous release", () => {
   });
 
   test("N-375 the proposal names the validator that is not ready, and schedules the activation", async () => {
-    const opened = await net.run(NEW, "proposal open activate-version 2 --height +400 --as operator-0 --yes");
+    // Without load, the speed of the host cannot decide whether the vote ends before the height.
+    outcomes.push(...(await stopLoad()));
+    const opened = await net.run(NEW, "proposal open activate-version 2 --height +60 --as operator-0 --yes");
     expect(opened).toMatch(/must upgrade before block \d+: operator-3\./);
     await net.run(NEW, "proposal vote 2 yes --as operator-1 --yes");
     await net.run(OLD, "proposal vote 2 yes --wait --as operator-3 --yes", LEFT_BEHIND);
@@ -125,6 +128,7 @@ describe.skipIf(OLD === "")("a chain of the previous release", () => {
     await expect.poll(scheduled, EVENTUALLY).toBeDefined();
     activation = must(await scheduled(), "the activation height");
     expect(await net.metrics(0)).toContain(`touchmark_activation_height ${activation}\n`);
+    stopLoad = await net.startLoad();
   });
 
   test("N-370 the first block of version 2 has no transaction of version 2, however early one is sent", async () => {
@@ -132,7 +136,7 @@ describe.skipIf(OLD === "")("a chain of the previous release", () => {
       for (;;) {
         const result = await sendVersion2(node);
         if (result !== "VERSION_NOT_ACTIVE") return result;
-        await sleep((await net.heightOf(node)) < activation - 10 ? 500 : 0);
+        await sleep((await net.heightOf(node)) < activation - 3 ? 500 : 20);
       }
     });
     for (const height of await Promise.all(heights)) expect(height).toBeGreaterThan(activation);
@@ -174,7 +178,7 @@ describe.skipIf(OLD === "")("a chain of the previous release", () => {
   });
 
   test("every payment of the load executed once, and every node replays from genesis to the same roots", async () => {
-    const outcomes = await stopLoad();
+    outcomes.push(...(await stopLoad()));
     expect(new Set(outcomes)).toEqual(new Set(["ok"]));
     expect(await free("sue")).toBe(1_000_000 + outcomes.length);
     const height = Height.of(await net.heightOf(0));
