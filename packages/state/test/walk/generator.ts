@@ -9,7 +9,7 @@ import type { Op } from "../../src/modules/all.ts";
 import { type Order, orders } from "../../src/records/orders.ts";
 import { type Seal, seals } from "../../src/records/seals.ts";
 import { certificationActions } from "./actions/certification.ts";
-import { contractActions } from "./actions/contracts.ts";
+import { contractActions, kindsForContracts } from "./actions/contracts.ts";
 import { designActions } from "./actions/designs.ts";
 import { fabricationActions } from "./actions/fabrication.ts";
 import { advanceChallenge, fileActions } from "./actions/files.ts";
@@ -83,6 +83,7 @@ const ANY_ACTION = new ActionPicker(ALL_ACTIONS);
 
 const FINANCE_THEME = new ActionPicker(designActions, orderActions, financeActions, financeActions);
 const FILE_THEME = new ActionPicker(designActions, orderActions, licenceActions, fileActions, fileActions);
+const CONTRACT_THEME = new ActionPicker(fabricationActions, paymentActions, meterActions, contractActions);
 
 /**
  * Each walk concentrates on a few modules, selected by its seed. With equal weights, few workflows would
@@ -105,8 +106,8 @@ const THEMES: readonly ActionPicker[] = [
   ),
   new ActionPicker(orderActions, kitActions, fabricationActions, unitActions, sealActions, sealActions),
   new ActionPicker(designActions, fabricationActions, unitActions, meterActions, meterActions),
-  new ActionPicker(designActions, fabricationActions, meterActions, contractActions, contractActions),
   new ActionPicker(fabricationActions, unitActions, recallActions, recallActions),
+  CONTRACT_THEME,
   FILE_THEME,
   new ActionPicker(
     designActions,
@@ -172,6 +173,16 @@ function advanceOrder(world: World): WalkAction | undefined {
   return kinds.length === 0 ? undefined : ALL_ACTIONS[world.pick(kinds)][1](world);
 }
 
+function advanceContract(world: World): WalkAction | undefined {
+  return ALL_ACTIONS[world.pick(kindsForContracts(world))][1](world);
+}
+
+/** The themes that advance something other than orders. */
+const ADVANCE_BY_THEME = new Map([
+  [FILE_THEME, advanceChallenge],
+  [CONTRACT_THEME, advanceContract],
+]);
+
 /** Operations that advance a seal from each status. */
 const NEXT_FOR_SEAL = {
   PROVISIONED: ["seal.bind"],
@@ -202,7 +213,7 @@ function advanceSeal(world: World): WalkAction | undefined {
  * state.
  */
 function drawAction(world: World, kind?: Op["kind"]): WalkAction {
-  const advance = themeOf(world) === FILE_THEME ? advanceChallenge : advanceOrder;
+  const advance = ADVANCE_BY_THEME.get(themeOf(world)) ?? advanceOrder;
   const next = world.chance(0.45) ? advance(world) : world.chance(0.1) ? advanceSeal(world) : undefined;
   const wanted = kind === undefined ? next : ALL_ACTIONS[kind][1](world);
   for (let action = wanted; ; action = pickAction(world)[1](world)) if (action !== undefined) return action;

@@ -1,7 +1,10 @@
 import { Amount, DAY, Duration, HOUR, type Id, Nanos } from "@touchmark/core";
+import type { Op } from "../../../src/modules/all.ts";
 import type { contractsModule } from "../../../src/modules/contracts/module.ts";
 import { meterReadingDigest } from "../../../src/modules/meters/reading-digest.ts";
 import { type Contract, type ContractTerms, contracts } from "../../../src/records/contracts.ts";
+import { designVersions } from "../../../src/records/designs.ts";
+import { type Job, jobs } from "../../../src/records/fabrication.ts";
 import { arbiterRoster } from "../../../src/records/governance.ts";
 import { meterStateOf, unitUsage } from "../../../src/records/meters.ts";
 import { balances } from "../../../src/records/payments.ts";
@@ -33,7 +36,7 @@ function offer(world: World): WalkAction | undefined {
   const hasDevice = (id: Id<"unit">) => world.find(unitUsage, id)?.device !== undefined;
   const [unit, { owner } = { owner: undefined }] =
     (world.chance(0.8) ? world.pickMatching(units, (it, id) => isFree(it) && hasDevice(id)) : undefined) ??
-    world.pickLikely(units, isFree) ??
+    world.pickMatching(units, (it) => (world.chance(0.1) ? it.status === "LIVE" : isFree(it))) ??
     [];
   const [payer] = world.pickLikely(balances, (it, key) => it.free >= 50 && !isSame(key.account, owner)) ?? [];
   if (unit === undefined || owner === undefined || payer === undefined) return undefined;
@@ -45,7 +48,7 @@ function offer(world: World): WalkAction | undefined {
     ...prices(world, isMetered),
     period: Duration.of(world.pick([DAY, DAY, DAY, DAY + HOUR, 3n * DAY, DAY - 1n])),
     periods: world.prng.between(1, 6),
-    ...{ arbiter: world.pick(roster), termsDigest: world.digest(), acceptBy: world.deadline(10n * DAY) },
+    ...{ arbiter: world.pick(roster), termsDigest: world.digest(), acceptBy: world.chance(0.7) ? world.after(20n * DAY) : world.deadline(10n * DAY) },
   });
 }
 
@@ -129,3 +132,30 @@ export const contractActions: ActionTable<keyof (typeof contractsModule)["operat
   ],
   "contract.rule": [2, rule],
 };
+
+const NEXT_FOR_CONTRACT = {
+  OFFERED: ["contract.accept", "contract.accept", "contract.accept", "contract.cancel", "unit.scrap"],
+  ACTIVE: ["contract.fund", "contract.reportOutage", "contract.restore", "meter.submit", "meter.certify"],
+  SUSPENDED: ["contract.fund", "contract.fund", "contract.terminate", "meter.bind"],
+  ENDED: ["contract.return", "contract.return", "contract.dispute"],
+  RETURNED: ["contract.acceptReturn", "contract.dispute"],
+  DISPUTED: ["contract.rule"],
+  CLOSED: [],
+  CANCELLED: [],
+} as const satisfies Readonly<Record<Contract["status"], readonly Op["kind"][]>>;
+const LIVE_UNITS_WANTED = 8;
+
+/** The operations that lead to stock units, then to contracts, and then through a contract's statuses. */
+export function kindsForContracts(world: World): readonly Op["kind"][] {
+  const open = world.pickMatching(contracts, (it) => it.until !== undefined);
+  if (open !== undefined && world.chance(0.5)) return NEXT_FOR_CONTRACT[open[1].status];
+  const live = world.all(units).filter(([, it]) => it.status === "LIVE");
+  if (world.chance(live.length / LIVE_UNITS_WANTED) || (live.length > 0 && world.chance(0.4)))
+    return ["contract.offer", "contract.offer", "contract.offer", "meter.bind", "currency.mint"];
+  const isMaking = (it: Job) => it.type === "stock" && it.made < it.qty && ["OPEN", "RUNNING"].includes(it.status);
+  if (world.pickMatching(jobs, isMaking) !== undefined && world.chance(0.7))
+    return ["job.start", "job.step", "job.produce"];
+  return world.pickMatching(designVersions, (it) => it.status === "LIVE" && it.policy === "open") === undefined
+    ? ["design.claim", "design.register"]
+    : ["job.open", "job.open", "job.open", "lot.register", "lot.accept", "currency.mint"];
+}
