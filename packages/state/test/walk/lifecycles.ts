@@ -5,6 +5,7 @@
 import { bytesToHex, equalBytes } from "@touchmark/core";
 import { validators } from "../../src/engine/validators.ts";
 import { accreditations, certificates, programmes, standards } from "../../src/records/certification.ts";
+import { contracts } from "../../src/records/contracts.ts";
 import { designs, designVersions } from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { fileRequests, files } from "../../src/records/files.ts";
@@ -274,6 +275,24 @@ const LIFECYCLES: readonly Lifecycle[] = [
         return "price increased";
       return isSame(commitment, latest) ? undefined : "commitment changed";
     },
+  }),
+  // SC-2
+  lifecycle(contracts, {
+    statusOf: (it) => it.status,
+    transitions: {
+      OFFERED: ["ACTIVE", "CANCELLED"],
+      ACTIVE: ["SUSPENDED", "ENDED"],
+      SUSPENDED: ["ACTIVE", "ENDED"],
+      ENDED: ["RETURNED", "DISPUTED"],
+      RETURNED: ["CLOSED", "DISPUTED"],
+      DISPUTED: ["CLOSED"],
+      CLOSED: [],
+      CANCELLED: [],
+    },
+    fieldViolation: ({ account: previous }, { account: current }) =>
+      previous && current && (current.periods > previous.periods || current.billed.at < previous.billed.at)
+        ? "term extended, or billing moved back"
+        : undefined,
   }),
   // SE-1: a TAMPERED or RETIRED seal never becomes active again.
   lifecycle(seals, {

@@ -7,6 +7,7 @@ import { createRegistry, type Registry } from "../../../src/engine/registry.ts";
 import { registry as ledgerRegistry, MODULES } from "../../../src/modules/all.ts";
 import { grant as grantAccreditation } from "../../../src/modules/certification/accreditations.ts";
 import { amend, certify } from "../../../src/modules/certification/programmes.ts";
+import { periodEnds } from "../../../src/modules/contracts/periods.ts";
 import { register as registerDesign } from "../../../src/modules/designs/versions.ts";
 import { produce } from "../../../src/modules/fabrication/module.ts";
 import { memberVote, openProposal, proposalExecutes } from "../../../src/modules/governance/proposals.ts";
@@ -200,6 +201,11 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
   ],
   // L-7: a key can be registered twice.
   ["identity-keys", withModule(identityModule, (ctx) => withAlteredReads(ctx, keys, () => undefined))],
+  // SC-3: a period is settled without its readings.
+  [
+    "contracts-usage",
+    withTimer(periodEnds, (ctx, fields) => periodEnds.run(withAlteredReads(ctx, unitUsage, () => undefined), fields)),
+  ],
   // one holder can have duplicate accreditations.
   [
     "certification-accreditation",
