@@ -1,6 +1,7 @@
 import { Amount, DAY, Duration, HOUR, type Id, Nanos } from "@touchmark/core";
 import type { Op } from "../../../src/modules/all.ts";
 import type { contractsModule } from "../../../src/modules/contracts/module.ts";
+import { readingOf } from "../../../src/modules/contracts/periods.ts";
 import { meterReadingDigest } from "../../../src/modules/meters/reading-digest.ts";
 import { type Contract, type ContractTerms, contracts } from "../../../src/records/contracts.ts";
 import { designVersions } from "../../../src/records/designs.ts";
@@ -33,12 +34,12 @@ function prices(world: World, isMetered: boolean) {
 }
 
 function offer(world: World): WalkAction | undefined {
-  const hasDevice = (id: Id<"unit">) => world.find(unitUsage, id)?.device !== undefined;
+  const hasDevice = (id: Id<"unit">) => readingOf(world.store.view, { unit: id, meter: "hours" }) !== undefined;
   const [unit, { owner } = { owner: undefined }] =
     (world.chance(0.8) ? world.pickMatching(units, (it, id) => isFree(it) && hasDevice(id)) : undefined) ??
     world.pickMatching(units, (it) => (world.chance(0.1) ? it.status === "LIVE" : isFree(it))) ??
     [];
-  const [payer] = world.pickLikely(balances, (it, key) => it.free >= 50 && !isSame(key.account, owner)) ?? [];
+  const [payer] = world.pickLikely(balances, (it, key) => it.free >= 80 && it.frozen === undefined && !isSame(key.account, owner)) ?? [];
   if (unit === undefined || owner === undefined || payer === undefined) return undefined;
   const isMetered = hasDevice(unit) || world.chance(0.1);
   const roster = world.find(arbiterRoster, SINGLETON_KEY) ?? [world.anyParticipant()];
@@ -47,7 +48,7 @@ function offer(world: World): WalkAction | undefined {
     meter: isMetered ? "hours" : undefined,
     ...prices(world, isMetered),
     period: Duration.of(world.pick([DAY, DAY, DAY, DAY + HOUR, 3n * DAY, DAY - 1n])),
-    periods: world.prng.between(1, 6),
+    periods: world.prng.between(1, 12),
     ...{ arbiter: world.pick(roster), termsDigest: world.digest(), acceptBy: world.chance(0.7) ? world.after(20n * DAY) : world.deadline(10n * DAY) },
   });
 }
@@ -59,7 +60,7 @@ function step(
   opOf: (contract: Id<"ctrt">, world: World, record: Contract) => WalkAction["op"],
 ) {
   return (world: World): WalkAction | undefined => {
-    const found = world.pickLikely(contracts, (it) => statuses.includes(it.status));
+    const found = world.pickLikely(contracts, (it) => statuses.includes(it.status) && world.now <= (it.until ?? 0n));
     return found && world.by(found[1].terms[world.pick(parties)], opOf(found[0], world, found[1]));
   };
 }
@@ -134,11 +135,11 @@ export const contractActions: ActionTable<keyof (typeof contractsModule)["operat
 };
 
 const NEXT_FOR_CONTRACT = {
-  OFFERED: ["contract.accept", "contract.accept", "contract.accept", "contract.cancel", "unit.scrap"],
+  OFFERED: ["contract.accept", "contract.accept", "contract.accept", "contract.accept"],
   ACTIVE: ["contract.fund", "contract.reportOutage", "contract.restore", "meter.submit", "meter.certify"],
   SUSPENDED: ["contract.fund", "contract.fund", "contract.terminate", "meter.bind"],
-  ENDED: ["contract.return", "contract.return", "contract.dispute"],
-  RETURNED: ["contract.acceptReturn", "contract.dispute"],
+  ENDED: ["contract.return"],
+  RETURNED: ["contract.acceptReturn", "contract.dispute", "contract.offer", "contract.offer"],
   DISPUTED: ["contract.rule"],
   CLOSED: [],
   CANCELLED: [],
@@ -147,11 +148,11 @@ const LIVE_UNITS_WANTED = 8;
 
 /** The operations that lead to stock units, then to contracts, and then through a contract's statuses. */
 export function kindsForContracts(world: World): readonly Op["kind"][] {
-  const open = world.pickMatching(contracts, (it) => it.until !== undefined);
+  const open = world.pickMatching(contracts, (it) => world.now <= (it.until ?? 0n));
   if (open !== undefined && world.chance(0.5)) return NEXT_FOR_CONTRACT[open[1].status];
   const live = world.all(units).filter(([, it]) => it.status === "LIVE");
   if (world.chance(live.length / LIVE_UNITS_WANTED) || (live.length > 0 && world.chance(0.4)))
-    return ["contract.offer", "contract.offer", "contract.offer", "meter.bind", "currency.mint"];
+    return ["contract.offer", "contract.offer", "contract.offer", "meter.bind", "meter.certify", "currency.mint"];
   const isMaking = (it: Job) => it.type === "stock" && it.made < it.qty && ["OPEN", "RUNNING"].includes(it.status);
   if (world.pickMatching(jobs, isMaking) !== undefined && world.chance(0.7))
     return ["job.start", "job.step", "job.produce"];
