@@ -135,7 +135,7 @@ export const contractActions: ActionTable<keyof (typeof contractsModule)["operat
 };
 
 const NEXT_FOR_CONTRACT = {
-  OFFERED: ["contract.accept", "contract.accept", "contract.accept", "contract.accept"],
+  OFFERED: ["contract.accept", "contract.accept", "contract.accept", "contract.accept", "contract.cancel"],
   ACTIVE: ["contract.fund", "contract.reportOutage", "contract.restore", "meter.submit", "meter.certify"],
   SUSPENDED: ["contract.fund", "contract.fund", "contract.terminate", "meter.bind"],
   ENDED: ["contract.return"],
