@@ -1,9 +1,11 @@
 import type { Demo } from "./demo.ts";
 import { runFleetDemo } from "./fleet.ts";
 import { runPaymentsDemo } from "./payments.ts";
+import { runPowerByTheHourDemo } from "./power-by-the-hour.ts";
 
 /** The demos that `devnet --demo NAME` runs. Each throws `mismatchError` if a result is wrong. */
 export const DEMOS: Readonly<Record<string, (demo: Demo) => Promise<void>>> = {
   payments: runPaymentsDemo,
   fleet: runFleetDemo,
+  "power-by-the-hour": runPowerByTheHourDemo,
 };

@@ -1,4 +1,4 @@
-import { type Api, formatMoney } from "@touchmark/client";
+import { type Api, formatMoney, TransactionError } from "@touchmark/client";
 import { CliError, EXIT } from "../../common/errors.ts";
 import type { Output } from "../../common/output.ts";
 import type { Actors } from "../actors.ts";
@@ -24,6 +24,21 @@ export function mismatchError(message: string): CliError {
     message,
     "This is a bug. Please report it, and keep the devnet's directory.",
   );
+}
+
+/** Reports that the ledger refused an attempt, which `text` describes, with this code. */
+export async function expectRefusal(
+  demo: Demo,
+  code: string,
+  text: string,
+  attempt: Promise<unknown>,
+): Promise<void> {
+  const actual = await attempt.then(
+    () => "success",
+    (error: unknown) => (error instanceof TransactionError ? error.code : Promise.reject(error)),
+  );
+  if (actual !== code) throw mismatchError(`${text}: got ${actual}, expected ${code}`);
+  demo.out.note(`${text}. The ledger refuses: ${code}.`);
 }
 
 export function formatCents(cents: number): string {

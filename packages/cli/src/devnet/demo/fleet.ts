@@ -24,12 +24,11 @@ import {
   signerOf,
   signReading,
   submitReading,
-  TransactionError,
   textDocument,
   type WorkflowClient,
 } from "@touchmark/client";
 import { MAINTENANCE_COLUMNS, maintenanceRow } from "../../tasks/service.ts";
-import { type Demo, mismatchError } from "./demo.ts";
+import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
 import { makeStock, publishProduct } from "./products.ts";
 
 const SERVICE_HOURS = 500;
@@ -114,20 +113,6 @@ async function expectHours(client: WorkflowClient, { unit, serial }: Part, hours
   if (total !== hours) throw mismatchError(`${serial} has ${total} hours, expected ${hours}`);
 }
 
-async function expectRefusal(
-  { demo }: Fleet,
-  code: string,
-  text: string,
-  attempt: Promise<unknown>,
-): Promise<void> {
-  const actual = await attempt.then(
-    () => "success",
-    (error: unknown) => (error instanceof TransactionError ? error.code : Promise.reject(error)),
-  );
-  if (actual !== code) throw mismatchError(`${text}: got ${actual}, expected ${code}`);
-  demo.out.note(`${text}. The ledger refuses: ${code}.`);
-}
-
 async function showDue({ demo, owner, engines }: Fleet, expected: readonly string[]): Promise<void> {
   const found = await Promise.all(engines.map(({ unit }) => readMaintenance(owner.api, { unit })));
   const items = found.flatMap((it) => it.items);
@@ -158,7 +143,7 @@ async function runAndRollBack(fleet: Fleet): Promise<void> {
   const lower = await reading(fleet, first, 100);
   const attempt = owner.submit("demo.rollback", lower, () => op("meter.submit", lower));
   await expectRefusal(
-    fleet,
+    fleet.demo,
     "METER_ROLLBACK",
     `Mia turns the meter of ${first.serial} back to 100 hours`,
     attempt,
@@ -190,7 +175,7 @@ async function swapAndExpire(fleet: Fleet): Promise<void> {
   await showDue(fleet, ["service ok", "life ok", "life overdue", "service ok"]);
   const hide = installUnit(owner, { unit: second.unit, into: first.unit, slot: "auxiliary" });
   await expectRefusal(
-    fleet,
+    fleet.demo,
     "LIFE_EXPIRED",
     "Mia tries to install the whole engine, with the fan inside",
     hide,
@@ -206,7 +191,7 @@ async function damageAndRepair(fleet: Fleet): Promise<void> {
   ]);
   const fit = installUnit(owner, { unit: other.unit, into: engine.unit, slot: "fan" });
   await expectRefusal(
-    fleet,
+    fleet.demo,
     "INSPECTION_REQUIRED",
     `Mia drops ${other.serial}, reports it, and tries to install it`,
     fit,

@@ -30,7 +30,6 @@ import {
   signerOf,
   signReading,
   submitReading,
-  TransactionError,
   units,
   verifyRightOfUse,
   type WorkflowClient,
@@ -38,7 +37,7 @@ import {
 import { statementRows } from "../../common/contract-output.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { giveMoney } from "../faucet.ts";
-import { type Demo, formatCents, mismatchError } from "./demo.ts";
+import { type Demo, expectRefusal, formatCents, mismatchError } from "./demo.ts";
 import { makeStock, publishProduct } from "./products.ts";
 
 const PERIOD_SECONDS = 3n;
@@ -85,10 +84,19 @@ async function setUp(demo: Demo): Promise<Lease> {
   const [unit] = stock.units;
   if (unit === undefined) throw mismatchError("the job made no generator");
   const device = signerOf(newKey());
-  await authoriseService(provider, { units: [unit], organisation: actors.account("certifier"), validFor: DAY });
+  await authoriseService(provider, {
+    units: [unit],
+    organisation: actors.account("certifier"),
+    validFor: DAY,
+  });
   await bindMeter(await actors.as("certifier"), { unit, key: device.publicKey });
   const term = { period: PERIOD, periods: HOURS.length, meter: "hours", currency: CURRENCY } as const;
-  const { contract } = await offerContract(provider, { unit, customer: actors.account("dave"), ...term, ...PRICES });
+  const { contract } = await offerContract(provider, {
+    unit,
+    customer: actors.account("dave"),
+    ...term,
+    ...PRICES,
+  });
   out.note(
     `Mia makes the generator ${stock.serials.join()}, and a certifier binds its hour meter.`,
     `She offers it to Dave for ${HOURS.length} months. A month lasts ${PERIOD_SECONDS} seconds in this demo.`,
@@ -98,15 +106,8 @@ async function setUp(demo: Demo): Promise<Lease> {
 }
 
 /** Sends the operation without the workflow's own checks, so that the ledger is the one to refuse. */
-async function expectRefusal({ out }: Demo, client: WorkflowClient, attempt: Op, code: string, text: string) {
-  const actual = await client
-    .submit(attempt.kind, attempt, () => attempt)
-    .then(
-      () => "success",
-      (error: unknown) => (error instanceof TransactionError ? error.code : Promise.reject(error)),
-    );
-  if (actual !== code) throw mismatchError(`${text}: got ${actual}, expected ${code}`);
-  out.note(`${text}. The ledger refuses: ${code}.`);
+function sendUnchecked(client: WorkflowClient, attempt: Op): Promise<unknown> {
+  return client.submit(attempt.kind, attempt, () => attempt);
 }
 
 async function unlock({ demo, customer, unit, contract }: Lease, termEnd: Nanos): Promise<void> {
@@ -121,8 +122,12 @@ async function unlock({ demo, customer, unit, contract }: Lease, termEnd: Nanos)
     }
   };
   if (!opens(termEnd, challenge) || opens(Nanos.of(termEnd + 1n), challenge) || opens(termEnd, "another"))
-    throw mismatchError("the right-of-use file must be valid only for its challenge, until the end of the term");
-  demo.out.note("The generator's controller verifies Dave's right of use offline. It is valid until the term ends.");
+    throw mismatchError(
+      "the right-of-use file must be valid only for its challenge, until the end of the term",
+    );
+  demo.out.note(
+    "The generator's controller verifies Dave's right of use offline. It is valid until the term ends.",
+  );
 }
 
 function totalAfter(periods: number): number {
@@ -144,12 +149,19 @@ async function runTerm(lease: Lease): Promise<Nanos> {
   const { demo, provider, customer, unit, contract } = lease;
   await acceptContract(customer, { contract, amount: Amount.of(PRICES.cap * HOURS.length) });
   const { start } = acceptedAccount(await customer.require(contracts, contract));
-  demo.out.note(`Dave accepts. He prefunds the cap for every month, and a deposit of ${formatCents(PRICES.deposit)}.`);
+  demo.out.note(
+    `Dave accepts. He prefunds the cap for every month, and a deposit of ${formatCents(PRICES.deposit)}.`,
+  );
   const scrap = op("unit.scrap", { unit, how: "destroyed" });
   await Promise.all([
     report(lease, start, 1),
     unlock(lease, Nanos.of(start + BigInt(HOURS.length) * PERIOD)),
-    expectRefusal(demo, provider, scrap, "UNIT_UNDER_CONTRACT", "Mia tries to scrap the generator"),
+    expectRefusal(
+      demo,
+      "UNIT_UNDER_CONTRACT",
+      "Mia tries to scrap the generator",
+      sendUnchecked(provider, scrap),
+    ),
     reportOutage(customer, { contract }).then(() => endOutage(customer, { contract })),
   ]);
   demo.out.note("The generator is down for a while, which earns Dave a credit.");
@@ -171,11 +183,15 @@ function expectedTotal(start: Nanos, statements: readonly NumberedStatement[]): 
   for (const { after, downtime } of statements) {
     const read = Number((after.at - start) / PERIOD);
     const hours = read === billed ? 0 : (totalAfter(read) - totalAfter(billed)) / (read - billed);
-    const price = Math.min(PRICES.cap, Math.max(PRICES.minimum, PRICES.periodPrice + hours * PRICES.usagePrice));
+    const price = Math.min(
+      PRICES.cap,
+      Math.max(PRICES.minimum, PRICES.periodPrice + hours * PRICES.usagePrice),
+    );
     total += price * (read - billed) - Number((BigInt(PRICES.availabilityCredit) * downtime) / PERIOD);
     billed = read;
   }
-  if (billed !== HOURS.length) throw mismatchError(`readings cover ${billed} months, expected ${HOURS.length}`);
+  if (billed !== HOURS.length)
+    throw mismatchError(`readings cover ${billed} months, expected ${HOURS.length}`);
   return total;
 }
 
@@ -197,11 +213,19 @@ export async function runPowerByTheHourDemo(demo: Demo): Promise<void> {
   const before = await readWorth(lease);
   const start = await runTerm(lease);
   const text = "Dave tries to return the generator and recover his deposit without a final reading";
-  await expectRefusal(demo, customer, op("contract.return", { contract }), "CONTRACT_READING_MISSING", text);
+  await expectRefusal(
+    demo,
+    "CONTRACT_READING_MISSING",
+    text,
+    sendUnchecked(customer, op("contract.return", { contract })),
+  );
   await report(lease, start, HOURS.length);
   await returnContractUnit(customer, { contract });
   await acceptContractReturn(provider, { contract });
-  out.note("He submits it, and the hours are spread over the months that he withheld. Mia accepts the return.", "");
+  out.note(
+    "He submits it, and the hours are spread over the months that he withheld. Mia accepts the return.",
+    "",
+  );
 
   const closed = await provider.require(contracts, contract);
   const statements = await readContractStatements(provider, contract, closed);

@@ -34,12 +34,17 @@ function prices(world: World, isMetered: boolean) {
 }
 
 function offer(world: World): WalkAction | undefined {
-  const hasDevice = (id: Id<"unit">) => readingOf(world.store.view, { unit: id, meter: "hours" }) !== undefined;
+  const hasDevice = (id: Id<"unit">) =>
+    readingOf(world.store.view, { unit: id, meter: "hours" }) !== undefined;
   const [unit, { owner } = { owner: undefined }] =
     (world.chance(0.8) ? world.pickMatching(units, (it, id) => isFree(it) && hasDevice(id)) : undefined) ??
     world.pickMatching(units, (it) => (world.chance(0.1) ? it.status === "LIVE" : isFree(it))) ??
     [];
-  const [payer] = world.pickLikely(balances, (it, key) => it.free >= 80 && it.frozen === undefined && !isSame(key.account, owner)) ?? [];
+  const [payer] =
+    world.pickLikely(
+      balances,
+      (it, key) => it.free >= 80 && it.frozen === undefined && !isSame(key.account, owner),
+    ) ?? [];
   if (unit === undefined || owner === undefined || payer === undefined) return undefined;
   const isMetered = hasDevice(unit) || world.chance(0.1);
   const roster = world.find(arbiterRoster, SINGLETON_KEY) ?? [world.anyParticipant()];
@@ -49,7 +54,11 @@ function offer(world: World): WalkAction | undefined {
     ...prices(world, isMetered),
     period: Duration.of(world.pick([DAY, DAY, DAY, DAY + HOUR, 3n * DAY, DAY - 1n])),
     periods: world.prng.between(1, 12),
-    ...{ arbiter: world.pick(roster), termsDigest: world.digest(), acceptBy: world.chance(0.7) ? world.after(20n * DAY) : world.deadline(10n * DAY) },
+    ...{
+      arbiter: world.pick(roster),
+      termsDigest: world.digest(),
+      acceptBy: world.chance(0.7) ? world.after(20n * DAY) : world.deadline(10n * DAY),
+    },
   });
 }
 
@@ -60,7 +69,10 @@ function step(
   opOf: (contract: Id<"ctrt">, world: World, record: Contract) => WalkAction["op"],
 ) {
   return (world: World): WalkAction | undefined => {
-    const found = world.pickLikely(contracts, (it) => statuses.includes(it.status) && world.now <= (it.until ?? 0n));
+    const found = world.pickLikely(
+      contracts,
+      (it) => statuses.includes(it.status) && world.now <= (it.until ?? 0n),
+    );
     return found && world.by(found[1].terms[world.pick(parties)], opOf(found[0], world, found[1]));
   };
 }
@@ -152,11 +164,20 @@ export function kindsForContracts(world: World): readonly Op["kind"][] {
   if (open !== undefined && world.chance(0.5)) return NEXT_FOR_CONTRACT[open[1].status];
   const live = world.all(units).filter(([, it]) => it.status === "LIVE");
   if (world.chance(live.length / LIVE_UNITS_WANTED) || (live.length > 0 && world.chance(0.4)))
-    return ["contract.offer", "contract.offer", "contract.offer", "meter.bind", "meter.certify", "currency.mint"];
-  const isMaking = (it: Job) => it.type === "stock" && it.made < it.qty && ["OPEN", "RUNNING"].includes(it.status);
+    return [
+      "contract.offer",
+      "contract.offer",
+      "contract.offer",
+      "meter.bind",
+      "meter.certify",
+      "currency.mint",
+    ];
+  const isMaking = (it: Job) =>
+    it.type === "stock" && it.made < it.qty && ["OPEN", "RUNNING"].includes(it.status);
   if (world.pickMatching(jobs, isMaking) !== undefined && world.chance(0.7))
     return ["job.start", "job.step", "job.produce"];
-  return world.pickMatching(designVersions, (it) => it.status === "LIVE" && it.policy === "open") === undefined
+  return world.pickMatching(designVersions, (it) => it.status === "LIVE" && it.policy === "open") ===
+    undefined
     ? ["design.claim", "design.register"]
     : ["job.open", "job.open", "job.open", "lot.register", "lot.accept", "currency.mint"];
 }

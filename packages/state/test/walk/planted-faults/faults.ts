@@ -204,7 +204,12 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
   // SC-3: a period is settled without its readings.
   [
     "contracts-usage",
-    withTimer(periodEnds, (ctx, fields) => periodEnds.run(withAlteredReads(ctx, unitUsage, () => undefined), fields)),
+    withTimer(periodEnds, (ctx, fields) =>
+      periodEnds.run(
+        withAlteredReads(ctx, unitUsage, () => undefined),
+        fields,
+      ),
+    ),
   ],
   // one holder can have duplicate accreditations.
   [
