@@ -19,6 +19,8 @@ export const INBOX_ITEMS_MAX = 500;
 export const INBOX_ACTIONS = [
   "order.accept",
   "order.make",
+  "order.sourceParts",
+  "order.assemble",
   "order.leave",
   "order.inspect",
   "order.attachSeals",

@@ -178,9 +178,13 @@ export {
   validators,
   versionOfNumber,
 } from "@touchmark/state";
+export { Agent, type AgentOptions } from "./agent/agent.ts";
+export type { AgentEvent } from "./agent/context.ts";
+export { type AgentPolicy, readPolicy } from "./agent/policy.ts";
 export * from "./api-schemas.ts";
 export type { TokenNeed, TokenSource } from "./authorizer.ts";
 export { type RetryTimer, systemTimer } from "./backoff.ts";
+export * from "./bill-schemas.ts";
 export * from "./block-proof-schemas.ts";
 export type { Point } from "./catalogue/geometry.ts";
 export { IMAGE_BYTES_MAX, imageBlob, imageMediaType } from "./catalogue/image.ts";
@@ -287,6 +291,7 @@ export * from "./workflows/activation.ts";
 export * from "./workflows/balances.ts";
 export * from "./workflows/ballots.ts";
 export * from "./workflows/bids.ts";
+export * from "./workflows/bills.ts";
 export * from "./workflows/certificates.ts";
 export * from "./workflows/client.ts";
 export * from "./workflows/contract-closing.ts";

@@ -148,6 +148,7 @@ export {
 } from "./modules/seals/chip.ts";
 export { bindingDigest, deviceAttestationContext } from "./modules/seals/module.ts";
 export { challengeDigest, type ProofPurpose } from "./modules/seals/proofs.ts";
+export { isComplete, matchesBill } from "./modules/unit-lifecycle/bills.ts";
 export {
   certified as certifiedEvent,
   inspected as inspectedEvent,

@@ -288,6 +288,15 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
       "GET /v1/rfqs/{id}/best-price",
       caseOf(PARTY_RECORD, `/v1/rfqs/${firstOf(world, "rfqs")}/best-price`, { party: "max" }),
     ],
+    ["GET /v1/versions/{id}/bill", caseOf(ANYONE, `/v1/versions/${firstOf(world, "versions")}/bill`)],
+    [
+      "GET /v1/versions/{id}/assemblies",
+      caseOf(ANYONE, `/v1/versions/${firstOf(world, "versions")}/assemblies`),
+    ],
+    [
+      "GET /v1/orders/{id}/sub-orders",
+      caseOf(PARTY_RECORD, `/v1/orders/${firstOf(world, "orders")}/sub-orders`),
+    ],
     [
       "GET /v1/designs/{id}/offer",
       caseOf(PARTY_RECORD, `/v1/designs/${design}/offer`, { evidence: `${DESIGN_PRICE}` }),

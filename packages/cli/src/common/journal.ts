@@ -1,4 +1,13 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  statSync,
+} from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import {
@@ -8,6 +17,7 @@ import {
   type Outbox,
   type OutboxEntry,
   RUN_REQUEST_KEY,
+  type WorkflowOptions,
 } from "@touchmark/client";
 import { createDirectory } from "@touchmark/client/native";
 import { usageError } from "./errors.ts";
@@ -30,9 +40,17 @@ function hexOf(entry: OutboxEntry | undefined): string | undefined {
 /** N-156: a directory of signed transactions, one file per key, that several processes can share. */
 export class Journal implements Outbox {
   private readonly directory: string;
+  private readonly isUnattended: boolean;
 
-  private constructor(directory: string) {
+  private constructor(directory: string, isUnattended = false) {
     this.directory = directory;
+    this.isUnattended = isUnattended;
+  }
+
+  /** N-368: a store for a process that has no operator. It deletes runs at once, and takes over stale locks. */
+  static unattendedStore(home: string): NonNullable<WorkflowOptions["store"]> {
+    const open = (name: string) => new Journal(join(home, "workflows", name), true);
+    return { open, remove: (name) => Promise.resolve(open(name).remove()) };
   }
 
   /** The transactions sent with --once. They are kept. */
@@ -135,6 +153,12 @@ export class Journal implements Outbox {
           );
       }
       await setTimeout(LOCK_RETRY_MS);
+    }
+    if (this.isUnattended) {
+      const lockedAt = statSync(lock, { throwIfNoEntry: false })?.mtimeMs ?? Date.now();
+      if (Date.now() - lockedAt >= LOCK_ATTEMPTS * LOCK_RETRY_MS)
+        rmSync(lock, { recursive: true, force: true });
+      return await this.lock(key);
     }
     throw usageError(`${lock} is locked`, "If no other touchmark command is running, remove that directory.");
   }

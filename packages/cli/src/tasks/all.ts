@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import type { SessionOf } from "../common/session.ts";
 import { addAccreditationTasks } from "./accreditation.ts";
+import { addAgentTask } from "./agent.ts";
 import { addCertificateTasks } from "./certificate.ts";
 import { addContractTasks } from "./contract.ts";
 import { addContractShowTasks } from "./contract-show.ts";
@@ -21,6 +22,7 @@ import { addMeterTasks } from "./meter.ts";
 import { addOfferTasks } from "./offer.ts";
 import { addOrderTasks } from "./order.ts";
 import { addDisputeTasks } from "./order-disputes.ts";
+import { addAssembleTask } from "./order-parts.ts";
 import { addOrderShowTask } from "./order-show.ts";
 import { addParticipantTasks } from "./participant.ts";
 import { addParticipantKeyTasks } from "./participant-keys.ts";
@@ -53,6 +55,7 @@ const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
   addOfferTasks,
   addOrderTasks,
   addDisputeTasks,
+  addAssembleTask,
   addOrderShowTask,
   addRfqTasks,
   addRfqShowTask,
@@ -69,6 +72,7 @@ const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
   addCertificateTasks,
   addLotTasks,
   addJobTasks,
+  addAgentTask,
   addUnitPassportTasks,
   addUnitDocumentTasks,
   addUnitTasks,

@@ -6,6 +6,7 @@ import {
   parseShare,
   parseTolerances,
   REMIX_BPS_DEFAULT,
+  resolvePart,
   resolveVersion,
 } from "@touchmark/client";
 import { type Command, Option } from "commander";
@@ -27,6 +28,7 @@ export interface DesignFlags
   readonly remixShare?: string;
   readonly remixMinimum?: string;
   readonly material?: readonly string[];
+  readonly part?: readonly string[];
   readonly tolerance?: readonly string[];
   readonly step?: readonly string[];
 }
@@ -70,6 +72,11 @@ export function addDesignFlags(command: Command, hasDefaults: boolean): Command 
     )
     .option("--remix-minimum <amount>", "The least that you earn for each unit of a remix")
     .option("--material <name=range>", "What one unit may use, such as PLA=40g..60g (repeatable)", collect)
+    .option(
+      "--part <design=count>",
+      'A design that is installed in each unit, such as "Wheel hub=2". For a bought-in part, use --material bearing=2pcs (repeatable)',
+      collect,
+    )
     .option(
       "--tolerance <name=range>",
       "What an inspector measures, such as bore=8mm+-0.1mm. width=+-0.2mm uses the model's width, and +-0.2mm its width, depth and height (repeatable)",
@@ -120,6 +127,7 @@ export async function parseDesignFlags(
   return {
     ...{ title, description, licence, policy, remix, steps, materials, tolerances, coAuthors, currency },
     tags: flags.tag?.flatMap((it) => it.split(",")).filter((it) => it.trim() !== ""),
+    parts: await mapInOrder(flags.part, (text) => resolvePart(task.client, text)),
     images: await mapInOrder(flags.image, fileInput),
     licenceFile: flags.licenceFile === undefined ? undefined : await fileInput(flags.licenceFile),
     price: await amountOf(flags.price),

@@ -125,6 +125,10 @@ export async function pageLines(
     ["Tags", [metadata?.tags.join(", ")]],
     ["Size", [metadata && formatGeometry(metadata)]],
     ...(await termsSections(client, page)),
+    [
+      "Parts",
+      (page.bill?.parts ?? []).map((it) => `${it.qty} × ${it.title} (${shortId("vers", it.version)})`),
+    ],
     ["Materials", version.materials.map((it) => `${it.class} ${formatRange(it.min, it.max, it.unit)}`)],
     [
       "Tolerances",
@@ -159,6 +163,7 @@ export function pageJson(id: Id<"vers">, page: DesignPage): Row {
       file: idToText("file", it.file),
       digest: bytesToHex(it.digest),
     })),
+    parts: page.bill?.parts.map((it) => ({ ...it, version: idToText("vers", it.version) })),
     accessFee: page.content?.fee,
     ancestors: page.ancestors.map((it) => ({
       ...it,

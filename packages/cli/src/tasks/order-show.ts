@@ -27,6 +27,7 @@ import { subcommand } from "../common/flags.ts";
 import type { SessionOf } from "../common/session.ts";
 import { defineTask, onRead, type Task } from "../common/task.ts";
 import { ORDER_ARGUMENT } from "./order.ts";
+import { partsJson, printParts } from "./order-parts.ts";
 
 export function addOrderShowTask(program: Command, sessionOf: SessionOf): void {
   const command = defineTask(subcommand(program, "order"), "show", {
@@ -43,6 +44,7 @@ export function addOrderShowTask(program: Command, sessionOf: SessionOf): void {
       record: toJson(orders.value, page.order),
       outcome: page.outcome && toJson(orderOutcomes.value, page.outcome),
       documents: page.documents.map(documentJson),
+      parts: page.order.hasBill && partsJson(page.parts),
       next: page.next,
     });
   });
@@ -105,11 +107,13 @@ async function printOrder(task: Task, id: Id<"ordr">, page: OrderPage) {
     goods: `${await describeGoods(client, terms)} at ${await client.money(terms.unitPrice, terms.currency)} each`,
     buyer: await participantName(client, terms.buyer),
     maker: await participantName(client, terms.maker),
+    "parts for": order.parent && shortId("ordr", order.parent),
     units: made.length === 0 ? undefined : `${made.join(", ")}; ${received.length} received`,
     next: party && `${await participantName(client, party)}: touchmark ${next.command}`,
     deadline: until && next && `${formatDeadline(until)}, after which ${next.otherwise}`,
   });
   task.out.note("");
+  await printParts(task, page.parts);
   for (const section of [...(await moneySections(task, page)), ruling, proposal])
     if (section !== undefined) task.print(section);
   await printDocuments(task, documents);

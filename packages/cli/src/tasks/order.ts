@@ -38,6 +38,8 @@ import {
   filesField,
   optionalFile,
   optionalPeriod,
+  PARENT_FLAG,
+  parentOf,
   parseOrderQuantity,
   type ResourceFlags,
   resourcesOf,
@@ -154,6 +156,7 @@ interface PlaceFlags extends TermsFlags, ResourceFlags {
   readonly due?: string;
   readonly acceptWithin?: string;
   readonly configuration?: string;
+  readonly parent?: string;
 }
 
 function addPlace(order: Command, sessionOf: SessionOf): void {
@@ -177,6 +180,7 @@ function addPlace(order: Command, sessionOf: SessionOf): void {
     .option("--due <duration>", "The time until delivery (default: the offer's lead time, or 14d)")
     .option("--accept-within <duration>", "How long the maker has to accept (default: up to 3d)")
     .option("--kit <kit>", "The published machine settings to use")
+    .option(...PARENT_FLAG)
     .option("--configuration <file>", "A file with options for the units, such as colour or engraving");
   onWrite(addTermsFlags(command), sessionOf, async (task, design: string, flags: PlaceFlags) => {
     const { client } = task;
@@ -197,6 +201,7 @@ function addPlace(order: Command, sessionOf: SessionOf): void {
       acceptWithin: optionalPeriod("--accept-within", flags.acceptWithin),
       kit: (await resourcesOf(task, version, flags)).kit,
       configuration: await optionalFile(flags.configuration),
+      parent: await parentOf(task, flags.parent),
       ...(await termsOf(task, flags, currency)),
     });
     await orderDone(task, placed.order, "Placed the order.", filesField(task, placed.files));

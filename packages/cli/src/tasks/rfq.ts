@@ -33,6 +33,8 @@ import {
   filesField,
   optionalFile,
   optionalPeriod,
+  PARENT_FLAG,
+  parentOf,
   parseOrderQuantity,
   type ResourceFlags,
   resourcesOf,
@@ -59,6 +61,7 @@ interface PublishFlags extends TermsFlags {
   readonly chooseWithin?: string;
   readonly bonus?: string;
   readonly configuration?: string;
+  readonly parent?: string;
   readonly invite?: readonly string[];
   readonly process?: string;
   readonly material?: string;
@@ -148,6 +151,7 @@ function addPublish(rfq: Command, sessionOf: SessionOf): void {
       "Pick the winner yourself in this time (default: the lowest price wins)",
     )
     .option("--bonus <amount>", "A bonus for the winner, which falls to zero the later its last bid was")
+    .option(...PARENT_FLAG)
     .option("--configuration <file>", "A file with options for the units, such as colour or engraving");
   onWrite(
     addTermsFlags(addEligibilityFlags(command)),
@@ -171,6 +175,7 @@ function addPublish(rfq: Command, sessionOf: SessionOf): void {
         bonus: flags.bonus === undefined ? undefined : parseMoney(flags.bonus, currency),
         eligibility: await eligibilityOf(task, flags),
         configuration: await optionalFile(flags.configuration),
+        parent: await parentOf(task, flags.parent),
         ...(await termsOf(task, flags, currency)),
       });
       const short = shortId("rfq", id);

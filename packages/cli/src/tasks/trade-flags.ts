@@ -6,9 +6,11 @@ import {
   type Duration,
   designVersions,
   equalBytes,
+  findOrder,
   type HashedFile,
   hashFile,
   type Id,
+  IN_PRODUCTION,
   idToText,
   isPresetName,
   kits,
@@ -101,6 +103,14 @@ export const CURRENCY_FLAG = [
   "--currency <code>",
   "The currency of all amounts (default: the design's)",
 ] as const;
+
+export const PARENT_FLAG = ["--parent <order>", "Your own order, for which these units are parts"] as const;
+
+export async function parentOf({ client }: Task, name: string | undefined): Promise<Id<"ordr"> | undefined> {
+  return name === undefined
+    ? undefined
+    : (await findOrder(client, name, { by: ["maker"], in: IN_PRODUCTION })).id;
+}
 
 /** Finds the design, and parses a price in --currency, the currency written with it, or the design's. */
 export async function designAndPrice(

@@ -24,6 +24,9 @@ function inCommonUnit(texts: readonly string[]): {
   return { unit, values: measurements.map((it) => measurementIn(it, unit)) };
 }
 
+/** BM-6: the unit of a bought-in part. */
+export const PIECES = "pcs";
+
 /** Parses the consumption per unit: `PLA=40g..60g`, or `bearing=2pcs` for an exact amount. */
 export function parseMaterial(text: string): Material {
   const invalid = (problem: string) =>

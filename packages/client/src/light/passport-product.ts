@@ -17,6 +17,7 @@ import {
   type Attachment,
   accreditations,
   attachments,
+  bills,
   type Certificate,
   type CertificateStatus,
   type Characteristic,
@@ -28,10 +29,9 @@ import {
   inspectedEvent,
   type Keyspace,
   type MeterValues,
+  matchesBill,
   meterCertifiedEvent,
   meterTotals,
-  SINGLETON_KEY,
-  versions,
   type PublicLot,
   type PublicSeal,
   type PublicUnit,
@@ -42,11 +42,13 @@ import {
   publicSeals,
   publicUnits,
   type ServiceWork,
+  SINGLETON_KEY,
   sealSlots,
   serviceRecordedEvent,
   standards,
   threadEventSchema,
   type Version,
+  versions,
 } from "@touchmark/state";
 import {
   type DesignImage,
@@ -169,6 +171,8 @@ export interface Product {
   readonly seals: readonly PassportSeal[];
   readonly usage: PassportUsage;
   readonly parts: readonly RelatedUnit[];
+  /** Whether the parts are those of the bill of materials. Undefined if the design has none. */
+  readonly matchesBill: boolean | undefined;
   readonly assembly: RelatedUnit | undefined;
   /** SC-12: the unit is rented out, so neither its owner nor its holder can sell it. */
   readonly isUnderContract: boolean;
@@ -242,6 +246,7 @@ class ProductReader {
       unit.parent && this.relatedUnit(unit.parent),
       Promise.all(events.map((it) => this.event(it))),
     ]);
+    const lines = design.record.hasBill ? (await this.require(bills, unit.version)).lines : undefined;
     const origin = { madeAt: items[0]?.time, design, lineage, maker, machine, materials };
     const quality = { certificates: certified, inspections, seals, usage };
     return {
@@ -250,6 +255,12 @@ class ProductReader {
       ...origin,
       ...quality,
       parts,
+      matchesBill:
+        lines &&
+        matchesBill(
+          lines,
+          parts.map((it) => it.record),
+        ),
       assembly,
       isUnderContract:
         items.findLast((it) => it.kind.startsWith("unit.contract"))?.kind === "unit.contractStarted",
@@ -365,7 +376,9 @@ class ProductReader {
     const { value: activations = [], height } = await this.source.read(versions, SINGLETON_KEY);
     const hasMeters = activations.some((it) => it.version >= 2 && it.from <= height);
     const [usage, ...services] = await Promise.all([
-      hasMeters ? readUsage(async (space, key) => (await this.source.read(space, key)).value, id, this.unit.version) : NO_USAGE_YET,
+      hasMeters
+        ? readUsage(async (space, key) => (await this.source.read(space, key)).value, id, this.unit.version)
+        : NO_USAGE_YET,
       ...recorded.map(async ({ time, work, summary, totals, ...event }) => ({
         ...{ time, work, summary, totals },
         organisation: await this.party(event.organisation),

@@ -13,6 +13,8 @@ import {
 import {
   type Attachment,
   AUTHORS_MAX,
+  BILL_PARTS_MAX,
+  type BillLines,
   BPS,
   CHARACTERISTICS_MAX,
   type FileRecord,
@@ -64,6 +66,8 @@ export interface DesignOptions {
   readonly remixBps?: number | undefined;
   readonly remixFloor?: Amount | undefined;
   readonly materials?: readonly Material[] | undefined;
+  /** The bill of materials: the versions that are installed in each unit. Bought-in parts are materials. */
+  readonly parts?: BillLines | undefined;
   readonly tolerances?: readonly Tolerance[] | undefined;
   /** The names of the production steps that every job must report. */
   readonly steps?: readonly string[] | undefined;
@@ -187,6 +191,7 @@ function fieldsOf(
   );
   return {
     ...digests,
+    bill: billOf(input.parts ?? []),
     mediaType: file.mediaType ?? mediaTypeOf(file.name),
     processDigest: undefined,
     termsDigest: digests.termsDigest ?? ZERO_DIGEST,
@@ -197,6 +202,20 @@ function fieldsOf(
     remixFloor: input.remixFloor ?? Amount.of(0),
     ...{ policy, currency, price, materials, characteristics, requiredSteps: steps },
   };
+}
+
+function billOf(parts: BillLines): BillLines | undefined {
+  checkCount(
+    "part",
+    parts.reduce((sum, it) => sum + it.qty, 0),
+    BILL_PARTS_MAX,
+  );
+  checkIds(
+    "part",
+    parts.map((it) => it.version),
+    BILL_PARTS_MAX,
+  );
+  return parts.length === 0 ? undefined : parts;
 }
 
 function checkIds(noun: string, ids: readonly Uint8Array[], max: number): void {

@@ -14,6 +14,7 @@ import {
 } from "@touchmark/state";
 import type { DesignMetadata } from "../catalogue/metadata.ts";
 import { ignoreDenial } from "../errors.ts";
+import { type BillOfMaterials, readBill } from "./bills.ts";
 import type { WorkflowClient } from "./client.ts";
 import { metadataAmong, versionFiles, versionTitle } from "./design-metadata.ts";
 import { type Royalty, royaltySplit } from "./design-royalties.ts";
@@ -37,6 +38,7 @@ export interface DesignPage {
   /** The record of the design file, with its fee and restriction. */
   readonly content: FileRecord | undefined;
   readonly ancestors: readonly DesignAncestor[];
+  readonly bill: BillOfMaterials | undefined;
   readonly royalties: readonly Royalty[];
   readonly offer: Awaited<ReturnType<typeof pendingDesignOffer>>;
   readonly contest: (Contest & { readonly evidence: Id<"file"> | undefined }) | undefined;
@@ -55,16 +57,17 @@ export async function readDesignPage(client: WorkflowClient, id: Id<"vers">): Pr
     (await client
       .get(fileDigests, { registrant: contest.contester, digest: contest.reason })
       .catch(ignoreDenial));
-  const [design, metadata, record, ancestors, royalties, offer] = await Promise.all([
+  const [design, metadata, record, ancestors, royalties, offer, bill] = await Promise.all([
     client.require(designs, version.design),
     metadataAmong(client, attached),
     content && client.get(files, content.file).catch(ignoreDenial),
     ancestorsOf(client, version),
     royaltySplit(client, version),
     pendingDesignOffer(client, version.design),
+    readBill(client, id),
   ]);
   return {
-    ...{ version, design, metadata, ancestors, royalties, offer },
+    ...{ version, design, metadata, ancestors, royalties, offer, bill },
     files: attached,
     content: record,
     contest: contest && { ...contest, evidence },

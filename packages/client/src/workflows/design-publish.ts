@@ -2,6 +2,7 @@
 import { type Amount, equalBytes, type Id, toId } from "@touchmark/core";
 import {
   type Attachment,
+  bills,
   designVersions,
   type FileRecord,
   files,
@@ -229,6 +230,7 @@ async function inherit(
     remixBps: input.remixBps ?? previous.remixBps,
     remixFloor: input.remixFloor ?? kept("remix minimum", previous.remixFloor),
     materials: input.materials ?? previous.materials,
+    parts: input.parts ?? (previous.hasBill ? (await client.get(bills, id))?.lines : undefined),
     tolerances: input.tolerances ?? previous.characteristics,
     steps: input.steps ?? previous.requiredSteps,
   };

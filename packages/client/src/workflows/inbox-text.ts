@@ -6,6 +6,12 @@ import { shortIdText } from "./ids.ts";
 const ACTIONS: Readonly<Record<InboxAction, readonly [task: string, ...commands: string[]]>> = {
   "order.accept": ["Accept or decline an order", "order accept ID", "order decline ID"],
   "order.make": ["Make the units of an order", "job start ID"],
+  "order.sourceParts": [
+    "Order the parts of an assembly, unless you have them",
+    "order show ID",
+    "rfq publish PART --qty COUNT --max-price PRICE --parent ID",
+  ],
+  "order.assemble": ["Install the parts of an order's units", "order assemble ID"],
   "order.leave": ["Leave an order whose file was ruled unusable", "order leave ID"],
   "order.inspect": ["Inspect the units of an order", "unit inspect --order ID --measure NAME=VALUE"],
   "order.attachSeals": ["Attach seals to the units of an order", "seal attach --order ID"],

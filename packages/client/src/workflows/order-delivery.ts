@@ -15,6 +15,7 @@ import type { SealChip } from "../seals.ts";
 import { linePayout } from "../trade/payouts.ts";
 import { op } from "../transaction.ts";
 import { batchesOf } from "./batches.ts";
+import { requireAssembled } from "./bills.ts";
 import type { WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
 import { type Found, participantName } from "./names.ts";
@@ -40,6 +41,7 @@ async function outcomeOf(client: WorkflowClient, id: Id<"ordr">): Promise<OrderP
 export async function shipOrder(client: WorkflowClient, { order: id }: OrderRef): Promise<OrderProgress> {
   await client.submit("order.ship", id, async () => {
     const order = await requireOrderFor(client, id, ORDER_ACTIONS.ship);
+    await requireAssembled(client, id, order);
     for (const unit of order.units) await checkShippable(client, id, order.terms, unit);
     await confirmLines(client, "Ship", order.terms, "shipped");
     return op("order.ship", { order: id });

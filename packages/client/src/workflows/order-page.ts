@@ -14,6 +14,7 @@ import {
 } from "@touchmark/state";
 import { actualPayouts, type OrderPayout, plannedPayouts } from "../trade/payouts.ts";
 import { orderBonusNotes } from "./bid-bonus.ts";
+import { type OrderPart, readOrderParts } from "./bills.ts";
 import type { Summary, WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
 import { getIfReadable } from "./ledger-reads.ts";
@@ -34,6 +35,8 @@ export interface ListedDocument {
 export interface OrderPage {
   readonly order: Order;
   readonly units: readonly { readonly id: Id<"unit">; readonly serial: string; readonly quality: string }[];
+  /** The lines of the bill of materials, with their sub-orders. */
+  readonly parts: readonly OrderPart[];
   /** Present once the order has ended. */
   readonly outcome: OrderOutcome | undefined;
   /** What the order paid or, while it is open, what it pays if every unit is delivered on time. */
@@ -62,7 +65,7 @@ export async function readOrderPage(client: WorkflowClient, id: Id<"ordr">): Pro
   const order = await client.require(orders, id);
   const { terms } = order;
   const outcome = order.until === undefined ? await client.get(orderOutcomes, id) : undefined;
-  const [units, payouts, payoutNotes, termNotes, ruling, proposal, documents] = await Promise.all([
+  const [units, payouts, payoutNotes, termNotes, ruling, proposal, documents, parts] = await Promise.all([
     unitsOf(client, order),
     withProvenState(client, (state) =>
       outcome === undefined ? plannedPayouts(state, terms) : actualPayouts(state, order, outcome),
@@ -72,9 +75,13 @@ export async function readOrderPage(client: WorkflowClient, id: Id<"ordr">): Pro
     pendingRuling(client, order),
     pendingProposal(client, id, order),
     documentsOf(client, id, order),
+    readOrderParts(client, { id, record: order }),
   ]);
-  const next = (await inspectorStep(client, id, order, units)) ?? nextOrderStep(id, order);
-  return { order, units, outcome, payouts, payoutNotes, termNotes, ruling, proposal, documents, next };
+  const next =
+    partsStep(id, order, parts) ??
+    (await inspectorStep(client, id, order, units)) ??
+    nextOrderStep(id, order);
+  return { order, units, parts, outcome, payouts, payoutNotes, termNotes, ruling, proposal, documents, next };
 }
 
 async function unitsOf(client: WorkflowClient, order: Order): Promise<OrderPage["units"]> {
@@ -84,6 +91,12 @@ async function unitsOf(client: WorkflowClient, order: Order): Promise<OrderPage[
     units.push({ id, serial, quality });
   }
   return units;
+}
+
+/** Installing a part resets an inspection, so this step comes first. */
+function partsStep(id: Id<"ordr">, { status }: Order, parts: readonly OrderPart[]): OrderStep | undefined {
+  if (status !== "READY" || parts.every((it) => it.installed >= it.needed)) return undefined;
+  return { by: "maker", command: `order assemble ${shortId("ordr", id)}`, otherwise: "the order fails" };
 }
 
 /** The order's record does not show that its units wait for the inspector. */

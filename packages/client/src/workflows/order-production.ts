@@ -1,6 +1,7 @@
 /** An order's jobs, units and seals, and who must do what next to make and deliver it. All of it is proven. */
 import { bytesToKey, equalBytes, type Id } from "@touchmark/core";
 import {
+  bills,
   designVersions,
   type Job,
   jobs,
@@ -11,6 +12,7 @@ import {
   type Version,
 } from "@touchmark/state";
 import { batchesOf } from "./batches.ts";
+import { readAssemblies } from "./bills.ts";
 import type { WorkflowClient } from "./client.ts";
 import type { Found } from "./names.ts";
 import { sealsOnUnits, type UnitSeal } from "./seal-scans.ts";
@@ -27,6 +29,8 @@ export interface OrderProduction {
   /** The open jobs, and the ended jobs that made one of the units. */
   readonly jobs: readonly Found<"job", Job>[];
   readonly units: readonly SealedUnit[];
+  /** The units whose parts do not match the bill of materials. */
+  readonly incomplete: readonly SealedUnit[];
 }
 
 export async function readSealedUnit(client: Reader, id: Id<"unit">): Promise<SealedUnit> {
@@ -45,7 +49,10 @@ export async function readOrderProduction(client: Reader, id: Id<"ordr">): Promi
     client.require(designVersions, order.terms.version),
     Promise.all([...ids.values()].map(async (job) => ({ id: job, record: await client.require(jobs, job) }))),
   ]);
-  return { order, version, units, jobs: found };
+  const lines = order.hasBill && (await client.get(bills, order.terms.version))?.lines;
+  const assemblies = lines ? await readAssemblies(client, lines, order.units) : [];
+  const incomplete = units.filter((_, at) => assemblies[at]?.isComplete === false);
+  return { order, version, units, incomplete, jobs: found };
 }
 
 export type ProductionStep = {
@@ -57,7 +64,7 @@ export type ProductionStep = {
   | { readonly kind: "startJob" | "finishJob"; readonly job: Found<"job", Job> }
   | {
       /** `replace` is for units that failed a required inspection, and `unblock` for those with a bad seal. */
-      readonly kind: "inspect" | "replace" | "attachSeals" | "activateSeals" | "unblock";
+      readonly kind: "assemble" | "inspect" | "replace" | "attachSeals" | "activateSeals" | "unblock";
       readonly units: readonly SealedUnit[];
     }
   | { readonly kind: "ship" | "deliver" | "receive" | "takeCustody" }
@@ -75,7 +82,7 @@ function jobSteps({ order: { terms }, jobs: all, units }: OrderProduction): read
   ];
 }
 
-function unitSteps({ order: { terms }, units }: OrderProduction): readonly ProductionStep[] {
+function unitSteps({ order: { terms }, units, incomplete }: OrderProduction): readonly ProductionStep[] {
   const { maker, inspector, releaseInspection, releaseSeal, activation } = terms;
   const isRejected = (it: SealedUnit) => releaseInspection && it.record.quality === "FAIL";
   const kept = units.filter((it) => !isRejected(it));
@@ -83,12 +90,14 @@ function unitSteps({ order: { terms }, units }: OrderProduction): readonly Produ
     kept.filter((it) => it.seals.some((seal) => fits(seal.record.status)));
   const steps = [
     { kind: "replace", by: maker, units: units.filter(isRejected) },
+    { kind: "assemble", by: maker, units: incomplete },
     { kind: "unblock", by: maker, units: withSeal((it) => it !== "BOUND" && it !== "ACTIVE") },
     {
       kind: "inspect",
       by: inspector ?? maker,
       isOptional: !releaseInspection,
-      units: units.filter((it) => it.record.quality === "NONE"),
+      // Installing a part resets the inspection.
+      units: units.filter((it) => it.record.quality === "NONE" && !incomplete.includes(it)),
     },
     {
       kind: "attachSeals",

@@ -81,13 +81,13 @@ export function formatPercent(bps: number): string {
   return `${bps / 100}%`;
 }
 
-function oneOf<const Word extends string>(text: string, words: readonly Word[]): Word {
+export function oneOf<const Word extends string>(text: string, words: readonly Word[]): Word {
   const word = words.find((it) => it === text);
   if (word !== undefined) return word;
   throw new InputError(`invalid value ${JSON.stringify(text)}`, `Write one of: ${words.join(", ")}.`);
 }
 
-function durationOf(text: string): Duration {
+export function durationOf(text: string): Duration {
   const duration = durationFromText(text);
   if (duration !== undefined) return duration;
   throw new InputError(

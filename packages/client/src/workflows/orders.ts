@@ -22,6 +22,7 @@ import {
 import { InputError } from "../errors.ts";
 import { type OrderPayout, plannedPayouts } from "../trade/payouts.ts";
 import { op } from "../transaction.ts";
+import { checkSubOrder } from "./bills.ts";
 import type { WorkflowClient } from "./client.ts";
 import { versionTitle } from "./design-metadata.ts";
 import { shortId } from "./ids.ts";
@@ -63,6 +64,8 @@ export interface OrderInput {
   readonly acceptWithin?: Duration | undefined;
   readonly kit?: Id<"kit"> | undefined;
   readonly terms?: OrderTerms | undefined;
+  /** The caller's own order, for which these units are parts. */
+  readonly parent?: Id<"ordr"> | undefined;
   /** Both are stored encrypted, for the maker and the arbiters. */
   readonly contract?: HashedFile | undefined;
   readonly configuration?: HashedFile | undefined;
@@ -95,7 +98,8 @@ export function documentReaders({ buyer, maker, arbiter, backupArbiter }: Terms)
 }
 
 async function draftOrder(client: WorkflowClient, input: OrderInput) {
-  const { version, maker, qty, currency } = input;
+  const { version, maker, qty, currency, parent } = input;
+  await checkSubOrder(client, input);
   const { unitPrice, id, offer } = await priceOf(client, input);
   const kit = input.kit ?? offer?.kit;
   const dues = await currentDues(client, { version, currency, kit });
@@ -113,8 +117,8 @@ async function draftOrder(client: WorkflowClient, input: OrderInput) {
   const terms = { ...agreement, ...dues, ...deal, acceptBy, dueAt };
   const operation =
     isTaken && id !== undefined
-      ? op("offer.take", { offer: id, qty, configDigest })
-      : op("order.place", { maker, agreement, kit, unitPrice, acceptBy, dueAt });
+      ? op("offer.take", { offer: id, qty, configDigest, parent })
+      : op("order.place", { maker, agreement, kit, unitPrice, acceptBy, dueAt, parent });
   return { terms, operation, isFirm: isTaken && offer.firm };
 }
 

@@ -15,6 +15,7 @@ import {
 import { InputError } from "../errors.ts";
 import { durationInWords } from "../time-text.ts";
 import { op } from "../transaction.ts";
+import { checkSubOrder } from "./bills.ts";
 import type { WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
 import { getIfReadable } from "./ledger-reads.ts";
@@ -54,6 +55,8 @@ export interface RfqInput {
   readonly eligibility?: Partial<Eligibility> | undefined;
   /** RW-7: the most that the winner receives on top of its price. It falls to zero as bidding closes. */
   readonly bonus?: Amount | undefined;
+  /** The caller's own order, for which these units are parts. */
+  readonly parent?: Id<"ordr"> | undefined;
   /** A percentage refers to the highest total price. */
   readonly terms?: OrderTerms | undefined;
   /** Both are encrypted for the invited makers and the arbiters. Without invitations they are public files. */
@@ -87,6 +90,7 @@ export function publishRfq(
 
 async function buildRfq(client: WorkflowClient, input: RfqInput) {
   const { version, currency, qty, maxUnitPrice, bidding, contract, configuration } = input;
+  await checkSubOrder(client, input);
   const buyer = await client.me();
   const deal = { version, currency, qty, buyer, unitPrice: maxUnitPrice };
   const dues = await currentDues(client, { version, currency, kit: undefined });
@@ -135,6 +139,7 @@ async function buildRfq(client: WorkflowClient, input: RfqInput) {
     maxUnitPrice,
     dueAt,
     closesAt,
+    parent: input.parent,
     chooseBy: input.chooseWithin && addNanos(revealsBy, input.chooseWithin),
     ...(bonus ? { bonus } : {}),
     eligibility: { ...anyMaker, role: undefined, model: undefined, ...input.eligibility },

@@ -15,6 +15,7 @@ import {
   attachments,
   audits,
   bids,
+  bills,
   certificates,
   contests,
   contracts,
@@ -62,6 +63,7 @@ export type NewRow = Readonly<Record<string, SqlValue>>;
 export const DETAIL_TABLES = [
   ["parties", "record"],
   ["versions", "id"],
+  ["bill_lines", "assembly"],
   ["orders", "id"],
   ["contracts", "id"],
   ["reward_claims", "id"],
@@ -196,6 +198,11 @@ const SPECIFICS = new Map([
       details: {
         versions: [{ ...row, is_available: Number(isAvailable) }],
         ...markRows(state, { kind: "version", id }, text),
+        bill_lines: (state.get(bills, id)?.lines ?? []).map(({ version, qty }) => ({
+          assembly: text,
+          part: idToText("vers", version),
+          qty,
+        })),
       },
       // An upheld contest gives the version's files to the rightful author.
       related: [
@@ -237,7 +244,8 @@ const SPECIFICS = new Map([
     version: state.get(rfqs, rfq)?.agreement.version,
     held: { bidDeposit: deposit },
   })),
-  specificsOf("ordr", orders, ({ terms, placedAt, status, escrow, reserve, bond }, { state, id, text }) => {
+  specificsOf("ordr", orders, (order, { state, id, text }) => {
+    const { terms, placedAt, status, escrow, reserve, bond, parent } = order;
     const { version, qty, currency, unitPrice } = terms;
     const parties = { buyer: accountText(terms.buyer), maker: accountText(terms.maker) };
     const times = { placed_at: toMilliseconds(placedAt), due_at: toMilliseconds(terms.dueAt) };
@@ -248,7 +256,8 @@ const SPECIFICS = new Map([
       makerBond: bond,
       bidBonus: state.get(orderBonuses, id)?.hold,
     };
-    return { version, held, details: { orders: [{ id: text, ...parties, ...goods, ...times, status }] } };
+    const row = { id: text, ...parties, ...goods, ...times, status };
+    return { version, held, details: { orders: [{ ...row, parent: parent && idToText("ordr", parent) }] } };
   }),
   specificsOf("job", jobs, ({ version, order, lots: used, royaltyHold, machine }, { state, id, text }) => ({
     version,

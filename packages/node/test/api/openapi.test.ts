@@ -169,6 +169,20 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
     ),
     get("/v1/search/makers", "/v1/search/makers?process=fdm&region=EU"),
     get("/v1/rfqs/{id}/makers", `/v1/rfqs/${idToText("rfq", toId("rfq", new Uint8Array(20)))}/makers`, 404),
+    get(
+      "/v1/versions/{id}/bill",
+      `/v1/versions/${idToText("vers", toId("vers", new Uint8Array(20)))}/bill`,
+      404,
+    ),
+    get(
+      "/v1/versions/{id}/assemblies",
+      `/v1/versions/${idToText("vers", toId("vers", new Uint8Array(20)))}/assemblies`,
+    ),
+    get(
+      "/v1/orders/{id}/sub-orders",
+      `/v1/orders/${idToText("ordr", toId("ordr", new Uint8Array(20)))}/sub-orders`,
+      404,
+    ),
     get("/v1/lots/{id}/trace", `/v1/lots/${idToText("lot", toId("lot", new Uint8Array(20)))}/trace`),
     get(
       "/v1/units/{id}/thread",

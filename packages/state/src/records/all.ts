@@ -1,6 +1,7 @@
 /** Lists every module's manifest and derives the ledger-wide tables. Conflicts fail at startup. */
 
 import { assert } from "@touchmark/core";
+import { billsManifest } from "./bills.ts";
 import { certificationManifest } from "./certification.ts";
 import { contractsManifest } from "./contracts.ts";
 import { designsManifest } from "./designs.ts";
@@ -26,6 +27,7 @@ import { sealsManifest } from "./seals.ts";
 import { unitsManifest } from "./units.ts";
 import { warrantiesManifest } from "./warranties.ts";
 
+export * from "./bills.ts";
 export * from "./certification.ts";
 export * from "./contracts.ts";
 export * from "./designs.ts";
@@ -62,6 +64,7 @@ const ALL = [
   ordersManifest,
   rfqsManifest,
   financeManifest,
+  billsManifest,
   fabricationManifest,
   unitsManifest,
   metersManifest,

@@ -4,6 +4,7 @@
  */
 import {
   Amount,
+  added,
   boolean,
   Duration,
   digestSchema,
@@ -164,6 +165,8 @@ const version = tuple({
   /** Set when the arbiter upholds a contest. The rightful author may then register the same content. */
   wrongful: boolean,
   status: choice(["LIVE", "CONTESTED", "RETIRED"]),
+  /** BM-1: set if the version has an entry in `bills`. */
+  hasBill: added(2, boolean),
 });
 export type Version = ValueOf<typeof version>;
 export const designVersions = entity(keyspace("designVersions", 82, versionId, version, "public"), {

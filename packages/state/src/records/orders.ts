@@ -182,6 +182,10 @@ const order = tuple({
   status: choice(ORDER_STATUSES),
   /** FI-12: the advance that the maker has requested or received against this order. */
   advance: added(2, advanceId),
+  /** BM-2: set if the version has a bill of materials. */
+  hasBill: added(2, boolean),
+  /** BM-4: the buyer's own order, for which these units are parts. */
+  parent: added(2, orderId),
 });
 export type Order = ValueOf<typeof order>;
 export const orders = entity(
@@ -204,7 +208,7 @@ export const orders = entity(
   },
 );
 
-const orderReaders: Parties<{ readonly key: Id<"ordr"> }> = {
+export const orderReaders: Parties<{ readonly key: Id<"ordr"> }> = {
   who: "Readers of the order",
   includes: (member, { key }) => canRead(member, orders, key),
 };

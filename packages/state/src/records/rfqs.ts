@@ -21,7 +21,7 @@ import { acct, hasRole, participants, roleSchema } from "./identity.ts";
 import { kitId } from "./kits.ts";
 import { licenceId } from "./licences.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { agreementSchema } from "./orders.ts";
+import { agreementSchema, orderId } from "./orders.ts";
 
 export const rfqId = idSchema("rfq");
 export const bidId = idSchema("bid");
@@ -107,6 +107,8 @@ const rfq = tuple({
   until: optional(Nanos.schema),
   status: choice(RFQ_STATUSES),
   bonus: added(2, rfqBonus),
+  /** BM-4: the buyer's own order, for which these units are parts. */
+  parent: added(2, orderId),
 });
 export type Rfq = ValueOf<typeof rfq>;
 export const rfqs = entity(

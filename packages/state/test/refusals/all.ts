@@ -1,3 +1,4 @@
+import { BILLS } from "./bills.ts";
 import type { Case } from "./cases.ts";
 import { CERTIFICATION } from "./certification.ts";
 import { CONTRACTS } from "./contracts.ts";
@@ -39,6 +40,7 @@ export const CASES: readonly Case[] = [
   ...RFQS,
   ...REWARDS,
   ...FINANCE,
+  ...BILLS,
   ...SEALS,
   ...CONTRACTS,
   ...RECALLS_AND_CODES,

@@ -1,5 +1,6 @@
 import { DAY, Duration, HOUR, type Id, toId } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
+import { bills } from "../../src/records/bills.ts";
 import { files } from "../../src/records/files.ts";
 import { ASSEMBLY_DEPTH_MAX, CHILDREN_MAX, type Unit, units } from "../../src/records/units.ts";
 import { NO_UNIT } from "../modules/fabrication/fabrication-fixture.ts";
@@ -147,6 +148,16 @@ const SERVICING = casesOf(setUp, {
       fit(it, part);
     },
     ASSEMBLY_TOO_DEEP: (it) => fit(it, changed(it, { height: ASSEMBLY_DEPTH_MAX })),
+    SUBASSEMBLY_INCOMPLETE: (it) => {
+      const version = it.design();
+      const [part, into] = [it.make(version), it.make(version)];
+      it.ledger.plant(bills, version, {
+        lines: [{ version, qty: 1 }],
+        height: 1,
+        versions: [{ version, priceSeq: 1 }],
+      });
+      fit(it, part, into);
+    },
     ...faultRefusals(fit),
   },
   "service.reportDamage": {

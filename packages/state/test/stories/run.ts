@@ -6,6 +6,7 @@ import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named } from "../../src/engine/registry.ts";
 import { OPS_MAX } from "../../src/engine/transaction.ts";
 import { isRefusalCode } from "../../src/records/all.ts";
+import { billViolations } from "../invariants/bills.ts";
 import { certificationViolations } from "../invariants/certification.ts";
 import { designViolations } from "../invariants/designs.ts";
 import { fabricationViolations } from "../invariants/fabrication.ts";
@@ -36,6 +37,7 @@ const INVARIANTS = [
   certificationViolations,
   materialViolations,
   designViolations,
+  billViolations,
   fabricationViolations,
   unitViolations,
   moneyViolations,

@@ -8,6 +8,7 @@ import type { Envelope } from "../../src/engine/transaction.ts";
 import type { Op } from "../../src/modules/all.ts";
 import { type Order, orders } from "../../src/records/orders.ts";
 import { type Seal, seals } from "../../src/records/seals.ts";
+import { advanceAssembly } from "./actions/bills.ts";
 import { certificationActions } from "./actions/certification.ts";
 import { contractActions, kindsForContracts } from "./actions/contracts.ts";
 import { designActions } from "./actions/designs.ts";
@@ -82,6 +83,7 @@ class ActionPicker {
 const ANY_ACTION = new ActionPicker(ALL_ACTIONS);
 
 const FINANCE_THEME = new ActionPicker(designActions, orderActions, financeActions, financeActions);
+const ASSEMBLY_THEME = new ActionPicker(designActions, orderActions, rfqActions);
 const FILE_THEME = new ActionPicker(designActions, orderActions, licenceActions, fileActions, fileActions);
 const CONTRACT_THEME = new ActionPicker(fabricationActions, paymentActions, meterActions, contractActions);
 
@@ -109,6 +111,7 @@ const THEMES: readonly ActionPicker[] = [
   new ActionPicker(fabricationActions, unitActions, recallActions, recallActions),
   CONTRACT_THEME,
   FILE_THEME,
+  ASSEMBLY_THEME,
   new ActionPicker(
     designActions,
     fabricationActions,
@@ -180,6 +183,7 @@ function advanceContract(world: World): WalkAction | undefined {
 /** The themes that advance something other than orders. */
 const ADVANCE_BY_THEME = new Map([
   [FILE_THEME, advanceChallenge],
+  [ASSEMBLY_THEME, (world) => (world.chance(0.5) ? advanceAssembly(world) : advanceOrder(world))],
   [CONTRACT_THEME, advanceContract],
 ]);
 

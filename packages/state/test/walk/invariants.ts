@@ -30,6 +30,7 @@ import { attestations, sealCases } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
 import { warrantyClaims } from "../../src/records/warranties.ts";
 import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
+import { billViolations } from "../invariants/bills.ts";
 import { certificationViolations } from "../invariants/certification.ts";
 import { CONTRACT_TIMERS, contractViolations } from "../invariants/contracts.ts";
 import { designViolations } from "../invariants/designs.ts";
@@ -74,6 +75,7 @@ export function violationsOf(store: WalkStore, registry: Registry): readonly Vio
     ...violationsNamed("rfqs", rfqViolations(store)),
     ...violationsNamed("rewards", rewardViolations(store)),
     ...violationsNamed("finance", financeViolations(store)),
+    ...violationsNamed("bills", billViolations(store)),
     ...violationsNamed("seals", sealViolations(store)),
     ...violationsNamed("contracts", contractViolations(store)),
     ...violationsNamed("recalls", recallViolations(store)),

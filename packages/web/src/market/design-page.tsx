@@ -15,6 +15,7 @@ import {
 import { BadgeCheck } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
+import { BillCard } from "../assemblies/bill-card.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { AttachedImage, DesignImage } from "../records/design-image.tsx";
 import { parseId } from "../records/ids.ts";
@@ -77,6 +78,7 @@ function Sections(view: DesignView) {
         <div class="stack">
           <About {...view} />
           {view.page.version.status !== "RETIRED" && <Offers {...view} offers={offers} />}
+          <BillCard id={view.id} bill={view.page.bill} />
           <Specification {...view} />
         </div>
       </div>

@@ -16,6 +16,7 @@ import { useLocation } from "preact-iso";
 import { useClient } from "../account/account.ts";
 import { ActionForm } from "../account/action-controls.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
+import { PartFields, withParts } from "../assemblies/part-fields.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useCurrencyCodes } from "../records/currencies.ts";
 import { parseId } from "../records/ids.ts";
@@ -114,7 +115,7 @@ function PublishForm({
   const publish = async (client: WorkflowClient) => {
     if (files.file === undefined) throw new InputError("no file was chosen", "Choose the design file.");
     const currency = await client.currency(values.currency);
-    const options = optionsOf(values, currency, isMeasured);
+    const options = await withParts(client, optionsOf(values, currency, isMeasured), values.parts);
     await client.confirm(summaryOf(values, options, currency));
     // N-273: the workflow encrypts a protected file before the first byte of it leaves the browser.
     const publishing = publishDesign(client, {
@@ -143,6 +144,7 @@ function PublishForm({
       <ListingFields {...form} />
       <TermsFields {...form} currencies={currencies} />
       <ProductionFields {...form} isMeasured={isMeasured} />
+      <PartFields {...bind("parts")} />
       <Notice tone={values.policy === "open" ? "warning" : "info"}>
         {values.policy === "open"
           ? "Anyone will be able to download the file. This cannot be undone."

@@ -13,6 +13,7 @@ import {
   type Summary,
   type Version,
 } from "@touchmark/client";
+import type { PartValues } from "../assemblies/part-fields.tsx";
 import { POLICIES, REMIX_RULES } from "./policies.tsx";
 
 /** A dimension that an inspector measures, in millimetres. */
@@ -40,11 +41,12 @@ export interface PublishValues {
   /** The tolerance of the model's width, depth and height. */
   readonly sizeDeviation: string;
   readonly dimensions: readonly DimensionValues[];
+  readonly parts: readonly PartValues[];
 }
 
 export const INITIAL_VALUES: Omit<PublishValues, "currency"> = {
   ...{ title: "", description: "", tags: "", licence: "", price: "", accessFee: "" },
-  ...{ material: "", gramsMin: "", gramsMax: "", sizeDeviation: "", dimensions: [] },
+  ...{ material: "", gramsMin: "", gramsMax: "", sizeDeviation: "", dimensions: [], parts: [] },
   policy: "licensed",
   remix: "open",
   remixPercent: `${REMIX_BPS_DEFAULT / 100}`,

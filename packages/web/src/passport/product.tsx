@@ -200,8 +200,8 @@ interface PartsProps {
   readonly canLink: boolean;
 }
 
-export function Parts({ site, product: { parts, assembly }, canLink }: PartsProps) {
-  if (parts.length === 0 && assembly === undefined) return null;
+export function Parts({ site, product: { parts, assembly, matchesBill }, canLink }: PartsProps) {
+  if (parts.length === 0 && assembly === undefined && matchesBill === undefined) return null;
   const row = ({ id, record, title = record.serial }: RelatedUnit, relation: string) => (
     <div class="entry">
       <div class="row-between">
@@ -215,6 +215,13 @@ export function Parts({ site, product: { parts, assembly }, canLink }: PartsProp
   );
   return (
     <Card title={parts.length === 0 ? "Assembly" : "Installed parts"}>
+      {matchesBill !== undefined && (
+        <div>
+          <Badge tone={matchesBill ? "success" : "warning"}>
+            The parts {matchesBill ? "match" : "do not match"} the bill of materials
+          </Badge>
+        </div>
+      )}
       {parts.map((it) => row(it, `In the slot "${it.record.slot}"`))}
       {assembly && row(assembly, "This unit is installed in this assembly")}
     </Card>

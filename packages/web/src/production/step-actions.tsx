@@ -1,9 +1,11 @@
 /** The controls for one production step of the viewer. */
 import {
   activateSeals,
+  assembleOrder,
   deliverOrder,
   disposeOfUnit,
   type Id,
+  InputError,
   idToText,
   type OrderProduction,
   type ProductionStep,
@@ -13,6 +15,7 @@ import {
   settlesOnCustody,
   shipOrder,
   textDocument,
+  type WorkflowClient,
 } from "@touchmark/client";
 import { useState } from "preact/hooks";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
@@ -36,6 +39,8 @@ export function StepActions({ order, production, step }: OrderProps & { readonly
     case "startJob":
     case "finishJob":
       return <JobActions job={step.job} />;
+    case "assemble":
+      return <Assemble order={order} />;
     case "inspect":
       return <InspectUnits variant={variant} units={step.units} version={production.version} />;
     case "replace":
@@ -78,6 +83,29 @@ export function StepActions({ order, production, step }: OrderProps & { readonly
     case "takeCustody":
       return <TakeCustody order={order} />;
   }
+}
+
+function Assemble({ order }: Pick<OrderProps, "order">) {
+  const run = async (client: WorkflowClient): Promise<void> => {
+    const { installed, missing } = await assembleOrder(client, { order });
+    if (installed > 0) return;
+    throw new InputError(
+      "you have no further parts to install",
+      missing.length === 0
+        ? "Remove the parts that have failed, or that the bill does not list."
+        : `Order or make ${missing.map((it) => `${it.qty} × ${it.title}`).join(", ")}.`,
+    );
+  };
+  return (
+    <ActionButton
+      variant="primary"
+      title="Install the parts"
+      success="You installed the available parts."
+      run={run}
+    >
+      Install the parts
+    </ActionButton>
+  );
 }
 
 function ReplaceUnit({ unit: { id: unit, record } }: { readonly unit: SealedUnit }) {

@@ -32,6 +32,11 @@ export function stepText(step: ProductionStep, production: OrderProduction): Ste
         task: "finish the job",
         help: "Record the serial numbers, and how much of any listed material was used.",
       };
+    case "assemble":
+      return {
+        task: `install the parts of ${units}`,
+        help: "The parts come from this order's sub-orders, and then from your stock.",
+      };
     case "inspect":
       return {
         task: `inspect ${units}`,

@@ -2,6 +2,7 @@ import type { Role } from "@touchmark/client";
 import {
   Blocks,
   Box,
+  Boxes,
   ClipboardList,
   Factory,
   Files,
@@ -46,6 +47,7 @@ const WORKSPACE: readonly Item[] = [
   { href: "/inbox", label: "Inbox", icon: Inbox, badge: InboxCount },
   { href: "/orders", label: "Orders", icon: ClipboardList },
   { href: "/contracts", label: "Contracts", icon: KeyRound },
+  { href: "/assemblies", label: "Assemblies", icon: Boxes, roles: ["maker"] },
   { href: "/units", label: "My products", icon: Package },
   { href: "/maintenance", label: "Maintenance", icon: Gauge },
   { href: "/my/designs", alsoAt: "/publish", label: "My designs", icon: PencilRuler, roles: ["designer"] },

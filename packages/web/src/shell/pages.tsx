@@ -2,6 +2,7 @@ import { Compass } from "lucide-preact";
 import { useErrorBoundary } from "preact/hooks";
 import { Route, Router, useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
+import { ASSEMBLY_ROUTES } from "../assemblies/routes.ts";
 import { CONTRACT_ROUTES } from "../contracts/routes.ts";
 import { EXPLORER_ROUTES } from "../explorer/routes.ts";
 import { FILES_ROUTES } from "../files/routes.ts";
@@ -24,6 +25,7 @@ const ROUTES: readonly PageRoute[] = [
   ...TRADE_ROUTES,
   ...CONTRACT_ROUTES,
   ...REWARD_ROUTES,
+  ...ASSEMBLY_ROUTES,
   ...PRODUCTION_ROUTES,
   ...MAINTENANCE_ROUTES,
   ...MEMBERSHIP_ROUTES,

@@ -98,17 +98,32 @@ function BiddingCard({ bind, currency }: { readonly bind: Bind<RfqForm>; readonl
 }
 
 function NewRfqForm({ version, currency, royalty }: RequestedDesign) {
-  const { route } = useLocation();
-  const [form, bind] = useForm(INITIAL_RFQ_FORM);
+  const { route, query } = useLocation();
+  const { parent, qty: quantity = INITIAL_RFQ_FORM.quantity } = query;
+  const [form, bind] = useForm({ ...INITIAL_RFQ_FORM, quantity });
   return (
     <ActionForm
       submitLabel="Review the request"
       title="Request quotes"
       success="Your request is open for bids."
-      run={async (client) => publishRfq(client, await rfqInputOf(client, version, currency, form))}
+      run={async (client) =>
+        publishRfq(client, {
+          ...(await rfqInputOf(client, version, currency, form)),
+          parent: parent === undefined ? undefined : parseId("ordr", parent),
+        })
+      }
       onDone={({ rfq }) => route(`/rfqs/${idToText("rfq", rfq)}`)}
     >
-      <Card title="What you need">
+      <Card
+        title="What you need"
+        description={
+          parent && (
+            <>
+              Parts for <a href={`/orders/${encodeURIComponent(parent)}`}>your order</a>
+            </>
+          )
+        }
+      >
         <div class="goods">
           <DesignImage version={version} />
           <DesignLink version={version} />

@@ -1,6 +1,15 @@
-import { finalDeadline, idToText, ORDER_PARTIES, orderTotal, payoutTotal, shortId } from "@touchmark/client";
+import {
+  finalDeadline,
+  idToText,
+  isInProduction,
+  ORDER_PARTIES,
+  orderTotal,
+  payoutTotal,
+  shortId,
+} from "@touchmark/client";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
+import { OrderParts } from "../assemblies/order-parts.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { ProductionPanel } from "../production/production-panel.tsx";
 import { DesignImage } from "../records/design-image.tsx";
@@ -57,7 +66,7 @@ function Payment({ view }: { readonly view: OrderView }) {
   );
 }
 
-function OrderDetails({ view: { id, order } }: { readonly view: OrderView }) {
+function OrderDetails({ view: { id, order, party: viewer } }: { readonly view: OrderView }) {
   const { terms } = order;
   const { currency } = terms;
   const parties = ORDER_PARTIES.map((name) => {
@@ -78,6 +87,12 @@ function OrderDetails({ view: { id, order } }: { readonly view: OrderView }) {
           ["Due", <Time value={terms.dueAt} />],
           ["Final deadline", <Time value={finalDeadline(terms)} />],
           ...parties,
+          [
+            "Parts for",
+            order.parent && viewer === "buyer" && (
+              <a href={`/orders/${idToText("ordr", order.parent)}`}>{shortId("ordr", order.parent)}</a>
+            ),
+          ],
           ["Id", <Copyable text={idToText("ordr", id)} shown={shortId("ordr", id)} />],
         ]}
       />
@@ -109,6 +124,15 @@ function LoadedOrder({ view }: { readonly view: OrderView }) {
           </Card>
           <PendingDecisions view={view} />
           {order.committedAt !== undefined && <ProductionPanel order={id} />}
+          {view.parts.length > 0 && (
+            <Card title="Parts" description="The order ships only when each unit has its parts.">
+              <OrderParts
+                order={id}
+                parts={view.parts}
+                canSource={view.party === "maker" && isInProduction(order)}
+              />
+            </Card>
+          )}
           <Payment view={view} />
           <OrderDocuments view={view} />
         </div>

@@ -55,6 +55,7 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
   ],
   ben: ["/publish", "/my/designs", "/earnings", "/files", "/files/:file"],
   mia: [
+    "/assemblies",
     "/workshop",
     "/workshop/materials",
     "/workshop/seals",

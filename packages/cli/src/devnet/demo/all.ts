@@ -1,4 +1,5 @@
 import type { Demo } from "./demo.ts";
+import { runFactoryDemo } from "./factory.ts";
 import { runFleetDemo } from "./fleet.ts";
 import { runPaymentsDemo } from "./payments.ts";
 import { runPowerByTheHourDemo } from "./power-by-the-hour.ts";
@@ -8,4 +9,5 @@ export const DEMOS: Readonly<Record<string, (demo: Demo) => Promise<void>>> = {
   payments: runPaymentsDemo,
   fleet: runFleetDemo,
   "power-by-the-hour": runPowerByTheHourDemo,
+  factory: runFactoryDemo,
 };

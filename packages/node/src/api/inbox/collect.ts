@@ -42,10 +42,10 @@ import { bidTasks, buyerTasks, makerTasks } from "./bidding.ts";
 import { contractTasks } from "./contracts.ts";
 import { contestTasks, designTasks, fileTasks, requestTasks } from "./designs.ts";
 import { maintenanceTasks } from "./maintenance.ts";
-import { orderTasks } from "./orders.ts";
+import { orderTasks, sourcingTasks } from "./orders.ts";
 import { jobTasks, lotTasks, machineTasks, programmeTasks, sealTasks, unitTasks } from "./production.ts";
-import { rewardClaimTasks } from "./rewards.ts";
 import { recallTasks } from "./recalls.ts";
+import { rewardClaimTasks } from "./rewards.ts";
 import { type InboxContext, isMe, type Task } from "./rule.ts";
 
 /** N-214: the newest records that one query examines. */
@@ -108,9 +108,10 @@ async function addOwnRecords(inbox: Collector): Promise<void> {
     statuses: ["REFUNDED"],
   });
   const refunds = refunded.map((it) => it.record);
-  await inbox.apply("ordr", orders, { party, statuses: OPEN_ORDER_STATUSES }, (ctx, it) =>
-    orderTasks(ctx, it, refunds),
-  );
+  await inbox.apply("ordr", orders, { party, statuses: OPEN_ORDER_STATUSES }, (ctx, it, id) => [
+    ...sourcingTasks(ctx, it, id),
+    ...orderTasks(ctx, it, refunds),
+  ]);
   await inbox.apply("rfq", rfqs, { party, statuses: ["CHOOSING"] }, buyerTasks);
   await inbox.apply("bid", bids, { party, statuses: ["SEALED"] }, bidTasks);
   await inbox.apply("job", jobs, { party, roles: ["maker"], statuses: ["OPEN", "RUNNING"] }, jobTasks);

@@ -3,11 +3,13 @@ import { equalBytes, type Id } from "@touchmark/core";
 import {
   currentArbiter,
   type FileRequest,
+  isComplete,
   jobs,
   type Order,
   releasesMaker,
   sealsOf,
   shippingObstacles,
+  subOrders,
   units,
 } from "@touchmark/state";
 import { about, type InboxContext, isMe, type Task, task } from "./rule.ts";
@@ -39,6 +41,12 @@ export function* orderTasks(
     yield task("order.approveRuling", until, "The ruling takes effect.");
 }
 
+/** Applies until the maker opens a sub-order or a job, because it may make the parts itself. */
+export function* sourcingTasks(ctx: InboxContext, order: Order, id: Id<"ordr">): Iterable<Task> {
+  const isNew = order.hasBill && order.status === "ACCEPTED" && ctx.get(subOrders, id) === undefined;
+  if (isNew && isMe(ctx, order.terms.maker)) yield beforeShipping(ctx, order, "order.sourceParts");
+}
+
 /** The due date while it lies ahead, and then the final deadline. */
 function beforeShipping(ctx: InboxContext, { terms, until }: Order, action: Task["action"]): Task {
   if (until !== undefined && ctx.now <= terms.dueAt && terms.dueAt < until)
@@ -56,11 +64,14 @@ function* productionTasks(ctx: InboxContext, order: Order): Iterable<Task> {
     .reduce((sum, it) => sum + it.qty - it.made, 0);
   if (isMaker && order.units.length + planned < terms.qty) yield due("order.make");
   const made = order.units.map((id) => ({ id, ...ctx.require(units, id), seals: sealsOf(ctx, id) }));
+  // BM-2: installing a part resets an inspection, so the inspector waits for the parts.
+  const complete = order.hasBill ? made.filter((it) => isComplete(ctx, it)) : made;
+  if (isMaker && complete.length < made.length) yield due("order.assemble");
   const needsInspection = terms.releaseInspection || terms.inspector !== undefined;
   if (
     needsInspection &&
     isMe(ctx, terms.inspector ?? terms.maker) &&
-    made.some((it) => it.quality === "NONE")
+    complete.some((it) => it.quality === "NONE")
   )
     yield due("order.inspect");
   // A buyer activates seals when it receives the units.

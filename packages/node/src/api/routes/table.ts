@@ -3,6 +3,7 @@ import { requiredText } from "../parameters.ts";
 import { PROBLEMS, Problem, type ProblemEntry, problemEntry, problemList } from "../problems.ts";
 import { json, type Route, reply, route } from "../router.ts";
 import { AUTH_ROUTES } from "./auth.ts";
+import { BILL_ROUTES } from "./bills.ts";
 import { BLOCK_PROOF_ROUTES } from "./block-proofs.ts";
 import { BLOCK_ROUTES } from "./blocks.ts";
 import { ENTITY_ROUTES } from "./entities.ts";
@@ -29,6 +30,7 @@ export const ROUTES: readonly Route[] = [
   ...FILE_ROUTES,
   ...MAINTENANCE_ROUTES,
   ...TRADE_ROUTES,
+  ...BILL_ROUTES,
   ...SHARE_ROUTES,
   ...SEARCH_ROUTES,
   ...RECALL_ROUTES,

@@ -8,6 +8,7 @@
 
 import {
   Amount,
+  added,
   addNanos,
   bytesToKey,
   compareBytes,
@@ -26,6 +27,7 @@ import { fromNow, requireActing, requireDistinct } from "../../engine/checks.ts"
 import { type ChainHasher, type Context, chainDigest, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
+import { billLines } from "../../records/bills.ts";
 import {
   AUTHORS_MAX,
   author,
@@ -58,6 +60,7 @@ import type { StateView } from "../../store/keyspace.ts";
 import { named } from "../../store/visibility.ts";
 import { addDependent, closeObject, openObject, requireRole } from "../identity/guards.ts";
 import { addAmounts } from "../payments/money.ts";
+import { addBill } from "./bills.ts";
 import { computePayoutTable, depthOf } from "./royalty-split.ts";
 
 const priceFields = { currency: currencyCode, price: Amount.schema } as const;
@@ -111,11 +114,12 @@ const versionFields = {
   currency: currencyCode,
   price: Amount.schema,
   ...specificationFields,
+  bill: added(2, billLines),
 } as const;
 type VersionFields = TupleOf<typeof versionFields>;
 
 const VERSION_PRECONDITIONS =
-  "Requires the designer role and a `design.claim` for the content that is more than one second old. Author shares must total 10,000 basis points, and `price` must cover what the version's ancestors charge.";
+  "Requires the designer role and a `design.claim` for the content that is more than one second old. Author shares must total 10,000 basis points, and `price` must cover what the version's ancestors charge. `bill` lists the parts that each unit needs before it can ship.";
 const VERSION_CODES: readonly RefusalCode[] = [
   "CLAIM_TOO_RECENT",
   "INVALID_SHARES",
@@ -124,6 +128,7 @@ const VERSION_CODES: readonly RefusalCode[] = [
   "CURRENCY_MISMATCH",
   "PARENT_TERMS_UNMET",
   "LINEAGE_TOO_LARGE",
+  "BILL_TOO_LARGE",
 ];
 
 export const register = operation({
@@ -165,6 +170,7 @@ function addVersion(ctx: Context, design: Id<"dsgn">, id: Id<"vers">, fields: Ve
   const owner = ctx.acting;
   requireRole(ctx, owner, "designer");
   checkSpecification(fields);
+  if (fields.bill !== undefined) addBill(ctx, id, fields.bill);
   const { salt, contentDigest, price, currency, remixFloor } = fields;
   ctx.require(currencies, currency);
   const claimedAt = consumeClaim(ctx, id, { contentDigest, salt });
@@ -184,6 +190,7 @@ function addVersion(ctx: Context, design: Id<"dsgn">, id: Id<"vers">, fields: Ve
     priceSeq: 1,
     dismissals: 0,
     wrongful: false,
+    hasBill: fields.bill && true,
     status: "LIVE",
   });
   const ids = parents.map((it) => it.version);

@@ -18,6 +18,7 @@ import { includesId, requireActing, requireWithin } from "../../engine/checks.ts
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
+import { bills } from "../../records/bills.ts";
 import { arbiterRoster } from "../../records/governance.ts";
 import { acct } from "../../records/identity.ts";
 import { kitId, kits } from "../../records/kits.ts";
@@ -62,6 +63,7 @@ import {
   TIMERS,
   unplannedUnits,
 } from "./lifecycle.ts";
+import { addSubOrder, parentField, SUB_ORDER_CODES } from "./sub-orders.ts";
 import { escrowTotal, finalDeadline, orderTotal, priceCoversDues } from "./terms.ts";
 
 export const PRICE_CODES: readonly RefusalCode[] = ["CURRENCY_MISMATCH", "KIT_MISMATCH"];
@@ -206,6 +208,7 @@ interface OrderSources {
   readonly deposit?: Id<"hold"> | undefined;
   readonly licence?: Id<"licn"> | undefined;
   readonly offer?: Id<"offr"> | undefined;
+  readonly parent?: Id<"ordr"> | undefined;
   /** Set for the winning bid of an RFQ, whose licence was validated when the bid was made. */
   readonly isAward?: true;
   /** The time of the bid or firm offer that binds the maker. Without it, the maker must still accept. */
@@ -216,7 +219,7 @@ interface OrderSources {
 export function openOrder(
   ctx: Context,
   terms: Terms,
-  { budget, offer, ...makerSources }: OrderSources = {},
+  { budget, offer, parent, ...makerSources }: OrderSources = {},
 ): Id<"ordr"> {
   const id = ctx.newId("ordr");
   const { buyer, maker, currency, qty } = terms;
@@ -229,6 +232,8 @@ export function openOrder(
     placedAt: ctx.now,
     until: terms.acceptBy,
     status: "PLACED",
+    hasBill: (ctx.version >= 2 && ctx.get(bills, terms.version) !== undefined) || undefined,
+    parent,
   };
   const acceptedFields =
     makerSources.committedAt === undefined ? {} : commitMaker(ctx, id, order, makerSources);
@@ -244,7 +249,7 @@ function commitMaker(
   ctx: Context,
   id: Id<"ordr">,
   { terms }: Pick<Order, "terms">,
-  { deposit, licence, isAward, committedAt }: Omit<OrderSources, "budget" | "offer">,
+  { deposit, licence, isAward, committedAt }: Omit<OrderSources, "budget" | "offer" | "parent">,
 ): Pick<Order, "bond" | "licence" | "quota" | "committedAt" | "until" | "status"> {
   const { maker, version, currency, qty } = terms;
   const request = { maker, version, order: id, test: false, isAward };
@@ -269,18 +274,20 @@ export const place = operation({
     unitPrice: Amount.schema,
     acceptBy: Nanos.schema,
     dueAt: Nanos.schema,
+    ...parentField,
   },
   who: "Any verified participant, as the buyer",
   description:
-    "Place an order with a maker. The total is held in escrow and refunded if the maker does not accept by `acceptBy`. All parties must be independent of each other, and `unitPrice` must cover royalties and fees.",
-  codes: [...PLACEMENT_CODES, ...PRICE_CODES, ...HOLDING_CODES, "IN_DEFAULT"],
+    "Place an order with a maker. The total is held in escrow and refunded if the maker does not accept by `acceptBy`. All parties must be independent of each other, and `unitPrice` must cover royalties and fees. With `parent`, the units are parts for one of the buyer's own orders.",
+  codes: [...PLACEMENT_CODES, ...PRICE_CODES, ...HOLDING_CODES, ...SUB_ORDER_CODES, "IN_DEFAULT"],
   events: [placed],
   since: 1,
-  run(ctx, { maker, agreement, kit, unitPrice, acceptBy, dueAt }) {
+  run(ctx, { maker, agreement, kit, unitPrice, acceptBy, dueAt, parent }) {
     const price = priceOf(ctx, { ...agreement, kit });
     const terms = { ...agreement, ...price, buyer: ctx.acting, maker, unitPrice, acceptBy, dueAt };
     checkPlacement(ctx, terms);
-    openOrder(ctx, terms);
+    const order = openOrder(ctx, terms, { parent });
+    addSubOrder(ctx, parent, { version: terms.version, rfq: undefined, order });
   },
 });
 
@@ -489,31 +496,39 @@ const TAKE_OFFER_CODES: readonly RefusalCode[] = [
   "PENALTY_TOO_HIGH",
   "IN_DEFAULT",
   ...OPEN_ORDER_CODES,
+  ...SUB_ORDER_CODES,
 ];
 
 export const take = operation({
   name: "offer.take",
   number: 602,
-  fields: { offer: offerId, qty: integer(1, ORDER_UNITS_MAX), configDigest: optional(digestSchema) },
+  fields: {
+    offer: offerId,
+    qty: integer(1, ORDER_UNITS_MAX),
+    configDigest: optional(digestSchema),
+    ...parentField,
+  },
   who: "Any verified participant, as the buyer",
   description:
     "Place an order on an open offer. A firm offer is accepted at once. Refused if the version's price or the kit's fee has changed since the offer was published.",
   codes: TAKE_OFFER_CODES,
   events: [placed, offerClosed],
-  objects: (fields) => [fields.offer],
+  objects: ({ offer, parent }) => (parent === undefined ? [offer] : [offer, parent]),
   since: 1,
-  run(ctx, { offer: id, qty, configDigest }) {
+  run(ctx, { offer: id, qty, configDigest, parent }) {
     const offer = requireOpenOffer(ctx, id);
     check(qty <= offer.qtyLeft, "QUANTITY_EXCEEDED", { left: offer.qtyLeft });
     const terms = termsOf(ctx, offer, { buyer: ctx.acting, qty, configDigest });
     const isAsOffered = terms.priceSeq === offer.priceSeq && terms.feeSeq === offer.feeSeq;
     check(isAsOffered, "TERMS_CHANGED");
     checkPlacement(ctx, terms);
-    openOrder(ctx, terms, {
+    const order = openOrder(ctx, terms, {
+      parent,
       licence: offer.firm ? offer.licence : undefined,
       offer: id,
       committedAt: offer.firm ? offer.publishedAt : undefined,
     });
+    addSubOrder(ctx, parent, { version: terms.version, rfq: undefined, order });
     // Only an order on a firm offer reduces the quantity on offer. Other orders can be withdrawn for free, so
     // a rival could use them to empty the offer.
     const after = { ...offer, qtyLeft: offer.firm ? offer.qtyLeft - qty : offer.qtyLeft };

@@ -79,6 +79,7 @@ import {
   statusChanged,
   TIMERS,
 } from "./lifecycle.ts";
+import { lacksParts, mayBeDeniedParts } from "./sub-orders.ts";
 import { bpsOf, type Division, dividePayment } from "./terms.ts";
 
 /** The default outcome: every unit is paid for and the maker receives its full share. */
@@ -307,12 +308,13 @@ export const productionEnds = timer({
   ...TIMERS.productionEnds,
   number: 611,
   description:
-    "Cancel an order that has not shipped by `dueAt` plus the grace period `lateMax`. The buyer receives a refund and the maker's bond. If the order is in transit, a third party blocked shipping, or the design's owner may have withheld the licence or the file, open a dispute instead.",
+    "Cancel an order that has not shipped by `dueAt` plus the grace period `lateMax`. The buyer receives a refund and the maker's bond. If the order is in transit, a third party blocked shipping, or a design's owner may have withheld the licence, the file or a part, open a dispute instead.",
   events: [...CANCELLATION_EVENTS, disputed, paid],
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
     const isBlocked = order.status === "READY" && isBlockedByThirdParty(shippingObstacles(ctx, order));
-    if (order.status === "SHIPPED" || isBlocked || mayLackLicence(ctx, order)) openDispute(ctx, id);
+    const isExcused = isBlocked || mayLackLicence(ctx, order) || mayBeDeniedParts(ctx, order);
+    if (order.status === "SHIPPED" || isExcused) openDispute(ctx, id);
     else cancelForDefault(ctx, id);
   },
 });
@@ -396,12 +398,20 @@ function cancelForDefault(ctx: Context, id: Id<"ordr">): void {
 type Reader = Pick<Context, "get" | "require" | "now">;
 
 /** A reason why units cannot ship. The first three are outside the maker's control. */
-export type Obstacle = "inspection" | "activation" | "suspectSeal" | "quality" | "seal" | "certificates";
+export type Obstacle =
+  | "inspection"
+  | "activation"
+  | "suspectSeal"
+  | "quality"
+  | "seal"
+  | "certificates"
+  | "parts";
 
 const THIRD_PARTY_OBSTACLES: ReadonlySet<Obstacle> = new Set(["inspection", "activation", "suspectSeal"]);
 
-export function shippingObstacles(ctx: Reader, { terms, units: ids, status }: Order): ReadonlySet<Obstacle> {
-  const found = new Set<Obstacle>();
+export function shippingObstacles(ctx: Reader, order: Order): ReadonlySet<Obstacle> {
+  const { terms, units: ids, status } = order;
+  const found = new Set<Obstacle>(lacksParts(ctx, order) ? ["parts"] : []);
   for (const id of ids) {
     if (status === "READY" && isWithInspector(ctx, id, terms)) found.add("inspection");
     if (terms.releaseInspection) {

@@ -40,6 +40,7 @@ import { readersOf } from "../../store/visibility.ts";
 import { closeObject, requireRole } from "../identity/guards.ts";
 import { holdBalance, payFromHold, placed, refundHold, releaseParties } from "../orders/lifecycle.ts";
 import { openOrder } from "../orders/placement.ts";
+import { recordAward } from "../orders/sub-orders.ts";
 import { fundAccount } from "../payments/money.ts";
 import { awardBonus } from "./bonus.ts";
 
@@ -187,11 +188,18 @@ export function termsOfBid(rfq: Rfq, { bidder, resources, feeSeq, fee }: Bid, qu
 
 /** Creates the order. It replaces the RFQ among the buyer's open objects, so the limit cannot block it. */
 export function placeOrderForBid(ctx: Context, rfq: Rfq, bid: Bid, quote: Quote): Id<"ordr"> {
-  const { budget, buyer } = rfq;
+  const { budget, buyer, parent } = rfq;
   const { deposit, bidder, resources, priorityAt: committedAt } = bid;
   closeObject(ctx, buyer);
   requireRole(ctx, bidder, "maker");
-  const sources = { budget, deposit, licence: resources.licence, isAward: true, committedAt } as const;
+  const sources = {
+    budget,
+    deposit,
+    licence: resources.licence,
+    isAward: true,
+    committedAt,
+    parent,
+  } as const;
   return openOrder(ctx, termsOfBid(rfq, bid, quote), sources);
 }
 
@@ -221,6 +229,7 @@ function award(ctx: Context, id: Id<"rfq">, bid: StandingBid): boolean {
   const order = must(created[0], "the awarded order");
   endBid(ctx, bid.id, "AWARDED", order);
   awardBonus(ctx, rfq, bid, order);
+  if (rfq.parent !== undefined) recordAward(ctx, rfq.parent, id, order);
   releaseRfq(ctx, rfq);
   changeRfq(ctx, id, { budget: undefined, deposit: undefined, status: "AWARDED", until: undefined });
   return true;

@@ -53,6 +53,7 @@ import {
   PRICE_CODES,
   priceOf,
 } from "../orders/placement.ts";
+import { addSubOrder, parentField, SUB_ORDER_CODES } from "../orders/sub-orders.ts";
 import { orderTotal, priceCoversDues } from "../orders/terms.ts";
 import { addAmounts, DEBIT_CODES, HOLDING_CODES, takeHold } from "../payments/money.ts";
 import { hasMatchingMachine, hasReputation, meetsStandard } from "./eligibility.ts";
@@ -104,14 +105,15 @@ const publish = operation({
     closesAt: Nanos.schema,
     chooseBy: optional(Nanos.schema),
     bonus: added(2, Amount.schema),
+    ...parentField,
   },
   who: "Any verified participant, as the buyer",
   description:
     "Publish a request for quotes. The ledger holds the buyer's money for the most expensive possible order, plus a deposit equal to the order's bond. The deadlines for bidding, revealing, choosing and delivery must follow in that sequence. An optional `bonus` for the winner is also held. It shrinks with the time that the winning bid took.",
-  codes: [...PLACEMENT_CODES, ...DEBIT_CODES, "CURRENCY_MISMATCH", "IN_DEFAULT"],
+  codes: [...PLACEMENT_CODES, ...DEBIT_CODES, ...SUB_ORDER_CODES, "CURRENCY_MISMATCH", "IN_DEFAULT"],
   events: [published],
   since: 1,
-  run(ctx, { agreement, maxUnitPrice, dueAt, eligibility, bidding, closesAt, chooseBy, bonus }) {
+  run(ctx, { agreement, maxUnitPrice, dueAt, eligibility, bidding, closesAt, chooseBy, bonus, parent }) {
     const buyer = ctx.acting;
     const { currency, bond } = agreement;
     const { priceSeq, table, fundBps, ...kit } = priceOf(ctx, { ...agreement, kit: undefined });
@@ -145,10 +147,11 @@ const publish = operation({
         hold: takeHold(ctx, { payer: buyer, currency, amount: bonus, owner }),
       },
     };
-    const submitted = { buyer, agreement, maxUnitPrice, dueAt, eligibility, bidding, chooseBy };
+    const submitted = { buyer, agreement, maxUnitPrice, dueAt, eligibility, bidding, chooseBy, parent };
     const initial = { decidedBy, bids: [], until: closesAt, status: "OPEN" } as const;
     addRfq(ctx, id, { ...submitted, ...price, ...money, ...initial, ...withBonus });
     const { version, qty } = agreement;
+    addSubOrder(ctx, parent, { version, rfq: id, order: undefined });
     ctx.emit(published, { rfq: id, buyer, version, currency, qty, maxUnitPrice, dueAt, closesAt });
   },
 });

@@ -36,6 +36,7 @@ import { custodyOffered, custodyTaken, isInDelivery, isOrderOpen, unitScrapped }
 import { ORDER_HOOK_EVENTS } from "../orders/lifecycle.ts";
 import { addAmounts, HOLDING_CODES, takeHold } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
+import { requireCompletePart } from "../unit-lifecycle/bills.ts";
 import { requireContractAllowsRepair, requireNoContract } from "../unit-lifecycle/contract-lock.ts";
 import { checkCoreCharge, holdCoreDeposit, isSameCoreCharge } from "../unit-lifecycle/core-deposits.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
@@ -255,6 +256,7 @@ export const install = operation({
     "LIST_FULL",
     "ASSEMBLY_TOO_DEEP",
     "RECALL_UNACKNOWLEDGED",
+    "SUBASSEMBLY_INCOMPLETE",
     ...SERVICEABLE_CODES,
   ],
   events: [installed, partInstalled, recallAcknowledged, partRecalled, offerLapsed],
@@ -285,6 +287,7 @@ export function installUnit(
   const height = Math.max(assembly.height, part.height + 1);
   check(height <= ASSEMBLY_DEPTH_MAX, "ASSEMBLY_TOO_DEEP");
   requireAcknowledged(ctx, id, acknowledged);
+  requireCompletePart(ctx, part, assembly);
   startAccrual(ctx, id, into);
   changeUnit(ctx, into, {
     children: [...children, { unit: id, slot }],

@@ -16,6 +16,7 @@ import {
 } from "../../../src/records/designs.ts";
 import { balances } from "../../../src/records/payments.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
+import { drawAssembly } from "./bills.ts";
 import { CLASSES, UNIT } from "./materials.ts";
 
 interface Content {
@@ -113,6 +114,7 @@ function drawVersion(world: World, by: Id<"acct">, content: Content): Registrati
     price: world.amountUpTo(world.pick([10, 500, 500, 99_991])),
     materials: world.chance(0.5) ? [] : [drawMaterial(world)],
     characteristics: world.chance(0.4) ? [] : [SIZE],
+    ...drawAssembly(world),
   };
 }
 

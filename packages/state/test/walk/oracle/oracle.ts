@@ -8,6 +8,7 @@ import { keys, participants, type Scope } from "../../../src/records/identity.ts
 import { parameters } from "../../../src/records/parameters.ts";
 import { currencies } from "../../../src/records/payments.ts";
 import { AdmissionModel, costOfEvents, minCostOf } from "./admission.ts";
+import { BillModel } from "./bills.ts";
 import { differences } from "./compare.ts";
 import { followContract, followContractMeters } from "./contracts.ts";
 import { expireDeposit, noteCoreCharge } from "./cores.ts";
@@ -140,6 +141,7 @@ const MODELLED_EVENTS = /^(?:pay|currency|lot|programme|reward|fund)\./;
 export class Oracle {
   private model: Model;
   private readonly identities = new IdentityModel();
+  private readonly bills = new BillModel();
   private readonly meters = new MeterModel();
   private readonly parameters = new ParameterModel();
   private readonly admission: AdmissionModel;
@@ -189,6 +191,9 @@ export class Oracle {
     let last: Pick<ModelTimer, "due" | "id"> | undefined;
     for (const receipt of receipts) {
       const next = transactions[count];
+      this.violations.push(
+        ...this.bills.observe(receipt, receipt.kind === "timer" ? [] : (next?.transaction.ops ?? [])),
+      );
       this.violations.push(...this.meters.observe(receipt, next?.transaction.ops ?? []));
       if (receipt.kind === "timer") {
         const key = { due: receipt.due, id: show(receipt.id) };

@@ -1,0 +1,85 @@
+/** N-360: the parts of an order: its sub-orders, and installing what they deliver. */
+import {
+  assembleOrder,
+  findOrder,
+  type Id,
+  idToText,
+  type OrderPart,
+  participantName,
+  shortId,
+  unorderedParts,
+} from "@touchmark/client";
+import type { Command } from "commander";
+import { subcommand } from "../common/flags.ts";
+import type { SessionOf } from "../common/session.ts";
+import { defineTask, onWrite, shellQuote, type Task } from "../common/task.ts";
+import { ORDER_ARGUMENT, orderDone } from "./order.ts";
+
+export function addAssembleTask(program: Command, sessionOf: SessionOf): void {
+  const command = defineTask(subcommand(program, "order"), "assemble", {
+    summary: "Install the parts that an order's units need, as its maker",
+    details:
+      "The parts come from the order's sub-orders, and then from your stock. Repeat the command when more parts arrive. To choose a part yourself, use `unit install`.",
+    examples: ['order assemble "Wheel module" --as mia'],
+  }).argument("<order>", ORDER_ARGUMENT);
+  onWrite(command, sessionOf, async (task, name: string, _: object) => {
+    const { id } = await findOrder(task.client, name, { by: ["maker"], in: ["MAKING", "READY"] });
+    const { installed, missing } = await assembleOrder(task.client, { order: id });
+    const message = `Installed ${installed} ${installed === 1 ? "part" : "parts"}.`;
+    if (missing.length === 0) return await orderDone(task, id, message, { installed });
+    task.done({
+      message,
+      fields: {
+        order: idToText("ordr", id),
+        installed,
+        missing: missing.map((it) => `${it.qty} × ${it.title}`),
+      },
+      next: missing.map(
+        (it) =>
+          `rfq publish ${shellQuote(it.title)} --qty ${it.qty} --max-price PRICE --parent ${shortId("ordr", id)}`,
+      ),
+    });
+  });
+}
+
+function subOrderId(
+  { order, rfq }: OrderPart["subOrders"][number],
+  format: typeof idToText,
+): string | undefined {
+  return order === undefined ? rfq && format("rfq", rfq) : format("ordr", order);
+}
+
+export function partsJson(parts: readonly OrderPart[]) {
+  return parts.map(({ version, needed, installed, subOrders }) => ({
+    ...{ version: idToText("vers", version), needed, installed },
+    subOrders: subOrders.map((it) => ({ id: subOrderId(it, idToText), status: it.details?.status })),
+  }));
+}
+
+export async function printParts(task: Task, parts: readonly OrderPart[]): Promise<void> {
+  const { client, out } = task;
+  if (parts.length === 0) return;
+  const areReadable = parts.every((part) => part.subOrders.every((it) => it.details !== undefined));
+  out.list(
+    ["part", "needed", "installed", ...(areReadable ? ["not ordered"] : [])],
+    parts.map((it) => ({ ...it, part: it.title, "not ordered": unorderedParts(it) })),
+    "",
+  );
+  const nameOf = (id: Id<"acct"> | undefined) => id && participantName(client, id);
+  const rows = parts.flatMap(({ title, subOrders }) =>
+    subOrders.map(async (it) => {
+      const { details } = it;
+      const price = details && (await client.money(details.unitPrice, details.currency));
+      return {
+        "sub-order": subOrderId(it, shortId),
+        parts: details === undefined ? title : `${details.qty} × ${title}`,
+        status: details?.status ?? "(private)",
+        maker: await nameOf(details?.maker),
+        each: price && (details?.maker === undefined ? `up to ${price}` : price),
+      };
+    }),
+  );
+  out.note("");
+  out.list(["sub-order", "parts", "status", "maker", "each"], await Promise.all(rows), "No sub-orders.");
+  out.note("");
+}

@@ -1,0 +1,76 @@
+/** BM-4: the orders and RFQs with which a maker buys the parts for one of its own orders, the parent. */
+import { added, equalBytes, type Id } from "@touchmark/core";
+import { isSameId, requireActing } from "../../engine/checks.ts";
+import type { Context } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import type { RefusalCode } from "../../records/all.ts";
+import { bills, SUB_ORDERS_MAX, type SubOrder, subOrders } from "../../records/bills.ts";
+import { designs, designVersions } from "../../records/designs.ts";
+import { type Order, orderId, orders } from "../../records/orders.ts";
+import { rfqs } from "../../records/rfqs.ts";
+import { units } from "../../records/units.ts";
+import { isIndependent } from "../identity/guards.ts";
+import { isLicenceFree } from "../licences/module.ts";
+import { isComplete } from "../unit-lifecycle/bills.ts";
+import { isOrderEnded, requireOrder } from "./lifecycle.ts";
+
+export const parentField = { parent: added(2, orderId) } as const;
+
+export const SUB_ORDER_CODES: readonly RefusalCode[] = ["NOT_IN_BILL", "PARTS_ALREADY_ORDERED", "LIST_FULL"];
+
+/** The units that a sub-order has yet to settle. An RFQ has a deadline until it ends. */
+function openQuantity(ctx: Context, { rfq, order }: SubOrder): number {
+  if (order !== undefined) {
+    const record = ctx.require(orders, order);
+    return isOrderEnded(record) ? 0 : record.terms.qty;
+  }
+  const record = rfq && ctx.require(rfqs, rfq);
+  return record?.until === undefined ? 0 : record.agreement.qty;
+}
+
+/**
+ * Links a new order or RFQ, which must already be stored, to its parent. Only open sub-orders count towards the
+ * limit, so that a maker can replace parts that it has received, but cannot order the same parts twice.
+ */
+export function addSubOrder(ctx: Context, parent: Id<"ordr"> | undefined, entry: SubOrder): void {
+  if (parent === undefined) return;
+  const { terms } = requireOrder(ctx, parent, "ACCEPTED", "MAKING", "READY");
+  requireActing(ctx, terms.maker);
+  const isSamePart = (it: { readonly version: Id<"vers"> }) => equalBytes(it.version, entry.version);
+  const line = ctx.get(bills, terms.version)?.lines.find(isSamePart);
+  check(line !== undefined, "NOT_IN_BILL");
+  const earlier = ctx.get(subOrders, parent) ?? [];
+  check(earlier.length < SUB_ORDERS_MAX, "LIST_FULL", { max: SUB_ORDERS_MAX });
+  const open = earlier.filter(isSamePart).reduce((sum, it) => sum + openQuantity(ctx, it), 0);
+  const left = Math.max(0, line.qty * terms.qty - open);
+  check(openQuantity(ctx, entry) <= left, "PARTS_ALREADY_ORDERED", { left });
+  ctx.put(subOrders, parent, [...earlier, entry]);
+}
+
+/** Never refuses: a bid is binding even if the parent order has ended. */
+export function recordAward(ctx: Context, parent: Id<"ordr">, rfq: Id<"rfq">, order: Id<"ordr">): void {
+  const entries = ctx.require(subOrders, parent).map((it) => (isSameId(it.rfq, rfq) ? { ...it, order } : it));
+  ctx.put(subOrders, parent, entries);
+}
+
+/** BM-2: parts cannot change during delivery, so only a READY order needs to be examined. */
+export function lacksParts(ctx: Pick<Context, "get" | "require">, order: Order): boolean {
+  const { hasBill, status, units: made } = order;
+  return (
+    hasBill === true && status === "READY" && made.some((id) => !isComplete(ctx, ctx.require(units, id)))
+  );
+}
+
+/**
+ * BM-5: whether the owner of a part's design may have kept the maker from getting that part. The owner can be the
+ * buyer or its friend, and would then gain the maker's bond (ADR 63).
+ */
+export function mayBeDeniedParts(ctx: Context, order: Order): boolean {
+  const { terms, hasBill, status } = order;
+  if (hasBill !== true || (status === "READY" && !lacksParts(ctx, order))) return false;
+  return ctx.require(bills, terms.version).versions.some(({ version, priceSeq }) => {
+    const part = ctx.require(designVersions, version);
+    if (part.status === "LIVE" && part.priceSeq === priceSeq && isLicenceFree(part)) return false;
+    return isIndependent(ctx, ctx.require(designs, part.design).owner, terms.maker, ctx.now);
+  });
+}

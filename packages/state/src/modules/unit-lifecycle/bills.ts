@@ -1,0 +1,34 @@
+/** BM-2, BM-3: compares the parts that are installed in a unit with its bill of materials. */
+import { equalBytes } from "@touchmark/core";
+import type { Context } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import { type BillLines, bills } from "../../records/bills.ts";
+import { type Unit, units } from "../../records/units.ts";
+
+/** Whether the parts are exactly those of the bill, and none has failed its inspection. */
+export function matchesBill(lines: BillLines, parts: readonly Pick<Unit, "version" | "quality">[]): boolean {
+  const good = parts.filter((it) => it.quality !== "FAIL");
+  return (
+    parts.length === lines.reduce((sum, it) => sum + it.qty, 0) &&
+    lines.every(({ version, qty }) => good.filter((it) => equalBytes(it.version, version)).length === qty)
+  );
+}
+
+/** A unit whose version has no bill is always complete. */
+export function isComplete(ctx: Pick<Context, "get" | "require">, { version, children }: Unit): boolean {
+  const bill = ctx.get(bills, version);
+  if (bill === undefined) return true;
+  return matchesBill(
+    bill.lines,
+    children.map((it) => ctx.require(units, it.unit)),
+  );
+}
+
+/**
+ * BM-3: an installed part cannot be modified. Checking each level here therefore lets shipping check only the
+ * top one, and still know that every level is complete.
+ */
+export function requireCompletePart(ctx: Context, part: Unit, assembly: Unit): void {
+  if (ctx.version >= 2 && ctx.get(bills, assembly.version) !== undefined)
+    check(isComplete(ctx, part), "SUBASSEMBLY_INCOMPLETE");
+}

@@ -1,0 +1,269 @@
+import { DAY, HOUR, type Id, must, toId } from "@touchmark/core";
+import { describe, expect, test } from "vitest";
+import { bills, subOrders } from "../../../src/records/bills.ts";
+import { orders } from "../../../src/records/orders.ts";
+import { allows } from "../../../src/store/visibility.ts";
+import { AT_VERSION_1 } from "../../support/genesis.ts";
+import { amount, free } from "../../support/money.ts";
+import { idIn, plantRole, quantity } from "../certification/world.ts";
+import { DesignFixture } from "../designs/design-fixture.ts";
+import { BillFixture, BOND } from "./bill-fixture.ts";
+
+function ship(it: BillFixture, order: Id<"ordr">): string {
+  return it.code("Mia", { kind: "order.ship", order });
+}
+
+function one(version: Id<"vers">) {
+  return { version, qty: 1 };
+}
+
+describe("registration", () => {
+  test("BM-1 a bill records its height and the versions of all levels once", () => {
+    const it = new BillFixture();
+    const axle = it.assembly([{ version: it.wheel, qty: 2 }, one(it.clip)]);
+    const { height, versions } = must(it.ledger.view.get(bills, axle), "a bill");
+    expect(height).toBe(2);
+    expect(versions.map((part) => part.version)).toEqual([it.wheel, it.clip, it.hub]);
+    it.expectLedgerInvariants();
+  });
+
+  test("BM-1 a bill that no order could meet is refused", () => {
+    const it = new BillFixture();
+    const register = (...bill: { version: Id<"vers">; qty: number }[]) =>
+      it.code("Ada", it.registerOp("Ada", { bill }));
+    expect(register({ version: it.hub, qty: 15 }, one(it.clip))).toBe("ok");
+    expect(register({ version: it.hub, qty: 16 }, one(it.clip))).toBe("BILL_TOO_LARGE");
+    expect(register(one(it.hub), one(it.hub))).toBe("DUPLICATE");
+    expect(register(one(toId("vers", new Uint8Array(20))))).toBe("NOT_FOUND");
+    let top = it.wheel;
+    for (let height = 2; height <= 8; height++) top = it.assembly([one(top)]);
+    expect(register(one(top))).toBe("BILL_TOO_LARGE");
+    it.send("Ben", { kind: "design.retire", version: it.hub });
+    expect(register(one(it.wheel))).toBe("WRONG_STATUS");
+  });
+
+  test("BM-1 a bill has at most 64 versions at all levels", () => {
+    const it = new BillFixture();
+    const groups = Array.from({ length: 4 }, () =>
+      it.assembly(Array.from({ length: 15 }, () => one(it.part()))),
+    );
+    const register = (versions: readonly Id<"vers">[]) =>
+      it.code("Ada", it.registerOp("Ada", { bill: versions.map(one) }));
+    expect(register(groups)).toBe("ok");
+    expect(register([...groups, it.hub])).toBe("BILL_TOO_LARGE");
+  });
+
+  test("BM-1 a revision cannot change the parts of an existing order", () => {
+    const it = new BillFixture();
+    const order = it.accepted();
+    it.revise("Ada", it.designOf(it.wheel), { policy: "open", bill: [one(it.part())] });
+    it.fit(it.make(order), it.hub, it.clip, it.clip);
+    expect(ship(it, order)).toBe("ok");
+  });
+
+  test("BM-1 a chain at version 1 refuses a bill", () => {
+    const it = new DesignFixture({ genesis: AT_VERSION_1 });
+    expect(it.code("Ada", it.registerOp("Ada", { bill: [one(it.register("Ben"))] }))).toBe("KIND_NOT_ACTIVE");
+  });
+});
+
+describe("shipping", () => {
+  test.each([
+    ["no parts", []],
+    ["a missing part", ["hub", "clip"]],
+    ["the right number of the wrong parts", ["hub", "hub", "clip"]],
+    ["an extra part", ["hub", "clip", "clip", "clip"]],
+  ] as const)("BM-2 an assembly with %s cannot ship", (_, parts) => {
+    const it = new BillFixture();
+    const order = it.accepted();
+    it.fit(it.make(order), ...parts.map((name) => it[name]));
+    expect(ship(it, order)).toBe("RELEASE_UNMET");
+  });
+
+  test("BM-2 a part of another version of the same design, or a failed part, does not count", () => {
+    const it = new BillFixture();
+    const order = it.accepted();
+    const wheel = it.make(order);
+    const [newer] = it.fit(
+      wheel,
+      it.revise("Ben", it.designOf(it.hub), { policy: "open" }),
+      it.clip,
+      it.clip,
+    );
+    expect(ship(it, order)).toBe("RELEASE_UNMET");
+    const failed = it.stock(it.hub);
+    it.fail(failed);
+    it.send("Mia", { kind: "unit.remove", unit: must(newer, "a part") }, it.installOp(failed, wheel));
+    expect(ship(it, order)).toBe("RELEASE_UNMET");
+    it.send("Mia", { kind: "unit.remove", unit: failed });
+    it.fit(wheel, it.hub);
+    expect(ship(it, order)).toBe("ok");
+  });
+
+  test("BM-2 every unit of the order needs its parts, and they cannot be taken out during delivery", () => {
+    const it = new BillFixture();
+    const order = it.accepted(it.wheel, 2);
+    const [hub] = it.fit(it.make(order), it.hub, it.clip, it.clip);
+    expect(ship(it, order)).toBe("RELEASE_UNMET");
+    it.fit(must(it.order(order).units[0], "a unit"), it.hub, it.clip, it.clip);
+    expect(ship(it, order)).toBe("ok");
+    expect(it.code("Mia", { kind: "unit.remove", unit: must(hub, "a part") })).toBe("WRONG_STATUS");
+    it.expectLedgerInvariants();
+  });
+
+  test("BM-3 a maker cannot hide missing parts in a subassembly, before or after installing it", () => {
+    const it = new BillFixture();
+    const order = it.accepted(it.assembly([one(it.wheel)]));
+    const [axle, wheel] = [it.make(order), it.stock(it.wheel)];
+    const [hub] = it.fit(wheel, it.hub, it.clip);
+    expect(it.code("Mia", it.installOp(wheel, axle))).toBe("SUBASSEMBLY_INCOMPLETE");
+    it.fit(wheel, it.clip);
+    it.send("Mia", it.installOp(wheel, axle));
+    expect(it.code("Mia", { kind: "unit.remove", unit: must(hub, "a part") })).toBe("WRONG_STATUS");
+    expect(ship(it, order)).toBe("ok");
+    it.expectLedgerInvariants();
+  });
+
+  test("BM-3 a unit without a bill accepts an incomplete part", () => {
+    const it = new BillFixture();
+    expect(it.code("Mia", it.installOp(it.stock(it.wheel), it.stock(it.hub)))).toBe("ok");
+  });
+
+  test("BM-6 a job must consume exactly the bought-in parts that the version lists", () => {
+    const it = new BillFixture();
+    const bearings = { class: "bearing", unit: "pcs", min: quantity(2), max: quantity(2) };
+    const order = it.accepted(
+      it.register("Ada", { policy: "open", materials: [bearings], bill: [one(it.hub)] }),
+    );
+    expect(() => it.make(order)).toThrow(/MASS_OUT_OF_BOUNDS/);
+  });
+});
+
+describe("sub-orders", () => {
+  const KINDS = ["order.place", "offer.take", "rfq.publish"] as const;
+
+  test.each(KINDS)("BM-4 %s can be linked only by the maker, and only while it makes the parent", (kind) => {
+    const it = new BillFixture();
+    const parent = it.accepted();
+    expect(it.code("Cy", it.subOrderOp(kind, parent, it.hub, 1))).toBe("NOT_YOURS");
+    it.fit(it.make(parent), it.hub, it.clip, it.clip);
+    it.send("Mia", it.subOrderOp(kind, parent, it.hub, 1), { kind: "order.ship", order: parent });
+    expect(it.code("Mia", it.subOrderOp(kind, parent, it.clip, 1))).toBe("WRONG_STATUS");
+    it.expectLedgerInvariants();
+  });
+
+  test("BM-4 open orders and RFQs together cannot exceed the need, and an ended one frees its share", () => {
+    const it = new BillFixture();
+    const parent = it.accepted(it.wheel, 2);
+    const placed = it.send("Mia", it.subOrderOp("order.place", parent, it.clip, 1));
+    it.send(
+      "Mia",
+      it.subOrderOp("rfq.publish", parent, it.clip, 2),
+      it.subOrderOp("order.place", parent, it.hub, 2),
+    );
+    const take = (qty: number) => it.code("Mia", it.subOrderOp("offer.take", parent, it.clip, qty));
+    expect([take(2), take(1), take(1)]).toEqual(["PARTS_ALREADY_ORDERED", "ok", "PARTS_ALREADY_ORDERED"]);
+    it.send("Mia", { kind: "order.withdraw", order: idIn(placed, "order.placed", "ordr", "order") });
+    it.ledger.wait(HOUR);
+    expect([take(4), take(3)]).toEqual(["PARTS_ALREADY_ORDERED", "ok"]);
+    it.expectLedgerInvariants();
+  });
+
+  test("BM-4 a bid wins even after the parent has been cancelled, and the sub-order stays linked", () => {
+    const it = new BillFixture();
+    const parent = it.accepted();
+    const rfq = idIn(
+      it.send("Mia", it.subOrderOp("rfq.publish", parent, it.hub, 1)),
+      "rfq.published",
+      "rfq",
+      "rfq",
+    );
+    const resources = { kit: undefined, licence: undefined, machine: undefined, qualifications: [] };
+    it.send("Max", { kind: "rfq.bid", rfq, unitPrice: amount(400), dueAt: it.after(DAY), ...resources });
+    it.send("Mia", { kind: "order.propose", order: parent, proposal: { kind: "cancel" } });
+    it.send("Cy", { kind: "order.approve", order: parent, proposal: { kind: "cancel" } });
+    it.ledger.wait(HOUR);
+    const order = must(it.ledger.view.get(subOrders, parent)?.[0]?.order, "the awarded order");
+    expect(it.order(order)).toMatchObject({ parent, status: "ACCEPTED", terms: { unitPrice: 400 } });
+    it.expectLedgerInvariants();
+  });
+
+  test("BM-4 the buyer cannot read a sub-order, and the supplier can read neither the parent nor its list", () => {
+    const it = new BillFixture();
+    const parent = it.accepted();
+    const order = idIn(
+      it.send("Mia", it.subOrderOp("order.place", parent, it.hub, 1)),
+      "order.placed",
+      "ordr",
+      "order",
+    );
+    const { view: state, now } = it.ledger;
+    const reads = (name: string) => {
+      const member = { id: it.ledger.id(name), state, now };
+      return [
+        ...[parent, order].map((key) => allows(orders.visibility, member, { key, value: it.order(key) })),
+        allows(subOrders.visibility, member, { key: parent, value: state.get(subOrders, parent) }),
+      ];
+    };
+    expect(["Cy", "Max", "Mia"].map(reads)).toEqual([
+      [true, false, true],
+      [false, true, false],
+      [true, true, true],
+    ]);
+  });
+});
+
+describe("missed deadlines", () => {
+  /** The order's status after its final deadline, and what the buyer gains beyond its refund. */
+  function outcome(it: BillFixture, act: (order: Id<"ordr">) => unknown, version = it.wheel, terms = {}) {
+    const before = free(it.ledger, "Cy");
+    const order = it.accepted(version, 1, terms);
+    act(order);
+    it.ledger.wait(11n * DAY);
+    it.expectLedgerInvariants();
+    return [it.order(order).status, Math.max(0, free(it.ledger, "Cy") - before)];
+  }
+
+  test("BM-5 a maker that could get the parts loses its bond, even if an inspection is also missing", () => {
+    const it = new BillFixture();
+    const inspected = { inspector: it.ledger.id("Ivo"), releaseInspection: true };
+    expect(outcome(it, () => undefined)).toEqual(["CANCELLED", BOND]);
+    expect(outcome(it, (order) => it.make(order), it.wheel, inspected)).toEqual(["CANCELLED", BOND]);
+  });
+
+  test.each([
+    ["retiring", (version: Id<"vers">) => ({ kind: "design.retire", version }) as const],
+    [
+      "repricing",
+      (version: Id<"vers">) => ({ kind: "design.reprice", version, price: amount(9e9) }) as const,
+    ],
+  ])("BM-5 the buyer's friend cannot win it the bond by %s a part of a part", (_, op) => {
+    const it = new BillFixture();
+    expect(outcome(it, () => it.send("Ben", op(it.clip)), it.assembly([one(it.wheel)]))).toEqual([
+      "DISPUTED",
+      0,
+    ]);
+  });
+
+  test("BM-5 a part that needs a licence sends the order to the arbiter", () => {
+    const it = new BillFixture();
+    const version = it.assembly([one(it.part({ policy: "private" }))]);
+    expect(outcome(it, (order) => it.make(order), version)).toEqual(["DISPUTED", 0]);
+  });
+
+  test("BM-5 a retired part is no excuse if the maker has all parts, or owns the part's design", () => {
+    const it = new BillFixture();
+    const retire = (version: Id<"vers">) => ({ kind: "design.retire", version }) as const;
+    const withParts = (order: Id<"ordr">) => [
+      it.fit(it.make(order), it.hub, it.clip, it.clip),
+      it.send("Ben", retire(it.hub)),
+    ];
+    expect(outcome(it, withParts)).toEqual(["CANCELLED", BOND]);
+    plantRole(it.ledger, "Mia", "designer");
+    const own = it.register("Mia", { policy: "open" });
+    expect(outcome(it, () => it.send("Mia", retire(own)), it.assembly([one(own)]))).toEqual([
+      "CANCELLED",
+      BOND,
+    ]);
+  });
+});

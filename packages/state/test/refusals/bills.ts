@@ -1,0 +1,35 @@
+import { BillFixture, type SubOrderKind } from "../modules/bills/bill-fixture.ts";
+import { type Case, casesOf } from "./cases.ts";
+
+function tooLarge({ hub, clip }: BillFixture) {
+  return { bill: [hub, clip].map((version) => ({ version, qty: 9 })) };
+}
+
+function subOrderCases(kind: SubOrderKind) {
+  return {
+    NOT_IN_BILL: (it: BillFixture) => it.code("Mia", it.subOrderOp(kind, it.accepted(), it.wheel, 1)),
+    PARTS_ALREADY_ORDERED: (it: BillFixture) =>
+      it.code("Mia", it.subOrderOp(kind, it.accepted(), it.clip, 3)),
+    LIST_FULL: (it: BillFixture) => {
+      const parent = it.accepted();
+      it.fillSubOrders(parent);
+      it.code("Mia", it.subOrderOp(kind, parent, it.clip, 1));
+    },
+  };
+}
+
+export const BILLS: readonly Case[] = casesOf((options) => new BillFixture(options), {
+  "design.register": { BILL_TOO_LARGE: (it) => it.code("Ada", it.registerOp("Ada", tooLarge(it))) },
+  "design.revise": {
+    BILL_TOO_LARGE: (it) => it.code("Ada", it.reviseOp("Ada", it.designOf(it.wheel), tooLarge(it))),
+  },
+  "order.place": subOrderCases("order.place"),
+  "offer.take": subOrderCases("offer.take"),
+  "rfq.publish": subOrderCases("rfq.publish"),
+  "unit.install": {
+    SUBASSEMBLY_INCOMPLETE: (it) => {
+      const axle = it.stock(it.assembly([{ version: it.wheel, qty: 2 }]));
+      it.code("Mia", it.installOp(it.stock(it.wheel), axle));
+    },
+  },
+});

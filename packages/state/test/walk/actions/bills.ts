@@ -1,0 +1,135 @@
+/** Bills and sub-orders have no operations of their own. These functions add their fields to other actions. */
+import { Amount, bytesToHex, DAY, type Id } from "@touchmark/core";
+import { type BillLines, bills } from "../../../src/records/bills.ts";
+import { designVersions } from "../../../src/records/designs.ts";
+import { jobs } from "../../../src/records/fabrication.ts";
+import { offers, orders } from "../../../src/records/orders.ts";
+import { type Unit, units } from "../../../src/records/units.ts";
+import { isSame, type WalkAction, type World } from "../world.ts";
+import { fabricationActions, ownMachine, registerMachine } from "./fabrication.ts";
+import { orderActions } from "./orders.ts";
+import { rfqActions } from "./rfqs.ts";
+
+/** The walks that have called `advanceAssembly`. */
+const assemblyWalks = new WeakSet<World>();
+
+/** Fields of a new version. In a walk about assemblies, most versions are free and simple to make. */
+export function drawAssembly(world: World) {
+  if (!assemblyWalks.has(world)) return { bill: world.chance(0.1) ? drawBill(world) : undefined };
+  const simple = {
+    policy: "open",
+    materials: [],
+    requiredSteps: [],
+    parents: [],
+    price: Amount.of(0),
+  } as const;
+  return { ...(world.chance(0.8) && simple), bill: world.chance(0.7) ? drawBill(world) : undefined };
+}
+
+/** Parts that need neither a licence nor material are preferred, so that a walk can make them. */
+function drawBill(world: World): BillLines | undefined {
+  const lines = new Map<string, BillLines[number]>();
+  const isLarge = world.chance(0.15);
+  for (let left = isLarge ? 3 : world.pick([1, 1, 2]); left > 0; left--) {
+    const simple = world.pickMatching(designVersions, (it) => it.status === "LIVE" && isSimple(it));
+    const [version] =
+      (isLarge ? undefined : simple) ?? world.pickLikely(designVersions, (it) => it.status === "LIVE") ?? [];
+    if (version !== undefined)
+      lines.set(bytesToHex(version), { version, qty: isLarge ? 9 : world.pick([1, 1, 2]) });
+  }
+  return lines.size === 0 ? undefined : [...lines.values()];
+}
+
+function isSimple({
+  policy,
+  materials,
+}: {
+  readonly policy: string;
+  readonly materials: readonly unknown[];
+}) {
+  return policy === "open" && materials.length === 0;
+}
+
+function isFree(it: Unit, owner: Id<"acct">): boolean {
+  return (
+    it.status === "LIVE" && it.offer === undefined && isSame(it.owner, owner) && isSame(it.custodian, owner)
+  );
+}
+
+function makeForStock(world: World, maker: Id<"acct">, version: Id<"vers">): WalkAction | undefined {
+  const running = world.pickMatching(
+    jobs,
+    (it) =>
+      isSame(it.maker, maker) &&
+      isSame(it.version, version) &&
+      it.made < it.qty &&
+      world.now < it.dueBy &&
+      it.status !== "ABORTED",
+  );
+  if (running !== undefined)
+    return fabricationActions[
+      running[1].status === "OPEN" ? "job.start" : world.pick(["job.step", "job.produce"] as const)
+    ][1](world);
+  const machine = ownMachine(world, maker, "fabricator");
+  if (machine === undefined) return registerMachine(world, maker, "fabricator");
+  return world.by(maker, {
+    kind: "job.open",
+    purpose: { kind: "stock", version, kit: undefined, licence: undefined, maxPerUnit: undefined },
+    ...{
+      machine: machine[0],
+      lots: [],
+      qty: 2,
+      settingsDigest: world.digest(),
+      dueBy: world.after(60n * DAY),
+    },
+  });
+}
+
+/** Installs a part that the unit lacks, after making it if necessary. */
+function addPart(world: World, into: Id<"unit">, { version, owner, children }: Unit): WalkAction | undefined {
+  const count = (part: Id<"vers">) =>
+    children.filter((it) => isSame(world.find(units, it.unit)?.version, part)).length;
+  const line = world.find(bills, version)?.lines.find((it) => count(it.version) < it.qty);
+  if (line === undefined || owner === undefined) return undefined;
+  const part = world.pickMatching(units, (it) => isSame(it.version, line.version) && isFree(it, owner));
+  if (part === undefined) return makeForStock(world, owner, line.version);
+  return world.by(owner, { kind: "unit.install", unit: part[0], into, slot: `part ${children.length}` });
+}
+
+/** Turns a random order or RFQ into a sub-order, usually for a part of the bill. */
+function subOrder(world: World): WalkAction | undefined {
+  const found = world.pickLikely(
+    orders,
+    (it) => it.hasBill === true && it.committedAt !== undefined && it.until !== undefined,
+  );
+  if (found === undefined) return undefined;
+  const [parent, { terms }] = found;
+  const version = world.pick(world.find(bills, terms.version)?.lines ?? [terms]).version;
+  const [offer] = world.pickMatching(offers, (it) => isSame(it.agreement.version, version)) ?? [];
+  if (offer !== undefined && world.chance(0.5))
+    return world.by(terms.maker, { kind: "offer.take", offer, qty: 1, configDigest: undefined, parent });
+  const op = world.pick([orderActions["order.place"], rfqActions["rfq.publish"]])[1](world)?.op;
+  if (op?.kind !== "order.place" && op?.kind !== "rfq.publish") return undefined;
+  const part = world.chance(0.85) ? world.find(designVersions, version) : undefined;
+  if (part === undefined) return world.by(terms.maker, { ...op, parent });
+  const agreement = { ...op.agreement, version, currency: part.currency };
+  const price = Amount.of(Math.ceil(part.price * 1.2) + 1);
+  const prices =
+    op.kind === "order.place" ? { ...op, unitPrice: price, kit: undefined } : { ...op, maxUnitPrice: price };
+  return world.by(terms.maker, { ...prices, agreement, parent });
+}
+
+/** Takes a step towards a complete assembly. Without this bias, few would ship. */
+export function advanceAssembly(world: World): WalkAction | undefined {
+  assemblyWalks.add(world);
+  if (world.chance(0.3)) return subOrder(world);
+  const hasBill = (it: Unit) =>
+    it.owner !== undefined && it.status !== "SCRAPPED" && world.find(bills, it.version) !== undefined;
+  const found =
+    world.pickMatching(units, (it) => hasBill(it) && it.status === "MADE") ??
+    world.pickMatching(units, hasBill);
+  if (found !== undefined && world.chance(0.8)) return addPart(world, ...found);
+  const [version] =
+    world.pickMatching(designVersions, (it, id) => isSimple(it) && world.find(bills, id) !== undefined) ?? [];
+  return version && makeForStock(world, world.withRole("maker"), version);
+}
