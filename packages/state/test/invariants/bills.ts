@@ -51,7 +51,7 @@ function* linkFaults(reader: Reader): Iterable<string> {
   ].flatMap(({ id, parent, version, buyer }) =>
     parent ? [`${hexOf(id)} for ${hexOf(parent)} of ${hexOf(version)} by ${hexOf(buyer)}`] : [],
   );
-  for (const it of new Set(listed).symmetricDifference(new Set(linked)))
+  for (const it of [...listed, ...linked].filter((link) => listed.includes(link) !== linked.includes(link)))
     yield `sub-order ${it} is linked on one side only`;
 }
 
