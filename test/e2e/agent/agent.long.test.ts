@@ -1,0 +1,226 @@
+/** An agent's decisions, on a devnet in members mode. Mia's agent runs in this process, one idle period at a time. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Actors, existingDevnet } from "@touchmark/cli";
+import {
+  Agent,
+  type AgentEvent,
+  Amount,
+  type Api,
+  ApiError,
+  assembliesResponse,
+  billResponse,
+  DAY,
+  Duration,
+  finishJob,
+  type Id,
+  idToText,
+  memoryStore,
+  type OrderInput,
+  orders,
+  placeOrder,
+  publishRfq,
+  readOrderParts,
+  readPolicy,
+  receiveOrder,
+  repriceDesign,
+  SECOND,
+  startJob,
+  subOrdersResponse,
+  type WorkflowOptions,
+} from "@touchmark/client";
+import { must } from "@touchmark/core";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { publishProduct } from "../../../packages/cli/src/devnet/demo/products.ts";
+import { type RunningDevnet, startMembersDevnet } from "../devnet-process.ts";
+import { provenBalance, waitFor } from "./support.ts";
+
+const TIMEOUT_MS = 240_000;
+const LIMITS = "limits: { per-order: 50.00, per-day: 100.00, open-orders: 3 }";
+const home = mkdtempSync(join(tmpdir(), "touchmark-agent-"));
+let devnet: RunningDevnet | undefined;
+let actors: Actors;
+
+beforeAll(async () => {
+  devnet = await startMembersDevnet(home);
+  actors = new Actors(existingDevnet(home), new AbortController().signal);
+});
+
+afterAll(async () => {
+  await devnet?.stop();
+  rmSync(home, { recursive: true, force: true });
+});
+
+function policyText(maker: string, designs: readonly Id<"vers">[], rest: string): string {
+  return `currency: EUR
+machines: [${maker}-printer]
+lead-time: 1h
+designs: [${designs.map((it) => idToText("vers", it))}]
+pricing: { per-unit: 1.00, margin: 20%, materials: { PLA: 25.00/kg } }
+${rest}`;
+}
+
+function sourcing(supplier: string, bidding: string, delivery = "1d"): string {
+  return `simulate: true\n${LIMITS}\nsourcing: { suppliers: [${supplier}], premium: 50%, bidding: ${bidding}, delivery: ${delivery} }`;
+}
+
+/** Each `run` is a restart on the same store. */
+async function agentOf(maker: string, designs: readonly Id<"vers">[], rest = `simulate: true\n${LIMITS}`) {
+  const client = await actors.as(maker);
+  const policy = await readPolicy(client, "p.yaml", policyText(maker, designs, rest));
+  const events: AgentEvent[] = [];
+  const options = { policy, store: memoryStore(), machineKeys: () => actors.signer(`${maker}-printer`) };
+  const run = async (connection: Partial<WorkflowOptions> = {}) => {
+    const agent = await Agent.open(
+      { ...client.options, ...connection },
+      { ...options, onEvent: (it) => events.push(it) },
+    );
+    await agent.runUntilIdle();
+  };
+  const actions = () => events.map((it) => it.kind).filter((it) => it !== "skip");
+  const runUntil = (kind: string) => waitFor(() => run().then(() => events.some((it) => it.kind === kind)));
+  return { run, runUntil, actions, messages: () => events.map((it) => it.message) };
+}
+
+async function design(title: string, ...parts: readonly Id<"vers">[]): Promise<Id<"vers">> {
+  return (await publishProduct(actors, { title, parts: parts.map((version) => ({ version, qty: 2 })) }))
+    .version;
+}
+
+async function order(
+  version: Id<"vers">,
+  cents: number,
+  changes: Partial<OrderInput> = {},
+): Promise<Id<"ordr">> {
+  const deal = {
+    version,
+    maker: actors.account("mia"),
+    qty: 1,
+    currency: "EUR",
+    unitPrice: Amount.of(cents),
+  };
+  return (await placeOrder(await actors.as("cy"), { ...deal, ...changes })).order;
+}
+
+test.each([
+  ["limits: { per-day: 1.00, open-orders: 1 }", "p.yaml: limits.per-order is required"],
+  ["limits: { per-day: 1.00, per-order: 2.00, open-orders: 1 }", "p.yaml:6: limits.per-order: 2.00 is above"],
+  [`simulate: yes\n${LIMITS}`, 'p.yaml:6: simulate: invalid value "yes"'],
+  [sourcing("nobody", "1h"), "p.yaml:8: sourcing.suppliers: no verified participant"],
+  [sourcing("max", "2d"), "p.yaml:8: sourcing.delivery: 1d is not longer"],
+])("N-362 a policy with %j is rejected", async (rest, message) => {
+  const text = policyText("mia", [], rest).replace("designs: []", "");
+  await expect(readPolicy(await actors.as("mia"), "p.yaml", text)).rejects.toThrow(message);
+});
+
+test("N-363 N-364 an agent skips orders that are too cheap, too urgent, too risky or need a person", async () => {
+  const version = await design("Spacer");
+  // (1.00 + 22 g at 25.00 per kg) × 1.2 ÷ 0.985 is 1.89.
+  await order(version, 188);
+  await order(version, 500, { dueIn: Duration.of(600n * SECOND) });
+  await order(version, 501, { terms: { bond: Amount.of(5_001) } });
+  await order(version, 502, { terms: { releaseSeal: true } });
+  await order(version, 189);
+  const agent = await agentOf("mia", [version]);
+  await agent.run();
+  expect(agent.actions()).toEqual(["accept", "book", "start", "finish", "ship"]);
+  const reasons = ["and the price is 1.89 EUR", "due too soon", "limits.per-order", "require seals"];
+  expect(agent.messages()).toEqual(expect.arrayContaining(reasons.map((it) => expect.stringContaining(it))));
+});
+
+test("N-366 an agent reveals its sealed bid, waits for its machine's reports, and sees its payment", {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const [version, cy, mia] = [await design("Knob"), await actors.as("cy"), await actors.as("mia")];
+  const agent = await agentOf("mia", [version], LIMITS);
+  await publishRfq(cy, {
+    ...{ version, qty: 1, currency: "EUR", maxUnitPrice: Amount.of(500), bidding: { kind: "sealed" } },
+    ...{ dueIn: Duration.of(9n * DAY), closesIn: Duration.of(15n * SECOND) },
+  });
+  await agent.runUntil("book");
+  await agent.run();
+  expect(agent.actions()).toEqual(["bid", "reveal", "won", "book"]);
+  const { items } = await cy.api.list(orders, {
+    of: idToText("acct", actors.account("cy")),
+    status: "MAKING",
+  });
+  const { id, record } = must(items[0], "the order");
+  const job = { job: must(record.jobs[0], "a job"), machineKeys: () => actors.signer("mia-printer") };
+  await startJob(mia, job);
+  await finishJob(mia, job);
+  await agent.run();
+  await receiveOrder(cy, { order: id, chips: [] });
+  await agent.run();
+  await agent.run();
+  expect(agent.actions().slice(4)).toEqual(["ship", "paid"]);
+  expect(agent.messages()).toContain("Earned 1.86 EUR for 1 × Knob");
+});
+
+test("N-360 N-365 N-366 N-367 an agent makes a part itself if nobody bids, and a node that denies the RFQ cannot make it buy twice", {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const part = await design("Pin");
+  const version = await design("Latch", part);
+  const id = await order(version, 2_000);
+  const agent = await agentOf("mia", [version], sourcing("max", "20s"));
+  await agent.run();
+  const [honest] = (await actors.as("mia")).options.apis;
+  // Keyspace 102 holds the RFQs.
+  const proof: Api["proof"] = (key, ...rest) =>
+    key[0] === 0 && key[1] === 102
+      ? Promise.reject(new ApiError({ status: 403, code: "FORBIDDEN", title: "", detail: undefined }))
+      : must(honest, "a node").proof(key, ...rest);
+  await agent.run({ apis: [Object.assign(Object.create(honest ?? null), { proof })] });
+  expect(agent.actions()).toEqual(["accept", "source"]);
+  expect(agent.messages()).toContain("the node does not show one of the sub-orders");
+  await agent.runUntil("ship");
+  const job = ["book", "start", "finish"];
+  expect(agent.actions()).toEqual(["accept", "source", ...job, ...job, "assemble", "ship"]);
+  const cy = await actors.as("cy");
+  expect(await readOrderParts(cy, { id, record: await cy.require(orders, id) })).toMatchObject([
+    { title: "Pin", needed: 2, installed: 2, subOrders: [{ details: undefined }] },
+  ]);
+  const [assembly, pin] = [version, part].map((it) => `/v1/versions/${idToText("vers", it)}`);
+  expect(await cy.api.json(billResponse, { path: `${assembly}/bill` })).toEqual({
+    items: [{ version: part, qty: 2 }],
+  });
+  expect((await cy.api.json(assembliesResponse, { path: `${pin}/assemblies` })).items).toEqual([
+    { version, qty: 2 },
+  ]);
+  const path = `/v1/orders/${idToText("ordr", id)}/sub-orders`;
+  expect((await cy.api.json(subOrdersResponse, { path })).items).toMatchObject([{ version: part }]);
+  await expect((await actors.as("max")).api.json(subOrdersResponse, { path })).rejects.toMatchObject({
+    status: 404,
+  });
+});
+
+test("N-364 a designer that raises a part's royalty cannot take more than the limit", {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const part = await design("Washer");
+  const version = await design("Clamp", part);
+  await order(version, 2_000);
+  const agent = await agentOf("mia", [version], sourcing("max", "8s"));
+  await agent.run();
+  await repriceDesign(await actors.as("ada"), { version: part, price: Amount.of(100_000) });
+  const before = await provenBalance(actors, "mia");
+  await waitFor(() => agent.run().then(() => agent.messages().some((it) => it.includes("limits.per-order"))));
+  const after = await provenBalance(actors, "mia");
+  expect(agent.actions()).toEqual(["accept", "source"]);
+  expect(after.free + after.held).toBe(before.free + before.held);
+});
+
+test("N-366 an agent buys a subassembly from an agent that makes its parts", {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const tooth = await design("Tooth");
+  const gear = await design("Gear", tooth);
+  const version = await design("Gearbox", gear);
+  await order(version, 9_000);
+  const [mia, max] = [await agentOf("mia", [version], sourcing("max", "15s")), await agentOf("max", [gear])];
+  await Promise.all([mia.runUntil("ship"), max.runUntil("paid")]);
+  const job = ["book", "start", "finish"];
+  expect(max.actions()).toEqual(["bid", "won", ...job, ...job, "assemble", "ship", "paid"]);
+  expect(mia.actions()).toEqual(["accept", "source", "receive", ...job, "assemble", "ship"]);
+});

@@ -1,0 +1,26 @@
+/** What the agent's long tests share. */
+import { setTimeout } from "node:timers/promises";
+import type { Actors } from "@touchmark/cli";
+import { balances, type Id, orders, type WorkflowClient } from "@touchmark/client";
+
+const POLL_MS = 300;
+
+/** The test's own timeout ends a wait that never succeeds. */
+export async function waitFor<T>(read: () => Promise<T | false | undefined>): Promise<T> {
+  for (; ; await setTimeout(POLL_MS)) {
+    const found = await read();
+    if (found !== undefined && found !== false) return found;
+  }
+}
+
+export function waitForStatus(client: WorkflowClient, order: Id<"ordr">, status: string): Promise<true> {
+  return waitFor(async () => (await client.require(orders, order)).status === status);
+}
+
+export async function provenBalance(actors: Actors, name: string) {
+  const balance = await (await actors.as(name)).get(balances, {
+    account: actors.account(name),
+    currency: "EUR",
+  });
+  return { free: balance?.free ?? 0, held: balance?.held ?? 0 };
+}
