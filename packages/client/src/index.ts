@@ -55,10 +55,13 @@ export {
   CONTRACT_PERIODS_MAX,
   type Contract,
   type ContractTerms,
+  type CoreCharge,
+  type CoreDeposit,
   certificates,
   contentDigestOf,
   contractStatements,
   contracts,
+  coreDeposits,
   credentials,
   currencies,
   designOffers,
@@ -141,6 +144,7 @@ export {
   REWARD_ACTIVITIES,
   type Recall,
   type RecallSource,
+  type RemanufactureTerms,
   type Reward,
   type RewardActivity,
   type RewardClaim,
@@ -152,6 +156,7 @@ export {
   recallFunds,
   recalls,
   registry,
+  remanufactureQuotaAt,
   rewardClaims,
   rewards,
   rfqs,
@@ -172,11 +177,14 @@ export {
   type Terms,
   TRADING_ROLES,
   type Unit,
+  unhonouredWarranties,
   units,
   VERSION_MAX,
   type Version,
   validators,
   versionOfNumber,
+  type WarrantyClaim,
+  warrantyClaims,
 } from "@touchmark/state";
 export { Agent, type AgentOptions } from "./agent/agent.ts";
 export type { AgentEvent } from "./agent/context.ts";
@@ -228,6 +236,7 @@ export * from "./ledger-version.ts";
 export * from "./light/attachments.ts";
 export * from "./light/authenticity.ts";
 export * from "./light/digital-thread.ts";
+export * from "./light/later-life.ts";
 export {
   LightClient,
   type LightOptions,
@@ -297,6 +306,7 @@ export * from "./workflows/client.ts";
 export * from "./workflows/contract-closing.ts";
 export * from "./workflows/contract-page.ts";
 export * from "./workflows/contracts.ts";
+export * from "./workflows/cores.ts";
 export * from "./workflows/credentials.ts";
 export * from "./workflows/currencies.ts";
 export * from "./workflows/daily-session.ts";
@@ -362,6 +372,7 @@ export * from "./workflows/receipt.ts";
 export * from "./workflows/receipt.ts";
 export * from "./workflows/record-names.ts";
 export * from "./workflows/related.ts";
+export * from "./workflows/remanufacture.ts";
 export * from "./workflows/reward-page.ts";
 export * from "./workflows/rewards.ts";
 export * from "./workflows/rfq-page.ts";
@@ -378,4 +389,6 @@ export type { Spool } from "./workflows/spool.ts";
 export * from "./workflows/standards.ts";
 export { memoryStore, type WorkflowStore } from "./workflows/store.ts";
 export * from "./workflows/store-file.ts";
+export { caseDocument } from "./workflows/unit-cases.ts";
 export * from "./workflows/units.ts";
+export * from "./workflows/warranties.ts";

@@ -37,6 +37,9 @@ export const HOLD_PURPOSES = [
   "contestBond",
   "withheldRoyalties",
   "reportBond",
+  "coreDeposit",
+  "warrantorStake",
+  "claimantStake",
   "contractEscrow",
   "contractBond",
   "recallFund",
@@ -75,6 +78,8 @@ const MOVEMENT_REASONS = [
   "reward",
   "recallRefund",
   "production",
+  "remanufacture",
+  "coreDeposit",
   "fund",
 ] as const;
 export type MovementReason = (typeof MOVEMENT_REASONS)[number];

@@ -155,6 +155,7 @@ export {
   THREAD_EVENTS,
   threadEventSchema,
 } from "./modules/unit-lifecycle/events.ts";
+export { remanufactured as remanufacturedEvent } from "./modules/unit-lifecycle/later-life-events.ts";
 export {
   hasReachedUnit,
   isAffected,

@@ -89,6 +89,13 @@ export function statementSuite(database: NewDatabase): void {
     await expectStatementsAddUp(new PlayedStory(SETTLED).ledger, database);
   });
 
+  test.each(["core-remanufactured", "core-disputed", "warranty-claimed"])(
+    "N-321 after the story %s, statements add up to the ledger's balances",
+    async (story) => {
+      await expectStatementsAddUp(new PlayedStory(`${story}.story`).ledger, database);
+    },
+  );
+
   test("N-292 royalties that a contest withheld count as earnings once it is dismissed", async () => {
     const story = new PlayedStory(
       "bracket-made.story",

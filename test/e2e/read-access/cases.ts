@@ -42,6 +42,8 @@ export interface Case {
 const PARTIES = {
   lots: "mia",
   licences: "mia",
+  "core-deposits": "carol",
+  "warranty-claims": "carol",
   sessions: "cy",
   orders: "ivo",
   rfqs: "cy",

@@ -215,6 +215,33 @@ export class World {
     await send("cy", op("reward.claim", { reward, work, service }));
   }
 
+  /** Carol buys a repaired unit against a core deposit, claims under its warranty and gives it back to Cy. */
+  private async addDepositAndClaim(
+    api: Api,
+    send: (name: string, operation: Op) => Promise<unknown>,
+    until: Nanos,
+  ) {
+    const { terms, units } = must((await api.list(orders)).items[0], "an order").record;
+    const unit = must(units.at(-1), "a unit");
+    const warranty = {
+      term: HOUR,
+      arbiter: terms.arbiter,
+      backupArbiter: terms.backupArbiter,
+      fee: undefined,
+    };
+    await send("cy", op("unit.refurbish", { unit, work: "repaired", digest: ZERO_DIGEST, warranty }));
+    const sale = { unit, what: "ownership", price: undefined } as const;
+    const coreCharge = { currency: "EUR", amount: Amount.of(5), term: HOUR };
+    await send(
+      "cy",
+      op("unit.offer", { ...sale, to: idOf("acct", this.account("carol")), until, coreCharge }),
+    );
+    await send("carol", op("unit.accept", { ...sale, coreCharge }));
+    await send("carol", op("warranty.claim", { unit, warranty: 1, digest: ZERO_DIGEST }));
+    await send("carol", op("unit.offer", { ...sale, to: terms.buyer, until }));
+    await send("cy", op("unit.accept", sale));
+  }
+
   /** The demos leave no offer, design offer, session, proposal or refused transaction. */
   private async addMissingRecords(api: Api): Promise<void> {
     const send = async (name: string, operation: Op, expected = "ok") => {
@@ -250,6 +277,7 @@ export class World {
         until,
       }),
     );
+    await this.addDepositAndClaim(api, send, until);
     const [price, zero] = [Amount.of(800), Amount.of(0)];
     await send(
       "cy",

@@ -59,11 +59,20 @@ export function withOfferFlags(command: Command): Command {
     .option("--expires <duration>", "How long the recipient has to accept", "7d");
 }
 
+/** Undefined if the amount is absent or zero. */
+export async function optionalPrice(
+  task: Task,
+  text: string | undefined,
+  currency?: string,
+): Promise<TransferOffer["price"]> {
+  const money = text === undefined ? undefined : await task.money(text, currency);
+  return money && money.amount > 0 ? { amount: money.amount, currency: money.currency.code } : undefined;
+}
+
 export async function parseOffer(task: Task, flags: OfferFlags): Promise<TransferOffer> {
-  const money = flags.price === undefined ? undefined : await task.money(flags.price, flags.currency);
   return {
     to: await task.participant(flags.to),
-    price: money && money.amount > 0 ? { amount: money.amount, currency: money.currency.code } : undefined,
+    price: await optionalPrice(task, flags.price, flags.currency),
     expiresIn: parsePeriod("--expires", flags.expires),
   };
 }

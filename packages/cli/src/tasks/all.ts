@@ -5,6 +5,7 @@ import { addAgentTask } from "./agent.ts";
 import { addCertificateTasks } from "./certificate.ts";
 import { addContractTasks } from "./contract.ts";
 import { addContractShowTasks } from "./contract-show.ts";
+import { addCoreTasks } from "./core.ts";
 import { addCredentialTasks } from "./credential.ts";
 import { addCurrencyTasks } from "./currency.ts";
 import { addDelegationTasks } from "./delegation.ts";
@@ -29,6 +30,7 @@ import { addParticipantKeyTasks } from "./participant-keys.ts";
 import { addPayTasks } from "./pay.ts";
 import { addProgrammeTasks } from "./programme.ts";
 import { addProposalTasks } from "./proposal.ts";
+import { addRemanufactureTasks } from "./remanufacture.ts";
 import { addRewardTasks } from "./reward.ts";
 import { addRfqTasks } from "./rfq.ts";
 import { addRfqShowTask } from "./rfq-show.ts";
@@ -41,6 +43,7 @@ import { addStandardTasks } from "./standard.ts";
 import { addUnitTasks } from "./unit.ts";
 import { addUnitDocumentTasks } from "./unit-documents.ts";
 import { addUnitPassportTasks } from "./unit-passport.ts";
+import { addWarrantyTasks } from "./warranty.ts";
 
 /** Each function adds task commands to the program, or to one of its nouns. */
 const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
@@ -79,6 +82,9 @@ const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
   addMeterTasks,
   addServiceTasks,
   addSealTasks,
+  addRemanufactureTasks,
+  addCoreTasks,
+  addWarrantyTasks,
   // Participants and governance
   addParticipantTasks,
   addParticipantKeyTasks,

@@ -1,4 +1,5 @@
 /** N-123, N-163: the commands that check a unit. They need no key, because a passport is public. */
+
 import {
   ApiError,
   type AuthenticitySubject,
@@ -28,6 +29,7 @@ import type { SessionOf } from "../common/session.ts";
 import { defineTask, onRead, type Task, withTask } from "../common/task.ts";
 import { ThreadFormatter } from "../common/thread-formatter.ts";
 import { usageFields } from "./meter.ts";
+import { laterLifeFields } from "./remanufacture.ts";
 
 async function findSubject(task: Task, text: string, flags: UnitFlags): Promise<AuthenticitySubject> {
   if (text.startsWith("seal1")) return { seal: (await resolveSeal(task.client, text)).id };
@@ -70,6 +72,7 @@ async function unitFields({ client }: Task, id: Id<"unit">, unit: PublicUnit & P
     offer:
       offer && `${right} to ${await nameOf(offer.to)}${price ?? ""}, until ${formatTime(`${offer.until}`)}`,
     royalty: unit.royalty,
+    ...(await laterLifeFields(client, id)),
     seals: seals.join(", ") || "none",
     "installed in": parent && `${await serialOf(parent)} (${unit.slot})`,
     parts: parts.join(", ") || undefined,

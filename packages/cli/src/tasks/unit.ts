@@ -34,6 +34,7 @@ import {
   makerOption,
   type OfferFlags,
   optionalFile,
+  optionalPrice,
   optionalStandard,
   parseOffer,
   type UnitFlags,
@@ -42,7 +43,14 @@ import {
   withUnitsFlags,
 } from "../common/production.ts";
 import type { SessionOf } from "../common/session.ts";
-import { defineTask, onWrite, type Task, type TaskHelp, type TaskResult } from "../common/task.ts";
+import {
+  defineTask,
+  onWrite,
+  parsePeriod,
+  type Task,
+  type TaskHelp,
+  type TaskResult,
+} from "../common/task.ts";
 
 interface InspectFlags extends UnitsFlags {
   readonly measure?: readonly string[];
@@ -117,7 +125,7 @@ interface Subject {
 }
 
 /** Adds a command whose first argument is one unit. The unit's id is added to its output. */
-function unitTask<Flags>(
+export function unitTask<Flags>(
   command: Command,
   sessionOf: SessionOf,
   handler: (task: Task, subject: Subject, flags: Flags) => Promise<TaskResult>,
@@ -130,7 +138,7 @@ function unitTask<Flags>(
   });
 }
 
-function defineUnitTask(
+export function defineUnitTask(
   noun: Command,
   verb: string,
   summary: string,
@@ -145,31 +153,46 @@ function defineUnitTask(
   return defineTask(noun, `${verb} <unit>`, help);
 }
 
-function addTransferTasks(noun: Command, sessionOf: SessionOf): void {
+interface TransferFlags extends OfferFlags {
+  readonly only?: "ownership" | "custody";
+  readonly coreDeposit?: string;
+  readonly coreTerm: string;
+}
+
+function addOfferTask(noun: Command, sessionOf: SessionOf): void {
   const transfer = defineUnitTask(
     noun,
     "transfer",
     "Offer a unit to another participant",
     "--to ben --price 12.50 --as cy",
   );
-  withOfferFlags(transfer).addOption(
-    new Option("--only <right>", "Transfer only one of the two rights (default: both)").choices([
-      "ownership",
-      "custody",
-    ]),
-  );
-  unitTask(
-    transfer,
-    sessionOf,
-    async (task, { unit, serial }, flags: OfferFlags & { readonly only?: "ownership" | "custody" }) => {
-      await offerUnit(task.client, { unit, what: flags.only ?? "both", ...(await parseOffer(task, flags)) });
-      return {
-        message: `Offered ${serial} to ${flags.to}.`,
-        next: [`unit accept ${shortId("unit", unit)} --as RECIPIENT`],
-      };
-    },
-  );
+  withOfferFlags(transfer)
+    .addOption(
+      new Option("--only <right>", "Transfer only one of the two rights (default: both)").choices([
+        "ownership",
+        "custody",
+      ]),
+    )
+    .option("--core-deposit <amount>", "A deposit that the buyer gets back for a used unit of this design")
+    .option("--core-term <duration>", "How long the buyer has to return the used unit", "90d");
+  unitTask(transfer, sessionOf, async (task, { unit, serial }, flags: TransferFlags) => {
+    const deposit = await optionalPrice(task, flags.coreDeposit, flags.currency);
+    const coreCharge = deposit && { ...deposit, term: parsePeriod("--core-term", flags.coreTerm) };
+    await offerUnit(task.client, {
+      unit,
+      what: flags.only ?? "both",
+      coreCharge,
+      ...(await parseOffer(task, flags)),
+    });
+    return {
+      message: `Offered ${serial} to ${flags.to}.`,
+      next: [`unit accept ${shortId("unit", unit)} --as RECIPIENT`],
+    };
+  });
+}
 
+function addTransferTasks(noun: Command, sessionOf: SessionOf): void {
+  addOfferTask(noun, sessionOf);
   const accept = defineUnitTask(
     noun,
     "accept",

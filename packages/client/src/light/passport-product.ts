@@ -1,4 +1,5 @@
 /** N-251: assembles the product of a passport from public, proven records. Independent reads run in parallel. */
+
 import {
   assert,
   bytesToHex,
@@ -43,6 +44,7 @@ import {
   publicUnits,
   type ServiceWork,
   SINGLETON_KEY,
+  remanufacturedEvent,
   sealSlots,
   serviceRecordedEvent,
   standards,
@@ -60,6 +62,7 @@ import { ClientError } from "../errors.ts";
 import type { ThreadEntry } from "../light-schemas.ts";
 import { formatTotals } from "../maintenance.ts";
 import type { ProvenThread } from "./digital-thread.ts";
+import { type LaterLife, readLaterLife } from "./later-life.ts";
 import { provenName } from "./participant-names.ts";
 import type { PassportSource } from "./passport-source.ts";
 import { type MeterPoint, meterHistory, NO_USAGE_YET, readUsage, type Usage } from "./usage.ts";
@@ -168,6 +171,7 @@ export interface Product {
   readonly certificates: readonly PassportCertificate[];
   /** Newest first. */
   readonly inspections: readonly PassportInspection[];
+  readonly laterLife: LaterLife<PassportParty>;
   readonly seals: readonly PassportSeal[];
   readonly usage: PassportUsage;
   readonly parts: readonly RelatedUnit[];
@@ -191,7 +195,7 @@ const LIMITS = {
   events: 200,
   "remixed designs": 32,
 };
-const PARTY_FIELDS = ["by", "from", "to", "maker", "inspector", "certifier", "organisation"];
+const PARTY_FIELDS = ["by", "from", "to", "maker", "inspector", "certifier", "organisation", "warrantor"];
 
 export function readProduct(source: PassportSource, id: Id<"unit">, thread: ProvenThread): Promise<Product> {
   return new ProductReader(source, thread).read(id);
@@ -229,6 +233,7 @@ class ProductReader {
       [materials, certified],
       inspections,
       usage,
+      laterLife,
       seals,
       parts,
       assembly,
@@ -241,6 +246,11 @@ class ProductReader {
       this.materialsAndCertificates(job.lots),
       this.inspections(),
       this.usage(id),
+      readLaterLife(
+        async (space, key) => (await this.source.read(space, key)).value,
+        (it) => this.party(it),
+        id,
+      ),
       this.seals(id),
       Promise.all(unit.children.map((it) => this.relatedUnit(it.unit))),
       unit.parent && this.relatedUnit(unit.parent),
@@ -248,7 +258,7 @@ class ProductReader {
     ]);
     const lines = design.record.hasBill ? (await this.require(bills, unit.version)).lines : undefined;
     const origin = { madeAt: items[0]?.time, design, lineage, maker, machine, materials };
-    const quality = { certificates: certified, inspections, seals, usage };
+    const quality = { certificates: certified, inspections, laterLife, seals, usage };
     return {
       id,
       unit,
@@ -350,7 +360,15 @@ class ProductReader {
 
   private async inspections(): Promise<readonly PassportInspection[]> {
     const { characteristics } = await this.require(designVersions, this.unit.version);
-    const events = this.limit("inspections", this.eventsOf(inspectedEvent));
+    // RM-2: a remanufacture includes a passed inspection.
+    const renewals = this.eventsOf(remanufacturedEvent).map((it) => ({
+      ...it,
+      inspector: it.by,
+      defect: undefined,
+      verdict: "PASS" as const,
+    }));
+    const all = [...renewals, ...this.eventsOf(inspectedEvent)].sort((a, b) => Number(b.time - a.time));
+    const events = this.limit("inspections", all);
     return await Promise.all(
       events.map(async ({ time, verdict, values, defect, ...event }) => {
         const [inspector, instrument] = await Promise.all([

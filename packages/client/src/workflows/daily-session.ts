@@ -39,6 +39,7 @@ export const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
   recall: ["extend", "updateAssemblies"],
   code: ["use"],
   pay: ["transfer"],
+  warranty: ["claim", "answer", "dispute"],
 };
 
 /** The daily operations that a ledger version has. */

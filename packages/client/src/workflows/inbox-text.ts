@@ -81,6 +81,32 @@ const ACTIONS: Readonly<Record<InboxAction, readonly [task: string, ...commands:
     "contract rule ID --winner provider --reason TEXT",
     "contract rule ID --winner customer --reason TEXT",
   ],
+  "core.return": ["Return a used unit to get your deposit back", "core return ID --core UNIT"],
+  "core.review": ["Accept or dispute a returned core", "core refund ID", "core dispute ID --note TEXT"],
+  "core.rule": [
+    "Rule on a disputed core",
+    "core show ID",
+    "core rule ID --uphold --note TEXT",
+    "core rule ID --dismiss --note TEXT",
+  ],
+  "warranty.answer": [
+    "Answer a warranty claim",
+    "warranty show ID",
+    "warranty answer ID --repair",
+    "warranty answer ID --reject --note TEXT",
+  ],
+  "warranty.review": [
+    "Accept or dispute the answer to your warranty claim",
+    "warranty show ID",
+    "warranty close ID",
+    "warranty dispute ID",
+  ],
+  "warranty.rule": [
+    "Rule on a warranty claim",
+    "warranty show ID",
+    "warranty rule ID --uphold --note TEXT",
+    "warranty rule ID --dismiss --note TEXT",
+  ],
   "lot.accept": ["Accept a lot", "lot accept ID"],
   "machine.accept": ["Accept a machine", "machine accept ID"],
   "programme.audit": [

@@ -79,7 +79,10 @@ export function isCalibrated({ status, calibratedUntil }: Machine, now: Nanos): 
   return status === "ACTIVE" && (calibratedUntil ?? 0n) > now;
 }
 
-async function chooseInstrument(client: WorkflowClient, id: Id<"mach"> | undefined): Promise<Id<"mach">> {
+export async function chooseInstrument(
+  client: WorkflowClient,
+  id: Id<"mach"> | undefined,
+): Promise<Id<"mach">> {
   const owned =
     id === undefined
       ? await findMine(client, machines, (it, me) => equalBytes(it.owner, me) && it.kind === "instrument")

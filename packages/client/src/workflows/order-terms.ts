@@ -339,7 +339,7 @@ export async function predictableOrder(
 }
 
 /** Keeps the named arbiters, and otherwise takes the first on the ledger's list that the ledger would accept. */
-async function chooseArbiters(
+export async function chooseArbiters(
   client: WorkflowClient,
   parties: Parties,
 ): Promise<Pick<Agreement, "arbiter" | "backupArbiter">> {

@@ -1,6 +1,8 @@
 /** Summaries of the payments for lots and units outside an order. */
+
 import type { Duration, Id } from "@touchmark/core";
-import type { Job, Price } from "@touchmark/state";
+import type { CoreCharge, Job, Price } from "@touchmark/state";
+import { durationInWords } from "../time-text.ts";
 import type { SummaryLine, WorkflowClient } from "./client.ts";
 import { versionTitle } from "./design-metadata.ts";
 import { participantName } from "./names.ts";
@@ -13,17 +15,26 @@ export interface TransferOffer {
   readonly expiresIn: Duration;
 }
 
-/** Asks the recipient of an offer to agree to its price, if it has one. */
+/** Asks the recipient of an offer to agree to its price and its core deposit, if it has either. */
 export async function confirmPurchase(
   client: WorkflowClient,
   goods: string,
   seller: Id<"acct">,
   price: Price,
+  charge?: CoreCharge,
 ): Promise<void> {
-  if (price === undefined) return;
+  if (price === undefined && charge === undefined) return;
   const name = await participantName(client, seller);
-  const lines = [{ label: `You pay ${name}`, value: await client.money(price.amount, price.currency) }];
-  await client.confirm({ title: `Buy ${goods} from ${name}`, lines });
+  const lines: SummaryLine[] = [];
+  for (const [label, it] of [
+    [`You pay ${name}`, price],
+    ["Held as a core deposit", charge],
+  ] as const)
+    if (it !== undefined) lines.push({ label, value: await client.money(it.amount, it.currency) });
+  const note =
+    charge &&
+    `${name} keeps the deposit unless you return a used unit of this design within ${durationInWords(charge.term)}.`;
+  await client.confirm({ title: `Buy ${goods} from ${name}`, lines, ...(note && { notes: [note] }) });
 }
 
 /** What a maker owes for units that no order pays for. Empty if that is nothing. */

@@ -31,7 +31,7 @@ interface UnitDocument extends UnitInput {
 }
 
 /** The unit, which must be paid for and not installed in another. */
-async function requireLive(client: WorkflowClient, id: Id<"unit">): Promise<Unit> {
+export async function requireLive(client: WorkflowClient, id: Id<"unit">): Promise<Unit> {
   const unit = await client.require(units, id);
   const advice = {
     MADE: "Its order must settle first. If the order failed, its maker can run `touchmark unit regularise`.",
@@ -44,9 +44,9 @@ async function requireLive(client: WorkflowClient, id: Id<"unit">): Promise<Unit
 
 export async function offerUnit(
   client: WorkflowClient,
-  input: UnitInput & TransferOffer & Pick<FieldsOf<"unit.offer">, "what">,
+  input: UnitInput & TransferOffer & Pick<FieldsOf<"unit.offer">, "what" | "coreCharge">,
 ): Promise<void> {
-  const { unit, what, to, price, expiresIn } = input;
+  const { unit, what, to, price, expiresIn, coreCharge } = input;
   await client.submit("unit.offer", input, async () => {
     const isSale = what !== "custody" || price !== undefined;
     const { serial, owner, custodian, offer } = await (isSale
@@ -60,7 +60,7 @@ export async function offerUnit(
         `Cancel that offer with \`touchmark unit rescind ${shortId("unit", unit)}\`.`,
         "WRONG_STATUS",
       );
-    return op("unit.offer", { unit, what, to, price, until: client.after(expiresIn) });
+    return op("unit.offer", { unit, what, to, price, until: client.after(expiresIn), coreCharge });
   });
 }
 
@@ -82,8 +82,15 @@ export async function acceptUnit(client: WorkflowClient, input: UnitInput & Ackn
       offer.what === "both" ? serial : `the ${offer.what} of ${serial}`,
       seller,
       offer.price,
+      offer.coreCharge,
     );
-    return op("unit.accept", { unit: input.unit, acknowledged, what: offer.what, price: offer.price });
+    return op("unit.accept", {
+      unit: input.unit,
+      acknowledged,
+      what: offer.what,
+      price: offer.price,
+      coreCharge: offer.coreCharge,
+    });
   });
 }
 

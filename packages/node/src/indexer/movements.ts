@@ -222,6 +222,31 @@ const recallRefund: PaymentsOf = (it) => {
   return [{ ...it.money(), ...parties, reason: "recallRefund", record: it.record("rcll", "recall") }];
 };
 
+const remanufactureRoyalty: PaymentsOf = (it) => [
+  {
+    ...it.money("royalty"),
+    from: it.account("grantee"),
+    reason: "remanufacture",
+    record: it.record("licn", "licence"),
+  },
+];
+
+const forfeitedCoreDeposit: PaymentsOf = (it) => {
+  if (it.text("outcome") !== "FORFEITED") return [];
+  const parties = { from: it.account("buyer"), to: it.account("seller") };
+  return [{ ...it.money(), ...parties, reason: "coreDeposit", record: it.record("core", "deposit") }];
+};
+
+const warrantyArbiterFee: PaymentsOf = (it) => {
+  const from = it.account(it.text("outcome") === "UNHONOURED" ? "warrantor" : "claimant");
+  const common = { from, reason: "arbiter", record: it.record("wclm", "claim") } as const;
+  return it
+    .each("ruling")
+    .flatMap((ruling) =>
+      it.each("fee").map((fee) => ({ ...fee.money(), ...common, to: ruling.account("arbiter") })),
+    );
+};
+
 /** For an event with `currency` and `amount`. `from` and `to` are the names of its fields. */
 function between(reason: MovementReason, { from, to }: { from?: string; to?: string }): PaymentsOf {
   return (it) => [
@@ -255,6 +280,9 @@ const PAYMENTS_BY_EVENT: ReadonlyMap<string, PaymentsOf> = new Map<string, Payme
   ["unit.paid", unitDues],
   ["design.royaltiesPaid", royalties],
   ["kit.feePaid", kitFee],
+  ["licence.remanufactured", remanufactureRoyalty],
+  ["core.depositEnded", forfeitedCoreDeposit],
+  ["warranty.claimEnded", warrantyArbiterFee],
   ["file.accessConfirmed", accessFee],
   ["rfq.bidEnded", forfeitedDeposit],
   ["rfq.compensated", compensation],

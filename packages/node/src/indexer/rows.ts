@@ -1,4 +1,5 @@
 /** N-201: the rows that the index holds for a record. They depend only on the ledger state. */
+
 import type { HoldPurpose } from "@touchmark/client";
 import {
   bytesToHex,
@@ -19,6 +20,7 @@ import {
   certificates,
   contests,
   contracts,
+  coreDeposits,
   designOffers,
   designs,
   designVersions,
@@ -50,10 +52,12 @@ import {
   subjectOwner,
   units,
   unitUsage,
+  warrantyClaims,
 } from "@touchmark/state";
 import { idsIn } from "../execution/block-records.ts";
 import type { SqlValue } from "./database.ts";
 import { accountText, INDEXED_ENTITIES } from "./ids.ts";
+import { laterLifeRows } from "./later-life-rows.ts";
 import { markRows, unitRecallColumns, unitRecallRows } from "./recall-rows.ts";
 import type { TableName } from "./schema.ts";
 
@@ -78,6 +82,8 @@ export const DETAIL_TABLES = [
   ["recycled_lots", "lot"],
   ["recall_marks", "subject"],
   ["remedies", "unit"],
+  ["unit_conditions", "unit"],
+  ["warranties", "unit"],
   ["holds", "record"],
 ] as const satisfies readonly (readonly [TableName, string])[];
 
@@ -282,6 +288,7 @@ const SPECIFICS = new Map([
       details: {
         units: [{ ...row, ...unitRecallColumns(state, id, unit) }],
         ...unitRecallRows(state, id, unit, text),
+        ...laterLifeRows(state, id, text),
       },
     };
   }),
@@ -309,6 +316,14 @@ const SPECIFICS = new Map([
     const version = subject?.kind === "kit" ? state.get(kits, subject.id)?.version : subject?.id;
     return { version, parties: { owner: fileOwner(state, file) } };
   }),
+  specificsOf("core", coreDeposits, ({ sold, hold }, { state }) => ({
+    name: state.get(units, sold)?.serial,
+    held: { coreDeposit: hold },
+  })),
+  specificsOf("wclm", warrantyClaims, ({ unit, warrantorStake, claimantStake }, { state }) => ({
+    name: state.get(units, unit)?.serial,
+    held: { warrantorStake, claimantStake },
+  })),
   specificsOf("freq", fileRequests, ({ hold }) => ({ held: { accessFee: hold } })),
   specificsOf("seal", seals, ({ uid }, { state, id }) => ({
     name: bytesToHex(uid),

@@ -52,6 +52,10 @@ const TABLES = {
     time INTEGER NOT NULL, source TEXT NOT NULL, total INTEGER NOT NULL, PRIMARY KEY (unit, meter, height, position)`,
   holds:
     "record TEXT NOT NULL, purpose TEXT NOT NULL, hold TEXT NOT NULL, payer TEXT NOT NULL, PRIMARY KEY (record, purpose)",
+  unit_conditions:
+    "unit TEXT PRIMARY KEY, label TEXT NOT NULL, worked_by TEXT NOT NULL, worked_at INTEGER NOT NULL",
+  warranties: `unit TEXT NOT NULL, number INTEGER NOT NULL, basis TEXT NOT NULL, warrantor TEXT NOT NULL,
+    ends_at INTEGER NOT NULL, is_unhonoured INTEGER NOT NULL, PRIMARY KEY (unit, number)`,
   movement_blocks: "height INTEGER NOT NULL, participant TEXT NOT NULL, PRIMARY KEY (height, participant)",
   earnings: `payee TEXT NOT NULL, height INTEGER NOT NULL, time INTEGER NOT NULL, source TEXT NOT NULL,
     version TEXT, currency TEXT NOT NULL, amount INTEGER NOT NULL`,

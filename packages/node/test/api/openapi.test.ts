@@ -38,6 +38,8 @@ const ENTITIES = {
   versions: "vers",
   kits: "kit",
   licences: "licn",
+  "core-deposits": "core",
+  "warranty-claims": "wclm",
   sessions: "sess",
   files: "file",
   requests: "freq",

@@ -36,6 +36,9 @@ const PURPOSES: Readonly<Record<HoldPurpose, readonly [name: string, outcome: st
   contractEscrow: ["Service contract", "Pays for each period, and the rest returns with the deposit"],
   contractBond: ["Reserve for an arbiter", "Returns to you unless you lose a dispute"],
   recallFund: ["Refunds for a recall", "What owners do not claim returns at the deadline"],
+  coreDeposit: ["Core deposit", "Returns to you if you return a used unit in time"],
+  warrantorStake: ["Arbiter's fee for a warranty claim", "Returns to you unless the claim is upheld"],
+  claimantStake: ["Arbiter's fee for your warranty claim", "Returns to you unless the claim is dismissed"],
   payment: ["Set aside for a payee", "Paid when the releaser decides"],
   redemption: ["Payout to your bank", "Ends when the issuer confirms the payout"],
 };

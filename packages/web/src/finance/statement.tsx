@@ -36,6 +36,8 @@ const REASONS: Readonly<Record<MovementReason, string>> = {
   reward: "Reward",
   recallRefund: "Refund for a recalled unit",
   production: "Royalties for units made",
+  remanufacture: "Royalty for a remanufactured unit",
+  coreDeposit: "Forfeited core deposit",
   fund: "Community fund payment",
   royalty: "Royalty",
   kitFee: "Kit fee",

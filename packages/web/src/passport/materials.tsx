@@ -22,7 +22,11 @@ export function Materials({ product: { materials } }: { readonly product: Produc
   );
 }
 
-function Lot({ id, record: { parents, producedAt, isBlocked, findings }, supplier }: PassportLot) {
+function Lot({
+  id,
+  record: { parents, producedAt, isBlocked, findings, recycledBps, recycledFrom },
+  supplier,
+}: PassportLot) {
   return (
     <li class={isBlocked ? "tone-danger" : "tone-neutral"}>
       <div class="row">
@@ -31,13 +35,15 @@ function Lot({ id, record: { parents, producedAt, isBlocked, findings }, supplie
         </span>
         {isBlocked && <Badge tone="danger">Blocked</Badge>}
         {findings.length > 0 && <Badge tone="warning">Has a failed certificate</Badge>}
+        {recycledBps !== undefined && <Badge tone="success">{recycledBps / 100}% recycled</Badge>}
       </div>
       <p class="muted">
         {supplier === undefined ? (
           `${parents.length > 1 ? "Merged" : "Split"} from ${parents.map((it) => shortId("lot", it)).join(", ")}`
         ) : (
           <>
-            Produced by <Party party={supplier} /> on <Time value={producedAt} />
+            {recycledFrom === undefined ? "Produced" : `Recovered from ${shortId("unit", recycledFrom)}`} by{" "}
+            <Party party={supplier} /> on <Time value={producedAt} />
           </>
         )}
       </p>

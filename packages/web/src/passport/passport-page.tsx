@@ -6,6 +6,7 @@ import { Loading } from "../ui/states.tsx";
 import { Certificates } from "./certificates.tsx";
 import { CertificateHeading, Documents } from "./documents.tsx";
 import { Inspections } from "./inspections.tsx";
+import { Condition } from "./later-life.tsx";
 import { Materials } from "./materials.tsx";
 import { Origin, Parts, ProductCard, Seals } from "./product.tsx";
 import { Checking, Result, UnreadableResult } from "./result.tsx";
@@ -75,6 +76,7 @@ function ProductSections(props: SectionsProps) {
         <div class="stack">
           <Origin product={product} />
           <Usage product={product} />
+          <Condition product={product} />
           <Inspections product={product} />
           <Materials product={product} />
           <Certificates product={product} />

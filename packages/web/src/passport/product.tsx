@@ -1,4 +1,5 @@
 /** What the product is, and where it comes from. */
+
 import {
   designTitle,
   IMAGE_BYTES_MAX,
@@ -17,6 +18,7 @@ import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
+import { ConditionBadges } from "./later-life.tsx";
 import { Parties, Party } from "./party.tsx";
 import type { Site } from "./site.ts";
 import type { OpenedPassport } from "./use-passport.ts";
@@ -108,6 +110,7 @@ export function ProductCard({
             {[STATUSES[unit.status], qualityOf(product)].map(([text, tone]) => (
               <Badge tone={tone}>{text}</Badge>
             ))}
+            <ConditionBadges product={product} />
           </div>
           {design.metadata === undefined && <p class="muted small">The design's title is not available.</p>}
         </div>

@@ -35,6 +35,16 @@ const TITLES: Readonly<Record<string, string>> = {
   "service.inspectionRequired": "Inspection required",
   "unit.scrapped": "Scrapped",
   "unit.retired": "Retired",
+  "unit.remanufactured": "Remanufactured",
+  "unit.recycled": "Recycled",
+  "core.depositHeld": "Core deposit paid",
+  "core.returned": "Returned as a core",
+  "warranty.started": "Warranty started",
+  "warranty.claimed": "Warranty claim made",
+  "warranty.answered": "Warranty claim answered",
+  "warranty.disputed": "Warranty claim disputed",
+  "warranty.reassigned": "Warranty claim passed to the backup arbiter",
+  "warranty.claimEnded": "Warranty claim closed",
   "seal.bound": "Seal attached",
   "seal.proven": "Chip answered a challenge",
   "seal.tampered": "Seal found opened",
@@ -47,6 +57,7 @@ function describe({ kind, fields = {} }: PassportEvent): readonly [string, Tone]
   const { flag, verdict } = fields;
   if (flag !== undefined)
     return flag === "none" ? ["No longer reported missing", "info"] : [`Reported ${flag}`, "danger"];
+  if (kind === "unit.refurbished") return [humanize(fields["work"] ?? kind), "info"];
   const title = TITLES[kind] ?? humanize(kind);
   if (verdict === "FAIL") return [`${title}: failed`, "danger"];
   return [verdict === "PASS" ? `${title}: passed` : title, ALARMS.includes(kind) ? "danger" : "info"];
@@ -57,6 +68,7 @@ function detailOf({ kind, fields = {} }: PassportEvent): string | undefined {
   const { totals, certifier = fields["organisation"] } = fields;
   if (totals !== undefined) return `By ${certifier}${totals && `, at ${totals}`}`;
   if (kind === "service.inspectionRequired") return fields["reason"];
+  if (kind === "warranty.started") return `Owed by ${fields["warrantor"]}`;
   if (kind === "unit.accepted") return `From ${from} to ${to}`;
   if (measured !== undefined)
     return `${humanize(measured)} ${[min, max].map((it) => formatMeasurement(Number(it), fields["in"] ?? "")).join(" to ")}`;

@@ -59,7 +59,7 @@ export function InspectUnits(props: InspectProps) {
   );
 }
 
-function measurementOf({ code, upper, unit }: Characteristic, text: string): NamedMeasurement {
+export function measurementOf({ code, upper, unit }: Characteristic, text: string): NamedMeasurement {
   return { name: code, measurement: parseMeasurement(text.trim() + familiarUnit(upper, unit)) };
 }
 

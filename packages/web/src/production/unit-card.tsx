@@ -1,4 +1,5 @@
 /** One unit that the viewer owns, holds or is offered. */
+
 import {
   acceptUnit,
   changeUnit,
@@ -22,13 +23,18 @@ import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { DesignImage } from "../records/design-image.tsx";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { usePriceField } from "../records/price-field.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Details } from "../ui/details.tsx";
+import { Disclosure } from "../ui/disclosure.tsx";
+import { DurationField, inDays, parseDuration } from "../ui/duration-field.tsx";
 import { RadioGroup } from "../ui/fields.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
 import { HandOverChip } from "./chip-controls.tsx";
 import { OfferPrice, QualityBadge, SealBadge } from "./labels.tsx";
+import { LaterLifeActions } from "./later-life-actions.tsx";
 import { isMe } from "./own-records.tsx";
 import { useTransferFields } from "./transfer-fields.tsx";
 
@@ -90,6 +96,7 @@ function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly 
           ["Offered to", offer && !isMe(me, offer.to) && <ParticipantLink id={offer.to} />],
           ["Offer", offer && RIGHTS[offer.what]],
           ["Price", offer && record.status === "LIVE" && <OfferPrice price={offer.price} />],
+          ["Core deposit", offer?.coreCharge && <Money {...offer.coreCharge} />],
         ]}
       />
       <div class="row unit-actions">
@@ -113,6 +120,7 @@ function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly 
       <div class="row">
         <HolderActions unit={unit} me={me} />
       </div>
+      <LaterLifeActions unit={unit} me={me} />
     </>
   );
 }
@@ -194,8 +202,16 @@ function Transfer({ unit: { id, record }, me }: UnitProps) {
   const [chosen, setChosen] = useState<keyof typeof RIGHTS>();
   const what = rights.find((it) => it === chosen) ?? rights[0] ?? "both";
   const transfer = useTransferFields();
-  const run = async (client: WorkflowClient) =>
-    offerUnit(client, { unit: id, what, ...(await transfer.parse(client)) });
+  const deposit = usePriceField(
+    "Core deposit (optional)",
+    "The buyer gets it back for a used unit of this design.",
+  );
+  const [term, setTerm] = useState(inDays("90"));
+  const run = async (client: WorkflowClient) => {
+    const charge = what === "custody" ? undefined : await deposit.parse(client);
+    const coreCharge = charge && { ...charge, term: parseDuration("Time to return a core", term) };
+    await offerUnit(client, { unit: id, what, coreCharge, ...(await transfer.parse(client)) });
+  };
   return (
     <ActionPrompt
       small
@@ -211,6 +227,12 @@ function Transfer({ unit: { id, record }, me }: UnitProps) {
         onChange={setChosen}
         options={rights.map((value) => ({ value, label: RIGHTS[value], hint: HINTS[value] }))}
       />
+      {what !== "custody" && (
+        <Disclosure summary="Ask for a used unit in return">
+          {deposit.field}
+          <DurationField label="Time to return a core" value={term} onChange={setTerm} />
+        </Disclosure>
+      )}
     </ActionPrompt>
   );
 }

@@ -16,6 +16,7 @@ import {
   Package,
   PencilRuler,
   ScanLine,
+  ShieldCheck,
   TrendingUp,
   UserCheck,
   Wallet,
@@ -50,6 +51,7 @@ const WORKSPACE: readonly Item[] = [
   { href: "/assemblies", label: "Assemblies", icon: Boxes, roles: ["maker"] },
   { href: "/units", label: "My products", icon: Package },
   { href: "/maintenance", label: "Maintenance", icon: Gauge },
+  { href: "/warranties", label: "Warranties and returns", icon: ShieldCheck },
   { href: "/my/designs", alsoAt: "/publish", label: "My designs", icon: PencilRuler, roles: ["designer"] },
   // An inspector needs the workshop too, and has no role.
   { href: "/workshop", label: "Workshop", icon: Wrench },

@@ -9,6 +9,7 @@ import { FILES_ROUTES } from "../files/routes.ts";
 import { FINANCE_ROUTES } from "../finance/routes.ts";
 import { GOVERNANCE_ROUTES } from "../governance/routes.ts";
 import { MAINTENANCE_ROUTES } from "../maintenance/routes.ts";
+import { LATER_LIFE_ROUTES } from "../later-life/routes.ts";
 import { MARKET_ROUTES } from "../market/routes.ts";
 import { MEMBERSHIP_ROUTES } from "../membership/routes.ts";
 import { useLoad } from "../network/use-load.ts";
@@ -28,6 +29,7 @@ const ROUTES: readonly PageRoute[] = [
   ...ASSEMBLY_ROUTES,
   ...PRODUCTION_ROUTES,
   ...MAINTENANCE_ROUTES,
+  ...LATER_LIFE_ROUTES,
   ...MEMBERSHIP_ROUTES,
   ...FINANCE_ROUTES,
   ...FILES_ROUTES,

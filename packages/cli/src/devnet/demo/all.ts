@@ -3,6 +3,7 @@ import { runFactoryDemo } from "./factory.ts";
 import { runFleetDemo } from "./fleet.ts";
 import { runPaymentsDemo } from "./payments.ts";
 import { runPowerByTheHourDemo } from "./power-by-the-hour.ts";
+import { runRemanufactureDemo } from "./remanufacture.ts";
 
 /** The demos that `devnet --demo NAME` runs. Each throws `mismatchError` if a result is wrong. */
 export const DEMOS: Readonly<Record<string, (demo: Demo) => Promise<void>>> = {
@@ -10,4 +11,5 @@ export const DEMOS: Readonly<Record<string, (demo: Demo) => Promise<void>>> = {
   fleet: runFleetDemo,
   "power-by-the-hour": runPowerByTheHourDemo,
   factory: runFactoryDemo,
+  remanufacture: runRemanufactureDemo,
 };

@@ -1,4 +1,5 @@
 /** N-210: collects a participant's inbox. The index suggests records, and the rules read the current state. */
+
 import { INBOX_ITEMS_MAX, type Inbox, type InboxItem } from "@touchmark/client";
 import { equalBytes, type Id, type IdKind, idToText, Nanos } from "@touchmark/core";
 import {
@@ -9,6 +10,7 @@ import {
   bids,
   CONTRACT_STATUSES,
   contracts,
+  coreDeposits,
   designs,
   designVersions,
   fileRequests,
@@ -30,6 +32,7 @@ import {
   SINGLETON_KEY,
   seals,
   units,
+  warrantyClaims,
 } from "@touchmark/state";
 import { queryEach, type Sql, textIn } from "../../indexer/database.ts";
 import { accountText } from "../../indexer/ids.ts";
@@ -43,6 +46,7 @@ import { contractTasks } from "./contracts.ts";
 import { contestTasks, designTasks, fileTasks, requestTasks } from "./designs.ts";
 import { maintenanceTasks } from "./maintenance.ts";
 import { orderTasks, sourcingTasks } from "./orders.ts";
+import { coreTasks, warrantyTasks } from "./later-life.ts";
 import { jobTasks, lotTasks, machineTasks, programmeTasks, sealTasks, unitTasks } from "./production.ts";
 import { recallTasks } from "./recalls.ts";
 import { rewardClaimTasks } from "./rewards.ts";
@@ -121,6 +125,13 @@ async function addOwnRecords(inbox: Collector): Promise<void> {
   for (const unit of fleet.found) inbox.add("unit", unit.id, maintenanceTasks(unit));
   inbox.isComplete &&= fleet.isComplete;
   await inbox.apply("lot", lots, offered, lotTasks);
+  await inbox.apply("core", coreDeposits, { party, statuses: ["HELD", "RETURNED", "DISPUTED"] }, coreTasks);
+  await inbox.apply(
+    "wclm",
+    warrantyClaims,
+    { party, statuses: ["OPEN", "ANSWERED", "DISPUTED"] },
+    warrantyTasks,
+  );
   await inbox.apply("mach", machines, offered, machineTasks);
   await inbox.apply("dsgn", designs, offered, designTasks);
   await inbox.apply("vers", designVersions, { party, statuses: ["CONTESTED"] }, (ctx, _, id) =>

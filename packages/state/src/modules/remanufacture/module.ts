@@ -22,7 +22,7 @@ import {
   requireUnitInHand,
 } from "./work.ts";
 
-const recycle = operation({
+export const recycle = operation({
   name: "unit.recycle",
   number: 1403,
   fields: { unit: unitId, yields: materialQuantities, digest: digestSchema },

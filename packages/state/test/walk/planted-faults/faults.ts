@@ -1,4 +1,5 @@
 /** Planted faults: variants of the ledger with one check removed. The walks must detect every one. */
+
 import { Amount, assert, type Fields, Nanos, Quantity } from "@touchmark/core";
 import { Engine, type EngineOptions } from "../../../src/engine/engine.ts";
 import type { Context, Module, Operation, TimerDefinition } from "../../../src/engine/module.ts";
@@ -23,6 +24,7 @@ import { mint } from "../../../src/modules/payments/currency.ts";
 import { paymentsModule } from "../../../src/modules/payments/module.ts";
 import { releaseHold } from "../../../src/modules/payments/money.ts";
 import { post, transfer } from "../../../src/modules/payments/transfers.ts";
+import { recycle } from "../../../src/modules/remanufacture/module.ts";
 import { rewardsModule } from "../../../src/modules/rewards/module.ts";
 import { commit } from "../../../src/modules/rfqs/module.ts";
 import { bind } from "../../../src/modules/seals/module.ts";
@@ -35,6 +37,7 @@ import { lots } from "../../../src/records/materials.ts";
 import { type UnitUsage, unitUsage } from "../../../src/records/meters.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { balances, currencies, holds } from "../../../src/records/payments.ts";
+import { unitMaterials } from "../../../src/records/remanufacture.ts";
 import { claimedWork } from "../../../src/records/rewards.ts";
 import { bids, rfqs } from "../../../src/records/rfqs.ts";
 import { type SealSlots, sealSlots } from "../../../src/records/seals.ts";
@@ -177,6 +180,18 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
     withOperation(closeParticipant, (ctx, fields) => {
       closeParticipant.run(
         withAlteredReads(ctx, accountUsage, () => NO_USAGE),
+        fields,
+      );
+    }),
+  ],
+  // RM-7: a unit can be recycled into more material than its share.
+  [
+    "remanufacture-share",
+    withOperation(recycle, (ctx, fields) => {
+      recycle.run(
+        withAlteredReads(ctx, unitMaterials, (shares) =>
+          shares.map((it) => ({ ...it, quantity: Quantity.of(MAX) })),
+        ),
         fields,
       );
     }),

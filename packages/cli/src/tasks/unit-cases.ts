@@ -1,0 +1,35 @@
+/** Flags and output that the commands for core deposits and warranty claims share. */
+import { caseDocument, type Digest, type Id, publicUnits, shortId } from "@touchmark/client";
+import { type Command, Option } from "commander";
+import { usageError } from "../common/errors.ts";
+import type { Task } from "../common/task.ts";
+import { type NoteFlags, noteOf, withNoteFlags } from "./unit.ts";
+
+export interface RulingFlags extends NoteFlags {
+  readonly uphold?: boolean;
+  readonly dismiss?: boolean;
+}
+
+export function withRulingFlags(command: Command, upheld: string, dismissed: string): Command {
+  command.addOption(new Option("--uphold", upheld).conflicts("dismiss")).option("--dismiss", dismissed);
+  return withNoteFlags(command, "Your reasons");
+}
+
+export async function rulingOf(flags: RulingFlags) {
+  if (flags.uphold === flags.dismiss) throw usageError("missing the decision", "Give --uphold or --dismiss.");
+  return { upheld: flags.uphold === true, document: await noteOf(flags) };
+}
+
+export async function serialOf({ client }: Task, unit: Id<"unit">): Promise<string> {
+  return (await client.get(publicUnits, unit))?.serial ?? shortId("unit", unit);
+}
+
+/** The command that fetches a party's document. */
+export async function documentCommand(
+  { client }: Task,
+  by: Id<"acct">,
+  digest: Digest,
+): Promise<string | undefined> {
+  const file = await caseDocument(client, by, digest);
+  return file && `touchmark file get ${shortId("file", file)}`;
+}

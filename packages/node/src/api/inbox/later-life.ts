@@ -1,0 +1,27 @@
+/** N-321: inbox rules for core deposits and warranty claims. */
+import type { CoreDeposit, WarrantyClaim } from "@touchmark/state";
+import { type InboxContext, isMe, type Task, task } from "./rule.ts";
+
+const REFUNDED = "The buyer gets the deposit back.";
+
+export function* coreTasks(ctx: InboxContext, deposit: CoreDeposit): Iterable<Task> {
+  const { status, buyer, seller, dispute, until } = deposit;
+  if (status === "HELD" && isMe(ctx, buyer))
+    yield task("core.return", until, "The seller keeps your deposit.");
+  if (status === "RETURNED" && isMe(ctx, seller)) yield task("core.review", until, REFUNDED);
+  if (status === "DISPUTED" && isMe(ctx, dispute?.arbiter)) yield task("core.rule", until, REFUNDED);
+}
+
+export function* warrantyTasks(ctx: InboxContext, claim: WarrantyClaim): Iterable<Task> {
+  const { status, claimant, warrantor, arbiters, until } = claim;
+  if (status === "OPEN" && isMe(ctx, warrantor))
+    yield task("warranty.answer", until, "Your warranty is publicly recorded as not honoured.");
+  if (status === "ANSWERED" && isMe(ctx, claimant))
+    yield task("warranty.review", until, "The answer stands.");
+  if (status === "DISPUTED" && isMe(ctx, arbiters[0]))
+    yield task(
+      "warranty.rule",
+      until,
+      arbiters.length > 1 ? "The claim passes to the backup arbiter." : "The claim ends undecided.",
+    );
+}

@@ -1,0 +1,87 @@
+/** N-320: the unit's condition, warranties and recycled content. */
+import {
+  type LaterLifeWarranty,
+  type PassportParty,
+  type Product,
+  recycledShareText,
+} from "@touchmark/client";
+import { Badge } from "../ui/badge.tsx";
+import { Card } from "../ui/card.tsx";
+import { capitalize } from "../ui/text.ts";
+import { dateOf, Time } from "../ui/time.tsx";
+import { Parties, Party } from "./party.tsx";
+
+const MEANINGS = {
+  remanufactured: "Restored under licence, and measured against the original specification.",
+  reconditioned: "Returned to working order, without a check against the original specification.",
+  repaired: "A fault was fixed, without a check against the original specification.",
+  recycled: "The unit no longer exists. An item with this identity is not the original.",
+} as const;
+
+const BASES = {
+  original: "Maker's warranty",
+  remanufactured: "Remanufacturer's warranty",
+  reconditioned: "Reconditioning warranty",
+  repaired: "Repair warranty",
+} as const;
+
+export function ConditionBadges({ product: { laterLife } }: { readonly product: Product }) {
+  const { label, recycledContent } = laterLife;
+  return (
+    <>
+      {label && <Badge tone={label === "recycled" ? "warning" : "info"}>{capitalize(label)}</Badge>}
+      {recycledContent.map((it) => (
+        <Badge tone="success">{recycledShareText(it)}</Badge>
+      ))}
+    </>
+  );
+}
+
+export function Condition({ product: { laterLife, unit } }: { readonly product: Product }) {
+  const { work, warranties } = laterLife;
+  const isInService = unit.status !== "RETIRED" && unit.status !== "SCRAPPED";
+  return (
+    <Card title="Condition and warranty">
+      {work.length === 0 && (
+        <p class="muted small">No remanufacture, reconditioning or repair is labelled.</p>
+      )}
+      {work.map(({ label, by, at }) => (
+        <div class="entry">
+          <strong>{capitalize(label)}</strong>
+          <p class="muted small">
+            By <Party party={by} /> on <Time value={at} />. {MEANINGS[label]}
+          </p>
+        </div>
+      ))}
+      {warranties.length === 0 && <p class="muted small">No warranty has started.</p>}
+      {warranties.map((it) => (
+        <Warranty {...it} isInForce={isInService && dateOf(it.until).getTime() >= Date.now()} />
+      ))}
+    </Card>
+  );
+}
+
+function Warranty(props: LaterLifeWarranty<PassportParty> & { readonly isInForce: boolean }) {
+  const { basis, warrantor, arbiters, from, until, isUnhonoured, warrantorUnhonoured, isInForce } = props;
+  return (
+    <div class="entry">
+      <div class="row-between">
+        <strong>{BASES[basis]}</strong>
+        <span class="row">
+          {isUnhonoured && <Badge tone="danger">A claim was not honoured</Badge>}
+          <Badge tone={isInForce ? "success" : "neutral"}>{isInForce ? "In force" : "Ended"}</Badge>
+        </span>
+      </div>
+      <p class="muted small">
+        Owed by <Party party={warrantor} /> from <Time value={from} /> to <Time value={until} />.{" "}
+        {arbiters.length > 0 && (
+          <>
+            Disputes go to <Parties parties={arbiters} />.{" "}
+          </>
+        )}
+        {warrantorUnhonoured > 0 &&
+          `Across all units, this warrantor has not honoured ${warrantorUnhonoured} of its warranties.`}
+      </p>
+    </div>
+  );
+}
