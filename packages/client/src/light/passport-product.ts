@@ -42,9 +42,8 @@ import {
   publicMachines,
   publicSeals,
   publicUnits,
-  type ServiceWork,
-  SINGLETON_KEY,
   remanufacturedEvent,
+  type ServiceWork,
   sealSlots,
   serviceRecordedEvent,
   standards,
@@ -62,7 +61,8 @@ import { ClientError } from "../errors.ts";
 import type { ThreadEntry } from "../light-schemas.ts";
 import { formatTotals } from "../maintenance.ts";
 import type { ProvenThread } from "./digital-thread.ts";
-import { type LaterLife, readLaterLife } from "./later-life.ts";
+import { type LaterLife, NO_LATER_LIFE, readLaterLife } from "./later-life.ts";
+import { isVersionActive } from "./ledger-version.ts";
 import { provenName } from "./participant-names.ts";
 import type { PassportSource } from "./passport-source.ts";
 import { type MeterPoint, meterHistory, NO_USAGE_YET, readUsage, type Usage } from "./usage.ts";
@@ -246,11 +246,7 @@ class ProductReader {
       this.materialsAndCertificates(job.lots),
       this.inspections(),
       this.usage(id),
-      readLaterLife(
-        async (space, key) => (await this.source.read(space, key)).value,
-        (it) => this.party(it),
-        id,
-      ),
+      this.laterLife(id),
       this.seals(id),
       Promise.all(unit.children.map((it) => this.relatedUnit(it.unit))),
       unit.parent && this.relatedUnit(unit.parent),
@@ -390,9 +386,7 @@ class ProductReader {
     const serialsOf = (ids: readonly Id<"unit">[]) =>
       Promise.all(ids.map(async (it) => (await this.require(publicUnits, it)).serial));
     const recorded = this.limit("service records", this.eventsOf(serviceRecordedEvent));
-    // A node that has not been upgraded yet does not know the keyspaces of ledger version 2.
-    const { value: activations = [], height } = await this.source.read(versions, SINGLETON_KEY);
-    const hasMeters = activations.some((it) => it.version >= 2 && it.from <= height);
+    const hasMeters = await isVersionActive(this.source, 2);
     const [usage, ...services] = await Promise.all([
       hasMeters
         ? readUsage(async (space, key) => (await this.source.read(space, key)).value, id, this.unit.version)
@@ -409,6 +403,16 @@ class ProductReader {
     ).length;
     const histories = usage.meters.map((it) => meterHistory(this.items, it.meter));
     return { ...usage, histories, services, decreases };
+  }
+
+  private async laterLife(id: Id<"unit">): Promise<LaterLife<PassportParty>> {
+    const { source } = this;
+    if (!(await isVersionActive(source, 2))) return NO_LATER_LIFE;
+    return await readLaterLife(
+      async (space, key) => (await source.read(space, key)).value,
+      (it) => this.party(it),
+      id,
+    );
   }
 
   private async seals(unit: Id<"unit">): Promise<readonly PassportSeal[]> {

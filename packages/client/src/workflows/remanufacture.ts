@@ -1,4 +1,5 @@
 /** Remanufacturing licences, remanufacture, reconditioning, repair and recycling (RM-1 to RM-3, RM-8). */
+
 import { Amount, addNanos, Duration, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   designVersions,
@@ -18,7 +19,8 @@ import {
   warrantyTermRange,
 } from "@touchmark/state";
 import { InputError } from "../errors.ts";
-import { type LaterLife, readLaterLife } from "../light/later-life.ts";
+import { type LaterLife, NO_LATER_LIFE, readLaterLife } from "../light/later-life.ts";
+import { isVersionActive } from "../light/ledger-version.ts";
 import { formatMeasurement, type NamedMeasurement, quantityIn } from "../measurements.ts";
 import { durationInWords, timeToText } from "../time-text.ts";
 import { op } from "../transaction.ts";
@@ -36,8 +38,9 @@ import type { FileInput } from "./store-file.ts";
 import { requireLive } from "./units.ts";
 
 /** N-320: like the passport's, with participants as names. */
-export function laterLifeOf(client: WorkflowClient, unit: Id<"unit">): Promise<LaterLife<string>> {
-  return readLaterLife(
+export async function laterLifeOf(client: WorkflowClient, unit: Id<"unit">): Promise<LaterLife<string>> {
+  if (!(await isVersionActive(client.light, 2))) return NO_LATER_LIFE;
+  return await readLaterLife(
     (space, key) => client.get(space, key),
     (id) => participantName(client, id),
     unit,

@@ -24,7 +24,7 @@ import { meterActions } from "./actions/meters.ts";
 import { orderActions } from "./actions/orders.ts";
 import { paymentActions } from "./actions/payments.ts";
 import { recallActions } from "./actions/recalls.ts";
-import { remanufactureActions } from "./actions/remanufacture.ts";
+import { remanufactureActions, replenishStock } from "./actions/remanufacture.ts";
 import { rewardActions } from "./actions/rewards.ts";
 import { rfqActions } from "./actions/rfqs.ts";
 import { sealActions } from "./actions/seals.ts";
@@ -84,6 +84,13 @@ const ANY_ACTION = new ActionPicker(ALL_ACTIONS);
 
 const FINANCE_THEME = new ActionPicker(designActions, orderActions, financeActions, financeActions);
 const ASSEMBLY_THEME = new ActionPicker(designActions, orderActions, rfqActions);
+const LATER_LIFE_THEME = new ActionPicker(
+  designActions,
+  unitActions,
+  remanufactureActions,
+  remanufactureActions,
+  warrantyActions,
+);
 const FILE_THEME = new ActionPicker(designActions, orderActions, licenceActions, fileActions, fileActions);
 const CONTRACT_THEME = new ActionPicker(fabricationActions, paymentActions, meterActions, contractActions);
 
@@ -112,15 +119,7 @@ const THEMES: readonly ActionPicker[] = [
   CONTRACT_THEME,
   FILE_THEME,
   ASSEMBLY_THEME,
-  new ActionPicker(
-    designActions,
-    fabricationActions,
-    unitActions,
-    remanufactureActions,
-    remanufactureActions,
-    warrantyActions,
-    warrantyActions,
-  ),
+  LATER_LIFE_THEME,
 ];
 const THEME_CHANCE = 0.7;
 
@@ -211,6 +210,11 @@ function advanceSeal(world: World): WalkAction | undefined {
   const found = world.pickMatching(seals, ({ status }) => status === wanted);
   return found === undefined ? undefined : ALL_ACTIONS[world.pick(NEXT_FOR_SEAL[wanted])][1](world);
 }
+
+const ADVANCE_BY_THEME = new Map([
+  [FILE_THEME, advanceChallenge],
+  [LATER_LIFE_THEME, replenishStock],
+]);
 
 /**
  * Draws an action of the given kind, if possible. Retries with random kinds until one applies to the current

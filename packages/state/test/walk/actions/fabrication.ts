@@ -155,7 +155,41 @@ function ownPlan(world: World): Plan | undefined {
 
 function openJob(world: World): WalkAction | undefined {
   const plan = (world.chance(0.5) ? orderPlan(world) : undefined) ?? ownPlan(world);
-  if (plan === undefined) return undefined;
+  return plan && openPlanned(world, plan);
+}
+
+/** One step towards a stock job of an open design that consumes material. */
+export function openStockJob(world: World): WalkAction | undefined {
+  const isOpen = (it: Version) => it.status === "LIVE" && it.policy === "open";
+  const found =
+    world.pickMatching(designVersions, (it) => isOpen(it) && it.materials.length > 0) ??
+    world.pickMatching(designVersions, isOpen);
+  if (found === undefined) return undefined;
+  const [id, version] = found;
+  const maker =
+    world.pickMatching(machines, (it) => it.kind === "fabricator")?.[1].owner ?? world.withRole("maker");
+  const offered = world.pickMatching(
+    lots,
+    (it) => isSame(it.offer?.to, maker) && it.offer?.price === undefined,
+  );
+  if (offered !== undefined)
+    return world.by(maker, {
+      kind: "lot.accept",
+      lot: offered[0],
+      quantity: offered[1].left,
+      price: undefined,
+    });
+  const purpose = {
+    kind: "stock",
+    version: id,
+    kit: undefined,
+    licence: undefined,
+    maxPerUnit: undefined,
+  } as const;
+  return openPlanned(world, { maker, purpose, version, qty: 4, settings: world.digest() });
+}
+
+function openPlanned(world: World, plan: Plan): WalkAction | undefined {
   const { maker, purpose, version, qty, settings: settingsDigest } = plan;
   const machine = ownMachine(world, maker, "fabricator");
   if (machine === undefined) return registerMachine(world, maker, "fabricator");

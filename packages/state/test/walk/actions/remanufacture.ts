@@ -1,15 +1,19 @@
 import { Amount, DAY, Duration, HOUR, type Id, must, Quantity } from "@touchmark/core";
 import type { remanufactureModule } from "../../../src/modules/remanufacture/module.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
+import { jobs } from "../../../src/records/fabrication.ts";
 import { arbiterRoster } from "../../../src/records/governance.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { servicePlans } from "../../../src/records/meters.ts";
+import { balances } from "../../../src/records/payments.ts";
 import { type CoreDeposit, coreDeposits, unitMaterials } from "../../../src/records/remanufacture.ts";
 import { type Unit, units } from "../../../src/records/units.ts";
 import type { WarrantyTerms } from "../../../src/records/warranties.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
-import { calibrate, ownMachine, registerMachine } from "./fabrication.ts";
+import { calibrate, fabricationActions, openStockJob, ownMachine, registerMachine } from "./fabrication.ts";
+import { materialActions } from "./materials.ts";
+import { acknowledgementOf } from "./recalls.ts";
 
 type UnitEntry = Entry<Id<"unit">, Unit>;
 
@@ -17,6 +21,25 @@ function isInHand(it: Unit, of = it.owner): boolean {
   const isFree =
     it.status === "LIVE" && it.flag === "none" && it.lien === undefined && it.offer === undefined;
   return isFree && isSame(it.owner, of) && isSame(it.custodian, of);
+}
+
+const STOCK_MIN = 10;
+
+/** Keeps enough units in circulation. Walks otherwise make too few for a later life. */
+export function replenishStock(world: World): WalkAction | undefined {
+  const stock = world
+    .all(units)
+    .filter(([id, it]) => isInHand(it) && world.find(unitMaterials, id) !== undefined);
+  if (stock.length >= STOCK_MIN || world.chance(0.3)) return undefined;
+  const job = world.pickMatching(
+    jobs,
+    (it) => it.type === "stock" && it.made < it.qty && ["OPEN", "RUNNING"].includes(it.status),
+  );
+  if (job === undefined || world.chance(0.2))
+    return openStockJob(world) ?? (world.chance(0.2) ? materialActions["lot.register"][1](world) : undefined);
+  return fabricationActions[
+    job[1].status === "OPEN" ? "job.start" : world.pick(["job.step", "job.produce"] as const)
+  ][1](world);
 }
 
 /** One step towards `to` owning and holding a matching unit. The seller sometimes requires a core deposit. */
@@ -28,15 +51,24 @@ export function handOver(
   const offered = world.pickMatching(units, (it, id) => isSame(it.offer?.to, to) && matches(it, id));
   const { what, price, coreCharge } = offered?.[1].offer ?? {};
   if (offered !== undefined && what !== undefined && world.chance(0.9))
-    return world.by(to, { kind: "unit.accept", unit: offered[0], what, price, coreCharge });
+    return world.by(to, {
+      kind: "unit.accept",
+      unit: offered[0],
+      what,
+      price,
+      coreCharge,
+      ...acknowledgementOf(world, offered[0]),
+    });
   const found = world.pickMatching(
     units,
     (it, id) => isInHand(it) && !isSame(it.owner, to) && matches(it, id),
   );
   if (found?.[1].owner === undefined) return undefined;
   const term = Duration.of(world.pick([HOUR, 5n * DAY, 50n * DAY, 300n * DAY]));
-  const charge = world.chance(0.6)
-    ? { currency: world.currency(), amount: world.amountNear(4), term }
+  const currency = world.currency();
+  const isSolvent = (world.find(balances, { account: to, currency })?.free ?? 0) > 10;
+  const charge = world.chance(isSolvent ? 0.8 : 0.05)
+    ? { currency, amount: world.amountNear(4), term }
     : undefined;
   const terms = {
     what: "both",
@@ -58,7 +90,7 @@ function warrantyFor(world: World, by: Id<"acct">, { version }: Unit, isFull: bo
 }
 
 function grant(world: World): WalkAction | undefined {
-  const unit = world.pickLikely(units, (it) => it.status === "LIVE")?.[1];
+  const unit = world.pickMatching(units, (it) => it.status === "LIVE")?.[1];
   const design = unit && world.find(designVersions, unit.version)?.design;
   const owner = design && world.find(designs, design)?.owner;
   if (unit === undefined || owner === undefined) return undefined;
@@ -81,7 +113,7 @@ function remanufacture(world: World): WalkAction | undefined {
   if (instrument === undefined) return registerMachine(world, grantee, "instrument");
   if (world.now > (instrument[1].calibratedUntil ?? 0n) && world.chance(0.9))
     return calibrate(world, instrument[0]);
-  const core = world.pickLikely(units, (it) => isInHand(it, grantee) && isSame(it.version, version));
+  const core = world.pickMatching(units, (it) => isInHand(it, grantee) && isSame(it.version, version));
   if (core === undefined) return handOver(world, grantee, (it) => isSame(it.version, version));
   const values = must(world.find(designVersions, version), "a version").characteristics.map(
     ({ code, lower, upper }) => {
@@ -94,7 +126,7 @@ function remanufacture(world: World): WalkAction | undefined {
 }
 
 export function refurbish(world: World): WalkAction | undefined {
-  const [unit, record] = world.pickLikely(units, (it) => isInHand(it)) ?? [];
+  const [unit, record] = world.pickMatching(units, (it) => isInHand(it) || world.chance(0.01)) ?? [];
   if (unit === undefined || record === undefined) return undefined;
   const by = (world.chance(0.9) ? record.owner : undefined) ?? world.anyParticipant();
   const work = world.pick(["reconditioned", "repaired"] as const);
@@ -119,8 +151,15 @@ function yieldsOf(world: World, [id]: UnitEntry) {
 
 function recycle(world: World): WalkAction | undefined {
   const by = world.withRole("supplier");
-  const found = world.pickLikely(units, (it) => isInHand(it, by));
-  if (found === undefined) return handOver(world, by, (it) => it.children.length > 0 || world.chance(0.5));
+  const found = world.chance(0.02)
+    ? world.pickMatching(units, () => true)
+    : world.pickMatching(units, (it) => isInHand(it, by));
+  if (found === undefined || world.chance(0.3))
+    return handOver(
+      world,
+      by,
+      (it, id) => it.children.length > 0 || world.find(unitMaterials, id) !== undefined || world.chance(0.2),
+    );
   return world.by(by, {
     kind: "unit.recycle",
     unit: found[0],
@@ -130,7 +169,7 @@ function recycle(world: World): WalkAction | undefined {
 }
 
 function returnCore(world: World): WalkAction | undefined {
-  const found = world.pickLikely(coreDeposits, (it) => it.status === "HELD");
+  const found = world.pickMatching(coreDeposits, (it) => it.status === "HELD" || world.chance(0.01));
   if (found === undefined) return handOver(world, world.withRole("maker"), () => true);
   const [deposit, { buyer, sold }] = found;
   const other = world.chance(0.5) ? world.pickMatching(units, (it) => isInHand(it, buyer)) : undefined;
@@ -142,7 +181,10 @@ function onDeposit(
   op: (world: World, deposit: Id<"core">) => WalkAction["op"],
 ): (world: World) => WalkAction | undefined {
   return (world) => {
-    const found = world.pickLikely(coreDeposits, (it) => statuses.includes(it.status));
+    const found = world.pickMatching(
+      coreDeposits,
+      (it) => statuses.includes(it.status) || world.chance(0.01),
+    );
     if (found === undefined) return undefined;
     const built = op(world, found[0]);
     const arbiter = built.kind === "core.rule" ? found[1].dispute?.arbiter : undefined;
@@ -151,10 +193,10 @@ function onDeposit(
 }
 
 export const remanufactureActions: ActionTable<keyof (typeof remanufactureModule)["operations"]> = {
-  "licence.grantRemanufacture": [1, grant],
+  "licence.grantRemanufacture": [0.3, grant],
   "unit.remanufacture": [8, remanufacture],
   "unit.refurbish": [2, refurbish],
-  "unit.recycle": [3, recycle],
+  "unit.recycle": [6, recycle],
   "core.return": [5, returnCore],
   "core.refund": [
     0.7,

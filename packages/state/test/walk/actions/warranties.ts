@@ -27,7 +27,10 @@ function onClaim(
   op: (world: World, id: Id<"wclm">) => WalkAction["op"],
 ): (world: World) => WalkAction | undefined {
   return (world) => {
-    const found = world.pickLikely(warrantyClaims, (it) => statuses.includes(it.status));
+    const found = world.pickMatching(
+      warrantyClaims,
+      (it) => statuses.includes(it.status) || world.chance(0.01),
+    );
     return found && world.by(sender(found[1]) ?? world.anyParticipant(), op(world, found[0]));
   };
 }
@@ -46,7 +49,7 @@ function rule(world: World, id: Id<"wclm">): WalkAction["op"] {
 const claimant = (it: WarrantyClaim) => it.claimant;
 
 export const warrantyActions: ActionTable<keyof (typeof warrantiesModule)["operations"]> = {
-  "warranty.claim": [6, claim],
+  "warranty.claim": [3, claim],
   "warranty.answer": [6, onClaim(["OPEN"], (it) => it.warrantor, answer)],
   "warranty.close": [
     1,
