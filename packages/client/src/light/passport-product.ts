@@ -49,7 +49,6 @@ import {
   standards,
   threadEventSchema,
   type Version,
-  versions,
 } from "@touchmark/state";
 import {
   type DesignImage,

@@ -183,6 +183,7 @@ function advanceContract(world: World): WalkAction | undefined {
 const ADVANCE_BY_THEME = new Map([
   [FILE_THEME, advanceChallenge],
   [ASSEMBLY_THEME, (world) => (world.chance(0.5) ? advanceAssembly(world) : advanceOrder(world))],
+  [LATER_LIFE_THEME, replenishStock],
   [CONTRACT_THEME, advanceContract],
 ]);
 
@@ -210,11 +211,6 @@ function advanceSeal(world: World): WalkAction | undefined {
   const found = world.pickMatching(seals, ({ status }) => status === wanted);
   return found === undefined ? undefined : ALL_ACTIONS[world.pick(NEXT_FOR_SEAL[wanted])][1](world);
 }
-
-const ADVANCE_BY_THEME = new Map([
-  [FILE_THEME, advanceChallenge],
-  [LATER_LIFE_THEME, replenishStock],
-]);
 
 /**
  * Draws an action of the given kind, if possible. Retries with random kinds until one applies to the current
