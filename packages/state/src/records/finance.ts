@@ -17,7 +17,7 @@ import {
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
 import { canRead, isAmong, recordParties } from "../store/visibility.ts";
-import { bps } from "./designs.ts";
+import { bps, versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
@@ -95,9 +95,10 @@ const invoice = tuple({
   debtor: acct,
   /** The first holder. */
   creditor: acct,
-  /** Why the debt exists, and the order that it goes back to. */
+  /** Why the debt exists, and the order and design that it goes back to. */
   origin: invoiceOrigin,
   order: idSchema("ordr"),
+  version: versionId,
   currency: currencyCode,
   /** The face value, and how much of it has not been paid to holders or waived. */
   amount: Amount.schema,
@@ -139,6 +140,7 @@ export const invoices = entity(
 
 const advance = tuple({
   order: idSchema("ordr"),
+  version: versionId,
   maker: acct,
   financier: acct,
   currency: currencyCode,

@@ -54,7 +54,7 @@ export const request = operation({
   run(ctx, { order: id, financier, amount, repayment, lateInterest }) {
     const order = requireOrder(ctx, id, ...ADVANCE_ORDER_STATUSES);
     const { terms } = order;
-    const { maker, currency } = terms;
+    const { maker, version, currency } = terms;
     requireActing(ctx, maker);
     check(terms.paymentTerms === undefined, "NOT_IN_ESCROW");
     check(order.advance === undefined, "DUPLICATE", { reason: "the order already has an advance" });
@@ -65,7 +65,7 @@ export const request = operation({
     requireCreditworthy(ctx);
     const advance = ctx.newId("advn");
     const loan = { order: id, maker, financier, currency, amount, repayment };
-    ctx.put(advances, advance, { ...loan, lateInterest, shortfall: undefined, status: "REQUESTED" });
+    ctx.put(advances, advance, { ...loan, version, lateInterest, shortfall: undefined, status: "REQUESTED" });
     changeOrder(ctx, id, { advance });
     ctx.emit(advanceRequested, { advance, ...loan });
   },

@@ -22,7 +22,7 @@ const ZERO = Amount.of(0);
 
 type Debt = Pick<
   Invoice,
-  "debtor" | "creditor" | "origin" | "order" | "currency" | "amount" | "lateInterest"
+  "debtor" | "creditor" | "origin" | "order" | "version" | "currency" | "amount" | "lateInterest"
 >;
 
 /**

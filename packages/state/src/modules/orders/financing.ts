@@ -27,10 +27,10 @@ function advanceOf(state: StateView, { advance: id }: Order) {
  * issues an invoice for the share instead and returns the invoice's id.
  */
 export function payMaker(ctx: Context, id: Id<"ordr">, order: Order, earned: Amount): Id<"inv"> | undefined {
-  const { buyer, maker, currency, paymentTerms } = order.terms;
+  const { buyer, maker, version, currency, paymentTerms } = order.terms;
   if (paymentTerms !== undefined) {
     const { period, lateInterest } = paymentTerms;
-    const debt = { debtor: buyer, creditor: maker, order: id, currency, amount: earned, lateInterest };
+    const debt = { debtor: buyer, creditor: maker, order: id, version, currency, amount: earned, lateInterest };
     return earned === 0 ? undefined : issueInvoice(ctx, { ...debt, origin: "order" }, period);
   }
   const repaid = closeAdvance(ctx, order, earned);
@@ -52,9 +52,9 @@ export function closeAdvance(ctx: Context, order: Order, earned: Amount): Amount
 
 /** Records that the financier has received `amount`, and invoices the maker for the rest of the repayment. */
 export function endAdvance(ctx: Context, id: Id<"advn">, advance: Advance, amount: Amount): void {
-  const { order, maker, financier, currency, lateInterest } = advance;
+  const { order, version, maker, financier, currency, lateInterest } = advance;
   const unpaid = Amount.of(advance.repayment - amount);
-  const debt = { debtor: maker, creditor: financier, order, currency, amount: unpaid, lateInterest };
+  const debt = { debtor: maker, creditor: financier, order, version, currency, amount: unpaid, lateInterest };
   const period = ctx.parameter("repaymentTerm");
   const shortfall = unpaid === 0 ? undefined : issueInvoice(ctx, { ...debt, origin: "advance" }, period);
   ctx.put(advances, id, { ...advance, shortfall, status: shortfall === undefined ? "REPAID" : "INVOICED" });
