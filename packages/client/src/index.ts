@@ -42,9 +42,12 @@ export {
 export {
   type AccessReason,
   type Action,
+  type Advance,
   type Attachment,
   accountUsage,
   accreditations,
+  advances,
+  amountDue,
   attachments,
   audits,
   type Bid,
@@ -63,6 +66,7 @@ export {
   contracts,
   coreDeposits,
   credentials,
+  creditRecords,
   currencies,
   designOffers,
   designs,
@@ -87,6 +91,8 @@ export {
   finalDeadline,
   firstRequests,
   holds,
+  type Invoice,
+  invoices,
   isCurrencyCode,
   isListed,
   JOB_UNITS_MAX,
@@ -145,6 +151,7 @@ export {
   type Recall,
   type RecallSource,
   type RemanufactureTerms,
+  type Receivable,
   type Reward,
   type RewardActivity,
   type RewardClaim,
@@ -155,6 +162,7 @@ export {
   type Ruling,
   recallFunds,
   recalls,
+  receivables,
   registry,
   remanufactureQuotaAt,
   rewardClaims,
@@ -297,6 +305,7 @@ export * from "./web/config.ts";
 export * from "./web/static-passport.ts";
 export * from "./web-crypto-signer.ts";
 export * from "./workflows/activation.ts";
+export * from "./workflows/advances.ts";
 export * from "./workflows/balances.ts";
 export * from "./workflows/ballots.ts";
 export * from "./workflows/bids.ts";
@@ -328,6 +337,8 @@ export * from "./workflows/file-names.ts";
 export * from "./workflows/ids.ts";
 export * from "./workflows/inbox-text.ts";
 export * from "./workflows/inspections.ts";
+export * from "./workflows/invoice-page.ts";
+export * from "./workflows/invoices.ts";
 export { materialKindsOf } from "./workflows/job-materials.ts";
 export * from "./workflows/job-plans.ts";
 export * from "./workflows/jobs.ts";
@@ -350,6 +361,7 @@ export * from "./workflows/order-production.ts";
 export * from "./workflows/order-summary.ts";
 export {
   type Charge,
+  DEFAULT_LATE_INTEREST,
   formatPercent,
   type OrderTerms,
   parsePercent,

@@ -31,8 +31,10 @@ import {
   decodeStored,
   ENTITIES,
   isListed,
+  agreementSchema,
   offerTermsSchema,
   orders,
+  advances,
   rewards,
   services,
 } from "@touchmark/state";
@@ -242,6 +244,23 @@ export class World {
     await send("cy", op("unit.accept", sale));
   }
 
+  /** Mia borrows against a second order like the demo's. Its cancellation leaves an invoice against her. */
+  private async addAdvance(api: Api, send: (name: string, operation: Op) => Promise<unknown>, dueAt: Nanos) {
+    const { terms } = must((await api.list(orders)).items[0], "an order").record;
+    const agreement = decodeStored(agreementSchema, encode(agreementSchema, terms), "terms");
+    const deal = { maker: terms.maker, kit: undefined, unitPrice: Amount.of(910), acceptBy: dueAt, dueAt };
+    await send("cy", op("order.place", { ...deal, agreement }));
+    const order = must((await api.list(orders, { status: "PLACED" })).items[0], "the new order").id;
+    await send("mia", op("order.accept", { order, licence: undefined }));
+    const loan = { amount: Amount.of(300), repayment: Amount.of(310), lateInterest: { bpsPerYear: 0, capBps: 0 } };
+    await send("mia", op("advance.request", { order, financier: idOf("acct", this.account("financier")), ...loan }));
+    const advance = must((await api.list(advances)).items[0], "an advance").id;
+    const proposal = { kind: "cancel" } as const;
+    await Promise.all([send("financier", op("advance.fund", { advance })), send("mia", op("order.propose", { order, proposal }))]);
+    await send("financier", op("advance.consent", { advance, proposal }));
+    await send("cy", op("order.approve", { order, proposal }));
+  }
+
   /** The demos leave no offer, design offer, session, proposal or refused transaction. */
   private async addMissingRecords(api: Api): Promise<void> {
     const send = async (name: string, operation: Op, expected = "ok") => {
@@ -296,6 +315,7 @@ export class World {
       }),
     );
     await this.addRewardClaim(api, send, until);
+    await this.addAdvance(api, send, until);
     const reader = signerOf(newKey());
     const proof = new ProofBuilder(this.chainId).sessionKey(reader, cy);
     const scope = { ops: [], objects: undefined, limits: [], until, read: true };

@@ -16,6 +16,7 @@ export const PARTICIPANTS: Readonly<Record<string, DevnetParticipant>> = {
   ivo: { roles: [], about: "inspector, with a calibrated gauge" },
   cy: { roles: [], about: "customer" },
   carl: { roles: ["carrier"], about: "carrier" },
+  financier: { roles: ["financier"], about: "buys invoices and lends against orders" },
   registrar: { roles: ["registrar"], about: "admits participants and grants roles" },
   arbiter: { roles: ["arbiter"], about: "rules on disputes" },
   backup: { roles: ["arbiter"], about: "backup arbiter" },

@@ -15,7 +15,7 @@ import {
 import { coverWithReserves, mint } from "./faucet.ts";
 
 const DONE_FILE = "setup.done";
-const FUNDED = ["ada", "ben", "mia", "max", "ivo", "cy", "sue"];
+const FUNDED = ["ada", "ben", "mia", "max", "ivo", "cy", "sue", "financier"];
 const STARTING_BALANCE = Amount.of(1_000_000);
 const BLANK_SEALS = 24;
 

@@ -107,7 +107,10 @@ export function addAdvanceTasks(program: Command, sessionOf: SessionOf): void {
   const noun = subcommand(program, "advance");
   addRequest(noun, sessionOf);
   for (const { verb, run, message, ...help } of SIMPLE_TASKS) {
-    const command = defineTask(noun, verb, help).argument("<advance>", "The advance's id or id prefix, or the title of its order's design");
+    const command = defineTask(noun, verb, help).argument(
+      "<advance>",
+      "The advance's id or id prefix, or the title of its order's design",
+    );
     onWrite(command, sessionOf, async (task, name: string, _: object) => {
       const { client } = task;
       const [me, action] = [await client.me(), ADVANCE_ACTIONS[verb]];

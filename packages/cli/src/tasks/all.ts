@@ -2,6 +2,7 @@ import type { Command } from "commander";
 import type { SessionOf } from "../common/session.ts";
 import { addAccreditationTasks } from "./accreditation.ts";
 import { addAgentTask } from "./agent.ts";
+import { addAdvanceTasks } from "./advance.ts";
 import { addCertificateTasks } from "./certificate.ts";
 import { addContractTasks } from "./contract.ts";
 import { addContractShowTasks } from "./contract-show.ts";
@@ -14,6 +15,7 @@ import { addFileTasks } from "./file.ts";
 import { addFileAccessTasks } from "./file-access.ts";
 import { addFileShowTasks } from "./file-show.ts";
 import { addInboxTask } from "./inbox.ts";
+import { addInvoiceTasks } from "./invoice.ts";
 import { addJobTasks } from "./job.ts";
 import { addKitTasks } from "./kit.ts";
 import { addLicenceTasks } from "./licence.ts";
@@ -31,6 +33,7 @@ import { addPayTasks } from "./pay.ts";
 import { addProgrammeTasks } from "./programme.ts";
 import { addProposalTasks } from "./proposal.ts";
 import { addRemanufactureTasks } from "./remanufacture.ts";
+import { addReceivableTasks } from "./receivable.ts";
 import { addRewardTasks } from "./reward.ts";
 import { addRfqTasks } from "./rfq.ts";
 import { addRfqShowTask } from "./rfq-show.ts";
@@ -66,6 +69,9 @@ const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
   addContractShowTasks,
   addRewardTasks,
   addPayTasks,
+  addInvoiceTasks,
+  addReceivableTasks,
+  addAdvanceTasks,
   addCurrencyTasks,
   // Production
   addMachineTasks,

@@ -41,7 +41,13 @@ export function addInvoiceTasks(program: Command, sessionOf: SessionOf): void {
     const { client } = task;
     const me = await client.me();
     const isMine = (it: Invoice) => equalBytes(it.debtor, me);
-    const { id, record } = await resolvePreferring(client, invoices, name, (it) => isMine(it) && isOwed(it), isMine);
+    const { id, record } = await resolvePreferring(
+      client,
+      invoices,
+      name,
+      (it) => isMine(it) && isOwed(it),
+      isMine,
+    );
     const amount = text === undefined ? undefined : (await moneyOf(task, text, record.currency)).amount;
     const after = await payInvoice(client, { invoice: id, amount });
     const due = await client.money(amountDue(after, client.now()), after.currency);
@@ -65,7 +71,10 @@ export function addInvoiceTasks(program: Command, sessionOf: SessionOf): void {
       isProven: true,
       record: toJson(invoices.value, page.invoice),
       due: page.due,
-      receivables: page.parts.map((it) => ({ id: idToText("rcv", it.id), record: toJson(receivables.value, it.record) })),
+      receivables: page.parts.map((it) => ({
+        id: idToText("rcv", it.id),
+        record: toJson(receivables.value, it.record),
+      })),
     });
   });
 }
@@ -92,8 +101,15 @@ async function printInvoice({ client, out }: Task, id: Id<"inv">, page: InvoiceP
     paid: await money(record.paid),
     status: record.status,
   }));
-  if (rows.length > 0) out.list(["receivable", "holder", "face value", "paid", "status"], await Promise.all(rows), "");
-  if (hiddenAmount > 0) out.note(`Receivables for ${await money(hiddenAmount)} are private to their holders.`);
-  out.note("", ...parts.flatMap((it) => it.notes.map((note) => `${shortId("rcv", it.id)}: ${note}`)), ...notes, "");
+  if (rows.length > 0)
+    out.list(["receivable", "holder", "face value", "paid", "status"], await Promise.all(rows), "");
+  if (hiddenAmount > 0)
+    out.note(`Receivables for ${await money(hiddenAmount)} are private to their holders.`);
+  out.note(
+    "",
+    ...parts.flatMap((it) => it.notes.map((note) => `${shortId("rcv", it.id)}: ${note}`)),
+    ...notes,
+    "",
+  );
   out.verification(true);
 }

@@ -96,7 +96,7 @@ async function moneySections({ client }: Task, page: OrderPage): Promise<readonl
 }
 
 async function printOrder(task: Task, id: Id<"ordr">, page: OrderPage) {
-  const { order, units, ruling, proposal, documents, next } = page;
+  const { order, outcome, advance, units, ruling, proposal, documents, next } = page;
   const { client } = task;
   const { terms, status, until, received } = order;
   const party = next && terms[next.by];
@@ -109,6 +109,8 @@ async function printOrder(task: Task, id: Id<"ordr">, page: OrderPage) {
     maker: await participantName(client, terms.maker),
     "parts for": order.parent && shortId("ordr", order.parent),
     units: made.length === 0 ? undefined : `${made.join(", ")}; ${received.length} received`,
+    invoice: outcome?.kind === "settled" ? outcome.invoice && idToText("inv", outcome.invoice) : undefined,
+    advance: advance && `${shortId("advn", advance.id)}: ${advance.description}`,
     next: party && `${await participantName(client, party)}: touchmark ${next.command}`,
     deadline: until && next && `${formatDeadline(until)}, after which ${next.otherwise}`,
   });

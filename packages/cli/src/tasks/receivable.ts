@@ -96,7 +96,11 @@ function addOffer(noun: Command, sessionOf: SessionOf, { verb, required, ...help
     .option("--expires <duration>", "How long the offer stays open (default: 7d)");
   onWrite(command, sessionOf, async (task, name: string, flags: OfferFlags) => {
     const { client } = task;
-    const { id, record } = await findReceivable(task, name, (it, isMe) => isMe(it.holder) && isUnencumbered(it, client.now()));
+    const { id, record } = await findReceivable(
+      task,
+      name,
+      (it, isMe) => isMe(it.holder) && isUnencumbered(it, client.now()),
+    );
     const money = async (text: string | undefined) =>
       text === undefined ? undefined : (await moneyOf(task, text, record.currency)).amount;
     const to = await task.participant(flags.to);
@@ -128,7 +132,8 @@ function addAccept(noun: Command, sessionOf: SessionOf): void {
     .option("--max-price <amount>", "Fail if the price is higher. Use it with --yes");
   onWrite(command, sessionOf, async (task, name: string, flags: { readonly maxPrice?: string }) => {
     const { id, record } = await findReceivable(task, name, (it, isMe) => isMe(it.offer?.to));
-    const maxPrice = flags.maxPrice === undefined ? undefined : (await task.money(flags.maxPrice, record.currency)).amount;
+    const maxPrice =
+      flags.maxPrice === undefined ? undefined : (await task.money(flags.maxPrice, record.currency)).amount;
     await acceptReceivable(task.client, { receivable: id, maxPrice });
     done(task, "Accepted the offer.", id, record.invoice);
   });

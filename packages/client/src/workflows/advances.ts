@@ -18,7 +18,13 @@ import { requireFinancier, requireNoDefault } from "./invoices.ts";
 import { participantName } from "./names.ts";
 import { requireOrderFor } from "./order-checks.ts";
 import { describeProposal } from "./order-disputes.ts";
-import { describeCredit, describeDueDate, describeGoods, describeLateInterest, moneyLine } from "./order-summary.ts";
+import {
+  describeCredit,
+  describeDueDate,
+  describeGoods,
+  describeLateInterest,
+  moneyLine,
+} from "./order-summary.ts";
 import { DEFAULT_LATE_INTEREST } from "./order-terms.ts";
 import { requireFunds } from "./payments.ts";
 
@@ -48,7 +54,11 @@ export async function requestAdvance(
         "NOT_IN_ESCROW",
       );
     if (advance !== undefined)
-      throw new InputError("an order can have only one advance", `Run \`touchmark advance show ${shortId("advn", advance)}\`.`, "DUPLICATE");
+      throw new InputError(
+        "an order can have only one advance",
+        `Run \`touchmark advance show ${shortId("advn", advance)}\`.`,
+        "DUPLICATE",
+      );
     const share = makerShare(terms);
     if (amount > repayment || repayment > share)
       throw new InputError(
@@ -94,7 +104,11 @@ async function requireAdvanceFor(
 ): Promise<Advance> {
   const advance = await client.require(advances, id);
   const { by, in: status } = ADVANCE_ACTIONS[verb];
-  await requireActingAs(client, by.map((it) => advance[it]), "do this");
+  await requireActingAs(
+    client,
+    by.map((it) => advance[it]),
+    "do this",
+  );
   const short = shortId("advn", id);
   requireStatus(`advance ${short}`, advance.status, [status], `Run \`touchmark advance show ${short}\`.`);
   return advance;
@@ -102,7 +116,11 @@ async function requireAdvanceFor(
 
 export async function fundAdvance(client: WorkflowClient, input: AdvanceInput): Promise<void> {
   await client.submit("advance.fund", input, async () => {
-    const { order, maker, amount, repayment, currency } = await requireAdvanceFor(client, input.advance, "fund");
+    const { order, maker, amount, repayment, currency } = await requireAdvanceFor(
+      client,
+      input.advance,
+      "fund",
+    );
     const { terms, status } = await client.require(orders, order);
     requireStatus("the order", status, ADVANCE_ORDER_STATUSES, "A disputed order cannot be financed.");
     await requireFunds(client, amount, currency);
@@ -137,7 +155,11 @@ export async function consentToChange(client: WorkflowClient, input: AdvanceInpu
     const { order: id, repayment, currency } = await requireAdvanceFor(client, input.advance, "consent");
     const [order, proposal] = await Promise.all([client.require(orders, id), client.get(orderProposals, id)]);
     if (proposal === undefined)
-      throw new InputError("the order has no pending proposal", "Its buyer or maker must first run `touchmark order propose`.", "WRONG_STATUS");
+      throw new InputError(
+        "the order has no pending proposal",
+        "Its buyer or maker must first run `touchmark order propose`.",
+        "WRONG_STATUS",
+      );
     const { lines, notes = [] } = await describeProposal(client, order, proposal);
     await client.confirm({
       title: `Consent to ${proposal.kind} the order for ${await describeGoods(client, order.terms)}`,

@@ -55,10 +55,14 @@ async function describePart(client: WorkflowClient, part: Receivable, isTradable
       offer.repayment === undefined
         ? `for ${price}`
         : `as a pledge for a loan of ${price} and a repayment of ${await client.money(offer.repayment, currency)}`;
-    notes.push(`Offered to ${await name(offer.to)} ${terms}${withRecourse(offer)}, until ${formatDeadline(offer.until)}.`);
+    notes.push(
+      `Offered to ${await name(offer.to)} ${terms}${withRecourse(offer)}, until ${formatDeadline(offer.until)}.`,
+    );
   }
   if (pledge !== undefined)
-    notes.push(`Pledged to ${await name(pledge.financier)} for ${await client.money(pledge.owed, currency)}${withRecourse(pledge)}.`);
+    notes.push(
+      `Pledged to ${await name(pledge.financier)} for ${await client.money(pledge.owed, currency)}${withRecourse(pledge)}.`,
+    );
   if (recourse !== undefined) notes.push(`Bought from ${await name(recourse)} with recourse.`);
   return notes;
 }
@@ -80,7 +84,8 @@ export async function readInvoicePage(client: WorkflowClient, id: Id<"inv">): Pr
     ORIGINS[invoice.origin],
     status === "OPEN" && "What is still unpaid on the due date is debited from the debtor's balance.",
     isOwed && describeLateInterest(invoice.lateInterest),
-    recourseUntil !== undefined && `Holders with recourse can claim it until ${formatDeadline(recourseUntil)}.`,
+    recourseUntil !== undefined &&
+      `Holders with recourse can claim it until ${formatDeadline(recourseUntil)}.`,
     isOwed && (await describeCredit(client, debtor)),
   ];
   return {
@@ -115,14 +120,17 @@ export async function describeAdvance(client: WorkflowClient, advance: Advance):
   return `${lent}. What the order did not repay is owed under invoice ${shortId("inv", shortfall)}.`;
 }
 
-/** FI-13: whether the pending proposal waits for the financier. Undefined if the caller cannot read the advance. */
-export async function awaitsConsent(
+/** FI-13: says so if the pending proposal waits for the financier, or may do so as far as the caller can tell. */
+export async function consentNotes(
   client: WorkflowClient,
   order: Order,
   proposal: OrderProposal,
-): Promise<boolean | undefined> {
-  if (order.advance === undefined || order.proposal?.hasConsent === true) return false;
-  if ((await readAdvanceOf(client, order)) === undefined) return undefined;
+): Promise<readonly string[]> {
+  if (order.advance === undefined) return [];
+  if (order.proposal?.hasConsent === true) return ["The maker's financier has consented."];
+  if ((await readAdvanceOf(client, order)) === undefined)
+    return ["The maker has asked for an advance, so this may need its financier's consent."];
   const earned = earnedUnder(order, proposal, client.now());
-  return await withProvenState(client, (state) => needsConsent(state, order, earned));
+  const isNeeded = await withProvenState(client, (state) => needsConsent(state, order, earned));
+  return isNeeded ? ["This needs the consent of the maker's financier."] : [];
 }

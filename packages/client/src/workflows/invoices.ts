@@ -185,12 +185,23 @@ export async function offerReceivable(
     await checkOffer(client, id, receivable, deal);
     if (repayment !== undefined) await requireFinancier(client, to);
     if (hasRecourse) await requireNoDefault(client);
-    const [name, expiry] = [await participantName(client, to), client.after(input.expiresIn ?? DEFAULT_OFFER_TERM)];
+    const [name, expiry] = [
+      await participantName(client, to),
+      client.after(input.expiresIn ?? DEFAULT_OFFER_TERM),
+    ];
     const until = expiry < invoice.dueAt ? expiry : invoice.dueAt;
-    const kept = await moneyLine(client, "Face value that you keep", receivable.amount - terms.amount, deal.currency);
+    const kept = await moneyLine(
+      client,
+      "Face value that you keep",
+      receivable.amount - terms.amount,
+      deal.currency,
+    );
     await client.confirm({
       title: `Offer ${name} ${repayment === undefined ? "" : "a pledge of "}your part of ${await describeInvoice(client, invoice)}`,
-      lines: [...(await dealLines(client, deal, "You receive")), ...(terms.amount < receivable.amount ? [kept] : [])],
+      lines: [
+        ...(await dealLines(client, deal, "You receive")),
+        ...(terms.amount < receivable.amount ? [kept] : []),
+      ],
       notes: [
         `${name} can accept until ${formatDeadline(until)}.`,
         hasRecourse
@@ -217,7 +228,11 @@ export async function acceptReceivable(
     const { receivable, invoice } = await readTradable(client, id);
     const { holder: from, amount, currency, offer } = receivable;
     if (offer === undefined || client.now() > offer.until)
-      throw new InputError(`receivable ${shortId("rcv", id)} is not on offer`, "Ask its holder for a new offer.", "WRONG_STATUS");
+      throw new InputError(
+        `receivable ${shortId("rcv", id)} is not on offer`,
+        "Ask its holder for a new offer.",
+        "WRONG_STATUS",
+      );
     await requireActingAs(client, [offer.to], "accept this offer");
     const { price, repayment, hasRecourse } = offer;
     if (price > maxPrice)
@@ -247,7 +262,8 @@ export async function acceptReceivable(
 export async function rescindReceivable(client: WorkflowClient, input: ReceivableInput): Promise<void> {
   await client.submit("receivable.rescind", input, async () => {
     const { holder, offer, invoice } = await client.require(receivables, input.receivable);
-    if (offer === undefined) throw new InputError("the receivable is not on offer", showAdvice(invoice), "WRONG_STATUS");
+    if (offer === undefined)
+      throw new InputError("the receivable is not on offer", showAdvice(invoice), "WRONG_STATUS");
     await requireActingAs(client, [holder, offer.to], "rescind this offer");
     return op("receivable.rescind", input);
   });
@@ -256,7 +272,8 @@ export async function rescindReceivable(client: WorkflowClient, input: Receivabl
 export async function redeemReceivable(client: WorkflowClient, input: ReceivableInput): Promise<void> {
   await client.submit("receivable.redeem", input, async () => {
     const { holder, pledge, currency, invoice } = await client.require(receivables, input.receivable);
-    if (pledge === undefined) throw new InputError("the receivable is not pledged", showAdvice(invoice), "WRONG_STATUS");
+    if (pledge === undefined)
+      throw new InputError("the receivable is not pledged", showAdvice(invoice), "WRONG_STATUS");
     await requireActingAs(client, [holder], "redeem this pledge");
     await requireFunds(client, pledge.owed, currency);
     await client.confirm({
@@ -310,7 +327,11 @@ export async function claimRecourse(
 
 export async function waiveReceivable(client: WorkflowClient, input: ReceivableInput): Promise<void> {
   await client.submit("receivable.waive", input, async () => {
-    const { claimant, holder, amount, invoice } = await readDefaulted(client, input.receivable, "waive the claim");
+    const { claimant, holder, amount, invoice } = await readDefaulted(
+      client,
+      input.receivable,
+      "waive the claim",
+    );
     await client.confirm({
       title: `Waive your claim on ${await describeInvoice(client, invoice)}`,
       lines: [await moneyLine(client, "You give up", amount, invoice.currency)],

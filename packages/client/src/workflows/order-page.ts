@@ -1,6 +1,7 @@
 /** Everything that a party needs to know about one order. All of it is proven. */
 import { equalBytes, type Id, ZERO_DIGEST } from "@touchmark/core";
 import {
+  type Advance,
   type CancellationReason,
   fileDigests,
   type Order,
@@ -17,8 +18,9 @@ import { orderBonusNotes } from "./bid-bonus.ts";
 import { type OrderPart, readOrderParts } from "./bills.ts";
 import type { Summary, WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
+import { consentNotes, describeAdvance, readAdvanceOf } from "./invoice-page.ts";
 import { getIfReadable } from "./ledger-reads.ts";
-import { participantName } from "./names.ts";
+import { type Found, participantName } from "./names.ts";
 import { nextOrderStep, type OrderStep } from "./order-checks.ts";
 import { describeArbiterFee, describeProposal, describeSettlement } from "./order-disputes.ts";
 import { describeTerms } from "./order-summary.ts";
@@ -48,6 +50,8 @@ export interface OrderPage {
   /** A ruling that has not taken effect yet. */
   readonly ruling: Summary | undefined;
   readonly proposal: Summary | undefined;
+  /** Present only for the maker and its financier. */
+  readonly advance: (Found<"advn", Advance> & { readonly description: string }) | undefined;
   readonly documents: readonly ListedDocument[];
   readonly next: OrderStep | undefined;
 }
@@ -81,7 +85,22 @@ export async function readOrderPage(client: WorkflowClient, id: Id<"ordr">): Pro
     partsStep(id, order, parts) ??
     (await inspectorStep(client, id, order, units)) ??
     nextOrderStep(id, order);
-  return { order, units, parts, outcome, payouts, payoutNotes, termNotes, ruling, proposal, documents, next };
+  const found = await readAdvanceOf(client, order);
+  const advance = found && { ...found, description: await describeAdvance(client, found.record) };
+  return {
+    order,
+    units,
+    parts,
+    outcome,
+    payouts,
+    payoutNotes,
+    termNotes,
+    ruling,
+    proposal,
+    advance,
+    documents,
+    next,
+  };
 }
 
 async function unitsOf(client: WorkflowClient, order: Order): Promise<OrderPage["units"]> {
@@ -153,9 +172,11 @@ async function pendingProposal(
 ): Promise<Summary | undefined> {
   const change = order.proposal && (await client.get(orderProposals, id));
   if (order.proposal === undefined || change === undefined) return undefined;
+  const { lines, notes = [] } = await describeProposal(client, order, change);
   return {
     title: `Proposal by ${await participantName(client, order.proposal.by)} to ${change.kind} the order`,
-    ...(await describeProposal(client, order, change)),
+    lines,
+    notes: [...notes, ...(await consentNotes(client, order, change))],
   };
 }
 

@@ -3,8 +3,10 @@ import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   accreditations,
   type CertificateSubject,
+  type CreditRecord,
   certificateStatus,
   certificates,
+  creditRecords,
   type Machine,
   machines,
   programmes,
@@ -34,6 +36,8 @@ export interface Profile {
   /** Undefined until the participant has had an order on that side. */
   readonly asMaker: Reputation | undefined;
   readonly asBuyer: Reputation | undefined;
+  /** Undefined if the participant has never defaulted on an invoice. */
+  readonly credit: CreditRecord | undefined;
 }
 
 /** In members mode, the reader must be signed in. */
@@ -50,7 +54,8 @@ export async function readProfile(client: WorkflowClient, who: Id<"acct">): Prom
       validCertificates(client, { kind: "machine", id }, `${record.model} (${record.serial})`),
     ),
   );
-  return { machines: owned, qualifications: [...held, ...certified.flat()], asMaker, asBuyer };
+  const credit = (await client.hasVersion(2)) ? await client.get(creditRecords, who) : undefined;
+  return { machines: owned, qualifications: [...held, ...certified.flat()], asMaker, asBuyer, credit };
 }
 
 async function heldQualifications(

@@ -1,6 +1,6 @@
 /** N-243: the proven name of a record. */
 import { type Id, toId } from "@touchmark/core";
-import { designs, kits, publicUnits, rewardClaims, rfqs } from "@touchmark/state";
+import { designs, invoices, kits, publicUnits, rewardClaims, rfqs } from "@touchmark/state";
 import type { WorkflowClient } from "./client.ts";
 import { readMetadata } from "./design-metadata.ts";
 
@@ -16,7 +16,20 @@ const NAME_FIELDS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** These kinds are named by the title of their design version. */
-const TITLED_KINDS: readonly string[] = ["vers", "dsgn", "kit", "licn", "offr", "rfq", "bid", "ordr", "job"];
+const TITLED_KINDS: readonly string[] = [
+  "vers",
+  "dsgn",
+  "kit",
+  "licn",
+  "offr",
+  "rfq",
+  "bid",
+  "ordr",
+  "inv",
+  "rcv",
+  "advn",
+  "job",
+];
 
 export function isTitledKind(kind: string): boolean {
   return TITLED_KINDS.includes(kind);
@@ -60,6 +73,8 @@ async function versionOf(
 ): Promise<unknown> {
   if (kind === "vers") return id;
   if (kind === "dsgn") return (await client.require(designs, toId("dsgn", id))).head;
+  const invoice = kind === "rcv" ? fieldOf(record, "invoice") : undefined;
+  if (invoice instanceof Uint8Array) return (await client.require(invoices, toId("inv", invoice))).version;
   const rfq = kind === "bid" ? fieldOf(record, "rfq") : undefined;
   const holder = rfq instanceof Uint8Array ? await client.require(rfqs, toId("rfq", rfq)) : record;
   return fieldOf(fieldOf(holder, "terms") ?? fieldOf(holder, "agreement") ?? holder, "version");

@@ -94,7 +94,8 @@ function fundOf(state: StateView): Id<"acct"> | undefined {
 const settlement: PaymentsOf = (it, state) => {
   const [buyer, maker] = [it.account("buyer"), it.account("maker")];
   const order = { currency: it.text("currency"), record: it.record("ordr", "order") };
-  const earned = it.number("earned");
+  // N-342: under payment terms, the maker's share moves when the invoice is paid.
+  const earned = it.each("invoice").length > 0 ? 0 : it.number("earned");
   const price = earned + it.number("fund") + it.number("royalties") + it.number("kitFee");
   return [
     { ...order, reason: "order", from: buyer, amount: price },
@@ -259,6 +260,21 @@ function between(reason: MovementReason, { from, to }: { from?: string; to?: str
   ];
 }
 
+/** Like `between`, for a payment about the invoice or the order that the event names. */
+function financing(
+  reason: MovementReason,
+  sides: { from?: string; to?: string; amount?: string },
+): PaymentsOf {
+  return (it, state) => {
+    const record = reason === "advance" ? it.record("ordr", "order") : it.record("inv", "invoice");
+    return between(reason, sides)(it, state).map((payment) => ({
+      ...payment,
+      ...it.money(sides.amount),
+      record,
+    }));
+  };
+}
+
 const PAYMENTS_BY_EVENT: ReadonlyMap<string, PaymentsOf> = new Map<string, PaymentsOf>([
   ["pay.transferred", between("transfer", { from: "from", to: "to" })],
   ["pay.posted", between("hold", { from: "payer", to: "payee" })],
@@ -276,6 +292,13 @@ const PAYMENTS_BY_EVENT: ReadonlyMap<string, PaymentsOf> = new Map<string, Payme
   ],
   ["order.settled", settlement],
   ["order.paid", orderPayment],
+  ["invoice.distributed", financing("invoice", { from: "debtor" })],
+  ["receivable.paid", financing("invoice", { to: "payee" })],
+  ["receivable.sold", financing("receivable", { from: "to", to: "from", amount: "price" })],
+  ["receivable.pledged", financing("receivable", { from: "to", to: "from", amount: "price" })],
+  ["receivable.redeemed", financing("receivable", { from: "holder", to: "financier" })],
+  ["advance.funded", financing("advance", { from: "financier", to: "maker" })],
+  ["advance.ended", financing("advance", { from: "maker", to: "financier" })],
   ["job.produced", stockDues],
   ["unit.paid", unitDues],
   ["design.royaltiesPaid", royalties],

@@ -13,6 +13,7 @@ import {
   toId,
 } from "@touchmark/core";
 import {
+  advances,
   attachments,
   audits,
   bids,
@@ -28,6 +29,7 @@ import {
   fileRequests,
   files,
   holds,
+  invoices,
   jobs,
   type Keyspace,
   kits,
@@ -41,6 +43,7 @@ import {
   programmes,
   recallFunds,
   recalls,
+  receivables,
   reputationOf,
   rewardClaims,
   rewards,
@@ -71,6 +74,8 @@ export const DETAIL_TABLES = [
   ["orders", "id"],
   ["contracts", "id"],
   ["reward_claims", "id"],
+  ["invoices", "id"],
+  ["receivables", "id"],
   ["makers", "id"],
   ["machines", "id"],
   ["machine_tags", "machine"],
@@ -265,6 +270,27 @@ const SPECIFICS = new Map([
     const row = { id: text, ...parties, ...goods, ...times, status };
     return { version, held, details: { orders: [{ ...row, parent: parent && idToText("ordr", parent) }] } };
   }),
+  specificsOf("inv", invoices, (invoice, { text }) => {
+    const { version, pool, origin, currency, amount, unpaid, status } = invoice;
+    const parties = { debtor: accountText(invoice.debtor), creditor: accountText(invoice.creditor) };
+    const source = { id: text, order_id: idToText("ordr", invoice.order), origin };
+    const row = {
+      ...source,
+      ...parties,
+      currency,
+      amount,
+      unpaid,
+      due_at: toMilliseconds(invoice.dueAt),
+      status,
+    };
+    return { version, held: { invoicePool: pool }, details: { invoices: [row] } };
+  }),
+  specificsOf("rcv", receivables, ({ invoice, holder, amount, unpaid, pledge, status }, { state, text }) => {
+    const parties = { holder: accountText(holder), pledged_to: pledge && accountText(pledge.financier) };
+    const row = { id: text, invoice: idToText("inv", invoice), ...parties, amount, unpaid, status };
+    return { version: state.get(invoices, invoice)?.version, details: { receivables: [row] } };
+  }),
+  specificsOf("advn", advances, ({ version }) => ({ version })),
   specificsOf("job", jobs, ({ version, order, lots: used, royaltyHold, machine }, { state, id, text }) => ({
     version,
     held: { jobRoyalties: royaltyHold },

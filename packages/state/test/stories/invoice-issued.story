@@ -12,7 +12,7 @@ when | who                    | action                                          
                                 ... paymentTerms={period=60 d lateInterest={bpsPerYear=3650 capBps=500}}} -> ordr one | ok; order.placed escrow=364
 +1 s | Mia                    | order.accept order=one licence=ten                        | ok
 +1 s | Mia                    | job.open purpose={order order=one} machine=press lots=[{lot=white quantity=500000}] qty=1
-                                ... settingsDigest=digest(settings) dueBy=due -> job run  | ok
+                                ... settingsDigest=digest(own settings) dueBy=due -> job run  | ok
 +1 s | Mia with machine press | job.start job=run content=digest(stronger bracket)        | ok
 +1 s | Mia                    | job.produce job=run units=[{serial=B1 fingerprints=[]}] scrap=0
                                 ... consumed=[{lot=white quantity=500000}] -> unit b1     | ok

@@ -28,6 +28,7 @@ const PURPOSES: Readonly<Record<HoldPurpose, readonly [name: string, outcome: st
   bidBonus: ["Bonus for an early bid", "Paid to the winner at settlement, and the rest returns"],
   rewardBudget: ["Reward budget", "Pays approved claims, and the rest returns at the end"],
   bidDeposit: ["Bid deposit", "Becomes your bond if you win"],
+  invoicePool: ["Paid towards an invoice", "Goes to its holders on the due date"],
   jobRoyalties: ["Royalties for a job", "Paid as you make the units"],
   accessFee: ["File access fee", "Paid to the owner after the challenge period"],
   contestBond: ["Bond for a contest", "Returns to you unless the contest is dismissed"],

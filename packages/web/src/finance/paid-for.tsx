@@ -18,6 +18,7 @@ import { LoadingText } from "../ui/states.tsx";
 /** The kinds that have a page of their own. The explorer shows the others. */
 const PAGES: ReadonlyMap<string, string> = new Map([
   ["ordr", "/orders"],
+  ["inv", "/invoices"],
   ["rfq", "/rfqs"],
   ["ctrt", "/contracts"],
   ["rwrd", "/rewards"],

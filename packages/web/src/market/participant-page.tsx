@@ -88,6 +88,13 @@ function Sections({ id, record }: ParticipantView) {
             <>
               {(roles.includes("maker") || it.asMaker) && <TrackRecord side="maker" record={it.asMaker} />}
               {it.asBuyer && <TrackRecord side="buyer" record={it.asBuyer} />}
+              {it.credit && (
+                <Stat
+                  label="Invoices defaulted on"
+                  value={it.credit.defaults}
+                  note={`${it.credit.overdue} still unpaid`}
+                />
+              )}
               {it.machines.length > 0 && <Machines machines={it.machines} />}
               {(it.qualifications.length > 0 || it.machines.length > 0) && (
                 <Certificates qualifications={it.qualifications} />

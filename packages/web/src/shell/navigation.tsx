@@ -15,6 +15,7 @@ import {
   MessageSquareQuote,
   Package,
   PencilRuler,
+  ReceiptText,
   ScanLine,
   ShieldCheck,
   TrendingUp,
@@ -56,6 +57,7 @@ const WORKSPACE: readonly Item[] = [
   // An inspector needs the workshop too, and has no role.
   { href: "/workshop", label: "Workshop", icon: Wrench },
   { href: "/registrar", label: "Applications", icon: UserCheck, roles: ["registrar"] },
+  { href: "/invoices", label: "Invoices", icon: ReceiptText },
   { href: "/balances", label: "Balances", icon: Wallet },
   { href: "/earnings", label: "Earnings", icon: TrendingUp },
   { href: "/files", label: "Files", icon: Files },

@@ -8,6 +8,7 @@ import { EXPLORER_ROUTES } from "../explorer/routes.ts";
 import { FILES_ROUTES } from "../files/routes.ts";
 import { FINANCE_ROUTES } from "../finance/routes.ts";
 import { GOVERNANCE_ROUTES } from "../governance/routes.ts";
+import { INVOICE_ROUTES } from "../invoices/routes.ts";
 import { MAINTENANCE_ROUTES } from "../maintenance/routes.ts";
 import { LATER_LIFE_ROUTES } from "../later-life/routes.ts";
 import { MARKET_ROUTES } from "../market/routes.ts";
@@ -32,6 +33,7 @@ const ROUTES: readonly PageRoute[] = [
   ...LATER_LIFE_ROUTES,
   ...MEMBERSHIP_ROUTES,
   ...FINANCE_ROUTES,
+  ...INVOICE_ROUTES,
   ...FILES_ROUTES,
   ...GOVERNANCE_ROUTES,
   ...EXPLORER_ROUTES,

@@ -1,7 +1,9 @@
 import {
+  advances,
   type InboxAction,
   type InboxItem,
   idToText,
+  receivables,
   rewardClaims,
   units,
   type WorkflowClient,
@@ -11,6 +13,7 @@ import { parseId } from "../records/ids.ts";
 
 /** `ID` stands for the record's id. Actions on orders and RFQs link to their record's page. */
 const PAGES: Readonly<Partial<Record<InboxAction, string>>> = {
+  "invoice.pay": "/invoices/ID",
   "job.start": "/workshop/jobs",
   "job.finish": "/workshop/jobs",
   "lot.accept": "/workshop/materials",
@@ -46,6 +49,14 @@ export async function inboxLink(
   if (action === "reward.decide") {
     const read = () => client.require(rewardClaims, parseId("rwcl", record));
     return `/rewards/${idToText("rwrd", (await cached(client, `claim ${record}`, read)).reward)}`;
+  }
+  if (action.startsWith("receivable.")) {
+    const read = () => client.require(receivables, parseId("rcv", record));
+    return `/invoices/${idToText("inv", (await cached(client, `receivable ${record}`, read)).invoice)}`;
+  }
+  if (action.startsWith("advance.")) {
+    const read = () => client.require(advances, parseId("advn", record));
+    return `/orders/${idToText("ordr", (await cached(client, `advance ${record}`, read)).order)}`;
   }
   if (action !== "unit.replace") return PAGES[action]?.replace("ID", record);
   const unit = await cached(client, `unit of order ${record}`, () =>

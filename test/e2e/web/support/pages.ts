@@ -1,7 +1,15 @@
 /** Every page of the app, with the records of the demo. */
 import {
   Amount,
+  acceptOrder,
+  advances,
+  approveOrderChange,
   bytesSource,
+  consentToChange,
+  fundAdvance,
+  placeOrder,
+  proposeOrderChange,
+  requestAdvance,
   bytesToHex,
   cancelContract,
   DAY,
@@ -66,6 +74,7 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/workshop/offers/new",
     "/workshop/jobs",
   ],
+  financier: ["/invoices", "/invoices/:invoice", "/orders/:financedOrder"],
   registrar: ["/registrar"],
   "operator-0": [
     "/governance",
@@ -81,6 +90,22 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/explorer/api",
   ],
 };
+
+/** Max borrows against an order that is then cancelled, which is the quickest way to an invoice. */
+async function financedOrder(version: Id<"vers">, home: string | undefined) {
+  const [cy, max, financier] = await Promise.all([clientOf("cy", home), clientOf("max", home), clientOf("financier", home)]);
+  const deal = { version, qty: 1, currency: "EUR", unitPrice: Amount.of(2_000), maker: await max.me() };
+  const { order } = await placeOrder(cy, deal);
+  await acceptOrder(max, { order });
+  const loan = { financier: await financier.me(), amount: Amount.of(1_000), repayment: Amount.of(1_020) };
+  const { advance } = await requestAdvance(max, { order, ...loan });
+  await proposeOrderChange(max, { order, change: { kind: "cancel" } });
+  await fundAdvance(financier, { advance });
+  await consentToChange(financier, { advance });
+  await approveOrderChange(cy, { order });
+  const invoice = must((await cy.require(advances, advance)).shortfall, "the invoice for the shortfall");
+  return { financedOrder: idToText("ordr", order), invoice: idToText("inv", invoice) };
+}
 
 /** Finds the demo's records, and opens a proposal. Returns a function that fills in the parameters of a path. */
 export async function demoPaths(home?: string): Promise<(pattern: string) => string> {
@@ -124,6 +149,7 @@ export async function demoPaths(home?: string): Promise<(pattern: string) => str
     contract: idToText("ctrt", contract),
     file: idToText("file", must(file, "a file").file),
     reward: idToText("rwrd", reward),
+    ...(await financedOrder(version, home)),
     proposal: idToText("prop", proposal),
     height: `${block.height}`,
     txid: bytesToHex(must(transaction, "a transaction").txid),

@@ -1,3 +1,4 @@
+import { runChainFinanceDemo } from "./chain-finance.ts";
 import type { Demo } from "./demo.ts";
 import { runFactoryDemo } from "./factory.ts";
 import { runFleetDemo } from "./fleet.ts";
@@ -8,6 +9,7 @@ import { runRemanufactureDemo } from "./remanufacture.ts";
 /** The demos that `devnet --demo NAME` runs. Each throws `mismatchError` if a result is wrong. */
 export const DEMOS: Readonly<Record<string, (demo: Demo) => Promise<void>>> = {
   payments: runPaymentsDemo,
+  "chain-finance": runChainFinanceDemo,
   fleet: runFleetDemo,
   "power-by-the-hour": runPowerByTheHourDemo,
   factory: runFactoryDemo,

@@ -1,4 +1,4 @@
-/** N-343: the supply-chain finance demo. Alice buys from Otto, whose suppliers are Bob, Carol and Dave. */
+/** FI-4, FI-5, FI-14: the supply-chain finance demo. Alice buys from Otto, whose suppliers are Bob, Carol and Dave. */
 import {
   Amount,
   acceptOrder,
@@ -59,21 +59,32 @@ function provenTotals(actors: Actors): Promise<readonly number[]> {
 }
 
 /** Runs a part of the story, and checks that it changed exactly these balances. */
-async function chapter<T>({ actors, out }: Demo, title: string, expected: Gains, act: () => Promise<T>): Promise<T> {
+async function chapter<T>(
+  { actors, out }: Demo,
+  title: string,
+  expected: Gains,
+  act: () => Promise<T>,
+): Promise<T> {
   out.note("", title);
   const before = await provenTotals(actors);
   const result = await act();
   const after = await provenTotals(actors);
   for (const [i, name] of PEOPLE.entries()) {
     const [gain, wanted] = [(after[i] ?? 0) - (before[i] ?? 0), expected[name] ?? 0];
-    if (gain !== wanted) throw mismatchError(`the balance of ${name} changed by ${gain} cents, expected ${wanted}`);
+    if (gain !== wanted)
+      throw mismatchError(`the balance of ${name} changed by ${gain} cents, expected ${wanted}`);
     const text = `${gain < 0 ? "-" : "+"}${formatCents(Math.abs(gain))}`;
     if (gain !== 0) out.note(`    ${name.padEnd(10)}${text.padStart(14)}`);
   }
   return result;
 }
 
-async function order(actors: Actors, version: Id<"vers">, qty: number, paymentPeriod?: Duration): Promise<Id<"ordr">> {
+async function order(
+  actors: Actors,
+  version: Id<"vers">,
+  qty: number,
+  paymentPeriod?: Duration,
+): Promise<Id<"ordr">> {
   const deal = { version, qty, maker: actors.account("otto"), currency: CURRENCY, unitPrice: UNIT_PRICE };
   const { order: id } = await placeOrder(await actors.as("alice"), { ...deal, terms: { paymentPeriod } });
   await acceptOrder(await actors.as("otto"), { order: id });
@@ -82,9 +93,18 @@ async function order(actors: Actors, version: Id<"vers">, qty: number, paymentPe
 
 /** Makes and delivers the units. Returns the invoice that the proven outcome names, if any. */
 async function fulfil(actors: Actors, id: Id<"ordr">): Promise<Id<"inv"> | undefined> {
-  const [otto, alice, { machine, lot }] = await Promise.all([actors.as("otto"), actors.as("alice"), equipMaker(actors, "otto")]);
+  const [otto, alice, { machine, lot }] = await Promise.all([
+    actors.as("otto"),
+    actors.as("alice"),
+    equipMaker(actors, "otto"),
+  ]);
   const machineKeys = () => actors.signer("otto-printer");
-  const { job } = await openAndStartJob(otto, { purpose: { kind: "order", order: id }, machine, lots: [lot], machineKeys });
+  const { job } = await openAndStartJob(otto, {
+    purpose: { kind: "order", order: id },
+    machine,
+    lots: [lot],
+    machineKeys,
+  });
   await finishJob(otto, { job, machineKeys });
   await shipOrder(otto, { order: id });
   await receiveOrder(alice, { order: id, chips: [] });
@@ -93,18 +113,31 @@ async function fulfil(actors: Actors, id: Id<"ordr">): Promise<Id<"inv"> | undef
   return outcome.invoice;
 }
 
-async function pass(actors: Actors, from: Person, to: Person, offer: Omit<ReceivableOffer, "to">): Promise<Id<"rcv">> {
+async function pass(
+  actors: Actors,
+  from: Person,
+  to: Person,
+  offer: Omit<ReceivableOffer, "to">,
+): Promise<Id<"rcv">> {
   const offered = await offerReceivable(await actors.as(from), { ...offer, to: actors.account(to) });
   await acceptReceivable(await actors.as(to), offered);
   return offered.receivable;
 }
 
 /** Skips the SDK's checks, so that the ledger itself must refuse. */
-async function expectRefusal({ actors, out }: Demo, by: Person, attempt: string, operation: Op, code: string): Promise<void> {
-  const actual = await (await actors.as(by)).submit(attempt, operation, () => operation).then(
-    () => "success",
-    (error: unknown) => (error instanceof TransactionError ? error.code : Promise.reject(error)),
-  );
+async function expectRefusal(
+  { actors, out }: Demo,
+  by: Person,
+  attempt: string,
+  operation: Op,
+  code: string,
+): Promise<void> {
+  const actual = await (await actors.as(by))
+    .submit(attempt, operation, () => operation)
+    .then(
+      () => "success",
+      (error: unknown) => (error instanceof TransactionError ? error.code : Promise.reject(error)),
+    );
   if (actual !== code) throw mismatchError(`"${attempt}" ended with ${actual}, expected ${code}`);
   out.note(`    ${attempt}: refused with ${code}`);
 }
@@ -112,7 +145,13 @@ async function expectRefusal({ actors, out }: Demo, by: Person, attempt: string,
 async function tryTwice(demo: Demo, sold: Id<"rcv">, pledged: Id<"rcv">): Promise<void> {
   const { actors } = demo;
   const until = (await actors.as("otto")).after(DAY);
-  const terms = { amount: LOAN.repayment, price: LOAN.price, repayment: undefined, hasRecourse: false, until };
+  const terms = {
+    amount: LOAN.repayment,
+    price: LOAN.price,
+    repayment: undefined,
+    hasRecourse: false,
+    until,
+  };
   const sale = { ...terms, to: actors.account("dave") };
   const pledge = { ...terms, ...LOAN, to: actors.account("financier") };
   const attempts = [
@@ -122,7 +161,9 @@ async function tryTwice(demo: Demo, sold: Id<"rcv">, pledged: Id<"rcv">): Promis
     ["bob", "Bob pledges it again", { ...pledge, receivable: pledged }, "RECEIVABLE_PLEDGED"],
   ] as const;
   await Promise.all(
-    attempts.map(([by, attempt, fields, code]) => expectRefusal(demo, by, attempt, op("receivable.offer", fields), code)),
+    attempts.map(([by, attempt, fields, code]) =>
+      expectRefusal(demo, by, attempt, op("receivable.offer", fields), code),
+    ),
   );
 }
 
@@ -144,13 +185,19 @@ async function tradeInvoice(demo: Demo, invoice: Id<"inv">, face: number): Promi
   const rest = face - TIERS.bob;
   const price = Amount.of(rest - DISCOUNT);
   const financed = { otto: price, bob: LOAN.price, financier: -price - LOAN.price };
-  await chapter(demo, `Otto sells his remaining ${formatCents(rest)} to the financier, and Bob pledges his part.`, financed, () =>
-    Promise.all([
-      pass(actors, "otto", "financier", { receivable, price, hasRecourse: true }),
-      pass(actors, "bob", "financier", { receivable: bob, ...LOAN }),
-    ]),
+  await chapter(
+    demo,
+    `Otto sells his remaining ${formatCents(rest)} to the financier, and Bob pledges his part.`,
+    financed,
+    () =>
+      Promise.all([
+        pass(actors, "otto", "financier", { receivable, price, hasRecourse: true }),
+        pass(actors, "bob", "financier", { receivable: bob, ...LOAN }),
+      ]),
   );
-  await chapter(demo, "Both try to raise money on the same parts twice.", {}, () => tryTwice(demo, receivable, bob));
+  await chapter(demo, "Both try to raise money on the same parts twice.", {}, () =>
+    tryTwice(demo, receivable, bob),
+  );
   const payouts = {
     alice: -face,
     financier: rest + LOAN.repayment,
@@ -158,12 +205,18 @@ async function tradeInvoice(demo: Demo, invoice: Id<"inv">, face: number): Promi
     carol: TIERS.carol - TIERS.dave,
     dave: TIERS.dave,
   };
-  await chapter(demo, "Alice makes one payment, which reaches every holder.", payouts, () => payInvoice(alice, { invoice }));
+  await chapter(demo, "Alice makes one payment, which reaches every holder.", payouts, () =>
+    payInvoice(alice, { invoice }),
+  );
 }
 
 export async function runChainFinanceDemo(demo: Demo): Promise<void> {
   const { actors, out } = demo;
-  out.note("", "== Supply-chain finance ==", `Alice buys gearbox housings from Otto at ${formatCents(UNIT_PRICE)} each.`);
+  out.note(
+    "",
+    "== Supply-chain finance ==",
+    `Alice buys gearbox housings from Otto at ${formatCents(UNIT_PRICE)} each.`,
+  );
   const payers = ["alice", "otto", "financier"].map((it) => actors.account(it));
   const [{ version }, alice] = await Promise.all([
     publishProduct(actors, { title: "Gearbox housing", price: ROYALTY }),
@@ -173,14 +226,24 @@ export async function runChainFinanceDemo(demo: Demo): Promise<void> {
   ]);
   const dues = ROYALTY + (UNIT_PRICE * (await alice.parameter("fundBps"))) / BPS;
   const share = UNIT_PRICE - dues;
-  const placing = "She orders two on net 60 terms and one through escrow, against which Otto takes an advance.";
-  const [onCredit, inEscrow] = await chapter(demo, placing, { otto: ADVANCE.amount, financier: -ADVANCE.amount }, async () => {
-    const ids = await Promise.all([order(actors, version, 2, NET_60), order(actors, version, 1)]);
-    const request = { order: ids[1], financier: actors.account("financier"), ...ADVANCE };
-    await fundAdvance(await actors.as("financier"), await requestAdvance(await actors.as("otto"), request));
-    return ids;
-  });
-  const settled = { alice: -UNIT_PRICE - 2 * dues, otto: share - ADVANCE.repayment, financier: ADVANCE.repayment };
+  const placing =
+    "She orders two on net 60 terms and one through escrow, against which Otto takes an advance.";
+  const [onCredit, inEscrow] = await chapter(
+    demo,
+    placing,
+    { otto: ADVANCE.amount, financier: -ADVANCE.amount },
+    async () => {
+      const ids = await Promise.all([order(actors, version, 2, NET_60), order(actors, version, 1)]);
+      const request = { order: ids[1], financier: actors.account("financier"), ...ADVANCE };
+      await fundAdvance(await actors.as("financier"), await requestAdvance(await actors.as("otto"), request));
+      return ids;
+    },
+  );
+  const settled = {
+    alice: -UNIT_PRICE - 2 * dues,
+    otto: share - ADVANCE.repayment,
+    financier: ADVANCE.repayment,
+  };
   const delivery = `Otto delivers. The escrow repays the advance first, and the other order becomes an invoice of ${formatCents(2 * share)}.`;
   const invoice = await chapter(demo, delivery, settled, async () => {
     await fulfil(actors, inEscrow);
@@ -188,10 +251,12 @@ export async function runChainFinanceDemo(demo: Demo): Promise<void> {
   });
   if (invoice === undefined) throw mismatchError("the order with payment terms issued no invoice");
   await tradeInvoice(demo, invoice, 2 * share);
-  const debit = "Alice orders one more, payable in one second, and does nothing. The ledger debits her at maturity.";
+  const debit =
+    "Alice orders one more, payable in one second, and does nothing. The ledger debits her at maturity.";
   await chapter(demo, debit, { alice: -UNIT_PRICE, otto: share }, async () => {
     const last = await fulfil(actors, await order(actors, version, 1, SECOND));
-    while (last !== undefined && (await alice.require(invoices, last)).status === "OPEN") await alice.sleep(POLL_MS);
+    while (last !== undefined && (await alice.require(invoices, last)).status === "OPEN")
+      await alice.sleep(POLL_MS);
   });
   out.note("", "Every balance was read with a proof, and changed by exactly the expected amount.");
 }

@@ -4,6 +4,7 @@ import { INBOX_ITEMS_MAX, type Inbox, type InboxItem } from "@touchmark/client";
 import { equalBytes, type Id, type IdKind, idToText, Nanos } from "@touchmark/core";
 import {
   accreditations,
+  advances,
   arbiterRoster,
   audits,
   bidderOf,
@@ -17,6 +18,7 @@ import {
   files,
   hasRole,
   holds,
+  invoices,
   jobs,
   type Keyspace,
   lots,
@@ -27,6 +29,7 @@ import {
   participants,
   programmes,
   proposals,
+  receivables,
   rewardClaims,
   rfqs,
   SINGLETON_KEY,
@@ -44,6 +47,7 @@ import { accountTasks, applicantTasks, delegationTasks, holdTasks, proposalTasks
 import { bidTasks, buyerTasks, makerTasks } from "./bidding.ts";
 import { contractTasks } from "./contracts.ts";
 import { contestTasks, designTasks, fileTasks, requestTasks } from "./designs.ts";
+import { advanceTasks, invoiceTasks, receivableTasks } from "./finance.ts";
 import { maintenanceTasks } from "./maintenance.ts";
 import { orderTasks, sourcingTasks } from "./orders.ts";
 import { coreTasks, warrantyTasks } from "./later-life.ts";
@@ -118,6 +122,14 @@ async function addOwnRecords(inbox: Collector): Promise<void> {
   ]);
   await inbox.apply("rfq", rfqs, { party, statuses: ["CHOOSING"] }, buyerTasks);
   await inbox.apply("bid", bids, { party, statuses: ["SEALED"] }, bidTasks);
+  await inbox.apply(
+    "inv",
+    invoices,
+    { party, roles: ["debtor"], statuses: ["OPEN", "DEFAULTED"] },
+    invoiceTasks,
+  );
+  await inbox.apply("rcv", receivables, { party, statuses: ["OPEN"] }, receivableTasks);
+  await inbox.apply("advn", advances, { party, statuses: ["REQUESTED", "FUNDED"] }, advanceTasks);
   await inbox.apply("job", jobs, { party, roles: ["maker"], statuses: ["OPEN", "RUNNING"] }, jobTasks);
   await inbox.apply("unit", units, offered, unitTasks);
   await inbox.apply("ctrt", contracts, { party, statuses: OPEN_CONTRACT_STATUSES }, contractTasks);

@@ -17,7 +17,11 @@ export function* invoiceTasks(ctx: InboxContext, { debtor, status, dueAt }: Invo
   if (status === "OPEN")
     yield task("invoice.pay", dueAt, "Your balance is debited. If it is too low, you are in default.");
   if (status === "DEFAULTED")
-    yield task("invoice.pay", undefined, "You are in default. Interest may accrue, and you cannot take on new debt.");
+    yield task(
+      "invoice.pay",
+      undefined,
+      "You are in default. Interest may accrue, and you cannot take on new debt.",
+    );
 }
 
 export function* receivableTasks(ctx: InboxContext, receivable: Receivable): Iterable<Task> {
@@ -36,5 +40,9 @@ export function* advanceTasks(ctx: InboxContext, { financier, status, order: id 
   const [order, proposal] = [ctx.require(orders, id), ctx.get(orderProposals, id)];
   if (proposal === undefined || order.proposal?.hasConsent === true || status !== "FUNDED") return;
   if (needsConsent(ctx, order, earnedUnder(order, proposal, ctx.now)))
-    yield task("advance.consent", order.until, "The proposal lapses, or earlier if the order's status changes.");
+    yield task(
+      "advance.consent",
+      order.until,
+      "The proposal lapses, or earlier if the order's status changes.",
+    );
 }

@@ -30,7 +30,15 @@ export function payMaker(ctx: Context, id: Id<"ordr">, order: Order, earned: Amo
   const { buyer, maker, version, currency, paymentTerms } = order.terms;
   if (paymentTerms !== undefined) {
     const { period, lateInterest } = paymentTerms;
-    const debt = { debtor: buyer, creditor: maker, order: id, version, currency, amount: earned, lateInterest };
+    const debt = {
+      debtor: buyer,
+      creditor: maker,
+      order: id,
+      version,
+      currency,
+      amount: earned,
+      lateInterest,
+    };
     return earned === 0 ? undefined : issueInvoice(ctx, { ...debt, origin: "order" }, period);
   }
   const repaid = closeAdvance(ctx, order, earned);

@@ -34,14 +34,14 @@ function pay(world: World): WalkAction | undefined {
 
 function offer(world: World): WalkAction | undefined {
   const isTaken = world.chance(0.15);
-  const found = world.pickLikely(
-    receivables,
-    (it) => invoiceStatus(world, it) === "OPEN" && isTaken === ((it.offer ?? it.pledge) !== undefined),
-  );
+  const fits = (it: Receivable) =>
+    invoiceStatus(world, it) === "OPEN" && isTaken === ((it.offer ?? it.pledge) !== undefined);
+  const indivisible = world.pickMatching(receivables, (it) => fits(it) && it.partsMax === 1 && it.amount > 1);
+  const found = (world.chance(0.2) ? indivisible : undefined) ?? world.pickLikely(receivables, fits);
   if (found === undefined) return undefined;
   const [receivable, record] = found;
   // Leaving a small rest uses up the right to split it further.
-  const amount = world.amountNear(world.pick([record.amount, record.amount - 2]));
+  const amount = world.amountNear(world.pick([record.amount, record.amount, Math.max(1, record.amount - 2), 2]));
   const repayment = world.chance(0.4) ? world.amountNear(amount) : undefined;
   const isFinanced = repayment !== undefined || world.chance(0.3);
   return world.by(record.holder, {
@@ -149,18 +149,18 @@ function cancelFinanced(world: World): WalkAction | undefined {
   return world.by(other, { kind: "order.approve", order, proposal });
 }
 
-/** Gives a financier some money, because the mints at the start of a walk seldom choose one. */
-function fundFinancier(world: World): WalkAction | undefined {
+/** Gives a financier or a maker some money, because the mints at the start of a walk seldom choose one. */
+function giveCapital(world: World): WalkAction | undefined {
   const currency = world.currency();
   const [from, cash] = pickBuyer(world, currency);
   if (cash === 0) return undefined;
   const amount = world.amountUpTo(Math.min(cash, 30));
-  return world.by(from, { kind: "pay.transfer", to: world.withRole("financier"), currency, amount });
+  return world.by(from, { kind: "pay.transfer", to: world.withRole(world.pick(["financier", "maker"])), currency, amount });
 }
 
 /** Without this bias, few walks would issue an invoice, and fewer would trade one. */
 export function advanceFinance(world: World): WalkAction | undefined {
-  return world.chance(0.05) ? fundFinancier(world) : world.pick([cancelFinanced, offer, accept])(world);
+  return world.chance(0.08) ? giveCapital(world) : world.pick([cancelFinanced, offer, offer, accept, accept])(world);
 }
 
 export const financeActions: ActionTable<keyof (typeof financeModule)["operations"]> = {

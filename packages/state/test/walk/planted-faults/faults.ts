@@ -11,6 +11,7 @@ import { amend, certify } from "../../../src/modules/certification/programmes.ts
 import { periodEnds } from "../../../src/modules/contracts/periods.ts";
 import { register as registerDesign } from "../../../src/modules/designs/versions.ts";
 import { produce } from "../../../src/modules/fabrication/module.ts";
+import { offer as offerReceivable } from "../../../src/modules/finance/receivables.ts";
 import { memberVote, openProposal, proposalExecutes } from "../../../src/modules/governance/proposals.ts";
 import { identityModule } from "../../../src/modules/identity/module.ts";
 import { rotateKey } from "../../../src/modules/identity/participant-keys.ts";
@@ -31,6 +32,7 @@ import { bind } from "../../../src/modules/seals/module.ts";
 import { accept as acceptUnit } from "../../../src/modules/units/module.ts";
 import { accreditationHolders, audits, programmes } from "../../../src/records/certification.ts";
 import { contentDigests, designVersions } from "../../../src/records/designs.ts";
+import { advances, receivables } from "../../../src/records/finance.ts";
 import { memberVotes, openProposals, proposals } from "../../../src/records/governance.ts";
 import { accountUsage, keys, NO_USAGE, participants } from "../../../src/records/identity.ts";
 import { lots } from "../../../src/records/materials.ts";
@@ -423,6 +425,23 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
     withOperation(openProposal, (ctx, fields) =>
       openProposal.run(
         withAlteredReads(ctx, openProposals, () => undefined),
+        fields,
+      ),
+    ),
+  ],
+  // FI-5: a pledged receivable can be offered again.
+  [
+    "finance-pledge",
+    withOperation(offerReceivable, (ctx, fields) =>
+      offerReceivable.run(withAlteredReads(ctx, receivables, (it) => ({ ...it, pledge: undefined })), fields),
+    ),
+  ],
+  // FI-13: buyer and maker can change a financed order without the financier's consent.
+  [
+    "finance-consent",
+    withOperation(approve, (ctx, fields) =>
+      approve.run(
+        fields.proposal.kind === "amend" ? withAlteredReads(ctx, advances, (it) => ({ ...it, status: "REPAID" as const })) : ctx,
         fields,
       ),
     ),
