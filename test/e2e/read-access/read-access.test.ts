@@ -54,7 +54,19 @@ let cases: ReadonlyMap<string, Case> = new Map();
 const crawls = new Map<string, Promise<ReadonlySet<string>>>();
 
 beforeAll(async () => {
-  await world.start([UNRELATED, RIVAL, "cy", "mia", "moe", "ivo", "ben", "alice", "bob", "operator-0"]);
+  await world.start([
+    UNRELATED,
+    RIVAL,
+    "cy",
+    "mia",
+    "moe",
+    "ivo",
+    "ben",
+    "financier",
+    "alice",
+    "bob",
+    "operator-0",
+  ]);
   cases = await casesOf(world);
 });
 

@@ -28,13 +28,14 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import {
+  advances,
+  agreementSchema,
   decodeStored,
   ENTITIES,
+  invoices,
   isListed,
-  agreementSchema,
   offerTermsSchema,
   orders,
-  advances,
   rewards,
   services,
 } from "@touchmark/state";
@@ -252,13 +253,26 @@ export class World {
     await send("cy", op("order.place", { ...deal, agreement }));
     const order = must((await api.list(orders, { status: "PLACED" })).items[0], "the new order").id;
     await send("mia", op("order.accept", { order, licence: undefined }));
-    const loan = { amount: Amount.of(300), repayment: Amount.of(310), lateInterest: { bpsPerYear: 0, capBps: 0 } };
-    await send("mia", op("advance.request", { order, financier: idOf("acct", this.account("financier")), ...loan }));
+    const loan = {
+      amount: Amount.of(300),
+      repayment: Amount.of(310),
+      lateInterest: { bpsPerYear: 0, capBps: 0 },
+    };
+    await send(
+      "mia",
+      op("advance.request", { order, financier: idOf("acct", this.account("financier")), ...loan }),
+    );
     const advance = must((await api.list(advances)).items[0], "an advance").id;
     const proposal = { kind: "cancel" } as const;
-    await Promise.all([send("financier", op("advance.fund", { advance })), send("mia", op("order.propose", { order, proposal }))]);
+    await Promise.all([
+      send("financier", op("advance.fund", { advance })),
+      send("mia", op("order.propose", { order, proposal })),
+    ]);
     await send("financier", op("advance.consent", { advance, proposal }));
     await send("cy", op("order.approve", { order, proposal }));
+    // Paying the loan into the pool restores the free balance that the demo left.
+    const invoice = must((await api.list(invoices)).items[0], "an invoice").id;
+    await send("mia", op("invoice.pay", { invoice, amount: loan.amount }));
   }
 
   /** The demos leave no offer, design offer, session, proposal or refused transaction. */

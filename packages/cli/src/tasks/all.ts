@@ -1,8 +1,8 @@
 import type { Command } from "commander";
 import type { SessionOf } from "../common/session.ts";
 import { addAccreditationTasks } from "./accreditation.ts";
-import { addAgentTask } from "./agent.ts";
 import { addAdvanceTasks } from "./advance.ts";
+import { addAgentTask } from "./agent.ts";
 import { addCertificateTasks } from "./certificate.ts";
 import { addContractTasks } from "./contract.ts";
 import { addContractShowTasks } from "./contract-show.ts";

@@ -82,7 +82,13 @@ class ActionPicker {
 
 const ANY_ACTION = new ActionPicker(ALL_ACTIONS);
 
-const FINANCE_THEME = new ActionPicker(designActions, orderActions, fabricationActions, financeActions, financeActions);
+const FINANCE_THEME = new ActionPicker(
+  designActions,
+  orderActions,
+  fabricationActions,
+  financeActions,
+  financeActions,
+);
 const ASSEMBLY_THEME = new ActionPicker(designActions, orderActions, rfqActions);
 const LATER_LIFE_THEME = new ActionPicker(
   designActions,

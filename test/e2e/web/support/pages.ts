@@ -5,25 +5,25 @@ import {
   advances,
   approveOrderChange,
   bytesSource,
-  consentToChange,
-  fundAdvance,
-  placeOrder,
-  proposeOrderChange,
-  requestAdvance,
   bytesToHex,
   cancelContract,
+  consentToChange,
   DAY,
+  fundAdvance,
   idToText,
   offerContract,
   openReward,
   orders,
+  placeOrder,
+  proposeOrderChange,
   proposeSpending,
+  requestAdvance,
   resolveVersion,
   rfqs,
   sealsOnUnits,
   versionFiles,
 } from "@touchmark/client";
-import { equalBytes, must } from "@touchmark/core";
+import { equalBytes, type Id, must } from "@touchmark/core";
 import { clientOf } from "./devnet.ts";
 
 /** The paths to open as each participant. A visitor has no name. */
@@ -93,7 +93,11 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
 
 /** Max borrows against an order that is then cancelled, which is the quickest way to an invoice. */
 async function financedOrder(version: Id<"vers">, home: string | undefined) {
-  const [cy, max, financier] = await Promise.all([clientOf("cy", home), clientOf("max", home), clientOf("financier", home)]);
+  const [cy, max, financier] = await Promise.all([
+    clientOf("cy", home),
+    clientOf("max", home),
+    clientOf("financier", home),
+  ]);
   const deal = { version, qty: 1, currency: "EUR", unitPrice: Amount.of(2_000), maker: await max.me() };
   const { order } = await placeOrder(cy, deal);
   await acceptOrder(max, { order });

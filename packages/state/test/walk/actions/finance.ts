@@ -41,7 +41,9 @@ function offer(world: World): WalkAction | undefined {
   if (found === undefined) return undefined;
   const [receivable, record] = found;
   // Leaving a small rest uses up the right to split it further.
-  const amount = world.amountNear(world.pick([record.amount, record.amount, Math.max(1, record.amount - 2), 2]));
+  const amount = world.amountNear(
+    world.pick([record.amount, record.amount, Math.max(1, record.amount - 2), 2]),
+  );
   const repayment = world.chance(0.4) ? world.amountNear(amount) : undefined;
   const isFinanced = repayment !== undefined || world.chance(0.3);
   return world.by(record.holder, {
@@ -155,12 +157,19 @@ function giveCapital(world: World): WalkAction | undefined {
   const [from, cash] = pickBuyer(world, currency);
   if (cash === 0) return undefined;
   const amount = world.amountUpTo(Math.min(cash, 30));
-  return world.by(from, { kind: "pay.transfer", to: world.withRole(world.pick(["financier", "maker"])), currency, amount });
+  return world.by(from, {
+    kind: "pay.transfer",
+    to: world.withRole(world.pick(["financier", "maker"])),
+    currency,
+    amount,
+  });
 }
 
 /** Without this bias, few walks would issue an invoice, and fewer would trade one. */
 export function advanceFinance(world: World): WalkAction | undefined {
-  return world.chance(0.08) ? giveCapital(world) : world.pick([cancelFinanced, offer, offer, accept, accept])(world);
+  return world.chance(0.08)
+    ? giveCapital(world)
+    : world.pick([cancelFinanced, offer, offer, accept, accept])(world);
 }
 
 export const financeActions: ActionTable<keyof (typeof financeModule)["operations"]> = {

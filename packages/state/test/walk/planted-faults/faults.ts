@@ -433,7 +433,10 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
   [
     "finance-pledge",
     withOperation(offerReceivable, (ctx, fields) =>
-      offerReceivable.run(withAlteredReads(ctx, receivables, (it) => ({ ...it, pledge: undefined })), fields),
+      offerReceivable.run(
+        withAlteredReads(ctx, receivables, (it) => ({ ...it, pledge: undefined })),
+        fields,
+      ),
     ),
   ],
   // FI-13: buyer and maker can change a financed order without the financier's consent.
@@ -441,7 +444,9 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
     "finance-consent",
     withOperation(approve, (ctx, fields) =>
       approve.run(
-        fields.proposal.kind === "amend" ? withAlteredReads(ctx, advances, (it) => ({ ...it, status: "REPAID" as const })) : ctx,
+        fields.proposal.kind === "amend"
+          ? withAlteredReads(ctx, advances, (it) => ({ ...it, status: "REPAID" as const }))
+          : ctx,
         fields,
       ),
     ),
