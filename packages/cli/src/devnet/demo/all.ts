@@ -5,11 +5,13 @@ import { runFleetDemo } from "./fleet.ts";
 import { runPaymentsDemo } from "./payments.ts";
 import { runPowerByTheHourDemo } from "./power-by-the-hour.ts";
 import { runRemanufactureDemo } from "./remanufacture.ts";
+import { runRewardsDemo } from "./rewards.ts";
 
 /** The demos that `devnet --demo NAME` runs. Each throws `mismatchError` if a result is wrong. */
 export const DEMOS: Readonly<Record<string, (demo: Demo) => Promise<void>>> = {
   payments: runPaymentsDemo,
   "chain-finance": runChainFinanceDemo,
+  rewards: runRewardsDemo,
   fleet: runFleetDemo,
   "power-by-the-hour": runPowerByTheHourDemo,
   factory: runFactoryDemo,

@@ -1,0 +1,68 @@
+/** A second currency, which the validators' operators license by vote. */
+import {
+  Amount,
+  attestReserves,
+  balances,
+  currencies,
+  formatMoney,
+  hashFile,
+  mintMoney,
+  openProposal,
+  proposals,
+  voteOnProposal,
+  waitForProposal,
+} from "@touchmark/client";
+import { type Actors, sampleFile } from "../actors.ts";
+import { mismatchError } from "./demo.ts";
+
+export const COMMUNITY_CURRENCY = { code: "ISAR", decimals: 2 } as const;
+
+export function formatCommunityMoney(amount: number): string {
+  return formatMoney(amount, COMMUNITY_CURRENCY);
+}
+
+/** The participant's proven free balance. */
+export async function communityBalance(actors: Actors, name: string): Promise<number> {
+  const key = { account: actors.account(name), currency: COMMUNITY_CURRENCY.code };
+  return (await (await actors.as(name)).get(balances, key))?.free ?? 0;
+}
+
+async function licenseCurrency(actors: Actors): Promise<void> {
+  const proposer = await actors.as("operator-0");
+  const { code: currency, decimals } = COMMUNITY_CURRENCY;
+  if ((await proposer.get(currencies, currency)) !== undefined) return;
+  const offices = { issuer: actors.account("bank"), attestor: actors.account("attestor") };
+  const { proposal } = await openProposal(proposer, {
+    action: { kind: "currency.license", currency, decimals, ...offices },
+  });
+  for (let voter = 1; (await proposer.require(proposals, proposal)).status === "OPEN"; voter++) {
+    const operator = await actors.as(`operator-${voter}`);
+    await voteOnProposal(operator, { proposal, approves: true });
+  }
+  const { status } = await waitForProposal(proposer, proposal);
+  if (status !== "EXECUTED") throw mismatchError(`the proposal to license ${currency} is ${status}`);
+}
+
+/** Licenses the currency if the devnet lacks it, and mints these amounts for the named participants. */
+export async function issueCommunityCurrency(
+  actors: Actors,
+  amounts: Readonly<Record<string, number>>,
+): Promise<void> {
+  await licenseCurrency(actors);
+  const [attestor, bank, currency] = [
+    await actors.as("attestor"),
+    await actors.as("bank"),
+    COMMUNITY_CURRENCY.code,
+  ];
+  const { supply } = await attestor.require(currencies, currency);
+  const reserves = Amount.of(Object.values(amounts).reduce((sum, it) => sum + it, supply));
+  const report = await hashFile(
+    sampleFile("reserves.txt", `Imaginary reserves of ${reserves} for ${currency}`),
+  );
+  await attestReserves(attestor, { amount: reserves, currency, report });
+  await Promise.all(
+    Object.entries(amounts).map(([name, amount]) =>
+      mintMoney(bank, { to: actors.account(name), amount: Amount.of(amount), currency }),
+    ),
+  );
+}

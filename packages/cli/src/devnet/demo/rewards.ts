@@ -1,0 +1,199 @@
+/** A town pays for local production, a tested kit, a repair and recycling in its own currency, and rewards an early bid. */
+import {
+  Amount,
+  acceptUnit,
+  approveRewardClaims,
+  authoriseService,
+  offerUnit,
+  recordService,
+  recycleUnit,
+  claimRewards,
+  DAY,
+  Duration,
+  digestOfSource,
+  endJob,
+  finishJob,
+  type Id,
+  inspectUnits,
+  openAndStartJob,
+  openReward,
+  type PublishedDesign,
+  publishKit,
+  type RewardWork,
+  rejectRewardClaim,
+  rewards,
+  TransactionError,
+} from "@touchmark/client";
+import { type Actors, sampleFile } from "../actors.ts";
+import { runBonusTender } from "./bid-bonus.ts";
+import {
+  COMMUNITY_CURRENCY,
+  communityBalance,
+  issueCommunityCurrency,
+  formatCommunityMoney as money,
+} from "./community-currency.ts";
+import { type Demo, mismatchError } from "./demo.ts";
+import { equipMaker, makeStock, PRODUCT_MEASUREMENTS, publishProduct } from "./products.ts";
+
+const { code: ISAR } = COMMUNITY_CURRENCY;
+const BUDGET = 5_000;
+const CAP = 600;
+const RATES = { production: 200, kit: 500, repair: 300, recycling: 50 } as const;
+/** What each participant should receive from the programme, calculated by hand. */
+const PAYOUTS = {
+  mia: [400, "two of three local units (2 × 2.00)"],
+  otto: [500, "first tested kit"],
+  moe: [300, "repair"],
+  sue: [50, "recycling"],
+  max: [0, "made in the Netherlands"],
+} as const;
+const PAID = 1_250;
+
+export async function runRewardsDemo(demo: Demo): Promise<void> {
+  const { actors, out } = demo;
+  out.note(
+    "",
+    "== Rewards ==",
+    `Carol runs a town's workshop scheme, which pays in the community currency ${ISAR}.`,
+    "",
+  );
+  const [design] = await Promise.all([
+    publishProduct(actors, { title: "Bicycle lamp bracket" }),
+    issueCommunityCurrency(actors, { carol: 10_000, mia: 500, max: 500 }),
+    ...(["mia", "max", "otto"] as const).map((it) => equipMaker(actors, it)),
+  ]);
+  out.note(
+    `The validators have licensed ${ISAR}. Commands on this devnet now need --currency EUR or --currency ${ISAR}.`,
+  );
+  const before = await freeBalances(actors);
+  const { reward } = await openReward(await actors.as("carol"), {
+    name: "Circular Bavaria",
+    currency: ISAR,
+    budget: Amount.of(BUDGET),
+    cap: Amount.of(CAP),
+    rates: (["production", "kit", "repair", "recycling"] as const).map((activity) => ({
+      activity,
+      amount: Amount.of(RATES[activity]),
+    })),
+    attestors: [actors.account("ivo")],
+    designs: [design.design],
+    regions: ["DE-BY"],
+    endsIn: Duration.of(30n * DAY),
+  });
+  out.note(
+    `Carol escrows ${money(BUDGET)}, with a cap of ${money(CAP)} for each company. Ivo checks the claims.`,
+  );
+  await claimAndDecide(demo, reward, design);
+  await checkPayouts(demo, reward, before);
+  await runBonusTender(demo, design);
+}
+
+async function claimAndDecide(
+  { actors, out }: Demo,
+  reward: Id<"rwrd">,
+  design: PublishedDesign,
+): Promise<void> {
+  const claim = async (name: string, ...work: readonly RewardWork[]) =>
+    (await claimRewards(await actors.as(name), { reward, work })).claims;
+  const [bavarian, dutch, kit] = await Promise.all([
+    makeStock(actors, design, { qty: 4 }),
+    makeStock(actors, design, { maker: "max" }),
+    publishTestedKit(actors, design),
+  ]);
+  out.note(
+    "Mia makes four brackets in Bavaria, and Max one in the Netherlands. Otto publishes the first tested settings.",
+  );
+  const production = (id: Id<"unit">) => ({ kind: "production", id }) as const;
+  const [local, [foreign]] = [bavarian.units.map(production), dutch.units];
+  if (foreign === undefined) throw mismatchError("Max made no unit");
+  const [[doubted, ...accepted], ofKit] = await Promise.all([
+    claim("mia", ...local.slice(0, 3)),
+    claim("otto", { kind: "kit", id: kit }),
+  ]);
+  if (doubted === undefined) throw mismatchError("Mia made no claim");
+  const attempts = [
+    ["Mia claims a fourth unit", "REWARD_CAP_REACHED", "mia", local.slice(3)],
+    ["Mia claims a unit again", "REWARD_CLAIMED", "mia", local.slice(0, 1)],
+    ["Max claims his unit as local", "WORK_NOT_ELIGIBLE", "max", [production(foreign)]],
+    ["Max claims one of Mia's units", "WORK_NOT_RECORDED", "max", local.slice(3)],
+  ] as const;
+  const refusals = await Promise.all(attempts.map(([, , name, work]) => refusalOf(claim(name, ...work))));
+  for (const [at, [attempt, expected]] of attempts.entries()) {
+    if (refusals[at] !== expected)
+      throw mismatchError(`${attempt}: expected ${expected}, got ${refusals[at]}`);
+    out.note(`  ${attempt}: refused with ${expected}.`);
+  }
+  await repairAndRecycle(actors, foreign);
+  out.note("Moe repairs Max's bracket. Sue later takes it back and recycles it.");
+  const later = await Promise.all([
+    claim("moe", { kind: "repair", id: foreign }),
+    claim("sue", { kind: "recycling", id: foreign }),
+  ]);
+  const ivo = await actors.as("ivo");
+  await Promise.all([
+    rejectRewardClaim(ivo, { claim: doubted, reason: "Not found at the workshop" }),
+    approveRewardClaims(ivo, { claims: [...accepted, ...ofKit, ...later.flat()] }),
+  ]);
+  out.note("Ivo rejects one of Mia's three claims, and approves all the others.");
+}
+
+/** The ledger's refusal code, or "success". */
+function refusalOf(attempt: Promise<unknown>): Promise<string> {
+  return attempt.then(
+    () => "success",
+    (error: unknown) => (error instanceof TransactionError ? error.code : Promise.reject(error)),
+  );
+}
+
+async function publishTestedKit(actors: Actors, { version }: PublishedDesign): Promise<Id<"kit">> {
+  const [otto, { machine, gauge, lot }] = await Promise.all([actors.as("otto"), equipMaker(actors, "otto")]);
+  const machineKeys = () => actors.signer("otto-printer");
+  const settings = sampleFile("bracket.ini", `; ${Date.now()}\nlayer_height = 0.2\n`);
+  const { job } = await openAndStartJob(otto, {
+    ...{ purpose: { kind: "test", version }, machine, lots: [lot], machineKeys },
+    settings: await digestOfSource(settings.source),
+  });
+  const units = (await finishJob(otto, { job, machineKeys })).units.map((it) => it.unit);
+  await inspectUnits(otto, { units, instrument: gauge, measurements: PRODUCT_MEASUREMENTS });
+  await endJob(otto, { job, action: "close" });
+  return (await publishKit(otto, { job, settings, fee: Amount.of(0) })).kit;
+}
+
+async function repairAndRecycle(actors: Actors, unit: Id<"unit">): Promise<void> {
+  const [max, moe, sue] = await Promise.all([actors.as("max"), actors.as("moe"), actors.as("sue")]);
+  await authoriseService(max, { units: [unit], organisation: actors.account("moe"), validFor: DAY });
+  await recordService(moe, { unit, work: "repair", summary: "Bonded a cracked clamp" });
+  await offerUnit(max, { unit, what: "both", to: actors.account("sue"), expiresIn: DAY });
+  await acceptUnit(sue, { unit });
+  await recycleUnit(sue, { unit, yields: [] });
+}
+
+async function freeBalances(actors: Actors): Promise<ReadonlyMap<string, number>> {
+  const names = [...Object.keys(PAYOUTS), "carol"];
+  return new Map(
+    await Promise.all(names.map(async (it) => [it, await communityBalance(actors, it)] as const)),
+  );
+}
+
+async function checkPayouts(
+  { actors, out }: Demo,
+  id: Id<"rwrd">,
+  before: ReadonlyMap<string, number>,
+): Promise<void> {
+  const { paid, reserved, available } = await (await actors.as("ivo")).require(rewards, id);
+  const after = await freeBalances(actors);
+  const gained = (name: string) => (after.get(name) ?? 0) - (before.get(name) ?? 0);
+  const rows = Object.entries(PAYOUTS).map(([payee, [amount, reason]]) => {
+    return { payee, received: money(gained(payee)), expected: money(amount), reason };
+  });
+  out.note("");
+  out.list(["payee", "received", "expected", "reason"], rows, "No payouts.");
+  out.note(
+    "",
+    `${money(available)} of the budget is left. It returns to Carol in 30 days, unless it is claimed.`,
+  );
+  const isBudgetRight =
+    paid === PAID && reserved === 0 && available === BUDGET - PAID && gained("carol") === -BUDGET;
+  if (!isBudgetRight || rows.some((it) => it.received !== it.expected))
+    throw mismatchError("the rewards differ from the expected amounts");
+}
