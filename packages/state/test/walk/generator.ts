@@ -109,7 +109,7 @@ const THEMES: readonly ActionPicker[] = [
   new ActionPicker(designActions, orderActions, fabricationActions),
   FINANCE_THEME,
   new ActionPicker(materialActions, paymentActions, designActions, licenceActions),
-  new ActionPicker(designActions, rfqActions, rfqActions, paymentActions),
+  new ActionPicker(designActions, rfqActions, rfqActions, paymentActions, fabricationActions),
   new ActionPicker(
     designActions,
     fabricationActions,

@@ -71,8 +71,8 @@ function* recordedWork(world: World): Iterable<Candidate> {
 }
 
 function claim(world: World): WalkAction | undefined {
-  const found = world.pickLikely(rewards, (it) => it.status === "OPEN");
-  if (found === undefined) return open(world);
+  const found = world.pickLikely(rewards, (it) => world.now <= it.until);
+  if (found === undefined) return world.chance(0.3) ? open(world) : undefined;
   const [reward, { openedAt }] = found;
   const isNew = ({ work, at }: Candidate) =>
     at !== undefined &&
@@ -90,7 +90,7 @@ function claim(world: World): WalkAction | undefined {
 }
 
 function decide(world: World, isApproved: boolean): WalkAction | undefined {
-  const found = world.pickLikely(rewardClaims, (it) => it.status === "PENDING");
+  const found = world.pickLikely(rewardClaims, (it) => it.status === "PENDING" && world.now <= it.until);
   if (found === undefined) return undefined;
   const [id, { attestors }] = found;
   const by = world.pick(attestors);

@@ -1,6 +1,7 @@
 import { Amount, bytesToHex, DAY, HOUR, type Id, MINUTE, Nanos } from "@touchmark/core";
 import type { Op } from "../../../src/modules/all.ts";
 import { bidCommitment, type rfqsModule } from "../../../src/modules/rfqs/module.ts";
+import { designVersions } from "../../../src/records/designs.ts";
 import { machines } from "../../../src/records/identity.ts";
 import { type Bid, type BidResources, bids, type Rfq, rfqs } from "../../../src/records/rfqs.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
@@ -44,7 +45,9 @@ function biddingDeadline({ bidding: rules, closesAt }: Pick<Publish, "bidding" |
 
 function publish(world: World): WalkAction | undefined {
   const [by, cash] = pickBuyer(world);
-  const found = drawDeal(world, [by], cash);
+  // Orders for designs that need a licence rarely settle, and only settlement pays a bonus.
+  const deals = [drawDeal(world, [by], cash), drawDeal(world, [by], cash), drawDeal(world, [by], cash)];
+  const found = deals.find((it) => it && world.find(designVersions, it.agreement.version)?.policy === "open") ?? deals[0];
   if (found === undefined) return undefined;
   const { agreement, unitPrice } = found;
   const closesAt = world.after(world.pick([HOUR, DAY, 3n * DAY, 3n * DAY, 10n * DAY, 0n]));
