@@ -4,9 +4,6 @@ import {
   acceptUnit,
   approveRewardClaims,
   authoriseService,
-  offerUnit,
-  recordService,
-  recycleUnit,
   claimRewards,
   DAY,
   Duration,
@@ -15,14 +12,16 @@ import {
   finishJob,
   type Id,
   inspectUnits,
+  offerUnit,
   openAndStartJob,
   openReward,
   type PublishedDesign,
   publishKit,
   type RewardWork,
+  recordService,
+  recycleUnit,
   rejectRewardClaim,
   rewards,
-  TransactionError,
 } from "@touchmark/client";
 import { type Actors, sampleFile } from "../actors.ts";
 import { runBonusTender } from "./bid-bonus.ts";
@@ -32,7 +31,7 @@ import {
   issueCommunityCurrency,
   formatCommunityMoney as money,
 } from "./community-currency.ts";
-import { type Demo, mismatchError } from "./demo.ts";
+import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
 import { equipMaker, makeStock, PRODUCT_MEASUREMENTS, publishProduct } from "./products.ts";
 
 const { code: ISAR } = COMMUNITY_CURRENCY;
@@ -88,11 +87,8 @@ export async function runRewardsDemo(demo: Demo): Promise<void> {
   await runBonusTender(demo, design);
 }
 
-async function claimAndDecide(
-  { actors, out }: Demo,
-  reward: Id<"rwrd">,
-  design: PublishedDesign,
-): Promise<void> {
+async function claimAndDecide(demo: Demo, reward: Id<"rwrd">, design: PublishedDesign): Promise<void> {
+  const { actors, out } = demo;
   const claim = async (name: string, ...work: readonly RewardWork[]) =>
     (await claimRewards(await actors.as(name), { reward, work })).claims;
   const [bavarian, dutch, kit] = await Promise.all([
@@ -117,12 +113,8 @@ async function claimAndDecide(
     ["Max claims his unit as local", "WORK_NOT_ELIGIBLE", "max", [production(foreign)]],
     ["Max claims one of Mia's units", "WORK_NOT_RECORDED", "max", local.slice(3)],
   ] as const;
-  const refusals = await Promise.all(attempts.map(([, , name, work]) => refusalOf(claim(name, ...work))));
-  for (const [at, [attempt, expected]] of attempts.entries()) {
-    if (refusals[at] !== expected)
-      throw mismatchError(`${attempt}: expected ${expected}, got ${refusals[at]}`);
-    out.note(`  ${attempt}: refused with ${expected}.`);
-  }
+  for (const [text, code, name, work] of attempts)
+    await expectRefusal(demo, code, text, claim(name, ...work));
   await repairAndRecycle(actors, foreign);
   out.note("Moe repairs Max's bracket. Sue later takes it back and recycles it.");
   const later = await Promise.all([
@@ -135,14 +127,6 @@ async function claimAndDecide(
     approveRewardClaims(ivo, { claims: [...accepted, ...ofKit, ...later.flat()] }),
   ]);
   out.note("Ivo rejects one of Mia's three claims, and approves all the others.");
-}
-
-/** The ledger's refusal code, or "success". */
-function refusalOf(attempt: Promise<unknown>): Promise<string> {
-  return attempt.then(
-    () => "success",
-    (error: unknown) => (error instanceof TransactionError ? error.code : Promise.reject(error)),
-  );
 }
 
 async function publishTestedKit(actors: Actors, { version }: PublishedDesign): Promise<Id<"kit">> {

@@ -47,7 +47,8 @@ function publish(world: World): WalkAction | undefined {
   const [by, cash] = pickBuyer(world);
   // Orders for designs that need a licence rarely settle, and only settlement pays a bonus.
   const deals = [drawDeal(world, [by], cash), drawDeal(world, [by], cash), drawDeal(world, [by], cash)];
-  const found = deals.find((it) => it && world.find(designVersions, it.agreement.version)?.policy === "open") ?? deals[0];
+  const found =
+    deals.find((it) => it && world.find(designVersions, it.agreement.version)?.policy === "open") ?? deals[0];
   if (found === undefined) return undefined;
   const { agreement, unitPrice } = found;
   const closesAt = world.after(world.pick([HOUR, DAY, 3n * DAY, 3n * DAY, 10n * DAY, 0n]));

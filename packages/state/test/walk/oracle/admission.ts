@@ -24,7 +24,9 @@ export function costOfEvents({ length }: readonly unknown[]): bigint {
 
 /** L-9: an operation that verifies a chip signature costs ten units. */
 export function minCostOf(kind: string): bigint {
-  return ["seal.prove", "seal.bind", "seal.reportClone", "meter.submit", "code.use"].includes(kind) ? 10n : 1n;
+  return ["seal.prove", "seal.bind", "seal.reportClone", "meter.submit", "code.use"].includes(kind)
+    ? 10n
+    : 1n;
 }
 
 /** L-3: the checks that run before any operation: chain id, replay, validity window and quota. */
