@@ -42,6 +42,7 @@ export async function describeContractTerms(
   const { meter, usagePrice, periodPrice, minimum, cap, availabilityCredit, deposit, periods } = terms;
   const money = (amount: number) => client.money(amount, terms.currency);
   const fixed = periodPrice === 0 ? "" : `${await money(periodPrice)} plus `;
+  const fee = terms.arbiterFee === 0 ? "" : ` The losing party pays ${await money(terms.arbiterFee)}.`;
   const sentences = [
     `The term is ${periods} × ${durationInWords(terms.period)}.`,
     meter === undefined
@@ -50,7 +51,7 @@ export async function describeContractTerms(
     meter !== undefined && "A period without readings costs the minimum until its usage is reported.",
     availabilityCredit > 0 && `Downtime is credited at ${await money(availabilityCredit)} per period.`,
     deposit > 0 && `The deposit of ${await money(deposit)} returns after the unit does.`,
-    `A ruling by ${await participantName(client, terms.arbiter)} costs the losing party ${await money(terms.arbiterFee)}.`,
+    `Disputes go to ${await participantName(client, terms.arbiter)}.${fee}`,
     !equalBytes(terms.termsDigest, ZERO_DIGEST) && "A contract document also applies.",
   ];
   return sentences.filter((it) => it !== false);

@@ -87,7 +87,7 @@ function Escrow({ page: { contract, reserved } }: PageProps) {
     ["Paid from statements", account.paid, true],
     ["Paid at closing", outcome?.toProvider ?? 0, false],
     ["Refunded", outcome?.refunded ?? 0, !isOpen],
-    ["Free funds", account.funds - reserved, isOpen],
+    ["Funds", account.funds - reserved, isOpen],
     ["Reserved for unreported usage", reserved, false],
     ["Deposit", isOpen ? terms.deposit : 0, false],
     ["Overpaid", isOpen ? account.overpaid : 0, false],
@@ -136,8 +136,8 @@ function LoadedContract({ page }: PageProps) {
   const party = me && PARTIES.find((it) => isMe(me, contract.terms[it]));
   const description = (
     <>
-      <ParticipantName id={customer} /> {meter ? `pays by the ${meter.slice(0, -1)} for` : "rents"} this unit
-      from <ParticipantName id={provider} />.
+      <ParticipantName id={customer} /> rents this unit from <ParticipantName id={provider} />
+      {meter && `, and pays by the ${meter.slice(0, -1)}`}.
     </>
   );
   return (
@@ -150,7 +150,6 @@ function LoadedContract({ page }: PageProps) {
       <div class="with-aside">
         <div class="stack">
           <Progress page={page} party={party} />
-          <Statements page={page} />
           <Card title="Terms">
             <Notes notes={termNotes} />
           </Card>
@@ -165,6 +164,7 @@ function LoadedContract({ page }: PageProps) {
           <ContractDetails page={page} />
         </div>
       </div>
+      <Statements page={page} />
     </Page>
   );
 }

@@ -39,7 +39,7 @@ function UsageChart({ page: { contract }, statements }: StatementsProps) {
   return (
     <Card
       title="Usage"
-      description="By the end of each period. Late readings count for the periods that they cover."
+      description="One bar for each period. Late readings count for the periods that they cover."
     >
       <TimeChart
         label={`${capitalize(terms.meter)} per period`}
