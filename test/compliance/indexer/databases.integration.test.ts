@@ -17,6 +17,7 @@ import {
 } from "./indexing-suite.ts";
 import { maintenanceSuite } from "./maintenance-suite.ts";
 import { productionSuite } from "./production-suite.ts";
+import { recallSuite } from "./recall-suite.ts";
 import { newSqlite } from "./sqlite-database.ts";
 import { statementSuite } from "./statement-suite.ts";
 import { eventCountsIn, stateRowsIn } from "./stories.ts";
@@ -68,6 +69,7 @@ describe("PostgreSQL", () => {
   catalogueSuite(newPostgres);
   productionSuite(newPostgres);
   maintenanceSuite(newPostgres);
+  recallSuite(newPostgres);
   statementSuite(newPostgres);
 
   test("N-203 a second node cannot write to the database", async () => {

@@ -67,6 +67,7 @@ const PUBLIC_LISTS = [
   "versions",
   "kits",
   "services",
+  "recalls",
 ];
 const MEMBER_LISTS = ["proposals", "machines", "programmes", "audits", "offers", "rewards"];
 const WITHOUT_FILTERS = ["participants", "currencies", "proposals"];
@@ -168,6 +169,7 @@ function provableKeys(world: World): readonly Uint8Array[] {
 /** Keyed by method and path template. */
 export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> {
   const cy = world.account("cy");
+  const recall = `/v1/recalls/${firstOf(world, "recalls")}`;
   const { bytes, txid } = must(world.payment, "a payment");
   const payment = { party: "bob", evidence: `"amount":${PAYMENT}` };
   const paid = await world.get(OPERATOR, `/v1/transactions/${bytesToHex(txid)}`);
@@ -252,6 +254,10 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
         evidence: world.account("mia"),
       }),
     ],
+    ["GET /v1/recalls/{id}/steps", caseOf(MEMBERS, `${recall}/steps`, { evidence: "links" })],
+    ["GET /v1/recalls/{id}/progress", caseOf(MEMBERS, `${recall}/progress`, { evidence: "refunded" })],
+    ["GET /v1/recalls/{id}/units", caseOf(PARTY_LIST, `${recall}/units`, { evidence: cy })],
+    ["GET /v1/diversions", caseOf(PARTY_KEY, `/v1/diversions?participant=${cy}`, { evidence: "items" })],
     [
       "GET /v1/lots/{id}/trace",
       caseOf(PARTY_LIST, `/v1/lots/${await lotOf(world, must(unit, "a unit"))}/trace`, {

@@ -330,6 +330,11 @@ export class World {
     );
     await this.addRewardClaim(api, send, until);
     await this.addAdvance(api, send, until);
+    // The recall is withdrawn, so that the passports of Cy's units stay genuine.
+    const source = { kind: "version", id: terms.version } as const;
+    await send("ben", op("recall.open", { source, reason: "Weak pin", notice: undefined, certificates: [] }));
+    const recall = idOf("rcll", must((await this.list("recalls"))[0], "a recall"));
+    await send("ben", op("recall.withdraw", { recall }));
     const reader = signerOf(newKey());
     const proof = new ProofBuilder(this.chainId).sessionKey(reader, cy);
     const scope = { ops: [], objects: undefined, limits: [], until, read: true };

@@ -14,12 +14,19 @@ import { formatTime, type Row } from "./output.ts";
 import type { Session } from "./session.ts";
 
 export function authenticityJson(authenticity: Authenticity): Row {
-  const { result, isPresent, reasons, checked, notChecked, unit, height, time } = authenticity;
+  const { result, isPresent, reasons, recalls, checked, notChecked, unit, height, time } = authenticity;
   return {
     result,
     isPresent,
     reasons,
     checked,
+    recalls: recalls.map((it) => ({
+      recall: idToText("rcll", it.id),
+      unit: idToText("unit", it.unit),
+      reason: it.record.reason,
+      isRecorded: it.isRecorded,
+      remedy: it.remedy?.kind,
+    })),
     notChecked,
     unit: unit && idToText("unit", unit),
     height,
@@ -96,6 +103,13 @@ const ADVICE: Readonly<Partial<Record<Authenticity["reasons"][number]["code"], s
 /** Gives the command a non-zero exit code unless the result is genuine. */
 export function requireGenuine({ result, reasons }: Authenticity): void {
   if (result === "genuine") return;
+  if (result === "recalled")
+    throw new CliError(
+      "NOT_GENUINE",
+      EXIT.notGenuine,
+      "the unit is recalled, or contains a recalled part",
+      "Follow the recall's instructions. The owner gets a remedy with `touchmark recall accept UNIT`.",
+    );
   // The reason that ended the check comes last.
   const fixes = result === "unverified" ? reasons.flatMap((it) => ADVICE[it.code] ?? []) : [];
   const advice = fixes.at(-1) ?? "Do not accept the item as genuine. Contact its maker or the seal's issuer.";

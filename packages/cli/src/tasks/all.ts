@@ -4,6 +4,7 @@ import { addAccreditationTasks } from "./accreditation.ts";
 import { addAdvanceTasks } from "./advance.ts";
 import { addAgentTask } from "./agent.ts";
 import { addCertificateTasks } from "./certificate.ts";
+import { addCodeTasks } from "./code.ts";
 import { addContractTasks } from "./contract.ts";
 import { addContractShowTasks } from "./contract-show.ts";
 import { addCoreTasks } from "./core.ts";
@@ -34,13 +35,14 @@ import { addProgrammeTasks } from "./programme.ts";
 import { addProposalTasks } from "./proposal.ts";
 import { addRemanufactureTasks } from "./remanufacture.ts";
 import { addReceivableTasks } from "./receivable.ts";
+import { addRecallTasks } from "./recall.ts";
+import { addRemedyTasks } from "./recall-remedies.ts";
 import { addRewardTasks } from "./reward.ts";
 import { addRfqTasks } from "./rfq.ts";
 import { addRfqShowTask } from "./rfq-show.ts";
 import { addSealTasks } from "./seal.ts";
 import { addSearchTasks } from "./search.ts";
 import { addServiceTasks } from "./service.ts";
-
 import { addSessionTasks } from "./session.ts";
 import { addStandardTasks } from "./standard.ts";
 import { addUnitTasks } from "./unit.ts";
@@ -91,6 +93,9 @@ const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
   addRemanufactureTasks,
   addCoreTasks,
   addWarrantyTasks,
+  addCodeTasks,
+  addRecallTasks,
+  addRemedyTasks,
   // Participants and governance
   addParticipantTasks,
   addParticipantKeyTasks,

@@ -1,4 +1,5 @@
 import {
+  type Acknowledgement,
   acceptUnit,
   addUnitNote,
   changeUnit,
@@ -159,6 +160,13 @@ interface TransferFlags extends OfferFlags {
   readonly coreTerm: string;
 }
 
+function acknowledgeOption(): Option {
+  return new Option(
+    "--acknowledge-recall",
+    "Proceed even if the unit is recalled or contains a recalled part",
+  );
+}
+
 function addOfferTask(noun: Command, sessionOf: SessionOf): void {
   const transfer = defineUnitTask(
     noun,
@@ -199,10 +207,14 @@ function addTransferTasks(noun: Command, sessionOf: SessionOf): void {
     "Accept a unit that is offered to you, and pay its price",
     "--as ben",
   );
-  unitTask(accept, sessionOf, async (task, { unit, serial }) => {
-    await acceptUnit(task.client, { unit });
-    return { message: `Accepted ${serial}.`, next: [`seal scan ${idToText("unit", unit)}`] };
-  });
+  unitTask(
+    accept.addOption(acknowledgeOption()),
+    sessionOf,
+    async (task, { unit, serial }, { acknowledgeRecall }: Acknowledgement) => {
+      await acceptUnit(task.client, { unit, acknowledgeRecall });
+      return { message: `Accepted ${serial}.`, next: [`seal scan ${idToText("unit", unit)}`] };
+    },
+  );
 
   const install = defineUnitTask(
     noun,
@@ -211,13 +223,23 @@ function addTransferTasks(noun: Command, sessionOf: SessionOf): void {
     "--into WHEEL-HUB-2 --slot front --as cy",
   )
     .addOption(requiredOption("--into <unit>", "The assembly"))
-    .addOption(requiredOption("--slot <name>", "The position in the assembly"));
+    .addOption(requiredOption("--slot <name>", "The position in the assembly"))
+    .addOption(acknowledgeOption());
   unitTask(
     install,
     sessionOf,
-    async (task, { unit, serial }, flags: { readonly into: string; readonly slot: string }) => {
+    async (
+      task,
+      { unit, serial },
+      flags: Acknowledgement & { readonly into: string; readonly slot: string },
+    ) => {
       const { id: into, record } = await findUnit(task, flags.into);
-      await installUnit(task.client, { unit, into, slot: flags.slot });
+      await installUnit(task.client, {
+        unit,
+        into,
+        slot: flags.slot,
+        acknowledgeRecall: flags.acknowledgeRecall,
+      });
       return {
         message: `Installed ${serial} in ${record.serial}.`,
         next: [`unit thread ${idToText("unit", into)}`],

@@ -14,12 +14,11 @@ import {
   publicSeals,
   publicUnits,
   recalledParts,
-  SINGLETON_KEY,
   sealSlots,
-  versions,
 } from "@touchmark/state";
 import { BusyRetries, type RetryTimer, systemTimer } from "../backoff.ts";
 import { ApiError, ClientError } from "../errors.ts";
+import { isVersionActive } from "./ledger-version.ts";
 import type { LightClient, Proven } from "./light-client.ts";
 import { type CheckedUnit, isUnrepaired, type OpenRecall, RecallFinder, type UnitRecall } from "./recalls.ts";
 
@@ -347,8 +346,7 @@ class AuthenticityCheck {
   }
 
   private async startRecalls(unit: CheckedUnit): Promise<void> {
-    const { value: activations = [], height } = await this.prove(versions, SINGLETON_KEY);
-    if (!activations.some((it) => it.version >= 2 && it.from <= height)) return;
+    if (!(await isVersionActive({ read: (space, key) => this.prove(space, key) }, 2))) return;
     const readCount = async <K, V>(space: Keyspace<K, V>, key: K) => (await this.prove(space, key)).value;
     this.recalls = new RecallFinder((space, key) => this.read(space, key), readCount);
     const parts = unit.record.children.length === 0 ? undefined : await readCount(recalledParts, unit.id);

@@ -43,7 +43,10 @@ import {
   publicSeals,
   publicUnits,
   remanufacturedEvent,
+  recallFunds,
+  type ScratchCode,
   type ServiceWork,
+  scratchCodes,
   sealSlots,
   serviceRecordedEvent,
   standards,
@@ -64,6 +67,7 @@ import { type LaterLife, NO_LATER_LIFE, readLaterLife } from "./later-life.ts";
 import { isVersionActive } from "./ledger-version.ts";
 import { provenName } from "./participant-names.ts";
 import type { PassportSource } from "./passport-source.ts";
+import type { UnitRecall } from "./recalls.ts";
 import { type MeterPoint, meterHistory, NO_USAGE_YET, readUsage, type Usage } from "./usage.ts";
 
 export interface PassportParty {
@@ -125,6 +129,12 @@ export interface PassportSeal {
   readonly issuer: PassportParty;
 }
 
+export interface PassportRecall extends UnitRecall {
+  readonly issuer: PassportParty;
+  /** The deadline of the recall's refund fund, if it has one. */
+  readonly refundsUntil: Nanos | undefined;
+}
+
 export interface RelatedUnit {
   readonly id: Id<"unit">;
   readonly record: PublicUnit;
@@ -173,6 +183,8 @@ export interface Product {
   readonly laterLife: LaterLife<PassportParty>;
   readonly seals: readonly PassportSeal[];
   readonly usage: PassportUsage;
+  readonly recalls: readonly PassportRecall[];
+  readonly code: ScratchCode | undefined;
   readonly parts: readonly RelatedUnit[];
   /** Whether the parts are those of the bill of materials. Undefined if the design has none. */
   readonly matchesBill: boolean | undefined;
@@ -190,14 +202,20 @@ const LIMITS = {
   "source lots": 32,
   certificates: 48,
   inspections: 8,
+  recalls: 16,
   "service records": 20,
   events: 200,
   "remixed designs": 32,
 };
 const PARTY_FIELDS = ["by", "from", "to", "maker", "inspector", "certifier", "organisation", "warrantor"];
 
-export function readProduct(source: PassportSource, id: Id<"unit">, thread: ProvenThread): Promise<Product> {
-  return new ProductReader(source, thread).read(id);
+export function readProduct(
+  source: PassportSource,
+  id: Id<"unit">,
+  thread: ProvenThread,
+  recalls: readonly UnitRecall[],
+): Promise<Product> {
+  return new ProductReader(source, thread).read(id, recalls);
 }
 
 function distinct<T extends Uint8Array>(ids: readonly T[]): readonly T[] {
@@ -216,7 +234,7 @@ class ProductReader {
     this.items = items;
   }
 
-  async read(id: Id<"unit">): Promise<Product> {
+  async read(id: Id<"unit">, recalled: readonly UnitRecall[]): Promise<Product> {
     const { unit, items } = this;
     const job = await this.require(publicJobs, unit.job);
     // Readings would push every other event past the limit. The usage has them.
@@ -237,6 +255,8 @@ class ProductReader {
       parts,
       assembly,
       timeline,
+      recalls,
+      code,
     ] = await Promise.all([
       this.design(unit.version),
       this.lineage(),
@@ -250,10 +270,12 @@ class ProductReader {
       Promise.all(unit.children.map((it) => this.relatedUnit(it.unit))),
       unit.parent && this.relatedUnit(unit.parent),
       Promise.all(events.map((it) => this.event(it))),
+      Promise.all(this.limit("recalls", recalled).map((it) => this.recall(it))),
+      this.code(id),
     ]);
     const lines = design.record.hasBill ? (await this.require(bills, unit.version)).lines : undefined;
     const origin = { madeAt: items[0]?.time, design, lineage, maker, machine, materials };
-    const quality = { certificates: certified, inspections, laterLife, seals, usage };
+    const quality = { certificates: certified, inspections, laterLife, seals, usage, recalls, code };
     return {
       id,
       unit,
@@ -422,6 +444,20 @@ class ProductReader {
         return { id, record, issuer: await this.party(record.issuer) };
       }),
     );
+  }
+
+  private async recall(recall: UnitRecall): Promise<PassportRecall> {
+    const [issuer, fund] = await Promise.all([
+      this.party(recall.record.issuer),
+      this.source.read(recallFunds, recall.id),
+    ]);
+    return { ...recall, issuer, refundsUntil: fund.value?.until };
+  }
+
+  /** The verified digital thread shows whether there is a code to read. */
+  private async code(unit: Id<"unit">): Promise<ScratchCode | undefined> {
+    const hasCode = this.items.some((it) => it.kind === "unit.codeRegistered");
+    return hasCode ? (await this.source.read(scratchCodes, unit)).value : undefined;
   }
 
   private async relatedUnit(id: Id<"unit">): Promise<RelatedUnit> {

@@ -61,7 +61,9 @@ export async function readPassport(
   let product: Product | undefined;
   if (failure === undefined && history?.thread !== undefined && authenticity.unit !== undefined) {
     onResult?.(authenticity);
-    product = await readProduct(source, authenticity.unit, history.thread).catch(record);
+    product = await readProduct(source, authenticity.unit, history.thread, authenticity.recalls).catch(
+      record,
+    );
   }
   if (failure === undefined) return { authenticity, product, failure };
   const id = subjectToText(subject);

@@ -11,6 +11,7 @@ const NAME_FIELDS: ReadonlyMap<string, string> = new Map([
   ["unit", "serial"],
   ["stnd", "code"],
   ["lot", "class"],
+  ["rcll", "reason"],
   ["prog", "class"],
   ["rwrd", "name"],
 ]);

@@ -10,6 +10,7 @@ import {
 } from "@touchmark/state";
 import { ClientError, InputError } from "../errors.ts";
 import { keyFromSeed, signerOf } from "../keys.ts";
+import { type AuthenticityReason, verifyAuthenticity } from "../light/authenticity.ts";
 import { TransactionError } from "../submission/failure.ts";
 import { type FieldsOf, op } from "../transaction.ts";
 import { batchesOf } from "./batches.ts";
@@ -92,9 +93,17 @@ export interface CodeInput extends IssuedCode {
   readonly country?: string | undefined;
 }
 
-export type CodeCheck =
-  | { readonly result: "first use" | "already used"; readonly firstUsedAt: Nanos }
-  | { readonly result: "wrong code"; readonly firstUsedAt?: undefined };
+interface CodeUse {
+  readonly result: "first use" | "already used" | "wrong code";
+  /** Undefined for a wrong code. */
+  readonly firstUsedAt: Nanos | undefined;
+}
+
+/** The item is genuine if this check was the code's first use and there are no warnings. */
+export interface CodeCheck extends CodeUse {
+  /** The unit's other problems, such as a recall. The code takes the place of a seal, so a missing seal is none. */
+  readonly warnings: readonly AuthenticityReason[];
+}
 
 /** Signs a use of the code. It needs no account, and any participant can relay the result with `code.use`. */
 export function signCodeUse(
@@ -109,6 +118,13 @@ export function signCodeUse(
 
 /** Checks a code against proven state, and relays its first use with the client's key. */
 export async function checkCode(client: WorkflowClient, input: CodeInput): Promise<CodeCheck> {
+  const use = await relayUse(client, input);
+  if (use.result === "wrong code") return { ...use, warnings: [] };
+  const { reasons } = await verifyAuthenticity(client.light, { unit: input.unit });
+  return { ...use, warnings: reasons.filter((it) => it.code !== "NO_SEAL") };
+}
+
+async function relayUse(client: WorkflowClient, input: CodeInput): Promise<CodeUse> {
   const { unit } = input;
   const before = await client.get(scratchCodes, unit);
   if (before === undefined) {
@@ -120,7 +136,7 @@ export async function checkCode(client: WorkflowClient, input: CodeInput): Promi
     );
   }
   if (!equalBytes(signerOfCode(client, unit, input.code).publicKey, before.key))
-    return { result: "wrong code" };
+    return { result: "wrong code", firstUsedAt: undefined };
   return await client.run("code.use", { unit }, async (run) => {
     const nonce = await run.remember("nonce", () => randomBytes(CODE_NONCE_BYTES));
     if (before.firstUse === undefined)

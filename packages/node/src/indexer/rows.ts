@@ -318,7 +318,8 @@ const SPECIFICS = new Map([
       },
     };
   }),
-  specificsOf("rcll", recalls, (_, { state, id }) => ({
+  specificsOf("rcll", recalls, ({ reason }, { state, id }) => ({
+    name: reason,
     held: { recallFund: state.get(recallFunds, id)?.hold },
   })),
   specificsOf("ctrt", contracts, ({ terms, account, status, escrow, bond }, { state, text }) => {

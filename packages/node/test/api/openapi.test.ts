@@ -172,6 +172,14 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
       `/v1/units/${idToText("unit", toId("unit", new Uint8Array(20)))}/maintenance`,
       404,
     ),
+    ...["steps", "units", "progress"].map((it) =>
+      get(
+        `/v1/recalls/{id}/${it}`,
+        `/v1/recalls/${idToText("rcll", toId("rcll", new Uint8Array(20)))}/${it}`,
+        404,
+      ),
+    ),
+    get("/v1/diversions", `/v1/diversions?participant=${ada}`),
     get("/v1/search/makers", "/v1/search/makers?process=fdm&region=EU"),
     get("/v1/rfqs/{id}/makers", `/v1/rfqs/${idToText("rfq", toId("rfq", new Uint8Array(20)))}/makers`, 404),
     get(

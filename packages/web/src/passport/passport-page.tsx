@@ -9,6 +9,7 @@ import { Inspections } from "./inspections.tsx";
 import { Condition } from "./later-life.tsx";
 import { Materials } from "./materials.tsx";
 import { Origin, Parts, ProductCard, Seals } from "./product.tsx";
+import { Recalls, ScratchCode } from "./recalls.tsx";
 import { Checking, Result, UnreadableResult } from "./result.tsx";
 import type { Site } from "./site.ts";
 import { Timeline } from "./timeline.tsx";
@@ -66,6 +67,7 @@ function ProductSections(props: SectionsProps) {
   return (
     <>
       <UsageWarning product={product} />
+      <Recalls product={product} />
       <ProductCard {...props} />
       {product.truncated.length > 0 && (
         <Notice tone="warning" title="This unit has more records than one page can verify">
@@ -81,6 +83,7 @@ function ProductSections(props: SectionsProps) {
           <Materials product={product} />
           <Certificates product={product} />
           <Seals product={product} />
+          <ScratchCode product={product} />
           <Parts site={site} product={product} canLink={passport.api !== undefined} />
         </div>
         <div class="stack">

@@ -97,6 +97,7 @@ export function ProductCard({
   product,
 }: ProductCardProps) {
   const { id, unit, design, maker, madeAt } = product;
+  const isBlocked = authenticity.reasons.some((it) => it.code === "LOT_BLOCKED");
   const isCompromised = authenticity.result === "suspected clone" || authenticity.result === "tampered";
   return (
     <section class="card product">
@@ -107,6 +108,7 @@ export function ProductCard({
           <div class="row">
             {isCompromised && <Badge tone="danger">Your item may not match this record</Badge>}
             {product.isUnderContract && <Badge tone="warning">Rented out, not for sale</Badge>}
+            {isBlocked && <Badge tone="danger">Blocked material</Badge>}
             {[STATUSES[unit.status], qualityOf(product)].map(([text, tone]) => (
               <Badge tone={tone}>{text}</Badge>
             ))}

@@ -45,19 +45,31 @@ const TITLES: Readonly<Record<string, string>> = {
   "warranty.disputed": "Warranty claim disputed",
   "warranty.reassigned": "Warranty claim passed to the backup arbiter",
   "warranty.claimEnded": "Warranty claim closed",
+  "unit.recalled": "Recalled",
+  "unit.recallAcknowledged": "Recall acknowledged",
+  "unit.remedyOffered": "Remedy offered",
+  "unit.recallRefunded": "Refund paid",
+  "unit.remedied": "Remedy accepted",
+  "unit.codeRegistered": "Scratch-off code issued",
+  "unit.codeUsed": "Scratch-off code used",
+  "unit.marketAssigned": "Market assigned",
   "seal.bound": "Seal attached",
   "seal.proven": "Chip answered a challenge",
   "seal.tampered": "Seal found opened",
   "seal.suspected": "Seal suspected of being a clone",
 };
 
-const ALARMS = ["seal.tampered", "seal.suspected", "unit.scrapped"];
+const ALARMS = ["seal.tampered", "seal.suspected", "unit.recalled", "unit.scrapped"];
 
 function describe({ kind, fields = {} }: PassportEvent): readonly [string, Tone] {
   const { flag, verdict } = fields;
   if (flag !== undefined)
     return flag === "none" ? ["No longer reported missing", "info"] : [`Reported ${flag}`, "danger"];
   if (kind === "unit.refurbished") return [humanize(fields["work"] ?? kind), "info"];
+  if (kind === "unit.partRecalled")
+    return fields["isAffected"] === "true"
+      ? ["A part was recalled", "danger"]
+      : ["A part is no longer recalled", "info"];
   const title = TITLES[kind] ?? humanize(kind);
   if (verdict === "FAIL") return [`${title}: failed`, "danger"];
   return [verdict === "PASS" ? `${title}: passed` : title, ALARMS.includes(kind) ? "danger" : "info"];

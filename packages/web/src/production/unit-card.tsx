@@ -20,7 +20,8 @@ import { Nfc } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { type Me, useClient } from "../account/account.ts";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
-import { useLoad } from "../network/use-load.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { UnitWarnings, useAuthenticity } from "../recalls/unit-warnings.tsx";
 import { DesignImage } from "../records/design-image.tsx";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
@@ -66,6 +67,8 @@ export function UnitCard({ id, me }: { readonly id: Id<"unit">; readonly me: Me 
 function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly UnitSeal[] }) {
   const { id, record } = unit;
   const { serial, version, maker, owner, custodian, quality, flag, offer } = record;
+  const check = useAuthenticity(id, record.seq);
+  const authenticity = valueOfLoad(check);
   const sealBadges =
     seals.length === 0 ? <Badge>No seal</Badge> : seals.map((it) => <SealBadge status={it.record.status} />);
   return (
@@ -82,6 +85,7 @@ function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly 
           {flag !== "none" && <Badge tone="danger">Reported {flag}</Badge>}
         </div>
       </div>
+      <UnitWarnings authenticity={authenticity} isOwner={isMe(me, owner)} onRemedied={check.reload} />
       <Details
         items={[
           ["Maker", <ParticipantLink id={maker} />],
@@ -118,14 +122,23 @@ function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly 
         ))}
       </div>
       <div class="row">
-        <HolderActions unit={unit} me={me} />
+        <HolderActions
+          unit={unit}
+          me={me}
+          isRecalled={authenticity?.reasons.some((it) => it.result === "recalled") ?? false}
+        />
       </div>
       <LaterLifeActions unit={unit} me={me} />
     </>
   );
 }
 
-function HolderActions({ unit, me }: UnitProps) {
+/** Whether the card shows a recall. Accepting the unit then acknowledges it. */
+interface RecallProps {
+  readonly isRecalled: boolean;
+}
+
+function HolderActions({ unit, me, isRecalled }: UnitProps & RecallProps) {
   const client = useClient();
   const { status, order, offer, owner, flag } = unit.record;
   const isInOrder = status === "MADE" && order !== undefined;
@@ -145,7 +158,7 @@ function HolderActions({ unit, me }: UnitProps) {
               Open the order
             </ButtonLink>
           );
-        if (isMe(me, offer?.to)) return <AnswerOffer unit={unit} />;
+        if (isMe(me, offer?.to)) return <AnswerOffer unit={unit} isRecalled={isRecalled} />;
         return (
           <>
             {offer !== undefined && <Rescind unit={unit} verb="Cancel" />}
@@ -171,7 +184,7 @@ function Rescind({ unit: { id }, verb }: Pick<UnitProps, "unit"> & { readonly ve
   );
 }
 
-function AnswerOffer({ unit }: Pick<UnitProps, "unit">) {
+function AnswerOffer({ unit, isRecalled }: Pick<UnitProps, "unit"> & RecallProps) {
   const { serial } = unit.record;
   return (
     <>
@@ -180,9 +193,9 @@ function AnswerOffer({ unit }: Pick<UnitProps, "unit">) {
         variant="primary"
         title={`Accept ${serial}`}
         success={`You accepted ${serial}.`}
-        run={(client) => acceptUnit(client, { unit: unit.id })}
+        run={(client) => acceptUnit(client, { unit: unit.id, acknowledgeRecall: isRecalled })}
       >
-        Accept
+        {isRecalled ? "Accept despite the recall" : "Accept"}
       </ActionButton>
       <Rescind unit={unit} verb="Decline" />
     </>

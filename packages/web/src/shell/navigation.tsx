@@ -18,7 +18,9 @@ import {
   ReceiptText,
   ScanLine,
   ShieldCheck,
+  Tag,
   TrendingUp,
+  TriangleAlert,
   UserCheck,
   Wallet,
   Wrench,
@@ -56,6 +58,7 @@ const WORKSPACE: readonly Item[] = [
   { href: "/my/designs", alsoAt: "/publish", label: "My designs", icon: PencilRuler, roles: ["designer"] },
   // An inspector needs the workshop too, and has no role.
   { href: "/workshop", label: "Workshop", icon: Wrench },
+  { href: "/labels", label: "Codes and markets", icon: Tag },
   { href: "/registrar", label: "Applications", icon: UserCheck, roles: ["registrar"] },
   { href: "/invoices", label: "Invoices", icon: ReceiptText },
   { href: "/balances", label: "Balances", icon: Wallet },
@@ -64,6 +67,7 @@ const WORKSPACE: readonly Item[] = [
 ];
 const NETWORK: readonly Item[] = [
   { href: "/p/", label: "Check a product", icon: ScanLine },
+  { href: "/recalls", label: "Recalls", icon: TriangleAlert },
   { href: "/governance", label: "Governance", icon: Landmark },
   { href: "/explorer", label: "Explorer", icon: Blocks },
 ];

@@ -15,6 +15,7 @@ import { MARKET_ROUTES } from "../market/routes.ts";
 import { MEMBERSHIP_ROUTES } from "../membership/routes.ts";
 import { useLoad } from "../network/use-load.ts";
 import { PRODUCTION_ROUTES } from "../production/routes.ts";
+import { RECALL_ROUTES } from "../recalls/routes.ts";
 import { REWARD_ROUTES } from "../rewards/routes.ts";
 import { TRADE_ROUTES } from "../trade/routes.ts";
 import { ButtonLink } from "../ui/button.tsx";
@@ -31,6 +32,7 @@ const ROUTES: readonly PageRoute[] = [
   ...PRODUCTION_ROUTES,
   ...MAINTENANCE_ROUTES,
   ...LATER_LIFE_ROUTES,
+  ...RECALL_ROUTES,
   ...MEMBERSHIP_ROUTES,
   ...FINANCE_ROUTES,
   ...INVOICE_ROUTES,

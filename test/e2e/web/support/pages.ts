@@ -12,12 +12,15 @@ import {
   fundAdvance,
   idToText,
   offerContract,
+  openRecall,
   openReward,
   orders,
   placeOrder,
   proposeOrderChange,
   proposeSpending,
   requestAdvance,
+  parseMeasurement,
+  registerLot,
   resolveVersion,
   rfqs,
   sealsOnUnits,
@@ -62,6 +65,7 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/warranties",
     "/warranties/cores",
     "/warranties/licences",
+    "/recalls",
     "/account",
   ],
   ben: ["/publish", "/my/designs", "/earnings", "/files", "/files/:file"],
@@ -73,6 +77,8 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/workshop/offers",
     "/workshop/offers/new",
     "/workshop/jobs",
+    "/labels",
+    "/recalls/:recall",
   ],
   financier: ["/invoices", "/invoices/:invoice", "/orders/:financedOrder"],
   registrar: ["/registrar"],
@@ -137,6 +143,10 @@ export async function demoPaths(home?: string): Promise<(pattern: string) => str
     rates: [{ activity: "repair", amount }],
     attestors: [order.record.terms.arbiter],
   });
+  // No unit is made from this lot, so other tests see no recall.
+  const sue = await clientOf("sue", home);
+  const { lot } = await registerLot(sue, { material: "TPU", quantity: parseMeasurement("1kg") });
+  const { recall } = await openRecall(sue, { source: { kind: "lot", id: lot }, reason: "Wrong hardness" });
   const block = must(
     (await client.api.blocks()).items.find((it) => it.transactionCount > 0),
     "a block",
@@ -148,6 +158,7 @@ export async function demoPaths(home?: string): Promise<(pattern: string) => str
     order: idToText("ordr", order.id),
     id: idToText("ordr", order.id),
     unit: idToText("unit", unit),
+    recall: idToText("rcll", recall),
     seal: idToText("seal", must(seal, "a seal").seal),
     rfq: idToText("rfq", must(rfq, "an RFQ").id),
     contract: idToText("ctrt", contract),

@@ -6,6 +6,7 @@ import { runPaymentsDemo } from "./payments.ts";
 import { runPowerByTheHourDemo } from "./power-by-the-hour.ts";
 import { runRemanufactureDemo } from "./remanufacture.ts";
 import { runRewardsDemo } from "./rewards.ts";
+import { runRecallDemo } from "./recall.ts";
 
 /** The demos that `devnet --demo NAME` runs. Each throws `mismatchError` if a result is wrong. */
 export const DEMOS: Readonly<Record<string, (demo: Demo) => Promise<void>>> = {
@@ -16,4 +17,5 @@ export const DEMOS: Readonly<Record<string, (demo: Demo) => Promise<void>>> = {
   "power-by-the-hour": runPowerByTheHourDemo,
   factory: runFactoryDemo,
   remanufacture: runRemanufactureDemo,
+  recall: runRecallDemo,
 };

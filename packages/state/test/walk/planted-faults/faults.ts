@@ -26,6 +26,7 @@ import { paymentsModule } from "../../../src/modules/payments/module.ts";
 import { releaseHold } from "../../../src/modules/payments/money.ts";
 import { post, transfer } from "../../../src/modules/payments/transfers.ts";
 import { recycle } from "../../../src/modules/remanufacture/module.ts";
+import { acceptRemedy } from "../../../src/modules/recalls/remedies.ts";
 import { rewardsModule } from "../../../src/modules/rewards/module.ts";
 import { commit } from "../../../src/modules/rfqs/module.ts";
 import { bind } from "../../../src/modules/seals/module.ts";
@@ -40,6 +41,7 @@ import { type UnitUsage, unitUsage } from "../../../src/records/meters.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { balances, currencies, holds } from "../../../src/records/payments.ts";
 import { unitMaterials } from "../../../src/records/remanufacture.ts";
+import { remedies } from "../../../src/records/recalls.ts";
 import { claimedWork } from "../../../src/records/rewards.ts";
 import { bids, rfqs } from "../../../src/records/rfqs.ts";
 import { type SealSlots, sealSlots } from "../../../src/records/seals.ts";
@@ -500,6 +502,16 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
   ],
   // RW-4: the same work can be claimed twice.
   ["rewards-once", withModule(rewardsModule, (ctx) => withAlteredReads(ctx, claimedWork, () => undefined))],
+  // RC-9: a unit can be refunded twice.
+  [
+    "recalls-once",
+    withOperation(acceptRemedy, (ctx, fields) =>
+      acceptRemedy.run(
+        withAlteredReads(ctx, remedies, () => undefined),
+        fields,
+      ),
+    ),
+  ],
   // SE-3: two seals can be bound to the same slot.
   [
     "seals-slot",

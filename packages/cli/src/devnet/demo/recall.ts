@@ -1,0 +1,269 @@
+/** N-318: the recall demo. A supplier recalls one lot after splits and merges, and remedies the units. */
+import {
+  Amount,
+  acceptLot,
+  acceptRemedy,
+  acceptUnit,
+  assignMarket,
+  checkCode,
+  completionOf,
+  DAY,
+  Duration,
+  equalBytes,
+  fundRecall,
+  hashFile,
+  type Id,
+  InputError,
+  installUnit,
+  issueCodes,
+  listDiversions,
+  mergeLots,
+  offerLot,
+  offerRemedy,
+  offerUnit,
+  openRecall,
+  parseMeasurement,
+  readBalances,
+  readRecallProgress,
+  recallFunds,
+  registerLot,
+  SECOND,
+  splitLot,
+  verifyAuthenticity,
+} from "@touchmark/client";
+import { type Actors, sampleFile } from "../actors.ts";
+import { CURRENCY } from "../devnet-home.ts";
+import { MATERIAL } from "../equipment.ts";
+import { giveMoney } from "../faucet.ts";
+import { type Demo, formatCents, mismatchError } from "./demo.ts";
+import { equipMaker, makeStock, publishProduct } from "./products.ts";
+
+const REASON = "Damp filament: the part may crack. Stop using it.";
+const REFUND = Amount.of(1_250);
+const REFUNDS_ESCROWED = 3;
+/** Long enough for a claim on a busy host, and short enough to watch the fund return. */
+const FUND_TERM = Duration.of(8n * SECOND);
+const POLL_MS = 250;
+
+type UnitName = "wheel A" | "wheel B" | "wheel C" | "wheel D" | "axle" | "trolley";
+type Units = Readonly<Record<UnitName, Id<"unit">>>;
+
+function expectSame(subject: string, actual: unknown, expected: unknown): void {
+  if (JSON.stringify(actual) === JSON.stringify(expected)) return;
+  throw mismatchError(`${subject}: got ${JSON.stringify(actual)}, expected ${JSON.stringify(expected)}`);
+}
+
+function itemOf<T>(items: readonly T[], index: number): T {
+  const item = items[index];
+  if (item === undefined) throw mismatchError(`got ${items.length} records, expected more than ${index}`);
+  return item;
+}
+
+async function supplyLot(actors: Actors, quantity: string): Promise<Id<"lot">> {
+  const [sue, mia] = await Promise.all([actors.as("sue"), actors.as("mia")]);
+  const { lot } = await registerLot(sue, {
+    material: MATERIAL,
+    quantity: parseMeasurement(quantity),
+    programme: "none",
+  });
+  await offerLot(sue, { lot, to: actors.account("mia"), price: undefined, expiresIn: DAY });
+  await acceptLot(mia, { lot });
+  return lot;
+}
+
+/** Mia splits both lots and blends one part of each. The units use up the lots, apart from a small remainder. */
+async function prepareLots(actors: Actors) {
+  const mia = await actors.as("mia");
+  const [damp, dry] = await Promise.all([supplyLot(actors, "50g"), supplyLot(actors, "120g")]);
+  const split = async (lot: Id<"lot">, ...quantities: readonly string[]) =>
+    (await splitLot(mia, { lot, quantities: quantities.map(parseMeasurement) })).lots;
+  const [dampParts, dryParts] = await Promise.all([
+    split(damp, "25g", "25g"),
+    split(dry, "25g", "25g", "25g", "25g"),
+  ]);
+  const { lot: blend } = await mergeLots(mia, { lots: [itemOf(dampParts, 0), itemOf(dryParts, 0)] });
+  return { damp, dampPart: itemOf(dampParts, 1), blend, dryParts: dryParts.slice(1) };
+}
+
+async function manufacture({
+  actors,
+  out,
+}: Demo): Promise<{ readonly damp: Id<"lot">; readonly units: Units }> {
+  const [{ damp, dampPart, blend, dryParts }, wheel, frame] = await Promise.all([
+    prepareLots(actors),
+    publishProduct(actors, { title: "Trolley wheel" }),
+    publishProduct(actors, { title: "Trolley frame" }),
+    equipMaker(actors, "mia"),
+    giveMoney(actors, [actors.account("sue")], Amount.of(REFUND * REFUNDS_ESCROWED)),
+  ]);
+  out.note("Sue supplies two lots of PLA. Mia splits both, and blends a part of each.");
+  const make = async (design: typeof wheel, lot: Id<"lot">, qty = 1) =>
+    (await makeStock(actors, design, { lots: [lot], qty })).units;
+  const [blended, ...singles] = await Promise.all([
+    make(wheel, blend, 2),
+    make(wheel, dampPart),
+    make(wheel, itemOf(dryParts, 0)),
+    make(frame, itemOf(dryParts, 1)),
+    make(frame, itemOf(dryParts, 2)),
+  ]);
+  const made = [...blended, ...singles.flat()];
+  const wheels = {
+    "wheel A": itemOf(made, 0),
+    "wheel B": itemOf(made, 1),
+    "wheel C": itemOf(made, 2),
+    "wheel D": itemOf(made, 3),
+  };
+  out.note("She prints wheels A and B from the blend, and wheel C from the first lot.");
+  out.note("Wheel D, an axle and a trolley come from the second lot alone.");
+  return { damp, units: { ...wheels, axle: itemOf(made, 4), trolley: itemOf(made, 5) } };
+}
+
+async function offer(actors: Actors, unit: Id<"unit">, to: string): Promise<void> {
+  await offerUnit(await actors.as("mia"), {
+    unit,
+    what: "both",
+    to: actors.account(to),
+    price: undefined,
+    expiresIn: DAY,
+  });
+}
+
+async function sell(actors: Actors, unit: Id<"unit">, to: string): Promise<void> {
+  await offer(actors, unit, to);
+  await acceptUnit(await actors.as(to), { unit });
+}
+
+async function sellTrolley(actors: Actors, units: Units): Promise<void> {
+  const mia = await actors.as("mia");
+  await installUnit(mia, { unit: units["wheel A"], into: units.axle, slot: "left" });
+  await installUnit(mia, { unit: units.axle, into: units.trolley, slot: "rear" });
+  await sell(actors, units.trolley, "cy");
+}
+
+/** Wheel D is meant for the US and has a scratch-off code. Its code is checked twice in France. */
+async function divert(actors: Actors, unit: Id<"unit">): Promise<void> {
+  const [mia, carl] = await Promise.all([actors.as("mia"), actors.as("carl")]);
+  const [codes] = await Promise.all([
+    issueCodes(mia, [unit]),
+    assignMarket(mia, { units: [unit], market: "US" }),
+  ]);
+  const input = { ...itemOf(codes, 0), country: "FR" };
+  const results = [
+    await checkCode(carl, { ...input, code: "00000" }),
+    await checkCode(carl, input),
+    await checkCode(carl, input),
+  ];
+  expectSame(
+    "the checks of the code",
+    results.map((it) => it.result),
+    ["wrong code", "first use", "already used"],
+  );
+  const { items } = await listDiversions(mia.api, actors.account("mia"));
+  const reported = items.filter((it) => equalBytes(it.unit, unit)).map((it) => [it.source, it.country]);
+  expectSame("the diversions of wheel D", reported, [["code", "FR"]]);
+}
+
+/** Reads as a participant that has just signed, so that no proof is older than its last step. */
+async function expectRecalled(
+  { actors, out }: Demo,
+  reader: string,
+  units: Units,
+  expected: readonly UnitName[],
+) {
+  const { light } = await actors.as(reader);
+  const results = await Promise.all(
+    Object.entries(units).map(async ([name, unit]) => ({
+      name,
+      ...(await verifyAuthenticity(light, { unit })),
+    })),
+  );
+  const recalled = results.filter((it) => it.result === "recalled").map((it) => it.name);
+  out.note(`  Verified passports that show the recall: ${recalled.join(", ")}`);
+  expectSame("the recalled units", recalled, expected);
+}
+
+async function sellRecalled(actors: Actors, unit: Id<"unit">): Promise<void> {
+  await offer(actors, unit, "bob");
+  const bob = await actors.as("bob");
+  const refusal = await acceptUnit(bob, { unit }).catch((it: unknown) =>
+    it instanceof InputError ? it.code : Promise.reject(it),
+  );
+  expectSame("a purchase without an acknowledgement", refusal, "RECALL_UNACKNOWLEDGED");
+  await acceptUnit(bob, { unit, acknowledgeRecall: true });
+}
+
+async function freeMoney(actors: Actors, name: string): Promise<number> {
+  return (await readBalances(await actors.as(name))).find((it) => it.currency === CURRENCY)?.free ?? 0;
+}
+
+async function remedy(demo: Demo, recall: Id<"rcll">, units: Units): Promise<void> {
+  const { actors, out } = demo;
+  const [sue, cy, alice] = await Promise.all([actors.as("sue"), actors.as("cy"), actors.as("alice")]);
+  const balances = () => Promise.all([freeMoney(actors, "sue"), freeMoney(actors, "alice")]);
+  const [sueBefore, aliceBefore] = await balances();
+  await fundRecall(sue, {
+    recall,
+    currency: CURRENCY,
+    perUnit: REFUND,
+    units: REFUNDS_ESCROWED,
+    openFor: FUND_TERM,
+  });
+  await acceptRemedy(alice, { unit: units["wheel B"] });
+  out.note(
+    `Sue escrows ${REFUNDS_ESCROWED} refunds of ${formatCents(REFUND)}. Alice claims one for wheel B.`,
+  );
+  const { digest: report } = await hashFile(sampleFile("repair.txt", "Annealed and load tested"));
+  await Promise.all([
+    offerRemedy(sue, { recall, unit: units["wheel A"], remedy: { kind: "repair", report }, expiresIn: DAY }),
+    sellRecalled(actors, units["wheel C"]),
+  ]);
+  out.note("Bob cannot buy wheel C until he acknowledges the recall.");
+  await acceptRemedy(cy, { unit: units["wheel A"], kind: "repair" });
+  out.note("Sue repairs wheel A inside the trolley, and Cy accepts the repair.");
+  await expectRecalled(demo, "cy", units, ["wheel B", "wheel C"]);
+  while ((await sue.get(recallFunds, recall)) !== undefined) await sue.sleep(POLL_MS);
+  const [sueAfter, aliceAfter] = await balances();
+  expectSame(
+    "the changes of Sue's and Alice's balances",
+    [sueAfter - sueBefore, aliceAfter - aliceBefore],
+    [-REFUND, REFUND],
+  );
+  out.note(`At the deadline, the unclaimed ${formatCents(REFUND * (REFUNDS_ESCROWED - 1))} return to Sue.`);
+  const progress = await readRecallProgress(sue.api, recall);
+  expectSame(
+    "the progress",
+    [progress.units, progress.repaired, progress.refunded, progress.pendingLinks],
+    [3, 1, 1, 0],
+  );
+  out.note(`The recall is ${completionOf(progress)}% complete: 2 of 3 wheels have had a remedy.`);
+}
+
+export async function runRecallDemo(demo: Demo): Promise<void> {
+  const { actors, out } = demo;
+  out.note("", "== Recall ==", "");
+  const { damp, units } = await manufacture(demo);
+  await Promise.all([
+    sellTrolley(actors, units),
+    sell(actors, units["wheel B"], "alice"),
+    divert(actors, units["wheel D"]),
+  ]);
+  out.note(
+    "Wheel A goes on the axle, and the axle on the trolley. Cy buys the trolley, and Alice buys wheel B.",
+  );
+  out.note(
+    "Wheel D is meant for the US. Its scratch-off code is used in France, which Mia's diversion report shows.",
+  );
+  out.note("  The first check of the code succeeds. The second reports that it was already used.");
+  const { recall, links, parts } = await openRecall(await actors.as("sue"), {
+    source: { kind: "lot", id: damp },
+    reason: REASON,
+  });
+  // The links lead to two split lots, the blend and two jobs. Only wheel A is installed.
+  expectSame("the links and installed parts", [links, parts], [5, 1]);
+  out.note(
+    "",
+    `Sue recalls the first lot. The command finds ${links} links in the index, and the ledger verifies each.`,
+  );
+  await expectRecalled(demo, "sue", units, ["wheel A", "wheel B", "wheel C", "axle", "trolley"]);
+  await remedy(demo, recall, units);
+}

@@ -1,0 +1,60 @@
+/** The unit's recalls and the state of its scratch-off code. */
+import type { PassportRecall, Product } from "@touchmark/client";
+import { Badge } from "../ui/badge.tsx";
+import { Card } from "../ui/card.tsx";
+import { Time } from "../ui/time.tsx";
+import { Party } from "./party.tsx";
+
+const REMEDIES = { repair: "Repaired", replacement: "Replaced", refund: "Refunded" } as const;
+
+function Recall({ record, serial, issuer, remedy, refundsUntil }: PassportRecall) {
+  return (
+    <div class="entry">
+      <div class="row-between">
+        <strong>
+          <bdi>{record.reason}</bdi>
+        </strong>
+        <Badge tone={remedy?.kind === "repair" ? "success" : "danger"}>
+          {remedy ? REMEDIES[remedy.kind] : "No remedy yet"}
+        </Badge>
+      </div>
+      <p class="muted small">
+        <Party party={issuer} /> opened this recall on <Time value={record.openedAt} />. It affects{" "}
+        <bdi>{serial}</bdi>.
+      </p>
+      {remedy === undefined && refundsUntil !== undefined && (
+        <p class="small">
+          The issuer has escrowed refunds until <Time value={refundsUntil} />.
+        </p>
+      )}
+    </div>
+  );
+}
+
+export function Recalls({ product: { recalls } }: { readonly product: Product }) {
+  return recalls.length === 0 ? null : (
+    <Card title="Recalls">
+      {recalls.map((it) => (
+        <Recall {...it} />
+      ))}
+    </Card>
+  );
+}
+
+export function ScratchCode({ product: { code } }: { readonly product: Product }) {
+  if (code === undefined) return null;
+  return (
+    <Card title="Scratch-off code">
+      {code.firstUse === undefined ? (
+        <p class="small">
+          The code on this unit's label has not been used. Its first check shows whether the label is genuine.
+        </p>
+      ) : (
+        <p class="small">
+          The code was first used on <Time value={code.firstUse.at} />. If your label is still covered, it is
+          a copy.
+        </p>
+      )}
+    </Card>
+  );
+}

@@ -1,0 +1,175 @@
+import {
+  completionOf,
+  describeRecallSource,
+  equalBytes,
+  extendRecall,
+  type Id,
+  idToText,
+  listRecalledUnits,
+  type RecalledUnit,
+  readRecallProgress,
+  recallFunds,
+  recalls,
+  SEARCH_PAGE_MAX,
+  type WorkflowClient,
+} from "@touchmark/client";
+import { useRoute } from "preact-iso";
+import { useClient, useMe } from "../account/account.ts";
+import { ActionButton } from "../account/action-controls.tsx";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { parseId } from "../records/ids.ts";
+import { ParticipantLink } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { Badge } from "../ui/badge.tsx";
+import { Card } from "../ui/card.tsx";
+import { Details } from "../ui/details.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Page } from "../ui/page.tsx";
+import { PagedRows } from "../ui/paged-rows.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { type Column, Table } from "../ui/table.tsx";
+import { humanize } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
+import { IssuerActions } from "./issuer-actions.tsx";
+import { RecallStatus } from "./recall-status.tsx";
+
+async function readRecall(client: WorkflowClient, text: string | undefined) {
+  const id = parseId("rcll", text);
+  const [record, fund] = await Promise.all([client.require(recalls, id), client.get(recallFunds, id)]);
+  return { id, record, fund, source: await describeRecallSource(client, record.source) };
+}
+
+export function RecallPage() {
+  const client = useClient();
+  const me = useMe();
+  const text = useRoute().params["recall"];
+  const load = useLoad(() => readRecall(client, text), [client, text], { live: true });
+  const recall = valueOfLoad(load);
+  const isIssuer =
+    me !== undefined && recall?.record.status === "OPEN" && equalBytes(recall.record.issuer, me.id);
+  return (
+    <Page
+      title="Recall"
+      back={{ href: "/recalls", label: "Recalls" }}
+      badge={recall && <RecallStatus status={recall.record.status} />}
+      actions={isIssuer && <IssuerActions recall={recall.id} />}
+    >
+      <Loaded load={load}>
+        {({ id, record, fund, source }) => (
+          <>
+            <Card>
+              <Details
+                items={[
+                  ["Reason", <bdi>{record.reason}</bdi>],
+                  ["Recalls", <bdi>{source}</bdi>],
+                  [
+                    record.as === "certifier" ? "Certifier" : "Issuer",
+                    <ParticipantLink id={record.issuer} />,
+                  ],
+                  ["Opened", <Time value={record.openedAt} />],
+                  ["Refund per unit", fund && <Money amount={fund.perUnit} currency={fund.currency} />],
+                  ["Claim by", fund && <Time value={fund.until} />],
+                ]}
+              />
+            </Card>
+            {me && <Reach recall={id} isOpen={record.status === "OPEN"} />}
+          </>
+        )}
+      </Loaded>
+    </Page>
+  );
+}
+
+function PassportLink({ id, serial }: Pick<RecalledUnit, "id" | "serial">) {
+  return (
+    <a href={`/p/${idToText("unit", id)}`}>
+      <bdi>{serial}</bdi>
+    </a>
+  );
+}
+
+const COLUMNS: readonly Column<RecalledUnit>[] = [
+  { header: "Unit", cell: (it) => <PassportLink {...it} /> },
+  {
+    header: "Installed in",
+    cell: ({ assemblies }) =>
+      assemblies.map((it) => (
+        <div>
+          <PassportLink {...it} />
+        </div>
+      )),
+  },
+  {
+    header: "Owner",
+    cell: ({ owner }) => (owner ? <ParticipantLink id={owner} /> : <span class="muted">Private</span>),
+  },
+  {
+    header: "Held by",
+    wideOnly: true,
+    cell: ({ custodian }) => custodian && <ParticipantLink id={custodian} />,
+  },
+  {
+    header: "Remedy",
+    cell: ({ remedy }) =>
+      remedy ? <Badge tone="success">{humanize(remedy)}</Badge> : <Badge>None yet</Badge>,
+  },
+];
+
+/** These queries are costly for a large recall, so they do not run again with each block. */
+function Reach({ recall, isOpen }: { readonly recall: Id<"rcll">; readonly isOpen: boolean }) {
+  const { api } = useClient();
+  const read = () =>
+    Promise.all([
+      readRecallProgress(api, recall),
+      listRecalledUnits(api, recall, { limit: SEARCH_PAGE_MAX }),
+    ]);
+  const load = useLoad(read, [api, idToText("rcll", recall)]);
+  const verb = isOpen ? "Extend the recall" : "Clear the assemblies";
+  const extend = (
+    <ActionButton
+      small
+      title={verb}
+      success="The recall is up to date."
+      run={(client) => extendRecall(client, recall)}
+      onDone={load.reload}
+    >
+      {verb}
+    </ActionButton>
+  );
+  return (
+    <Card title="Affected units" description="From the node's index, without proofs." actions={extend}>
+      <Loaded load={load}>
+        {([progress, { items, next }]) => (
+          <>
+            {progress.pendingLinks > 0 && (
+              <Notice tone="warning" title="The recall has not reached every lot and job">
+                Extend it, so that the ledger asks buyers of those units for an acknowledgement.
+              </Notice>
+            )}
+            <p>
+              <strong>{completionOf(progress)}% complete.</strong> Of {progress.units} affected,{" "}
+              {progress.repaired} repaired, {progress.replaced} replaced, {progress.refunded} refunded and{" "}
+              {progress.outOfService} out of service.
+            </p>
+            <PagedRows items={items}>
+              {(shown) => (
+                <Table
+                  label="Affected units"
+                  columns={COLUMNS}
+                  rows={shown}
+                  keyOf={(it) => idToText("unit", it.id)}
+                  empty={null}
+                />
+              )}
+            </PagedRows>
+            {next !== undefined && (
+              <p class="muted small">
+                Run <code>touchmark recall units</code> for the full list.
+              </p>
+            )}
+          </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}

@@ -1,0 +1,64 @@
+import { type Found, idToText, type Recall, recalls } from "@touchmark/client";
+import { ShieldCheck } from "lucide-preact";
+import { useClient, useMe } from "../account/account.ts";
+import { useLoad } from "../network/use-load.ts";
+import { ParticipantLink } from "../records/links.tsx";
+import { readListing } from "../records/listing.ts";
+import { Card } from "../ui/card.tsx";
+import { Page } from "../ui/page.tsx";
+import { PagedRows } from "../ui/paged-rows.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { type Column, Table } from "../ui/table.tsx";
+import { Time } from "../ui/time.tsx";
+import { OpenRecallPrompt } from "./open-prompt.tsx";
+import { RecallStatus } from "./recall-status.tsx";
+
+const COLUMNS: readonly Column<Found<"rcll", Recall>>[] = [
+  {
+    header: "Reason",
+    cell: ({ id, record }) => (
+      <a href={`/recalls/${idToText("rcll", id)}`}>
+        <bdi>{record.reason}</bdi>
+      </a>
+    ),
+  },
+  { header: "Issuer", cell: ({ record }) => <ParticipantLink id={record.issuer} /> },
+  { header: "Opened", wideOnly: true, cell: ({ record }) => <Time value={record.openedAt} /> },
+  { header: "Status", cell: ({ record }) => <RecallStatus status={record.status} /> },
+];
+
+export function RecallsPage() {
+  const client = useClient();
+  const me = useMe();
+  const load = useLoad(() => readListing(client.api, recalls, {}), [client], { live: true });
+  const empty = <Empty icon={ShieldCheck} title="Nothing has been recalled" />;
+  return (
+    <Page
+      title="Recalls"
+      description="Designers, makers, suppliers and certifiers can recall what they made or certified."
+      actions={me && <OpenRecallPrompt />}
+    >
+      <Loaded load={load}>
+        {({ rows, isComplete }) => (
+          <Card>
+            <PagedRows items={rows.toSorted((a, b) => Number(b.record.openedAt - a.record.openedAt))}>
+              {(shown) => (
+                <Table
+                  label="Recalls"
+                  columns={COLUMNS}
+                  rows={shown}
+                  keyOf={(it) => idToText("rcll", it.id)}
+                  empty={empty}
+                />
+              )}
+            </PagedRows>
+            <p class="muted small">
+              This list comes from the node without proofs{!isComplete && ", and is incomplete"}. A product's
+              passport proves whether it is recalled.
+            </p>
+          </Card>
+        )}
+      </Loaded>
+    </Page>
+  );
+}

@@ -1,0 +1,80 @@
+/** The recalls and blocked material of a unit in the workspace, and the remedies that its owner can accept. */
+import {
+  type Authenticity,
+  acceptRemedy,
+  availableRemedies,
+  type Id,
+  idToText,
+  isUnrepaired,
+  type UnitRecall,
+  verifyAuthenticity,
+} from "@touchmark/client";
+import { useClient } from "../account/account.ts";
+import { ActionButton } from "../account/action-controls.tsx";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { Notice } from "../ui/notice.tsx";
+import { ShowMore } from "../ui/show-more.tsx";
+
+const RECALLS_SHOWN = 3;
+
+/** The check reads many proofs, so it runs again only when the unit has a new event. */
+export function useAuthenticity(unit: Id<"unit">, seq: number) {
+  const { light } = useClient();
+  return useLoad(() => verifyAuthenticity(light, { unit }), [light, idToText("unit", unit), seq]);
+}
+
+interface WarningProps {
+  readonly isOwner: boolean;
+  readonly onRemedied: () => void;
+}
+
+export function UnitWarnings({
+  authenticity,
+  ...props
+}: WarningProps & { readonly authenticity: Authenticity | undefined }) {
+  const isBlocked = authenticity?.reasons.some((it) => it.code === "LOT_BLOCKED");
+  return (
+    <>
+      <ShowMore items={authenticity?.recalls.filter(isUnrepaired) ?? []} step={RECALLS_SHOWN}>
+        {(it) => <RecallNotice recall={it} {...props} />}
+      </ShowMore>
+      {isBlocked && (
+        <Notice tone="danger" title="Made from blocked material">
+          Do not use this unit until you have asked its maker.
+        </Notice>
+      )}
+    </>
+  );
+}
+
+function RecallNotice({ recall, isOwner, onRemedied }: WarningProps & { readonly recall: UnitRecall }) {
+  const client = useClient();
+  const { id, unit, serial, record, remedy } = recall;
+  const remedies = useLoad(
+    async () => (isOwner ? await availableRemedies(client, recall) : []),
+    [client, recall, isOwner],
+  );
+  return (
+    <Notice tone="danger" title={`${serial} is recalled`}>
+      <div class="stack-tight">
+        <p>
+          <bdi>{record.reason}</bdi> <a href={`/recalls/${idToText("rcll", id)}`}>See the recall</a>
+        </p>
+        {remedy && <p>A {remedy.kind} was accepted for it.</p>}
+        <div class="row">
+          {valueOfLoad(remedies)?.map(({ kind }) => (
+            <ActionButton
+              small
+              title={`Accept a ${kind} for ${serial}`}
+              success={`You accepted the ${kind}.`}
+              run={(signer) => acceptRemedy(signer, { unit, recall: id, kind })}
+              onDone={onRemedied}
+            >
+              Accept the {kind}
+            </ActionButton>
+          ))}
+        </div>
+      </div>
+    </Notice>
+  );
+}

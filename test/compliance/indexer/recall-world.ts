@@ -1,0 +1,158 @@
+/** A random supply chain on the real ledger, and a brute-force account of what each unit contains. */
+import { Amount, bytesToHex, type Id, must, Prng } from "@touchmark/core";
+import {
+  type Context,
+  createRegistry,
+  lots,
+  MODULES,
+  type Named,
+  OPS_MAX,
+  type Operation,
+} from "@touchmark/state";
+import { idIn, quantity } from "../../../packages/state/test/modules/certification/world.ts";
+import { RecallFixture } from "../../../packages/state/test/modules/recalls/recall-fixture.ts";
+
+const ROOT_LOTS = 8;
+const ROOT_QUANTITY = 2 ** 48;
+const MERGE_CHANCE = 0.2;
+const INSTALLED_SHARE = 0.3;
+const DEPTH_MAX = 8;
+const MEASURED = /^(?:recall\.|unit\.(?:accept|install|remove)$)/;
+
+export interface Cost {
+  reads: number;
+  writes: number;
+}
+
+/** Records the most state reads and writes that one execution of the operation has made. */
+function measured(operation: Operation, costs: Map<string, Cost>): Operation {
+  const run: Operation["run"] = (ctx, fields) => {
+    const cost = { reads: 0, writes: 0 };
+    const counting = new Proxy<Context>(ctx, {
+      get(target, name) {
+        if (name === "get" || name === "require") cost.reads++;
+        if (name === "put" || name === "remove") cost.writes++;
+        const value: unknown = Reflect.get(target, name, target);
+        return typeof value === "function" ? value.bind(target) : value;
+      },
+    });
+    operation.run(counting, fields);
+    const { reads = 0, writes = 0 } = costs.get(operation.name) ?? {};
+    costs.set(operation.name, { reads: Math.max(reads, cost.reads), writes: Math.max(writes, cost.writes) });
+  };
+  return MEASURED.test(operation.name) ? { ...operation, run } : operation;
+}
+
+interface Material {
+  readonly id: Id<"lot">;
+  readonly parents: readonly Material[];
+}
+
+export interface Item {
+  readonly id: Id<"unit">;
+  readonly materials: readonly Material[];
+  readonly parts: Item[];
+}
+
+export class RecallWorld {
+  readonly costs = new Map<string, Cost>();
+  readonly fixture: RecallFixture;
+  readonly items: Item[] = [];
+  /** The lot to recall. */
+  readonly source: Material;
+  /** A unit from the source lot that is nested as deeply as the ledger allows, followed by its assemblies. */
+  readonly deepest: readonly Item[];
+  lotCount = ROOT_LOTS;
+  private readonly prng = new Prng(33);
+  private readonly stock: Material[];
+
+  constructor(unitCount: number) {
+    const modules = MODULES.map((it) => {
+      const operations = Object.entries<Operation>(it.operations).map(([name, op]) => [
+        name,
+        measured(op, this.costs),
+      ]);
+      return { ...it, operations: Object.fromEntries(operations) };
+    });
+    this.fixture = new RecallFixture({ registry: createRegistry(modules) });
+    const { fixture, prng } = this;
+    fixture.plantVersion({
+      price: Amount.of(0),
+      table: [{ version: fixture.version, amount: Amount.of(0) }],
+    });
+    this.stock = Array.from({ length: ROOT_LOTS }, () => ({
+      id: fixture.giveLot("Mia", ROOT_QUANTITY),
+      parents: [],
+    }));
+    this.source = must(this.stock[0], "a lot");
+    this.deepest = [...this.make([this.source], 1), ...this.make(this.stock.slice(1, 2), DEPTH_MAX)];
+    const jobUnitsMax = Math.ceil(Math.sqrt(unitCount) / 2);
+    while (this.items.length < unitCount) {
+      for (let step = 0; step < 2; step++) this.splitOrMerge();
+      const materials = new Set(Array.from({ length: prng.between(1, 2) }, () => prng.pick(this.stock)));
+      this.make([...materials], Math.min(prng.between(1, jobUnitsMax), unitCount - this.items.length));
+    }
+    this.assemble();
+  }
+
+  /** Whether the unit itself contains material from the source lot. */
+  isMadeFromSource({ materials }: Item): boolean {
+    const ancestors = new Set(materials);
+    for (const it of ancestors) for (const parent of it.parents) ancestors.add(parent);
+    return ancestors.has(this.source);
+  }
+
+  containsSource(item: Item): boolean {
+    return this.isMadeFromSource(item) || item.parts.some((it) => this.containsSource(it));
+  }
+
+  namesOf(matches: (item: Item) => boolean): readonly string[] {
+    return this.items
+      .filter(matches)
+      .map((it) => bytesToHex(it.id))
+      .sort();
+  }
+
+  private splitOrMerge(): void {
+    const { fixture, prng, stock } = this;
+    const [first, second] = [prng.pick(stock), prng.pick(stock)];
+    this.lotCount++;
+    if (first !== second && stock.length > ROOT_LOTS && prng.chance(MERGE_CHANCE)) {
+      for (const it of [first, second]) stock.splice(stock.indexOf(it), 1);
+      stock.push({ id: fixture.merge(first.id, second.id), parents: [first, second] });
+      return;
+    }
+    const { left } = must(fixture.view.get(lots, first.id), "a lot");
+    stock.push({ id: fixture.split(first.id, Math.floor(left / 2)), parents: [first] });
+  }
+
+  private make(materials: readonly Material[], qty: number): readonly Item[] {
+    const { fixture } = this;
+    const reserved = materials.map((it) => ({ lot: it.id, quantity: quantity(qty * 5) }));
+    const opening = { ...fixture.openOp(fixture.stock(), { qty, lot: this.source.id }), lots: reserved };
+    const job = idIn(fixture.mustSend("Mia", opening), "job.opened", "job", "job");
+    fixture.mustSend("printer", fixture.startOp(job), fixture.stepOp(job));
+    const made = fixture.produce(job, qty).map((id) => ({ id, materials, parts: [] }));
+    fixture.mustSend("Mia", { kind: "job.close", job });
+    this.items.push(...made);
+    return made;
+  }
+
+  private assemble(): void {
+    const { fixture, prng, deepest } = this;
+    const ops: Named[] = [];
+    const heights = new Map<Item, number>();
+    const install = (part: Item, into: Item) => {
+      into.parts.push(part);
+      heights.set(into, Math.max(heights.get(into) ?? 0, (heights.get(part) ?? 0) + 1));
+      ops.push(fixture.installOp(part.id, into.id));
+    };
+    for (const [at, into] of deepest.slice(1).entries()) install(must(deepest[at], "a part"), into);
+    const topLevel = prng.shuffle(this.items.slice(deepest.length));
+    while (ops.length < this.items.length * INSTALLED_SHARE) {
+      const part = must(topLevel.pop(), "a part");
+      if ((heights.get(part) ?? 0) < DEPTH_MAX) install(part, prng.pick(topLevel));
+    }
+    for (let at = 0; at < ops.length; at += OPS_MAX) fixture.mustSend("Mia", ...ops.slice(at, at + OPS_MAX));
+  }
+}

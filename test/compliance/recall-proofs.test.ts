@@ -1,0 +1,183 @@
+/** Recalls in the authenticity result, and what a malicious node can do about them. */
+import { ClientError, LightClient, type ProofResponse, verifyAuthenticity } from "@touchmark/client";
+import { bytesToHex, Epoch, Height, type Id, MILLISECOND, MINUTE, must, Nanos } from "@touchmark/core";
+import { nativeHasher } from "@touchmark/core/native";
+import {
+  KEYSPACE_DEFINITIONS,
+  lots,
+  numberOfKey,
+  recallCounts,
+  recallMarks,
+  recalls,
+  storeKey,
+  TreeCommitment,
+} from "@touchmark/state";
+import { describe, expect, test } from "vitest";
+import { CHAIN, certify, keysOf, validatorsOf } from "../../packages/client/test/light/signed-chain.ts";
+import { idIn } from "../../packages/state/test/modules/certification/world.ts";
+import { REFUND, REPAIR, RecallFixture } from "../../packages/state/test/modules/recalls/recall-fixture.ts";
+import { PassportFixture } from "../support/passport-fixture.ts";
+import { NATIVE } from "../support/provable-node.ts";
+
+const it = new RecallFixture();
+const VALIDATORS = validatorsOf(1, 2, 3, 4);
+
+/** The result without proofs, followed by the codes of its reasons. These units have no seal. */
+async function check(unit: Id<"unit">, options: { readonly maxEntries?: number } = {}): Promise<string> {
+  const { engine, now } = it.ledger;
+  const read: LightClient["read"] = (space, key) => {
+    expect(space.visibility).toBe("public");
+    return Promise.resolve({ value: it.view.get(space, key), height: engine.height, time: now });
+  };
+  const { result, reasons } = await verifyAuthenticity({ read }, { unit }, options);
+  return [result, ...reasons.map(({ code }) => code).filter((code) => code !== "NO_SEAL")].join(" ");
+}
+
+describe("the authenticity result", () => {
+  test("N-314 a recall of an ancestor lot shows before anyone extends it, in the unit and its assembly only", async () => {
+    const [root, other] = [it.giveLot("Mia", 100), it.giveLot("Mia", 100)];
+    const clean = it.madeFrom(other).unit;
+    const [{ unit }, assembly] = [it.madeFrom(it.merge(it.split(root, 50), other)), it.liveUnit()];
+    it.mustSend("Mia", it.installOp(unit, assembly));
+    const recall = it.recall("Sue", { kind: "lot", id: root });
+    const results = () => Promise.all([unit, assembly, clean].map((id) => check(id)));
+    expect(await results()).toEqual(["recalled RECALLED", "recalled PART_RECALLED", "unverified"]);
+    it.mustSend("Sue", { kind: "recall.withdraw", recall });
+    expect(await results()).toEqual(["unverified", "unverified", "unverified"]);
+  });
+
+  test("N-314 a machine recall shows only in its period, and a recall follows recycled material", async () => {
+    const [lot, recycled] = [it.giveLot("Mia", 100), it.giveLot("Mia", 100)];
+    const before = it.madeFrom(lot).unit;
+    const from = it.ledger.now;
+    const during = it.madeFrom(lot).unit;
+    it.recall("Mia", { kind: "machine", id: it.printer, from, to: it.ledger.now });
+    it.ledger.plant(lots, recycled, { ...must(it.view.get(lots, recycled), "a lot"), recycledFrom: during });
+    const later = [it.madeFrom(lot).unit, it.madeFrom(recycled).unit];
+    expect(await Promise.all([before, during, ...later].map((id) => check(id)))).toEqual([
+      "unverified",
+      "recalled RECALLED",
+      "unverified",
+      "recalled RECALLED",
+    ]);
+  });
+
+  test("N-314 a repair clears the result, and a refund does not", async () => {
+    const [repaired, refunded] = [it.recalledFromCy(), it.recalledFromCy()];
+    it.mustSend("Mia", it.offerRemedyOp(repaired, REPAIR), it.fundOp(refunded.recall));
+    it.mustSend("Cy", it.acceptRemedyOp(repaired, REPAIR), it.acceptRemedyOp(refunded, REFUND));
+    expect([await check(repaired.unit), await check(refunded.unit)]).toEqual([
+      "unverified",
+      "recalled RECALLED",
+    ]);
+  });
+
+  test("N-314 an ancestry or an assembly that is too large to read cannot hide a recorded recall", async () => {
+    let lot = it.giveLot("Mia", 100);
+    for (let i = 0; i < 12; i++) lot = it.merge(it.split(lot, 50), lot);
+    const [assembly, parts] = [it.madeFrom(lot).unit, it.made(12)];
+    const last = must(parts.at(-1), "a part");
+    it.mustSend("Mia", ...parts.map((part) => it.installOp(part, assembly)));
+    expect(await check(assembly, { maxEntries: 45 })).toBe("unverified TOO_MANY_RECORDS");
+    it.recalled(last);
+    expect(await check(assembly, { maxEntries: 45 })).toBe("recalled PART_RECALLED TOO_MANY_RECORDS");
+    it.mustSend("Cy", { kind: "recall.updateAssemblies", part: last });
+    expect(await check(assembly, { maxEntries: 10 })).toBe("recalled PART_RECALLED TOO_MANY_RECORDS");
+  });
+});
+
+type Prover = (key: Uint8Array) => ProofResponse;
+
+/** Certifies the ledger's current state, and proves its entries with real Merkle proofs. */
+function certifyState({ ledger }: Pick<RecallFixture, "ledger">): Prover {
+  const entries = KEYSPACE_DEFINITIONS.flatMap(({ number }) => [...ledger.store.entries(number)]);
+  const values = new Map(entries.map(({ key, value }) => [bytesToHex(key), value]));
+  const commitment = new TreeCommitment({ hasher: nativeHasher, secret: ledger.chain.secret });
+  const [stateRoot, height] = [commitment.update(entries), Height.of(ledger.engine.height)];
+  const finality = certify({ epoch: 0, height, by: VALIDATORS, stateRoot });
+  return (key) => {
+    const value = values.get(bytesToHex(key));
+    return { height, stateRoot, key, value, proof: commitment.prove(key, value), finality };
+  };
+}
+
+describe("a malicious node", () => {
+  const world = new PassportFixture();
+  const { unit } = world.sealed();
+  const { job } = world.unit(unit);
+  const lot = must(world.job(job).lots[0], "a lot").lot;
+  const before = certifyState(world);
+  world.ledger.wait(4n * MINUTE);
+  const opening = {
+    kind: "recall.open",
+    source: { kind: "lot", id: lot },
+    reason: "Damp",
+    notice: undefined,
+    certificates: [],
+  };
+  const recall = idIn(world.mustSend("Sue", opening), "recall.opened", "rcll", "recall");
+  world.mustSend("Cy", { kind: "recall.extend", recall, link: { kind: "lotToJob", from: lot, to: job } });
+  const honest = certifyState(world);
+  world.mustSend("Sue", { kind: "recall.withdraw", recall });
+  const withdrawn = certifyState(world);
+
+  async function resultOf(prove: Prover, now = world.ledger.now): Promise<string> {
+    const source = {
+      url: "node",
+      setChanges: () => Promise.resolve({ items: [] }),
+      proof: async (key: Uint8Array) => prove(key),
+    };
+    const trusted = { chainId: CHAIN.chainId, epoch: Epoch.of(0), validators: keysOf(VALIDATORS) };
+    const light = new LightClient(source, trusted, { ...NATIVE, now: () => Number(now / MILLISECOND) });
+    return (await verifyAuthenticity(light, { unit })).result;
+  }
+
+  test("N-314 an honest node proves the absence of a recall, the recall, and its withdrawal", async () => {
+    const earlier = Nanos.of(world.ledger.now - 4n * MINUTE);
+    expect([await resultOf(before, earlier), await resultOf(honest), await resultOf(withdrawn)]).toEqual([
+      "genuine",
+      "recalled",
+      "genuine",
+    ]);
+  });
+
+  const absentKey = storeKey(recallCounts, { kind: "unit", id: unit });
+  const ATTACKS: Readonly<Record<string, Prover>> = {
+    "omits the value": (key) => ({ ...honest(key), value: undefined }),
+    "sends the absence proof of another entry": (key) => ({ ...honest(absentKey), key }),
+    "answers for another entry": () => honest(absentKey),
+    "answers from the state before the recall": before,
+    "uses an old proof under the new certificate": (key) => ({
+      ...before(key),
+      height: honest(key).height,
+      finality: honest(key).finality,
+    }),
+    "changes the recall to withdrawn": (key) => ({ ...honest(key), value: withdrawn(key).value }),
+    "proves a withdrawal that too few validators signed": (key) => {
+      const response = withdrawn(key);
+      return { ...response, finality: { ...response.finality, signers: response.finality.signers.slice(1) } };
+    },
+    "refuses to answer": () => {
+      throw new ClientError("UNPROVEN", "node");
+    },
+  };
+
+  test.each(Object.entries(ATTACKS))(
+    "N-314 a recalled unit is never genuine if the node %s",
+    async (_, attack) => {
+      const results = new Set<string>();
+      // The node attacks each kind of recall entry alone, and then all of them together.
+      const spaces = [recallCounts, recallMarks, recalls].map(({ number }) => number);
+      for (const attacked of [...spaces.map((number) => [number]), spaces])
+        results.add(
+          await resultOf((key) => (attacked.includes(numberOfKey(key)) ? attack(key) : honest(key))),
+        );
+      expect(results).toContain("unverified");
+      expect(results).not.toContain("genuine");
+    },
+  );
+
+  test("N-314 a node that serves only the state before the recall is rejected once that state is stale", async () => {
+    expect(await resultOf(before)).toBe("unverified");
+  });
+});
