@@ -142,7 +142,7 @@ function planUnlistedConsumption(
     if (given === undefined)
       throw new InputError(
         `the design does not say how much ${name} a unit needs`,
-        `Give the total, as in --used ${name}=${formatMeasurement(1, unit)}.`,
+        `Give the total for all pieces with --used ${name}=QUANTITY.`,
       );
     return drawReserved(
       material,

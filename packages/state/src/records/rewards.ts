@@ -90,7 +90,7 @@ const reward = tuple({
 export type Reward = ValueOf<typeof reward>;
 export const rewards = entity(keyspace("rewards", 320, rewardId, reward, "members"), {
   noun: "reward",
-  columns: ["name", "available", "currency", "until", "status"],
+  columns: ["name", "available", "until", "status"],
   linkIndex: 42,
 });
 
