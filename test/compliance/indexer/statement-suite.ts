@@ -96,6 +96,10 @@ export function statementSuite(database: NewDatabase): void {
     },
   );
 
+  test("N-291 SC-11 after a ruling on a rental, statements add up to the ledger's balances", async () => {
+    await expectStatementsAddUp(new PlayedStory("rental-damaged.story").ledger, database);
+  });
+
   test("N-292 royalties that a contest withheld count as earnings once it is dismissed", async () => {
     const story = new PlayedStory(
       "bracket-made.story",

@@ -59,6 +59,7 @@ const STATE_TABLES = [
     "parties",
     "versions",
     "orders",
+    "contracts",
     "makers",
     "machines",
     "machine_tags",

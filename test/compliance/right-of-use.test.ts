@@ -2,16 +2,16 @@ import { Epoch, encode, equalBytes, Height, Nanos, toId } from "@touchmark/core"
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { MemoryStore, participants, rightsOfUse, StateStore, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { Ledger } from "../../../state/test/support/ledger.ts";
-import { signerOf } from "../../../state/test/support/parties.ts";
+import { Ledger } from "../../packages/state/test/support/ledger.ts";
+import { signerOf } from "../../packages/state/test/support/parties.ts";
 import {
   fetchRightOfUse,
   type LightSource,
   newLedgerSecret,
   type RightOfUseCheck,
   verifyRightOfUse,
-} from "../../src/index.ts";
-import { CHAIN, certify, keysOf, validatorsOf } from "./signed-chain.ts";
+} from "@touchmark/client";
+import { CHAIN, certify, keysOf, validatorsOf } from "../../packages/client/test/light/signed-chain.ts";
 
 const CRYPTO = { hasher: nativeHasher, verifier: nativeVerifier };
 const VALIDATORS = validatorsOf(1, 2, 3, 4);
