@@ -1,9 +1,3 @@
-import { Epoch, encode, equalBytes, Height, Nanos, toId } from "@touchmark/core";
-import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { MemoryStore, participants, rightsOfUse, StateStore, storeKey } from "@touchmark/state";
-import { expect, test } from "vitest";
-import { Ledger } from "../../packages/state/test/support/ledger.ts";
-import { signerOf } from "../../packages/state/test/support/parties.ts";
 import {
   fetchRightOfUse,
   type LightSource,
@@ -11,7 +5,13 @@ import {
   type RightOfUseCheck,
   verifyRightOfUse,
 } from "@touchmark/client";
+import { Epoch, encode, equalBytes, Height, Nanos, toId } from "@touchmark/core";
+import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import { MemoryStore, participants, rightsOfUse, StateStore, storeKey } from "@touchmark/state";
+import { expect, test } from "vitest";
 import { CHAIN, certify, keysOf, validatorsOf } from "../../packages/client/test/light/signed-chain.ts";
+import { Ledger } from "../../packages/state/test/support/ledger.ts";
+import { signerOf } from "../../packages/state/test/support/parties.ts";
 
 const CRYPTO = { hasher: nativeHasher, verifier: nativeVerifier };
 const VALIDATORS = validatorsOf(1, 2, 3, 4);
