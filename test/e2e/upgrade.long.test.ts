@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { ApiError, op, TransactionBuilder } from "@touchmark/client";
+import { ApiError, op, resolveVersion, TransactionBuilder } from "@touchmark/client";
 import { DAY, Height, MILLISECOND, must, Nanos } from "@touchmark/core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { claimPorts } from "../support/ports.ts";
@@ -60,6 +60,14 @@ async function sendVersion2(node: number): Promise<number | string> {
   }
 }
 
+/** An operation of version 2 on a record of version 1. */
+async function recallDesign() {
+  const ada = await net.actors.as("ada");
+  const source = { kind: "version", id: (await resolveVersion(ada, "Gear")).id } as const;
+  const fields = { source, reason: "The teeth crack", notice: undefined, certificates: [] };
+  return await ada.submit("recall", {}, () => op("recall.open", fields));
+}
+
 async function upgrade(node: number): Promise<void> {
   await net.stop(node);
   await net.start(node, NEW);
@@ -93,6 +101,7 @@ describe.skipIf(OLD === "")("a chain of the previous release", () => {
     expect(await net.run(NEW, "status")).toMatch(/^ledgerVersion +1$.*^supportedVersion +1$/ms);
     await net.run(NEW, "pay transfer max 1 EUR --as ivo --yes");
     expect(await net.run(NEW, `order show ${orders.making} --as cy`)).toContain("MAKING");
+    await expect(recallDesign()).rejects.toMatchObject({ code: "VERSION_NOT_ACTIVE" });
   });
 
   test("N-370 N-373 upgraded nodes run beside old ones, and reject transactions of version 2", async () => {
@@ -163,6 +172,11 @@ describe.skipIf(OLD === "")("a chain of the previous release", () => {
       expect(await net.run(NEW, `order show ${order} --as cy`)).toContain("SETTLED");
     // Of each 10.00 EUR, 1.00 is the royalty and 0.15 goes to the community fund.
     expect((await free("mia")) - before).toBe(3 * 885);
+  });
+
+  test("a design of version 1 can be recalled, which version 2 added", async () => {
+    const { events } = await net.api(0).transaction((await recallDesign()).txid);
+    expect(events.map((it) => it.kind)).toContain("recall.opened");
   });
 
   test("N-371 the nodes left behind continue once they are upgraded, and no node has blamed another", async () => {
