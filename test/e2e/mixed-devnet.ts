@@ -5,13 +5,15 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Actors, existingDevnet } from "@touchmark/cli";
+import { promisify } from "node:util";
+import { Actors, existingDevnet, type run } from "@touchmark/cli";
 import { Amount, Api, op, Submitter, TransactionBuilder } from "@touchmark/client";
 import { Duration, must, SECOND } from "@touchmark/core";
 import { expect, vi } from "vitest";
 
 export const CURRENT_RELEASE = join(import.meta.dirname, "../..");
 export const EVENTUALLY = { timeout: 600_000, interval: 250 };
+const COMPILE_CACHE = join(CURRENT_RELEASE, "node_modules/.cache/compiled");
 const LOAD_SENDERS = 4;
 const LOAD_PAUSE_MS = 1_000;
 /** On a busy host, a node catches up no faster than the others make blocks. The load then waits for it. */
@@ -24,10 +26,8 @@ interface NodeProcess {
   readonly exitCode: Promise<unknown>;
 }
 
-export interface CommandResult {
-  readonly code: unknown;
-  readonly out: string;
-  readonly err: string;
+function nodeMain(release: string): string {
+  return join(release, "packages/node/src/main.ts");
 }
 
 export class MixedDevnet {
@@ -37,7 +37,7 @@ export class MixedDevnet {
   /** The output of each node, over all its starts. */
   readonly logs: string[] = [];
   private readonly nodes = new Map<number, NodeProcess>();
-  private readonly env = { ...process.env, NODE_COMPILE_CACHE: join(this.directory, "compiled") };
+  private readonly env = { ...process.env, NODE_COMPILE_CACHE: COMPILE_CACHE };
 
   constructor(portBase: number) {
     this.portBase = portBase;
@@ -55,30 +55,38 @@ export class MixedDevnet {
     return new Actors(existingDevnet(this.home), new AbortController().signal);
   }
 
-  /** Runs `touchmark` or `touchmark-node` of a release. */
-  attempt(release: string, program: "cli" | "node", args: readonly string[]): Promise<CommandResult> {
-    const main = join(release, "packages", program, "src/main.ts");
-    const options = { cwd: this.directory, env: { ...this.env, TOUCHMARK_HOME: this.home } };
-    return new Promise((resolve) =>
-      execFile(process.execPath, [main, ...args], options, (error, out, err) =>
-        resolve({ code: error === null ? 0 : error.code, out, err }),
-      ),
-    );
+  /** Runs `touchmark-node verify` on a stopped node, and returns its summary. Rejects if it finds a difference. */
+  async verify(node: number): Promise<unknown> {
+    const args = [nodeMain(CURRENT_RELEASE), "verify", "--json", "--home", this.homeOf(node)];
+    return JSON.parse((await promisify(execFile)(process.execPath, args, { env: this.env })).stdout);
   }
 
-  /** Runs a `touchmark` command that must succeed, and returns all its output. */
+  /** Runs a `touchmark` command of a release in this process, and returns all its output. It must succeed. */
   async run(release: string, line: string, node?: number): Promise<string> {
+    const cli: { readonly run: typeof run } = await import(join(release, "packages/cli/src/index.ts"));
     const flags = node === undefined ? [] : ["--node", this.api(node).url];
-    const { code, out, err } = await this.attempt(release, "cli", [...line.split(" "), ...flags]);
-    expect(code, `${line}\n${out}${err}`).toBe(0);
-    return `${err}${out}`;
+    let output = "";
+    const print = (text: string) => {
+      output += text;
+    };
+    const noInput = () => Promise.reject(new Error("unexpected prompt"));
+    const code = await cli.run([...line.split(" "), ...flags, "--timeout", "5m"], {
+      ...{ out: print, err: print, flush: () => Promise.resolve(undefined), isTerminal: false },
+      ...{ readInput: noInput, promptHidden: noInput, confirm: noInput },
+      env: { ...this.env, TOUCHMARK_HOME: this.home },
+      homeDirectory: this.directory,
+      nodeBinary: nodeMain(release),
+      interrupted: new AbortController().signal,
+    });
+    expect(code, `${line}\n${output}`).toBe(0);
+    return output;
   }
 
   /** The node after the validators is the follower. */
   async start(node: number, release: string): Promise<void> {
     const args =
       node < existingDevnet(this.home).validators
-        ? [join(release, "packages/node/src/main.ts"), "start", "--home", this.homeOf(node)]
+        ? [nodeMain(release), "start", "--home", this.homeOf(node)]
         : [join(release, "packages/cli/src/main.ts"), "devnet", "follow", "--home", this.home];
     const child = spawn(process.execPath, args, { env: this.env });
     for (const stream of [child.stdout, child.stderr])

@@ -79,10 +79,11 @@ describe.skipIf(OLD === "")("a chain of the previous release", () => {
     net = new MixedDevnet(await claimPorts());
     await net.run(OLD, `devnet --port-base ${net.portBase} --exit`);
     await Promise.all(NODES.map((it) => net.start(it, OLD)));
-    writeFileSync(join(net.directory, "gear.step"), "gear");
+    const model = join(net.directory, "gear.step");
+    writeFileSync(model, "gear");
     await net.run(
       OLD,
-      "design publish gear.step --title Gear --price 1 --currency EUR --policy licensed --as ada --yes",
+      `design publish ${model} --title Gear --price 1 --currency EUR --policy licensed --as ada --yes`,
     );
     for (const [name, steps] of [
       ["placed", 0],
@@ -201,16 +202,8 @@ describe.skipIf(OLD === "")("a chain of the previous release", () => {
     const blocks = await Promise.all(NODES.map((it) => net.api(it).block(height)));
     for (const { stateRoot } of blocks) expect(stateRoot).toEqual(blocks[0]?.stateRoot);
     await Promise.all(NODES.map((it) => net.stop(it)));
-    for (const node of NODES) {
-      const { code, out, err } = await net.attempt(NEW, "node", [
-        "verify",
-        "--json",
-        "--home",
-        net.homeOf(node),
-      ]);
-      expect(code, `${out}${err}`).toBe(0);
-      expect(JSON.parse(out)).toMatchObject({ from: 0, certifiedTo: expect.toSatisfy((it) => it >= height) });
-    }
+    const replayed = { from: 0, certifiedTo: expect.toSatisfy((it) => it >= height) };
+    for (const node of NODES) expect(await net.verify(node)).toMatchObject(replayed);
     console.log(
       `Version 2 from height ${activation}. Replayed ${height} blocks with ${outcomes.length} payments.`,
     );
