@@ -1,5 +1,6 @@
 /** A client of the latest version on a chain that starts at ledger version 1. */
 import {
+  ApiError,
   activationHeight,
   dailyOperationNames,
   grantSession,
@@ -12,9 +13,17 @@ import {
   voteOnProposal,
   WorkflowClient,
 } from "@touchmark/client";
-import { DAY, Duration, Height, HOUR, SECOND } from "@touchmark/core";
-import { PARAMETER_NAMES, parameterOf, registry, sessions, versionOfNumber } from "@touchmark/state";
-import { expect, test } from "vitest";
+import { DAY, Duration, Height, HOUR, SECOND, toId } from "@touchmark/core";
+import {
+  orderBonuses,
+  orders,
+  PARAMETER_NAMES,
+  parameterOf,
+  registry,
+  sessions,
+  versionOfNumber,
+} from "@touchmark/state";
+import { expect, test, vi } from "vitest";
 import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
 import { ProvableNode, submitterOf, TRUSTED } from "../support/provable-node.ts";
 
@@ -57,6 +66,17 @@ test("N-374 at version 1, a scope and a proposal cannot name anything of version
   expect(versionOfNumber("record", parameter)).toBe(2);
   const action = { kind: "params.set", parameter, value: { kind: "number", value: 1 } } as const;
   await expect(openProposal(as("Ada"), { action })).rejects.toMatchObject(NOT_ACTIVE);
+});
+
+test("N-374 a denied record reads as absent only if its ledger version is not active", async () => {
+  const { as } = await start();
+  const client = as("Ada");
+  const denial = new ApiError({ code: "ACCESS_DENIED", status: 403, title: "denied", detail: undefined });
+  const order = toId("ordr", new Uint8Array(20));
+  const read = vi.spyOn(client.light, "read").mockRejectedValueOnce(denial);
+  expect(await client.get(orderBonuses, order)).toBeUndefined();
+  read.mockRejectedValueOnce(denial);
+  await expect(client.get(orders, order)).rejects.toBe(denial);
 });
 
 test("N-374 a submission that every node rejects as not active ends at once, with that reason", async () => {

@@ -1,48 +1,16 @@
 import { spawnSync } from "node:child_process";
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { globSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { type RunningDevnet, startDevnet } from "./devnet-process.ts";
+import { expect, test } from "vitest";
 import { parsePage } from "./guides/page.ts";
+import { GUIDES, LIFE_CYCLE_PAGES, testPages } from "./guides/suite.ts";
 
-const GUIDES = join(import.meta.dirname, "../../docs/guide");
-const RUNNER = fileURLToPath(new URL("./guides/run-page.ts", import.meta.url));
-const PAGE_TIMEOUT_MS = 600_000;
 /** The tutorial runs last, so it also shows that no other page makes its names ambiguous. */
-const PAGES = globSync(["files.md", "how-to/*.md", "tutorial.md"], { cwd: GUIDES }).sort();
+const PAGES = globSync(["files.md", "how-to/*.md", "tutorial.md"], { cwd: GUIDES })
+  .filter((it) => !LIFE_CYCLE_PAGES.includes(it))
+  .sort();
 
-const directory = mkdtempSync(join(tmpdir(), "touchmark-guides-"));
-const home = join(directory, "net");
-let devnet: RunningDevnet | undefined;
-
-beforeAll(async () => {
-  devnet = await startDevnet(home, "--validators", "4");
-});
-
-afterAll(async () => {
-  await devnet?.stop();
-  rmSync(directory, { recursive: true, force: true });
-});
-
-/** A worker thread cannot change its directory, so each page gets a process. */
-function runPage(path: string) {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [RUNNER, path], {
-    cwd: mkdtempSync(join(directory, "page-")),
-    env: { ...process.env, TOUCHMARK_HOME: home, NODE_COMPILE_CACHE: join(home, "compiled") },
-    encoding: "utf8",
-    timeout: PAGE_TIMEOUT_MS,
-  });
-  return { status, transcript: `${stdout}${stderr}` };
-}
-
-test.each(PAGES)("the commands in %s succeed and print the output shown", (page) => {
-  const path = join(GUIDES, page);
-  expect(parsePage(readFileSync(path, "utf8"))).not.toEqual([]);
-  const { status, transcript } = runPage(path);
-  expect(status, transcript).toBe(0);
-});
+const { directory, home, runPage, url } = testPages(PAGES, 4);
 
 test.each([
   ["a command fails", "```sh\ntouchmark participant show nobody\n```", "exit code"],
@@ -63,7 +31,7 @@ test("the Python program in other-languages.md makes a payment", () => {
   const env = {
     ...process.env,
     TOUCHMARK_HOME: home,
-    TOUCHMARK_NODE: devnet?.url,
+    TOUCHMARK_NODE: url(),
     NODE_BINARY: process.execPath,
     CLI: join(import.meta.dirname, "../../packages/cli/src/main.ts"),
     // Debian installs the two packages for this interpreter.

@@ -24,11 +24,12 @@ import {
   SINGLETON_KEY,
   sessions,
   type VersionSchedule,
+  versionOfNumber,
   versionSchedule,
   versions,
 } from "@touchmark/state";
 import { systemTimer } from "../backoff.ts";
-import { ApiError, ClientError, InputError } from "../errors.ts";
+import { ApiError, ClientError, InputError, ignoreDenial } from "../errors.ts";
 import type { Api } from "../http.ts";
 import type { AsyncSigner } from "../keys.ts";
 import { requireActive, type VersionNeed, versionNeedOf } from "../ledger-version.ts";
@@ -205,7 +206,14 @@ export class WorkflowClient {
 
   /** Reads a state entry with a proof. Undefined if it provably does not exist. */
   async get<K, V>(space: Keyspace<K, V>, key: K): Promise<V | undefined> {
-    return (await this.readFresh((options) => this.light.read(space, key, options))).value;
+    try {
+      return (await this.readFresh((options) => this.light.read(space, key, options))).value;
+    } catch (error) {
+      // N-374: a members-only node denies a keyspace that it does not know. An inactive one is empty (L-42).
+      ignoreDenial(error);
+      if (await this.hasVersion(versionOfNumber("record", space.number))) throw error;
+      return undefined;
+    }
   }
 
   /** Like `get`, for an encoded key and value. */
