@@ -7,7 +7,7 @@ import {
   Agent,
   type AgentEvent,
   Amount,
-  type Api,
+  Api,
   ApiError,
   assembliesResponse,
   billResponse,
@@ -28,10 +28,10 @@ import {
   SECOND,
   startJob,
   subOrdersResponse,
-  type WorkflowOptions,
 } from "@touchmark/client";
 import { must } from "@touchmark/core";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { numberOfKey, rfqs } from "@touchmark/state";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { publishProduct } from "../../../packages/cli/src/devnet/demo/products.ts";
 import { type RunningDevnet, startMembersDevnet } from "../devnet-process.ts";
 import { provenBalance, waitFor } from "./support.ts";
@@ -71,11 +71,8 @@ async function agentOf(maker: string, designs: readonly Id<"vers">[], rest = `si
   const policy = await readPolicy(client, "p.yaml", policyText(maker, designs, rest));
   const events: AgentEvent[] = [];
   const options = { policy, store: memoryStore(), machineKeys: () => actors.signer(`${maker}-printer`) };
-  const run = async (connection: Partial<WorkflowOptions> = {}) => {
-    const agent = await Agent.open(
-      { ...client.options, ...connection },
-      { ...options, onEvent: (it) => events.push(it) },
-    );
+  const run = async () => {
+    const agent = await Agent.open(client.options, { ...options, onEvent: (it) => events.push(it) });
     await agent.runUntilIdle();
   };
   const actions = () => events.map((it) => it.kind).filter((it) => it !== "skip");
@@ -165,14 +162,14 @@ test("N-360 N-365 N-366 N-367 an agent makes a part itself if nobody bids, and a
   const id = await order(version, 2_000);
   const agent = await agentOf("mia", [version], sourcing("max", "20s"));
   await agent.run();
-  const [honest] = (await actors.as("mia")).options.apis;
-  // Keyspace 102 holds the RFQs.
-  const proof: Api["proof"] = (key, ...rest) =>
-    key[0] === 0 && key[1] === 102
-      ? Promise.reject(new ApiError({ status: 403, code: "FORBIDDEN", title: "", detail: undefined }))
-      : must(honest, "a node").proof(key, ...rest);
-  await agent.run({ apis: [Object.assign(Object.create(honest ?? null), { proof })] });
-  expect(agent.actions()).toEqual(["accept", "source"]);
+  const { proof } = Api.prototype;
+  const denial = new ApiError({ status: 403, code: "FORBIDDEN", title: "", detail: undefined });
+  const spy = vi.spyOn(Api.prototype, "proof").mockImplementation(function (this: Api, key, options) {
+    return numberOfKey(key) === rfqs.number ? Promise.reject(denial) : proof.call(this, key, options);
+  });
+  await agent.run();
+  spy.mockRestore();
+  expect(agent.actions(), agent.messages().join("\n")).toEqual(["accept", "source"]);
   expect(agent.messages()).toContain("the node does not show one of the sub-orders");
   await agent.runUntil("ship");
   const job = ["book", "start", "finish"];

@@ -139,7 +139,7 @@ export class Journal implements Outbox {
   /** Creating a directory is atomic, and fails if it exists. */
   private async lock(key: string): Promise<string> {
     const lock = join(this.directory, `${key}.lock`);
-    for (let attempt = 0; attempt < LOCK_ATTEMPTS; attempt++) {
+    for (let attempt = 0; attempt < LOCK_ATTEMPTS || this.isUnattended; attempt++) {
       try {
         createDirectory(this.directory);
         mkdirSync(lock);
@@ -152,13 +152,10 @@ export class Journal implements Outbox {
             cause,
           );
       }
-      await setTimeout(LOCK_RETRY_MS);
-    }
-    if (this.isUnattended) {
       const lockedAt = statSync(lock, { throwIfNoEntry: false })?.mtimeMs ?? Date.now();
-      if (Date.now() - lockedAt >= LOCK_ATTEMPTS * LOCK_RETRY_MS)
+      if (this.isUnattended && Date.now() - lockedAt >= LOCK_ATTEMPTS * LOCK_RETRY_MS)
         rmSync(lock, { recursive: true, force: true });
-      return await this.lock(key);
+      await setTimeout(LOCK_RETRY_MS);
     }
     throw usageError(`${lock} is locked`, "If no other touchmark command is running, remove that directory.");
   }

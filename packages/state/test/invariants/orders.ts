@@ -87,9 +87,9 @@ function* unitFaults(view: StateView, id: Id<"ordr">, order: Order): Iterable<st
     yield `${made.length} made and ${planned} planned exceed the ${terms.qty} ordered`;
   const isComplete = made.length === terms.qty;
   const isMaking = status === "PLACED" || status === "ACCEPTED" || status === "MAKING";
-  // A-11: an order that was never started can be disputed.
-  const isUnstarted = order.dispute !== undefined && made.length + open.length === 0;
-  if (isMaking === isComplete && !isUnstarted)
+  // A-11, BM-5: an order that was never started, or an unfinished assembly, can be disputed.
+  const isStopped = order.dispute !== undefined && open.length === 0 && (made.length === 0 || order.hasBill);
+  if (isMaking === isComplete && !isStopped)
     yield `status ${status} with ${made.length} of ${terms.qty} units made`;
 }
 

@@ -79,7 +79,7 @@ import {
   statusChanged,
   TIMERS,
 } from "./lifecycle.ts";
-import { lacksParts, mayBeDeniedParts } from "./sub-orders.ts";
+import { lacksParts, mayBeDeniedParts, stopProduction } from "./sub-orders.ts";
 import { bpsOf, type Division, dividePayment } from "./terms.ts";
 
 /** The default outcome: every unit is paid for and the maker receives its full share. */
@@ -313,9 +313,11 @@ export const productionEnds = timer({
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
     const isBlocked = order.status === "READY" && isBlockedByThirdParty(shippingObstacles(ctx, order));
-    const isExcused = isBlocked || mayLackLicence(ctx, order) || mayBeDeniedParts(ctx, order);
-    if (order.status === "SHIPPED" || isExcused) openDispute(ctx, id);
-    else cancelForDefault(ctx, id);
+    if (order.status === "SHIPPED" || isBlocked || mayLackLicence(ctx, order)) openDispute(ctx, id);
+    else if (mayBeDeniedParts(ctx, order)) {
+      stopProduction(ctx, id, order);
+      openDispute(ctx, id);
+    } else cancelForDefault(ctx, id);
   },
 });
 

@@ -10,9 +10,10 @@ import { type Order, orderId, orders } from "../../records/orders.ts";
 import { rfqs } from "../../records/rfqs.ts";
 import { units } from "../../records/units.ts";
 import { isIndependent } from "../identity/guards.ts";
+import { endJob } from "../job-lifecycle/transitions.ts";
 import { isLicenceFree } from "../licences/module.ts";
 import { isComplete } from "../unit-lifecycle/bills.ts";
-import { isOrderEnded, requireOrder } from "./lifecycle.ts";
+import { changeOrder, isOrderEnded, requireOrder } from "./lifecycle.ts";
 
 export const parentField = { parent: added(2, orderId) } as const;
 
@@ -73,4 +74,11 @@ export function mayBeDeniedParts(ctx: Context, order: Order): boolean {
     if (part.status === "LIVE" && part.priceSeq === priceSeq && isLicenceFree(part)) return false;
     return isIndependent(ctx, ctx.require(designs, part.design).owner, terms.maker, ctx.now);
   });
+}
+
+/** BM-5: a job must not make further units once its order is disputed, because nobody would pay their royalties. */
+export function stopProduction(ctx: Context, id: Id<"ordr">, { status, jobs }: Order): void {
+  if (status !== "MAKING") return;
+  for (const job of jobs) endJob(ctx, job, "ABORTED", 0);
+  changeOrder(ctx, id, { jobs: [] });
 }

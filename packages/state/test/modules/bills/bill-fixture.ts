@@ -16,6 +16,8 @@ import { machineRegistration } from "../identity/world.ts";
 
 type Agreement = Extract<Op, { kind: "order.place" }>["agreement"];
 
+type Purpose = Extract<Op, { kind: "job.open" }>["purpose"];
+
 export const BOND = 100;
 
 /** How Mia buys parts from Max, for one of her orders. */
@@ -145,10 +147,14 @@ export class BillFixture extends DesignFixture {
     this.ledger.plant(subOrders, parent, new Array<typeof entry>(SUB_ORDERS_MAX).fill(entry));
   }
 
-  private run(purpose: Extract<Op, { kind: "job.open" }>["purpose"], version: Id<"vers">, qty: number) {
-    const settings = { lots: [], qty, settingsDigest: digestOf("settings"), dueBy: this.after(DAY) };
+  openJob(purpose: Purpose, qty: number): Id<"job"> {
+    const settings = { lots: [], qty, settingsDigest: digestOf("settings"), dueBy: this.after(30n * DAY) };
     const opened = this.send("Mia", { kind: "job.open", purpose, machine: this.printer, ...settings });
-    const job = idIn(opened, "job.opened", "job", "job");
+    return idIn(opened, "job.opened", "job", "job");
+  }
+
+  private run(purpose: Purpose, version: Id<"vers">, qty: number) {
+    const job = this.openJob(purpose, qty);
     this.send("printer", { kind: "job.start", job, content: this.version(version).contentDigest });
     const made = Array.from({ length: qty }, () => ({
       serial: `S-${this.serials++}`,
@@ -177,9 +183,9 @@ export class BillFixture extends DesignFixture {
     return must(this.run(purpose, version, 1)[0], "a unit");
   }
 
-  /** Makes all units of the order, without parts, and returns the last one. */
-  make(order: Id<"ordr">): Id<"unit"> {
-    const { version, qty } = this.order(order).terms;
+  /** Makes units of the order, without parts, and returns the last one. */
+  make(order: Id<"ordr">, qty = this.order(order).terms.qty): Id<"unit"> {
+    const { version } = this.order(order).terms;
     return must(this.run({ kind: "order", order }, version, qty).at(-1), "a unit");
   }
 

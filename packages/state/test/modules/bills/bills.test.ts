@@ -1,6 +1,7 @@
 import { DAY, HOUR, type Id, must, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { bills, subOrders } from "../../../src/records/bills.ts";
+import { jobs } from "../../../src/records/fabrication.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { allows } from "../../../src/store/visibility.ts";
 import { AT_VERSION_1 } from "../../support/genesis.ts";
@@ -243,6 +244,21 @@ describe("missed deadlines", () => {
       "DISPUTED",
       0,
     ]);
+  });
+
+  test("BM-5 the jobs of a half-made order are aborted, and without a ruling the buyer is refunded in full", () => {
+    const it = new BillFixture();
+    const before = free(it.ledger, "Cy");
+    const order = it.accepted(it.wheel, 2);
+    it.make(order, 1);
+    const job = it.openJob({ kind: "order", order }, 1);
+    it.send("Ben", { kind: "design.retire", version: it.hub });
+    it.ledger.wait(11n * DAY);
+    expect([it.order(order).status, it.ledger.view.get(jobs, job)?.status]).toEqual(["DISPUTED", "ABORTED"]);
+    it.expectLedgerInvariants();
+    it.ledger.wait(400n * DAY);
+    expect([it.order(order).status, free(it.ledger, "Cy")]).toEqual(["SETTLED", before]);
+    it.expectLedgerInvariants();
   });
 
   test("BM-5 a part that needs a licence sends the order to the arbiter", () => {

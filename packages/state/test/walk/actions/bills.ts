@@ -7,7 +7,7 @@ import { offers, orders } from "../../../src/records/orders.ts";
 import { type Unit, units } from "../../../src/records/units.ts";
 import { isSame, type WalkAction, type World } from "../world.ts";
 import { fabricationActions, ownMachine, registerMachine } from "./fabrication.ts";
-import { orderActions } from "./orders.ts";
+import { orderActions, pickBuyer } from "./orders.ts";
 import { rfqActions } from "./rfqs.ts";
 
 /** The walks that have called `advanceAssembly`. */
@@ -23,7 +23,7 @@ export function drawAssembly(world: World) {
     parents: [],
     price: Amount.of(0),
   } as const;
-  return { ...(world.chance(0.8) && simple), bill: world.chance(0.7) ? drawBill(world) : undefined };
+  return { ...(world.chance(0.9) && simple), bill: world.chance(0.6) ? drawBill(world) : undefined };
 }
 
 /** Parts that need neither a licence nor material are preferred, so that a walk can make them. */
@@ -93,36 +93,55 @@ function addPart(world: World, into: Id<"unit">, { version, owner, children }: U
   if (line === undefined || owner === undefined) return undefined;
   const part = world.pickMatching(units, (it) => isSame(it.version, line.version) && isFree(it, owner));
   if (part === undefined) return makeForStock(world, owner, line.version);
+  const first = world.chance(0.9) ? addPart(world, ...part) : undefined;
+  if (first !== undefined) return first;
   return world.by(owner, { kind: "unit.install", unit: part[0], into, slot: `part ${children.length}` });
 }
 
-/** Turns a random order or RFQ into a sub-order, usually for a part of the bill. */
+/** A random order or RFQ, changed to buy this version. It has no third parties that the buyer could be. */
+function purchase(world: World, version: Id<"vers">) {
+  const op = world.pick([orderActions["order.place"], rfqActions["rfq.publish"]])[1](world)?.op;
+  const record = world.find(designVersions, version);
+  if (record === undefined || (op?.kind !== "order.place" && op?.kind !== "rfq.publish")) return undefined;
+  const [zero, price] = [Amount.of(0), Amount.of(Math.min(Amount.max, Math.ceil(record.price * 1.2) + 1))];
+  const agreement = {
+    ...{ ...op.agreement, version, currency: record.currency, paymentTerms: undefined, carrier: undefined },
+    ...{ inspector: undefined, inspectionFee: zero, releaseInspection: false, releaseSeal: false },
+    activation: "buyer",
+  } as const;
+  return op.kind === "order.place"
+    ? { ...op, agreement, unitPrice: price, kit: undefined }
+    : { ...op, agreement, maxUnitPrice: price };
+}
+
+/** Usually for a part of the parent's bill. Without a parent, it orders an assembly or accepts such an order. */
 function subOrder(world: World): WalkAction | undefined {
-  const found = world.pickLikely(
+  const found = world.pickMatching(
     orders,
-    (it) => it.hasBill === true && it.committedAt !== undefined && it.until !== undefined,
+    (it) => it.hasBill === true && it.until !== undefined && it.dispute === undefined,
   );
-  if (found === undefined) return undefined;
-  const [parent, { terms }] = found;
-  const version = world.pick(world.find(bills, terms.version)?.lines ?? [terms]).version;
-  const [offer] = world.pickMatching(offers, (it) => isSame(it.agreement.version, version)) ?? [];
+  if (found === undefined || world.chance(0.2)) {
+    const [version] = world.pickMatching(designVersions, (it) => it.hasBill === true && isSimple(it)) ?? [];
+    const op = version && purchase(world, version);
+    return op && world.by(pickBuyer(world, op.agreement.currency)[0], op);
+  }
+  const [parent, { terms, status }] = found;
+  if (status === "PLACED")
+    return world.by(terms.maker, { kind: "order.accept", order: parent, licence: undefined });
+  const lines = world.chance(0.7) ? world.find(bills, terms.version)?.lines : undefined;
+  const { version } = world.pick<{ readonly version: Id<"vers"> }>(lines ?? [terms]);
+  const [offer] =
+    world.pickMatching(offers, (it) => it.status === "OPEN" && isSame(it.agreement.version, version)) ?? [];
   if (offer !== undefined && world.chance(0.5))
     return world.by(terms.maker, { kind: "offer.take", offer, qty: 1, configDigest: undefined, parent });
-  const op = world.pick([orderActions["order.place"], rfqActions["rfq.publish"]])[1](world)?.op;
-  if (op?.kind !== "order.place" && op?.kind !== "rfq.publish") return undefined;
-  const part = world.chance(0.85) ? world.find(designVersions, version) : undefined;
-  if (part === undefined) return world.by(terms.maker, { ...op, parent });
-  const agreement = { ...op.agreement, version, currency: part.currency };
-  const price = Amount.of(Math.ceil(part.price * 1.2) + 1);
-  const prices =
-    op.kind === "order.place" ? { ...op, unitPrice: price, kit: undefined } : { ...op, maxUnitPrice: price };
-  return world.by(terms.maker, { ...prices, agreement, parent });
+  const op = purchase(world, version);
+  return op && world.by(terms.maker, { ...op, parent });
 }
 
 /** Takes a step towards a complete assembly. Without this bias, few would ship. */
 export function advanceAssembly(world: World): WalkAction | undefined {
   assemblyWalks.add(world);
-  if (world.chance(0.3)) return subOrder(world);
+  if (world.chance(0.4)) return subOrder(world);
   const hasBill = (it: Unit) =>
     it.owner !== undefined && it.status !== "SCRAPPED" && world.find(bills, it.version) !== undefined;
   const found =

@@ -56,6 +56,8 @@ export class BillModel {
       return this.subOrderRefusal(op.parent, this.deals.get(show(op.offer))?.version, op.qty);
     if (op.kind === "unit.install" && this.bills.has(this.units.get(show(op.into))?.version ?? ""))
       return this.partsRefusal([show(op.unit)], "SUBASSEMBLY_INCOMPLETE");
+    // It removes and installs several parts in turn. The invariants check the result.
+    if (op.kind === "service.record") return "unknown";
     if (op.kind !== "order.ship") return undefined;
     const made = [...this.units].filter(([, it]) => it.order === show(op.order)).map(([id]) => id);
     return this.partsRefusal(made, "RELEASE_UNMET");

@@ -21,6 +21,7 @@ import { submit as submitReading } from "../../../src/modules/meters/devices.ts"
 import { accept as acceptOrder } from "../../../src/modules/orders/placement.ts";
 import { approve } from "../../../src/modules/orders/proposals.ts";
 import { productionEnds } from "../../../src/modules/orders/settlement.ts";
+import { ship } from "../../../src/modules/orders/shipping.ts";
 import { mint } from "../../../src/modules/payments/currency.ts";
 import { paymentsModule } from "../../../src/modules/payments/module.ts";
 import { releaseHold } from "../../../src/modules/payments/money.ts";
@@ -31,6 +32,7 @@ import { rewardsModule } from "../../../src/modules/rewards/module.ts";
 import { commit } from "../../../src/modules/rfqs/module.ts";
 import { bind } from "../../../src/modules/seals/module.ts";
 import { accept as acceptUnit } from "../../../src/modules/units/module.ts";
+import { bills } from "../../../src/records/bills.ts";
 import { accreditationHolders, audits, programmes } from "../../../src/records/certification.ts";
 import { contentDigests, designVersions } from "../../../src/records/designs.ts";
 import { advances, receivables } from "../../../src/records/finance.ts";
@@ -196,6 +198,16 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
         withAlteredReads(ctx, unitMaterials, (shares) =>
           shares.map((it) => ({ ...it, quantity: Quantity.of(MAX) })),
         ),
+        fields,
+      );
+    }),
+  ],
+  // BM-2: an assembly ships without its parts.
+  [
+    "bills-ship",
+    withOperation(ship, (ctx, fields) => {
+      ship.run(
+        withAlteredReads(ctx, bills, () => undefined),
         fields,
       );
     }),

@@ -1,0 +1,26 @@
+import { bytesToHex, encode, must } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { registry } from "../../src/modules/all.ts";
+import { SAMPLES } from "./samples/all.ts";
+import { sampleId } from "./samples/sample.ts";
+
+const ID = `c414${"09".repeat(20)}`;
+const parent = sampleId("ordr", 9);
+const bill = [{ version: sampleId("vers", 9), qty: 2 }];
+
+// An RFQ has an absent `bonus` before its `parent`.
+test.each([
+  ["design.register", { bill }, `9192${ID}02`],
+  ["design.revise", { bill }, `9192${ID}02`],
+  ["order.place", { parent }, ID],
+  ["offer.take", { parent }, ID],
+  ["rfq.publish", { bonus: undefined, parent }, `c0${ID}`],
+])("BM-1 BM-4 the new field of %s is encoded after the fields of version 1", (kind, fields, suffix) => {
+  const sample = must(
+    SAMPLES.flatMap((it) => it.operations).find((it) => it.kind === kind),
+    "a sample",
+  );
+  expect(bytesToHex(encode(registry.operationSchema, { ...sample, ...fields })).slice(-suffix.length)).toBe(
+    suffix,
+  );
+});
