@@ -69,7 +69,7 @@ function Claim({ id: unit, record }: Props) {
       small
       buttonLabel="Claim under warranty"
       title={`Warranty claim for ${record.serial}`}
-      success="You sent the claim. Follow it under Warranties and returns."
+      success="You sent the claim. Follow it under Warranties."
       run={(client) => claimWarranty(client, { unit, document: textDocument(text) })}
     >
       <TextArea

@@ -36,45 +36,55 @@ interface Item {
   readonly icon: LucideIcon;
   /** Another path under which the item is the current one. */
   readonly alsoAt?: string;
+  /** Shows the item to visitors too. */
+  readonly isPublic?: boolean;
   /** Shows the item only to participants with one of these roles. */
   readonly roles?: readonly Role[];
   readonly badge?: ComponentType;
 }
 
-const MARKETPLACE: readonly Item[] = [
-  { href: "/", alsoAt: "/designs", label: "Designs", icon: Box },
-  { href: "/makers", alsoAt: "/participants", label: "Makers", icon: Factory },
-  { href: "/rfqs", label: "Requests for quotes", icon: MessageSquareQuote },
-  { href: "/rewards", label: "Rewards", icon: Gift },
-];
-const WORKSPACE: readonly Item[] = [
-  { href: "/inbox", label: "Inbox", icon: Inbox, badge: InboxCount },
-  { href: "/orders", label: "Orders", icon: ClipboardList },
-  { href: "/contracts", label: "Contracts", icon: KeyRound },
-  { href: "/assemblies", label: "Assemblies", icon: Boxes, roles: ["maker"] },
-  { href: "/units", label: "My products", icon: Package },
-  { href: "/maintenance", label: "Maintenance", icon: Gauge },
-  { href: "/warranties", label: "Warranties and returns", icon: ShieldCheck },
-  { href: "/my/designs", alsoAt: "/publish", label: "My designs", icon: PencilRuler, roles: ["designer"] },
-  // An inspector needs the workshop too, and has no role.
-  { href: "/workshop", label: "Workshop", icon: Wrench },
-  { href: "/labels", label: "Codes and markets", icon: Tag },
-  { href: "/registrar", label: "Applications", icon: UserCheck, roles: ["registrar"] },
-  { href: "/invoices", label: "Invoices", icon: ReceiptText },
-  { href: "/balances", label: "Balances", icon: Wallet },
-  { href: "/earnings", label: "Earnings", icon: TrendingUp },
-  { href: "/files", label: "Files", icon: Files },
-];
-const NETWORK: readonly Item[] = [
-  { href: "/p/", label: "Check a product", icon: ScanLine },
-  { href: "/recalls", label: "Recalls", icon: TriangleAlert },
-  { href: "/governance", label: "Governance", icon: Landmark },
-  { href: "/explorer", label: "Explorer", icon: Blocks },
-];
+/** A visitor sees only the public items, and no empty group. */
+const GROUPS: Readonly<Record<string, readonly Item[]>> = {
+  Marketplace: [
+    { href: "/", alsoAt: "/designs", label: "Designs", icon: Box, isPublic: true },
+    { href: "/makers", alsoAt: "/participants", label: "Makers", icon: Factory, isPublic: true },
+    { href: "/rfqs", label: "Requests for quotes", icon: MessageSquareQuote, isPublic: true },
+    { href: "/rewards", label: "Rewards", icon: Gift, isPublic: true },
+  ],
+  Workspace: [
+    { href: "/inbox", label: "Inbox", icon: Inbox, badge: InboxCount },
+    { href: "/orders", label: "Orders", icon: ClipboardList },
+    { href: "/my/designs", alsoAt: "/publish", label: "My designs", icon: PencilRuler, roles: ["designer"] },
+    // An inspector needs the workshop too, and has no role.
+    { href: "/workshop", label: "Workshop", icon: Wrench },
+    { href: "/assemblies", label: "Assemblies", icon: Boxes, roles: ["maker"] },
+    { href: "/labels", label: "Codes and markets", icon: Tag },
+    { href: "/registrar", label: "Applications", icon: UserCheck, roles: ["registrar"] },
+    { href: "/files", label: "Files", icon: Files },
+  ],
+  Products: [
+    { href: "/units", label: "My products", icon: Package },
+    { href: "/maintenance", label: "Maintenance", icon: Gauge },
+    { href: "/contracts", label: "Contracts", icon: KeyRound },
+    { href: "/warranties", label: "Warranties", icon: ShieldCheck },
+    { href: "/recalls", label: "Recalls", icon: TriangleAlert, isPublic: true },
+    { href: "/p/", label: "Check a product", icon: ScanLine, isPublic: true },
+  ],
+  Money: [
+    { href: "/balances", label: "Balances", icon: Wallet },
+    { href: "/invoices", label: "Invoices", icon: ReceiptText },
+    { href: "/earnings", label: "Earnings", icon: TrendingUp },
+  ],
+  Network: [
+    { href: "/governance", label: "Governance", icon: Landmark, isPublic: true },
+    { href: "/explorer", label: "Explorer", icon: Blocks, isPublic: true },
+  ],
+};
 
 function Group({ title, items }: { readonly title: string; readonly items: readonly Item[] }) {
   const { path } = useLocation();
   const isAt = (prefix: string | undefined) => path === prefix || path.startsWith(`${prefix}/`);
+  if (items.length === 0) return null;
   return (
     <div>
       <p>{title}</p>
@@ -95,12 +105,13 @@ function Group({ title, items }: { readonly title: string; readonly items: reado
 
 export function Navigation({ isOpen }: { readonly isOpen: boolean }) {
   const me = useMe();
-  const workspace = WORKSPACE.filter(({ roles }) => roles?.some((it) => me?.roles.includes(it)) ?? true);
+  const isShown = ({ isPublic = false, roles }: Item) =>
+    me === undefined ? isPublic : (roles?.some((it) => me.roles.includes(it)) ?? true);
   return (
     <nav id="navigation" class={isOpen ? "sidebar is-open" : "sidebar"} aria-label="Main">
-      <Group title="Marketplace" items={MARKETPLACE} />
-      {me && <Group title="Workspace" items={workspace} />}
-      <Group title="Network" items={NETWORK} />
+      {Object.entries(GROUPS).map(([title, items]) => (
+        <Group key={title} title={title} items={items.filter(isShown)} />
+      ))}
     </nav>
   );
 }
