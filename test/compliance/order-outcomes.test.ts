@@ -1,16 +1,17 @@
 /** The payouts that the client shows for an order that has ended must equal the changes in the ledger's balances. */
 import { actualPayouts } from "@touchmark/client";
 import { DAY, equalBytes, type Id, must } from "@touchmark/core";
-import { escrowTotal, orderOutcomes, PAY_IN_FULL } from "@touchmark/state";
+import { escrowTotal, orderOutcomes, PAY_IN_FULL, type PaymentTerms } from "@touchmark/state";
 import { expect, test } from "vitest";
+import { NET_60 } from "../../packages/state/test/modules/finance/finance-fixture.ts";
 import { OrderFixture } from "../../packages/state/test/modules/orders/order-fixture.ts";
 import { amount } from "../../packages/state/test/support/money.ts";
 import { digestOf } from "../../packages/state/test/support/parties.ts";
 
 const NAMES = ["Cy", "Mia", "Ada", "Ben", "Otto", "Fund", "Ivo", "Moe", "Arb"] as const;
 
-function ruled(fixture: OrderFixture): Id<"ordr"> {
-  const order = fixture.disputed();
+function ruled(fixture: OrderFixture, paymentTerms?: PaymentTerms): Id<"ordr"> {
+  const order = fixture.disputed({ paymentTerms });
   const voidUnits = fixture.order(order).units.slice(0, 1);
   const ruling = { voidUnits, buyerBps: 3_333, feeOnBuyerBps: 2_500, bondBps: 5_000 };
   fixture.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("reasons") });
@@ -51,6 +52,7 @@ const ENDINGS: readonly (readonly [name: string, outcome: string, play: (it: Ord
           it.delivered({ lines: [{ payee: it.ledger.id("Moe"), amount: amount(450), when: "delivered" }] }),
         ),
     ],
+    ["a ruling under payment terms", "settled", (it) => afterDays(3n, it, ruled(it, NET_60))],
     ["a ruling", "settled", (it) => afterDays(3n, it, ruled(it))],
     [
       "an agreement that replaces a ruling",
@@ -82,7 +84,7 @@ test.each(ENDINGS)(
     const order = fixture.order(id);
     const outcome = must(view.get(orderOutcomes, id), "an outcome");
     expect(outcome.kind === "settled" ? outcome.kind : outcome.reason).toBe(expected);
-    const payouts = actualPayouts(view, order, outcome);
+    const payouts = actualPayouts(view, order, outcome).filter((it) => !it.isInvoiced);
     const sum = (items: typeof payouts) => items.reduce((total, it) => total + it.amount, 0);
     const fee = sum(payouts.filter((it) => it.purpose === "arbiter's fee"));
     const buyersFee = outcome.kind === "settled" ? (fee * outcome.feeOnBuyerBps) / 10_000 : 0;

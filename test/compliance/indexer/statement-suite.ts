@@ -100,6 +100,29 @@ export function statementSuite(database: NewDatabase): void {
     await expectStatementsAddUp(new PlayedStory("rental-damaged.story").ledger, database);
   });
 
+  test.each(["invoice-paid", "invoice-defaulted", "advance-repaid"])(
+    "N-342 after the story %s, statements add up to the ledger's balances",
+    async (story) => {
+      await expectStatementsAddUp(new PlayedStory(`${story}.story`).ledger, database);
+    },
+  );
+
+  test("N-342 an advance that settlement repays, and money in an invoice's pool, are accounted for", async () => {
+    const repaid = new PlayedStory(
+      "bracket-made.story",
+      `+1 s | Mia | advance.request order=three financier=Max amount=900 repayment=950 lateInterest={bpsPerYear=0 capBps=0} -> advn loan | ok
++1 s | Max | advance.fund advance=loan | ok
++1 s | Moe | order.deliver order=three | ok
++1 s | Cy | order.confirm order=three | ok; advance.ended amount=950`,
+    );
+    await expectStatementsAddUp(repaid.ledger, database);
+    const pooled = new PlayedStory(
+      "invoice-issued.story",
+      "+1 s | Cy | invoice.pay invoice=bill amount=36 | ok",
+    );
+    await expectStatementsAddUp(pooled.ledger, database);
+  });
+
   test("N-292 royalties that a contest withheld count as earnings once it is dismissed", async () => {
     const story = new PlayedStory(
       "bracket-made.story",

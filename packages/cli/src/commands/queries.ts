@@ -5,6 +5,7 @@ import {
   bytesToHex,
   clocksResponse,
   currencies,
+  describeCredit,
   type FeedOptions,
   feedEvent,
   formatDecimal,
@@ -228,10 +229,15 @@ export function addAccountCommands(program: Command, sessionOf: SessionOf): void
     .option(...AS_OF)
     .action(async (text: string, { height }: AsOf, command: Command) => {
       const session = sessionOf(command);
-      const counts = await session.api.reputation(await resolveAccount(session, text), asOf(height));
+      const account = await resolveAccount(session, text);
+      const counts = await session.api.reputation(account, asOf(height));
       const rows = (["maker", "buyer"] as const).map((side) => ({ side, ...counts[side] }));
       session.out.list(["side", ...Object.keys(counts.maker)], rows, "");
       session.out.unproven();
+      if (session.isJson || height !== undefined || (await session.trusted()) === undefined) return;
+      await withTask(session, {}, async ({ client }) => {
+        if (await client.hasVersion(2)) session.out.note(await describeCredit(client, account));
+      });
     });
   withExample(reputation, "participant reputation mia");
 

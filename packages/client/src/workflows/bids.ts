@@ -37,6 +37,7 @@ import { shortId } from "./ids.ts";
 import type { Found } from "./names.ts";
 import { ownFabricators } from "./offers.ts";
 import {
+  describeCredit,
   describeDueDate,
   describeGoods,
   describeTerms,
@@ -171,6 +172,7 @@ async function confirmBid(
     ],
     notes: [
       "A bid cannot be withdrawn.",
+      ...(terms.paymentTerms === undefined ? [] : [await describeCredit(client, terms.buyer)]),
       ...(await rfqBonusNotes(client, rfq)),
       ...(bidding.kind === "sealed"
         ? [`You lose the deposit unless you reveal the bid by ${formatDeadline(bidding.revealsBy)}.`]
