@@ -12,6 +12,7 @@ import {
   ORDER_ACTIONS,
   type OrderAction,
   offers,
+  orderOutcomes,
   orders,
   participantName,
   placeOrder,
@@ -61,10 +62,21 @@ export async function orderDone(
   const step = nextOrderStep(id, order);
   const party = step && order.terms[step.by];
   const next = step && party ? [`${step.command}  # by ${await participantName(client, party)}`] : [];
+  const outcome = order.terms.paymentTerms && (await client.get(orderOutcomes, id));
+  const invoice = outcome?.kind === "settled" ? outcome.invoice : undefined;
   task.done({
-    message,
-    fields: { order: idToText("ordr", id), status: order.status, ...fields },
-    next: [...next, `order show ${shortId("ordr", id)}`],
+    message: invoice === undefined ? message : `${message} The maker's share is now owed under an invoice.`,
+    fields: {
+      order: idToText("ordr", id),
+      status: order.status,
+      ...(invoice && { invoice: idToText("inv", invoice) }),
+      ...fields,
+    },
+    next: [
+      ...next,
+      ...(invoice === undefined ? [] : [`invoice show ${shortId("inv", invoice)}`]),
+      `order show ${shortId("ordr", id)}`,
+    ],
   });
 }
 

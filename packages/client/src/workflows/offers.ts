@@ -72,6 +72,9 @@ export function publishOffer(
         ],
         notes: [
           `You deliver within ${durationToText(leadTime)}. ${firm ? "Each order is accepted automatically, and your bond is held." : "You can accept or decline each order."}`,
+          ...(firm && agreement.paymentTerms !== undefined
+            ? ["Any verified buyer that is not in default can order on credit, without your approval."]
+            : []),
           ...(await describeTerms(client, agreement)),
         ],
       });

@@ -21,7 +21,13 @@ import { shortId } from "./ids.ts";
 import { type Found, participantName } from "./names.ts";
 import { ORDER_ACTIONS, requireOrderFor, requireOwnOrder } from "./order-checks.ts";
 import { describeSettlement } from "./order-disputes.ts";
-import { describeGoods, moneyLine, payoutLines, settlesOnCustody } from "./order-summary.ts";
+import {
+  describeGoods,
+  describePaymentTerms,
+  moneyLine,
+  payoutLines,
+  settlesOnCustody,
+} from "./order-summary.ts";
 import type { Run } from "./run.ts";
 import { chipOf, scanSeals, sealsOnUnits } from "./seal-scans.ts";
 
@@ -247,7 +253,11 @@ async function confirmRelease(
   await client.confirm({
     title: `Release the payment for ${await describeGoods(client, order.terms)}`,
     lines,
-    notes: ["Afterwards you cannot dispute the order.", ...(settlesOnCustody(order.terms) ? [] : notes)],
+    notes: [
+      ...(order.terms.paymentTerms === undefined ? [] : [describePaymentTerms(order.terms.paymentTerms)]),
+      "Afterwards you cannot dispute the order.",
+      ...(settlesOnCustody(order.terms) ? [] : notes),
+    ],
   });
 }
 

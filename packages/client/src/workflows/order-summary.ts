@@ -83,7 +83,7 @@ export function describeLateInterest({ bpsPerYear, capBps }: LateInterest): stri
   return `Late payment costs ${formatPercent(bpsPerYear)} a year, up to ${formatPercent(capBps)} in total.`;
 }
 
-function describePaymentTerms({ period, lateInterest }: PaymentTerms): string {
+export function describePaymentTerms({ period, lateInterest }: PaymentTerms): string {
   return `The maker's share is not in escrow. It becomes an invoice, which is debited from the buyer ${durationInWords(period)} after settlement. ${describeLateInterest(lateInterest)}`;
 }
 
