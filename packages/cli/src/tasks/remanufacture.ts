@@ -4,6 +4,7 @@ import {
   type Id,
   idToText,
   laterLifeOf,
+  type Nanos,
   parseNamedMeasurement,
   quotedTitle,
   recycledShareText,
@@ -12,12 +13,13 @@ import {
   remanufactureUnit,
   resolveOwnVersion,
   shortId,
+  timeToText,
   type WarrantyInput,
   type WorkflowClient,
 } from "@touchmark/client";
 import type { Command } from "commander";
 import { collect, parseInteger, requiredOption, subcommand } from "../common/flags.ts";
-import { formatTime, type Row } from "../common/output.ts";
+import { type Row } from "../common/output.ts";
 import { fileField, findMachine, optionalFile, optionalPeriod, optionalPrice } from "../common/production.ts";
 import type { SessionOf } from "../common/session.ts";
 import { defineTask, onWrite, parsePeriod, shellQuote, type Task } from "../common/task.ts";
@@ -25,16 +27,19 @@ import { defineUnitTask, unitTask } from "./unit.ts";
 
 const QUOTA_MAX = 1_000_000_000;
 
+function dayOf(time: Nanos): string {
+  return timeToText(time).replace(/T.*/, "");
+}
+
 /** The lines that `unit show` adds. A new unit without a warranty has none. */
 export async function laterLifeFields(client: WorkflowClient, unit: Id<"unit">): Promise<Row> {
   const { work, warranties, recycledContent } = await laterLifeOf(client, unit);
   const covers = warranties.map(({ number, basis, warrantor, until, isUnhonoured }) => [
     `warranty ${number}`,
-    `${basis}, owed by ${warrantor}, ${client.now() <= until ? "until" : "ended"} ${formatTime(`${until}`)}${isUnhonoured ? ", NOT HONOURED" : ""}`,
+    `${basis}, owed by ${warrantor}, ${client.now() <= until ? "until" : "ended"} ${dayOf(until)}${isUnhonoured ? ", NOT HONOURED" : ""}`,
   ]);
   return {
-    condition:
-      work.map(({ label, by, at }) => `${label} by ${by} on ${formatTime(`${at}`)}`).join(", ") || undefined,
+    condition: work.map(({ label, by, at }) => `${label} by ${by} on ${dayOf(at)}`).join(", ") || undefined,
     ...Object.fromEntries(covers),
     material: recycledContent.map(recycledShareText).join(", ") || undefined,
   };

@@ -118,6 +118,8 @@ export const PARAMETERS = {
   coreReviewTerm: duration(241, 30n * DAY, [DAY, 90n * DAY]),
   claimAnswerTerm: duration(242, 14n * DAY, [DAY, 60n * DAY]),
   claimReviewTerm: duration(243, 30n * DAY, [DAY, 90n * DAY]),
+  /** RM-10: the arbiter's fee under an original warranty, in minor units of the version's currency. */
+  warrantyFee: count(244, 500, [1, 1_000_000_000]),
   // Reputation: 130 to 139.
   reputationMinValue: count(130, 100, [0, Number.MAX_SAFE_INTEGER]),
   // Governance: 140 to 159.

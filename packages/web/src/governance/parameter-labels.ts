@@ -58,6 +58,7 @@ export const PARAMETER_LABELS: Readonly<Record<ParameterName, ParameterLabel>> =
   proofAge: { group: "production", label: "Oldest block for a chip challenge" },
   caseTerm: { group: "production", label: "Time to decide a seal report" },
   defaultWarranty: { group: "production", label: "Full warranty term, if a design states none" },
+  warrantyFee: { group: "production", label: "Arbiter's fee under a maker's warranty", unit: "minorUnits" },
   coreReviewTerm: { group: "production", label: "Time to dispute a returned core" },
   claimAnswerTerm: { group: "production", label: "Time to answer a warranty claim" },
   claimReviewTerm: { group: "production", label: "Time to dispute the answer to a warranty claim" },

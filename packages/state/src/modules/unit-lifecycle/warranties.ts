@@ -1,8 +1,9 @@
 /** Starting warranties (RM-10, RM-11). Sales and order settlement start the original one. */
 
-import { addNanos, type Duration, type Id } from "@touchmark/core";
+import { Amount, addNanos, type Duration, type Id } from "@touchmark/core";
 import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
+import { designVersions } from "../../records/designs.ts";
 import { servicePlans } from "../../records/meters.ts";
 import type { Terms } from "../../records/orders.ts";
 import type { Unit } from "../../records/units.ts";
@@ -47,26 +48,28 @@ function remainingWarranties(
   return kept.filter((it) => it !== first);
 }
 
-function warrantyPeriodOf(ctx: Context, version: Id<"vers">): Duration | undefined {
-  const term = ctx.get(servicePlans, version)?.warranty;
-  return term === undefined ? undefined : boundedTerm(term);
+/** The term and fee of the version's original warranty. Undefined if it has none. */
+function originalTermsOf(ctx: Context, version: Id<"vers">) {
+  const term = ctx.version < 2 ? undefined : ctx.get(servicePlans, version)?.warranty;
+  if (term === undefined) return undefined;
+  const { currency } = ctx.require(designVersions, version);
+  return { term: boundedTerm(term), fee: { currency, amount: Amount.of(ctx.parameter("warrantyFee")) } };
 }
 
 /** RM-10: the maker's first sale from stock. No arbiters were agreed, so the ledger draws them. */
 export function startWarrantyOnSale(ctx: Context, id: Id<"unit">, { maker, owner, version }: Unit): void {
-  if (ctx.version < 2 || !isSameId(owner, maker)) return;
-  const term = warrantyPeriodOf(ctx, version);
-  if (term === undefined || ctx.get(unitWarranties, id)?.hasOriginalStarted === true) return;
+  const original = isSameId(owner, maker) ? originalTermsOf(ctx, version) : undefined;
+  if (original === undefined || ctx.get(unitWarranties, id)?.hasOriginalStarted === true) return;
   const arbiters = drawArbiters(ctx, [maker, ctx.acting]).slice(0, WARRANTY_ARBITERS_MAX);
-  startWarranty(ctx, id, term, { basis: "original", warrantor: maker, arbiters, fee: undefined });
+  startWarranty(ctx, id, original.term, { basis: "original", warrantor: maker, arbiters, fee: original.fee });
 }
 
-/** RM-10: the units that a buyer paid for get the order's arbiters and their fee. */
+/** RM-10: the units that a buyer paid for get the order's arbiters. */
 export function startWarrantiesOnSettlement(ctx: Context, ids: readonly Id<"unit">[], terms: Terms): void {
-  const term = ctx.version < 2 ? undefined : warrantyPeriodOf(ctx, terms.version);
-  if (term === undefined) return;
-  const { maker: warrantor, arbiter, backupArbiter, currency, arbiterFee: amount } = terms;
-  const fee = amount === 0 ? undefined : { currency, amount };
+  const original = originalTermsOf(ctx, terms.version);
+  if (original === undefined) return;
+  const { term, fee } = original;
+  const arbiters = [terms.arbiter, terms.backupArbiter];
   for (const id of ids)
-    startWarranty(ctx, id, term, { basis: "original", warrantor, arbiters: [arbiter, backupArbiter], fee });
+    startWarranty(ctx, id, term, { basis: "original", warrantor: terms.maker, arbiters, fee });
 }

@@ -33,18 +33,18 @@ test("RM-10 attack: a token repair before the first sale does not avoid the orig
   expect(it.warrantiesOf(it.warranted()).map(({ basis }) => basis)).toEqual(["repaired", "original"]);
 });
 
-test("RM-10 settlement starts a warranty with the order's arbiters and fee, whatever period the plan states", () => {
+test("RM-10 settlement starts a warranty with the order's arbiters but not its private fee, whatever period the plan states", () => {
   const market = new OrderFixture();
   const order = market.delivered();
   const plan = { meters: [], unmeteredMax: Duration.of(DAY), conditions: [], standard: undefined };
   market.ledger.plant(servicePlans, market.version, { ...plan, warranty: Duration.of(2n ** 63n - 1n) });
   market.mustSend("Cy", { kind: "order.confirm", order });
   const { terms, units } = market.order(order);
-  const { maker: warrantor, arbiter, backupArbiter, arbiterFee } = terms;
+  const { maker: warrantor, arbiter, backupArbiter } = terms;
   const warranty = {
     warrantor,
     arbiters: [arbiter, backupArbiter],
-    fee: euro(arbiterFee),
+    fee: euro(500),
     until: market.after(100n * YEAR),
   };
   expect(units.map((unit) => market.ledger.view.get(unitWarranties, unit)?.warranties)).toMatchObject(

@@ -158,16 +158,26 @@ function openJob(world: World): WalkAction | undefined {
   return plan && openPlanned(world, plan);
 }
 
-/** One step towards a stock job of an open design that consumes material. */
+const STOCK_JOB_UNITS = 6;
+
+/** One step towards a stock job of an open design: a machine, enough material, and then the job. */
 export function openStockJob(world: World): WalkAction | undefined {
-  const isOpen = (it: Version) => it.status === "LIVE" && it.policy === "open";
-  const found =
-    world.pickMatching(designVersions, (it) => isOpen(it) && it.materials.length > 0) ??
-    world.pickMatching(designVersions, isOpen);
+  const open = world.all(designVersions).filter(([, it]) => it.status === "LIVE" && it.policy === "open");
+  const found = open.find(([, it]) => it.materials.length > 0) ?? open[0];
+  const maker = world.all(machines).find(([, it]) => it.kind === "fabricator")?.[1].owner;
   if (found === undefined) return undefined;
-  const [id, version] = found;
-  const maker =
-    world.pickMatching(machines, (it) => it.kind === "fabricator")?.[1].owner ?? world.withRole("maker");
+  if (maker === undefined) return registerMachine(world, world.withRole("maker"), "fabricator");
+  const [id, version] = world.chance(0.8) ? found : world.pick(open);
+  const purpose = {
+    kind: "stock",
+    version: id,
+    kit: undefined,
+    licence: undefined,
+    maxPerUnit: undefined,
+  } as const;
+  const [material] = version.materials;
+  if (material === undefined || stockLots(world, maker, version).length > 0)
+    return openPlanned(world, { maker, purpose, version, qty: STOCK_JOB_UNITS, settings: world.digest() });
   const offered = world.pickMatching(
     lots,
     (it) => isSame(it.offer?.to, maker) && it.offer?.price === undefined,
@@ -179,14 +189,15 @@ export function openStockJob(world: World): WalkAction | undefined {
       quantity: offered[1].left,
       price: undefined,
     });
-  const purpose = {
-    kind: "stock",
-    version: id,
-    kit: undefined,
-    licence: undefined,
-    maxPerUnit: undefined,
-  } as const;
-  return openPlanned(world, { maker, purpose, version, qty: 4, settings: world.digest() });
+  const lot = {
+    class: material.class,
+    unit: material.unit,
+    quantity: Quantity.of(200),
+    programme: undefined,
+  };
+  const dates = { producedAt: world.after(-DAY), bestBefore: undefined };
+  const register = { kind: "lot.register", ...lot, ...dates, digest: world.digest() } as const;
+  return offerMaterial(world, maker, version) ?? world.by(world.withRole("supplier"), register);
 }
 
 function openPlanned(world: World, plan: Plan): WalkAction | undefined {

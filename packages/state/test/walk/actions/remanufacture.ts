@@ -11,8 +11,8 @@ import { type Unit, units } from "../../../src/records/units.ts";
 import type { WarrantyTerms } from "../../../src/records/warranties.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
+import { designActions } from "./designs.ts";
 import { calibrate, fabricationActions, openStockJob, ownMachine, registerMachine } from "./fabrication.ts";
-import { materialActions } from "./materials.ts";
 import { acknowledgementOf } from "./recalls.ts";
 
 type UnitEntry = Entry<Id<"unit">, Unit>;
@@ -23,23 +23,25 @@ function isInHand(it: Unit, of = it.owner): boolean {
   return isFree && isSame(it.owner, of) && isSame(it.custodian, of);
 }
 
-const STOCK_MIN = 10;
+const STOCK_MIN = 12;
 
 /** Keeps enough units in circulation. Walks otherwise make too few for a later life. */
 export function replenishStock(world: World): WalkAction | undefined {
-  const stock = world
-    .all(units)
-    .filter(([id, it]) => isInHand(it) && world.find(unitMaterials, id) !== undefined);
-  if (stock.length >= STOCK_MIN || world.chance(0.3)) return undefined;
-  const job = world.pickMatching(
+  if (world.all(units).filter(([, it]) => isInHand(it)).length >= STOCK_MIN) return undefined;
+  const found = world.pickMatching(
     jobs,
-    (it) => it.type === "stock" && it.made < it.qty && ["OPEN", "RUNNING"].includes(it.status),
+    (it) => it.type === "stock" && (it.status === "OPEN" || it.status === "RUNNING"),
   );
-  if (job === undefined || world.chance(0.2))
-    return openStockJob(world) ?? (world.chance(0.2) ? materialActions["lot.register"][1](world) : undefined);
-  return fabricationActions[
-    job[1].status === "OPEN" ? "job.start" : world.pick(["job.step", "job.produce"] as const)
-  ][1](world);
+  if (found === undefined)
+    return (
+      openStockJob(world) ?? designActions[world.pick(["design.claim", "design.register"] as const)][1](world)
+    );
+  const [job, { status, maker, made, qty, version, stepsDone, lots }] = found;
+  const { requiredSteps, materials } = must(world.find(designVersions, version), "a version");
+  if (made === qty || materials.some((it) => (lots[0]?.reserved ?? 0) < it.min))
+    return world.by(maker, { kind: "job.abort", job });
+  const next = stepsDone.length < requiredSteps.length ? "job.step" : "job.produce";
+  return fabricationActions[status === "OPEN" ? "job.start" : next][1](world);
 }
 
 /** One step towards `to` owning and holding a matching unit. The seller sometimes requires a core deposit. */

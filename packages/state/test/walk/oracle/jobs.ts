@@ -243,7 +243,7 @@ function produce(ctx: OracleContext, op: OpOf<"job.produce">): Effect {
       model.serials.add(serial);
       const unit = ctx.newId("unit");
       model.unitJobs.set(unit, id);
-      noteShares(model, unit, version, consumed, made + scrap);
+      noteShares(ctx, unit, version, consumed, made + scrap);
       if (type === "stock") model.paidUnits.add(unit);
     }
   };

@@ -5,8 +5,8 @@ import type { Op } from "../../../src/modules/all.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import type { ContractUsage, ModelReading } from "./contract-usage.ts";
 import { idOf, timerIdOf } from "./encoding.ts";
-import { LaterLifeModel } from "./later-life-model.ts";
 import type { ModelAdvance, ModelInvoice, ModelReceivable } from "./finance-model.ts";
+import { LaterLifeModel } from "./later-life-model.ts";
 import type { Ancestor } from "./payouts.ts";
 
 /**
@@ -511,6 +511,7 @@ const PARAMETER_DEFAULTS: Readonly<Record<string, readonly [number: number, defa
   coreReviewTerm: [241, 30n * DAY],
   claimAnswerTerm: [242, 14n * DAY],
   claimReviewTerm: [243, 30n * DAY],
+  warrantyFee: [244, 500n],
   deadlineMax: [90, 730n * DAY],
   rulingTerm: [93, 14n * DAY],
   repaymentTerm: [281, 14n * DAY],

@@ -1,5 +1,5 @@
 /** RM-7, RM-9: the oracle's model of material shares and recycled content. */
-import type { Model } from "./model.ts";
+import type { OracleContext } from "./model.ts";
 
 /** The recycled basis points of a mixture of quantities, each with its own basis points. */
 export function mixedBps(
@@ -11,12 +11,19 @@ export function mixedBps(
 }
 
 export function noteShares(
-  model: Model,
+  { model, version: ledgerVersion }: OracleContext,
   unit: string,
   version: string,
   consumed: readonly { readonly lot: string; readonly quantity: bigint }[],
   pieces: bigint,
 ): void {
+  if (ledgerVersion < 2) {
+    const minimum = model.versions
+      .get(version)
+      ?.materials.map((it) => ({ class: it.class, in: it.unit, quantity: it.min }));
+    model.laterLife.minimumShares.set(unit, minimum ?? []);
+    return;
+  }
   if (consumed.length === 0) return;
   const materials = (model.versions.get(version)?.materials ?? []).map(({ class: name, unit: measure }) => {
     const parts = consumed.flatMap(({ lot, quantity }) => {

@@ -31,8 +31,8 @@ export function followWarranty({ ctx, ops, violations }: Execution, event: Named
       (op.kind === "unit.remanufacture" || op.kind === "unit.refurbish") &&
       show([op.unit, op.warranty.fee, ctx.now + op.warranty.term, ctx.acting]) ===
         show([unit, fee, until, event["warrantor"]]);
-    if (event["basis"] !== "original" && !ops.some(isAsStated))
-      violations.push(`RM-3 unit ${unit} got a warranty that no operation stated`);
+    if (event["basis"] === "original" ? fee?.amount !== ctx.parameter("warrantyFee") : !ops.some(isAsStated))
+      violations.push(`RM-11 unit ${unit} got a warranty on terms that nobody stated`);
     warranties.set(`${unit} ${event["number"]}`, { warrantor: show(event["warrantor"]), fee, until });
   }
   if (event.kind !== "warranty.claimed") return;
