@@ -91,10 +91,11 @@ const FINANCE_THEME = new ActionPicker(
 );
 const ASSEMBLY_THEME = new ActionPicker(designActions, orderActions, rfqActions);
 const LATER_LIFE_THEME = new ActionPicker(
-  designActions,
   unitActions,
   remanufactureActions,
   remanufactureActions,
+  remanufactureActions,
+  warrantyActions,
   warrantyActions,
 );
 const FILE_THEME = new ActionPicker(designActions, orderActions, licenceActions, fileActions, fileActions);

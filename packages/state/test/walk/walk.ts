@@ -98,6 +98,9 @@ export const SMALL_QUOTAS = [
 /** Lowered so that participants can afford to report a seal. */
 const REPORT_BOND = { number: 122, value: { kind: "number", value: 3 } } as const;
 
+/** Lowered so that makers can afford to answer a claim. */
+const WARRANTY_FEE = { number: 244, value: { kind: "number", value: 3 } } as const;
+
 /** Roles added to the standard test genesis so that every module can be exercised. */
 const EXTRA_ROLES: Readonly<Record<string, readonly Role[]>> = {
   Aud: ["sealVerifier"],
@@ -134,6 +137,7 @@ export function settingsOf(seed: number, { registry, createEngine }: PlantedFaul
   const prng = new Prng(seed).fork("settings");
   const parameters = [
     REPORT_BOND,
+    WARRANTY_FEE,
     ...(prng.chance(0.8) ? [SELF_REGISTRATION] : []),
     ...(prng.chance(0.6) ? SMALL_QUOTAS : []),
   ];

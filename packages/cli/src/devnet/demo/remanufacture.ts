@@ -248,7 +248,7 @@ async function recycle(demo: Demo, design: PublishedDesign, unit: Id<"unit">): P
   out.note(
     "",
     "The core is too worn, so Otto gives it to Sue. The ledger refuses her claim to the batch's 60g: the unit's share is 20g.",
-    `Sue recovers 19g, and blends ${formatMeasurement(left, measure)} with new PLA. Mia's next impeller is ${content}.`,
+    `Sue recovers 19g, and adds new PLA to make ${formatMeasurement(left, measure)}. Mia's next impeller is ${content}.`,
   );
   return made;
 }

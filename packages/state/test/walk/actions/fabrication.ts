@@ -161,13 +161,12 @@ function openJob(world: World): WalkAction | undefined {
 const STOCK_JOB_UNITS = 6;
 
 /** One step towards a stock job of an open design: a machine, enough material, and then the job. */
-export function openStockJob(world: World): WalkAction | undefined {
-  const open = world.all(designVersions).filter(([, it]) => it.status === "LIVE" && it.policy === "open");
-  const found = open.find(([, it]) => it.materials.length > 0) ?? open[0];
-  const maker = world.all(machines).find(([, it]) => it.kind === "fabricator")?.[1].owner;
-  if (found === undefined) return undefined;
+export function openStockJob(
+  world: World,
+  [id, version]: Entry<Id<"vers">, Version>,
+): WalkAction | undefined {
+  const maker = world.pickMatching(machines, (it) => it.kind === "fabricator")?.[1].owner;
   if (maker === undefined) return registerMachine(world, world.withRole("maker"), "fabricator");
-  const [id, version] = world.chance(0.8) ? found : world.pick(open);
   const purpose = {
     kind: "stock",
     version: id,

@@ -13,6 +13,8 @@ import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { designActions } from "./designs.ts";
 import { calibrate, fabricationActions, openStockJob, ownMachine, registerMachine } from "./fabrication.ts";
+import { CLASSES, UNIT } from "./materials.ts";
+import { paymentActions } from "./payments.ts";
 import { acknowledgementOf } from "./recalls.ts";
 
 type UnitEntry = Entry<Id<"unit">, Unit>;
@@ -23,19 +25,76 @@ function isInHand(it: Unit, of = it.owner): boolean {
   return isFree && isSame(it.owner, of) && isSame(it.custodian, of);
 }
 
-const STOCK_MIN = 12;
+const STOCK_MIN = 10;
+const POOR_BELOW = 15;
+/** Marks the free, open designs that `replenishStock` publishes and makes. */
+const STOCK_TERMS = "STOCK";
+
+/** Usually the currency of the genesis, so that money is not spread too thinly. */
+export function stockCurrency(world: World): string {
+  return world.chance(0.95) ? "EUR" : world.currency();
+}
+
+function publishStockDesign(world: World): WalkAction | undefined {
+  const drawn = designActions["design.register"][1](world);
+  if (drawn?.op.kind !== "design.register") return designActions["design.claim"][1](world);
+  const materials = [{ class: world.pick(CLASSES), unit: UNIT, min: Quantity.of(2), max: Quantity.of(5) }];
+  const terms = {
+    policy: "open",
+    termsCode: STOCK_TERMS,
+    price: Amount.of(0),
+    remixFloor: Amount.of(0),
+  } as const;
+  return {
+    ...drawn,
+    op: { ...drawn.op, ...terms, parents: [], bill: undefined, materials, currency: stockCurrency(world) },
+  };
+}
+
+function startStock(world: World): WalkAction | undefined {
+  const found = world.pickMatching(
+    designVersions,
+    (it) => it.termsCode === STOCK_TERMS && it.status === "LIVE" && it.price === 0,
+  );
+  const owner = found && world.find(designs, found[1].design)?.owner;
+  if (found === undefined || owner === undefined || world.chance(0.1)) return publishStockDesign(world);
+  if (world.find(servicePlans, found[0]) !== undefined || world.chance(0.7))
+    return openStockJob(world, found);
+  const plan = {
+    meters: [],
+    unmeteredMax: DAY,
+    conditions: [],
+    standard: undefined,
+    warranty: Duration.of(200n * DAY),
+  };
+  return world.by(owner, { kind: "service.plan", version: found[0], ...plan });
+}
+
+/** Deposits, royalties and stakes need money, which few participants get otherwise. */
+function fundOwner(world: World): WalkAction | undefined {
+  const currency = stockCurrency(world);
+  const isPoor = (account: Id<"acct">) =>
+    (world.find(balances, { account, currency })?.free ?? 0) < POOR_BELOW;
+  const to = world.pickMatching(units, (it) => it.owner !== undefined && isPoor(it.owner))?.[1].owner;
+  if (to === undefined) return undefined;
+  const rich = world.pickMatching(
+    balances,
+    (it, key) => key.currency === currency && it.free >= 4 * POOR_BELOW,
+  );
+  if (rich === undefined)
+    return paymentActions[world.pick(["currency.attest", "currency.mint"] as const)][1](world);
+  return world.by(rich[0].account, { kind: "pay.transfer", to, currency, amount: Amount.of(2 * POOR_BELOW) });
+}
 
 /** Keeps enough units in circulation. Walks otherwise make too few for a later life. */
 export function replenishStock(world: World): WalkAction | undefined {
-  if (world.all(units).filter(([, it]) => isInHand(it)).length >= STOCK_MIN) return undefined;
+  if (world.chance(0.3)) return fundOwner(world);
+  if (world.all(units).filter(([, it]) => it.status === "LIVE").length >= STOCK_MIN) return undefined;
   const found = world.pickMatching(
     jobs,
     (it) => it.type === "stock" && (it.status === "OPEN" || it.status === "RUNNING"),
   );
-  if (found === undefined)
-    return (
-      openStockJob(world) ?? designActions[world.pick(["design.claim", "design.register"] as const)][1](world)
-    );
+  if (found === undefined) return startStock(world);
   const [job, { status, maker, made, qty, version, stepsDone, lots }] = found;
   const { requiredSteps, materials } = must(world.find(designVersions, version), "a version");
   if (made === qty || materials.some((it) => (lots[0]?.reserved ?? 0) < it.min))
@@ -67,7 +126,7 @@ export function handOver(
   );
   if (found?.[1].owner === undefined) return undefined;
   const term = Duration.of(world.pick([HOUR, 5n * DAY, 50n * DAY, 300n * DAY]));
-  const currency = world.currency();
+  const currency = stockCurrency(world);
   const isSolvent = (world.find(balances, { account: to, currency })?.free ?? 0) > 10;
   const charge = world.chance(isSolvent ? 0.8 : 0.05)
     ? { currency, amount: world.amountNear(4), term }
@@ -87,7 +146,7 @@ function warrantyFor(world: World, by: Id<"acct">, { version }: Unit, isFull: bo
   const term = isFull === world.chance(0.9) ? full : full / world.pick([2n, 2n, 4n, 400n]);
   const roster = (world.find(arbiterRoster, SINGLETON_KEY) ?? []).filter((it) => !isSame(it, by));
   const [arbiter = by, backupArbiter = by] = world.prng.shuffle(roster);
-  const fee = world.chance(0.7) ? { currency: world.currency(), amount: world.amountUpTo(4) } : undefined;
+  const fee = world.chance(0.7) ? { currency: stockCurrency(world), amount: world.amountUpTo(4) } : undefined;
   return { term: Duration.of(term), arbiter, backupArbiter, fee };
 }
 
@@ -171,7 +230,10 @@ function recycle(world: World): WalkAction | undefined {
 }
 
 function returnCore(world: World): WalkAction | undefined {
-  const found = world.pickMatching(coreDeposits, (it) => it.status === "HELD" || world.chance(0.01));
+  const found = world.pickMatching(
+    coreDeposits,
+    (it) => (it.status === "HELD" && world.now <= (it.until ?? 0n)) || world.chance(0.01),
+  );
   if (found === undefined) return handOver(world, world.withRole("maker"), () => true);
   const [deposit, { buyer, sold }] = found;
   const other = world.chance(0.5) ? world.pickMatching(units, (it) => isInHand(it, buyer)) : undefined;
@@ -185,7 +247,7 @@ function onDeposit(
   return (world) => {
     const found = world.pickMatching(
       coreDeposits,
-      (it) => statuses.includes(it.status) || world.chance(0.01),
+      (it) => (statuses.includes(it.status) && world.now <= (it.until ?? 0n)) || world.chance(0.01),
     );
     if (found === undefined) return undefined;
     const built = op(world, found[0]);
@@ -197,9 +259,9 @@ function onDeposit(
 export const remanufactureActions: ActionTable<keyof (typeof remanufactureModule)["operations"]> = {
   "licence.grantRemanufacture": [0.3, grant],
   "unit.remanufacture": [8, remanufacture],
-  "unit.refurbish": [2, refurbish],
-  "unit.recycle": [6, recycle],
-  "core.return": [5, returnCore],
+  "unit.refurbish": [1, refurbish],
+  "unit.recycle": [4, recycle],
+  "core.return": [8, returnCore],
   "core.refund": [
     0.7,
     onDeposit(["HELD", "RETURNED", "DISPUTED"], (_, deposit) => ({ kind: "core.refund", deposit })),

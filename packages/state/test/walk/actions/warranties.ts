@@ -4,7 +4,7 @@ import type { warrantiesModule } from "../../../src/modules/warranties/module.ts
 import { units } from "../../../src/records/units.ts";
 import { unitWarranties, type WarrantyClaim, warrantyClaims } from "../../../src/records/warranties.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
-import { handOver, refurbish } from "./remanufacture.ts";
+import { handOver, refurbish, stockCurrency } from "./remanufacture.ts";
 
 function claim(world: World): WalkAction | undefined {
   const found = world.pickLikely(unitWarranties, (it) =>
@@ -29,7 +29,7 @@ function onClaim(
   return (world) => {
     const found = world.pickMatching(
       warrantyClaims,
-      (it) => statuses.includes(it.status) || world.chance(0.01),
+      (it) => (statuses.includes(it.status) && world.now <= (it.until ?? 0n)) || world.chance(0.01),
     );
     return found && world.by(sender(found[1]) ?? world.anyParticipant(), op(world, found[0]));
   };
@@ -38,7 +38,7 @@ function onClaim(
 function answer(world: World, id: Id<"wclm">): WalkAction["op"] {
   const remedy = world.pick(["none", "none", "repair", "replacement", "refund"] as const);
   const hasRefund = (remedy === "refund") === world.chance(0.85);
-  const refund = hasRefund ? { currency: world.currency(), amount: world.amountNear(6) } : undefined;
+  const refund = hasRefund ? { currency: stockCurrency(world), amount: world.amountNear(6) } : undefined;
   return { kind: "warranty.answer", claim: id, remedy, refund, digest: world.digest() };
 }
 
