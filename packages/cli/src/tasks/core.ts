@@ -113,7 +113,7 @@ function addShow(noun: Command, sessionOf: SessionOf): void {
       core: core && (await serialOf(task, core)),
       arbiter: dispute && (await participantName(client, dispute.arbiter)),
       dispute: dispute && (await documentCommand(task, seller, dispute.digest)),
-      [status === "HELD" ? "return by" : "refunded on"]: until && formatTime(`${until}`),
+      [status === "HELD" ? "return by" : "automatic refund"]: until && formatTime(`${until}`),
       id: idToText("core", id),
     });
     out.verification(true);

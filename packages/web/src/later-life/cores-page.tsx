@@ -81,7 +81,7 @@ function Deposit({ id: deposit, record, me }: Row & { readonly me: Me }) {
           ["Arbiter", dispute && <ParticipantLink id={dispute.arbiter} />],
           ["Dispute", dispute && <DocumentLink by={seller} digest={dispute.digest} />],
           [
-            status === "HELD" ? "Return by" : "Refunded by",
+            status === "HELD" ? "Return by" : "Automatic refund",
             until === undefined ? undefined : <Time value={until} />,
           ],
         ]}

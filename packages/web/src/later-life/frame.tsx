@@ -45,7 +45,7 @@ export function LaterLifePage({ children }: { readonly children: (me: Me) => Com
   );
 }
 
-/** Records that wait for somebody come first, by deadline. */
+/** Open records come first, by deadline. */
 export function openFirst<Row extends { readonly record: { readonly until: bigint | undefined } }>(
   rows: readonly Row[],
 ): readonly Row[] {

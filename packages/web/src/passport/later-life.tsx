@@ -39,12 +39,10 @@ export function ConditionBadges({ product: { laterLife } }: { readonly product: 
 
 export function Condition({ product: { laterLife, unit } }: { readonly product: Product }) {
   const { work, warranties } = laterLife;
+  if (work.length + warranties.length === 0) return null;
   const isInService = unit.status !== "RETIRED" && unit.status !== "SCRAPPED";
   return (
     <Card title="Condition and warranty">
-      {work.length === 0 && (
-        <p class="muted small">No remanufacture, reconditioning or repair is labelled.</p>
-      )}
       {work.map(({ label, by, at }) => (
         <div class="entry">
           <strong>{capitalize(label)}</strong>
@@ -53,7 +51,6 @@ export function Condition({ product: { laterLife, unit } }: { readonly product: 
           </p>
         </div>
       ))}
-      {warranties.length === 0 && <p class="muted small">No warranty has started.</p>}
       {warranties.map((it) => (
         <Warranty {...it} isInForce={isInService && dateOf(it.until).getTime() >= Date.now()} />
       ))}

@@ -37,10 +37,12 @@ export function LaterLifeActions({ unit, me }: { readonly unit: Props; readonly 
   const client = useClient();
   const { id, record } = unit;
   const read = () => Promise.all([laterLifeOf(client, id), claimableWarranties(client, id)]);
-  const [life, [warranty] = []] = valueOfLoad(useLoad(read, [client, record.seq])) ?? [];
+  const [life, [warranty] = []] = valueOfLoad(useLoad(read, [client], { live: true })) ?? [];
   const isOwner = record.status === "LIVE" && isMe(me, record.owner);
   const isInHand =
     isOwner && isMe(me, record.custodian) && record.offer === undefined && record.flag === "none";
+  const canWork = isInHand && me.roles.some((it) => it === "maker" || it === "supplier");
+  if (!canWork && (life?.label ?? warranty) === undefined) return null;
   return (
     <>
       {(life?.label ?? warranty) !== undefined && (
