@@ -267,7 +267,7 @@ export async function acceptContract(client: WorkflowClient, input: FundContract
   });
 }
 
-export const RUNNING_CONTRACT: readonly Contract["status"][] = ["ACTIVE", "SUSPENDED"];
+const RUNNING_CONTRACT: readonly Contract["status"][] = ["ACTIVE", "SUSPENDED"];
 
 export async function fundContract(client: WorkflowClient, input: FundContractInput): Promise<void> {
   const { contract } = input;

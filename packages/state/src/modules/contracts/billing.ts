@@ -6,7 +6,7 @@ import { Amount, Duration, Nanos } from "@touchmark/core";
 import type { BilledUsage, ContractAccount, ContractTerms } from "../../records/contracts.ts";
 
 export type Prices = Pick<ContractTerms, "usagePrice" | "periodPrice" | "minimum" | "cap" | "period">;
-export type Schedule = Pick<ContractAccount, "start" | "periods">;
+type Schedule = Pick<ContractAccount, "start" | "periods">;
 
 /** A meter's total at a device time. */
 export interface MeterPoint {
@@ -60,7 +60,7 @@ function totalAt(from: MeterPoint, to: MeterPoint, time: Nanos): number {
 }
 
 /** `count` consecutive periods from the number `first`, each of which gets this much usage. */
-export interface UsageRun {
+interface UsageRun {
   readonly first: number;
   readonly count: number;
   readonly usage: number;
@@ -92,7 +92,7 @@ export function spreadUsage(
 }
 
 /** What a reading adds to the charges. `current` is the period being settled, and `late` the earlier ones. */
-export interface UsageBill {
+interface UsageBill {
   readonly billed: BilledUsage;
   readonly current: { readonly usage: number; readonly surcharge: bigint };
   readonly late: { readonly usage: number; readonly surcharge: bigint };
