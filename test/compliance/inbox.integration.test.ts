@@ -109,7 +109,7 @@ const CASES: readonly Case[] = [
   ],
   ["chosen-bid", "bid=maxs2 ", ["Mia order.make ordr due", "Cy rfq.choose one choice"]],
   ["unit-sold", "amount=200", ["Cy unit.accept b1 last"]],
-  ["core-disputed", "core.return", ["Cy core.return first @3 d", "Cy core.return second @3 d"]],
+  ["core-disputed", "core.return", ["Cy core.return second @3 d", "Cy core.return first @3 d"]],
   [
     "core-disputed",
     "core.dispute ",
