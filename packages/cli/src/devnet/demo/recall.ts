@@ -8,10 +8,10 @@ import {
   checkCode,
   completionOf,
   DAY,
-  Duration,
   equalBytes,
   fundRecall,
   hashFile,
+  holds,
   type Id,
   InputError,
   installUnit,
@@ -27,7 +27,6 @@ import {
   readRecallProgress,
   recallFunds,
   registerLot,
-  SECOND,
   splitLot,
   verifyAuthenticity,
 } from "@touchmark/client";
@@ -41,9 +40,6 @@ import { equipMaker, makeStock, publishProduct } from "./products.ts";
 const REASON = "Damp filament: the part may crack. Stop using it.";
 const REFUND = Amount.of(1_250);
 const REFUNDS_ESCROWED = 3;
-/** Long enough for a claim on a busy host, and short enough to watch the fund return. */
-const FUND_TERM = Duration.of(8n * SECOND);
-const POLL_MS = 250;
 
 type UnitName = "wheel A" | "wheel B" | "wheel C" | "wheel D" | "axle" | "trolley";
 type Units = Readonly<Record<UnitName, Id<"unit">>>;
@@ -206,7 +202,7 @@ async function remedy(demo: Demo, recall: Id<"rcll">, units: Units): Promise<voi
     currency: CURRENCY,
     perUnit: REFUND,
     units: REFUNDS_ESCROWED,
-    openFor: FUND_TERM,
+    openFor: DAY,
   });
   await acceptRemedy(alice, { unit: units["wheel B"] });
   out.note(
@@ -221,14 +217,17 @@ async function remedy(demo: Demo, recall: Id<"rcll">, units: Units): Promise<voi
   await acceptRemedy(cy, { unit: units["wheel A"], kind: "repair" });
   out.note("Sue repairs wheel A inside the trolley, and Cy accepts the repair.");
   await expectRecalled(demo, "cy", units, ["wheel B", "wheel C"]);
-  while ((await sue.get(recallFunds, recall)) !== undefined) await sue.sleep(POLL_MS);
+  const fund = await sue.get(recallFunds, recall);
+  const left = fund && (await sue.get(holds, fund.hold))?.left;
+  const unclaimed = REFUND * (REFUNDS_ESCROWED - 1);
+  expectSame("the money left in the fund", left, unclaimed);
   const [sueAfter, aliceAfter] = await balances();
   expectSame(
     "the changes of Sue's and Alice's balances",
     [sueAfter - sueBefore, aliceAfter - aliceBefore],
-    [-REFUND, REFUND],
+    [-REFUND * REFUNDS_ESCROWED, REFUND],
   );
-  out.note(`At the deadline, the unclaimed ${formatCents(REFUND * (REFUNDS_ESCROWED - 1))} return to Sue.`);
+  out.note(`The fund still holds ${formatCents(unclaimed)}. What nobody claims returns to Sue in a day.`);
   const progress = await readRecallProgress(sue.api, recall);
   expectSame(
     "the progress",

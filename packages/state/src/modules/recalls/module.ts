@@ -83,8 +83,8 @@ const open = operation({
   },
 });
 
-// Repeating either of the next two operations succeeds and changes nothing. Otherwise one link that somebody
-// else submitted first would fail a whole batch.
+// Repeating either of the next two operations succeeds and changes nothing. Otherwise one link that another
+// participant submitted first would fail a whole batch.
 
 const extend = operation({
   name: "recall.extend",

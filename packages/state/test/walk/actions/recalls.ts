@@ -92,6 +92,35 @@ function extend(world: World): WalkAction | undefined {
   return world.by(world.anyParticipant(), { kind: "recall.extend", recall, link: world.pick(links) });
 }
 
+/** Few walks would otherwise sell or install an affected unit. */
+function passOnAffected(world: World): WalkAction | undefined {
+  const found = world.pickMatching(units, (it, id) => it.status === "LIVE" && isAffected(viewOf(world), id));
+  if (found?.[1].owner === undefined) return undefined;
+  const [unit, { owner, offer }] = found;
+  const acknowledgement = acknowledgementOf(world, unit);
+  if (offer !== undefined)
+    return world.by(offer.to, {
+      kind: "unit.accept",
+      unit,
+      what: offer.what,
+      price: offer.price,
+      ...acknowledgement,
+    });
+  const isAssembly = (it: Unit, id: Id<"unit">) =>
+    (it.status === "LIVE" || it.status === "MADE") && isSame(it.owner, owner) && !isSame(id, unit);
+  const into = world.pickMatching(units, isAssembly)?.[0];
+  if (into !== undefined)
+    return world.by(owner, { kind: "unit.install", unit, into, slot: "recalled", ...acknowledgement });
+  const terms = { to: world.otherThan(owner), price: undefined, until: world.after(100n * DAY) };
+  return world.by(owner, { kind: "unit.offer", unit, what: "ownership", ...terms });
+}
+
+function updateAssemblies(world: World): WalkAction | undefined {
+  if (world.chance(0.7)) return passOnAffected(world);
+  const part = world.pickLikely(units, (it) => it.parent !== undefined)?.[0];
+  return part && world.by(world.anyParticipant(), { kind: "recall.updateAssemblies", part });
+}
+
 function fund(world: World): WalkAction | undefined {
   const [recall, record] = world.pickLikely(recalls, (it) => it.status === "OPEN") ?? [];
   if (recall === undefined || record === undefined) return undefined;
@@ -127,7 +156,8 @@ function offerRemedy(world: World): WalkAction | undefined {
   const found = target(world);
   if (found === undefined) return undefined;
   const { recall, unit, issuer, refund } = found;
-  const spare = world.pickMatching(units, (it) => it.status === "LIVE" && isSame(it.owner, issuer))?.[0];
+  const own = world.pickMatching(units, (it) => it.status === "LIVE" && isSame(it.owner, issuer))?.[0];
+  const spare = world.chance(0.3) ? unit : own;
   const repair = { kind: "repair", report: world.digest() } as const;
   const remedy =
     world.pick<Remedy | undefined>([refund, spare && { kind: "replacement", unit: spare }]) ?? repair;
@@ -167,15 +197,9 @@ function useCode(world: World): WalkAction | undefined {
 export const recallActions: ActionTable<keyof (typeof recallsModule)["operations"]> = {
   "recall.open": [4, open],
   "recall.extend": [6, extend],
-  "recall.updateAssemblies": [
-    3,
-    (world) => {
-      const part = world.pickLikely(units, (it) => it.parent !== undefined)?.[0];
-      return part && world.by(world.anyParticipant(), { kind: "recall.updateAssemblies", part });
-    },
-  ],
+  "recall.updateAssemblies": [8, updateAssemblies],
   "recall.withdraw": [
-    2,
+    1,
     (world) => {
       const found = world.pickLikely(recalls, (it) => it.status === "OPEN");
       return found && world.by(found[1].issuer, { kind: "recall.withdraw", recall: found[0] });
