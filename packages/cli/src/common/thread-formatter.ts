@@ -172,7 +172,7 @@ export class ThreadFormatter {
       return `${name} ${formatTotals(totals)}`;
     if (Array.isArray(value) || isObject(value) || value === null) return "";
     const text = textOf(value);
-    if (/^[0-9a-f]{32,}$/.test(text)) return "";
+    if (text === "" || /^[0-9a-f]{32,}$/.test(text)) return "";
     const account = idFromText("acct", text);
     if (!isRejection(account)) return `${name} ${await this.nameOf(account)}`;
     return `${name} ${(await this.labelOf(text)) ?? formatTime(text).replace(LONG_ID, "$1")}`;
