@@ -115,9 +115,9 @@ export {
 export { consentDigest, TRADING_ROLES } from "./modules/identity/participants.ts";
 export { licenceCovers } from "./modules/licences/module.ts";
 export { materialShareOf } from "./modules/materials/shares.ts";
+export { meterReadingDigest, signedReadingFields } from "./modules/meters/reading-digest.ts";
 export { needsConsent } from "./modules/orders/financing.ts";
 export { earnedUnder, ORDER_PROPOSAL_STATUSES } from "./modules/orders/proposals.ts";
-export { meterReadingDigest, signedReadingFields } from "./modules/meters/reading-digest.ts";
 export { PAY_IN_FULL, releasesMaker, settlementOf, shippingObstacles } from "./modules/orders/settlement.ts";
 export {
   bpsOf,
@@ -157,16 +157,16 @@ export {
 } from "./modules/unit-lifecycle/events.ts";
 export { remanufactured as remanufacturedEvent } from "./modules/unit-lifecycle/later-life-events.ts";
 export {
+  meterCertified as meterCertifiedEvent,
+  serviceRecorded as serviceRecordedEvent,
+} from "./modules/unit-lifecycle/meter-events.ts";
+export {
   hasReachedUnit,
   isAffected,
   isCountStale,
   isMarked,
   markCountOf,
 } from "./modules/unit-lifecycle/recalls.ts";
-export {
-  meterCertified as meterCertifiedEvent,
-  serviceRecorded as serviceRecordedEvent,
-} from "./modules/unit-lifecycle/meter-events.ts";
 export { type Holders, holdersOf, sealsOf } from "./modules/unit-lifecycle/transitions.ts";
 export { secondsUnmetered } from "./modules/unit-lifecycle/usage.ts";
 export * from "./records/all.ts";

@@ -17,8 +17,8 @@ import { requireActingAs, requireStatus } from "./checks.ts";
 import type { WorkflowClient } from "./client.ts";
 import { type DocumentPlan, type DocumentResult, submitWithDocument } from "./documents.ts";
 import { shortId } from "./ids.ts";
-import { type Acknowledgement, acknowledgementFor } from "./recall-remedies.ts";
 import { confirmRemoval } from "./meters.ts";
+import { type Acknowledgement, acknowledgementFor } from "./recall-remedies.ts";
 import { confirmPurchase, dueLines, type TransferOffer } from "./sales.ts";
 import type { FileInput } from "./store-file.ts";
 

@@ -32,8 +32,10 @@ function* usageViolations(view: StateView, id: Id<"unit">): Iterable<string> {
     if (total < 0 || unmetered < 0) yield `${meter} is negative`;
     if (meterUsageOf(record, meter).servicedAt > total) yield `was serviced at more ${meter} than it has`;
   }
-  if (record.installedAt !== undefined && parent === undefined) yield "has an installation time but no parent";
-  if (record.device !== undefined && view.get(servicePlans, version) === undefined) yield "has a device but no plan";
+  if (record.installedAt !== undefined && parent === undefined)
+    yield "has an installation time but no parent";
+  if (record.device !== undefined && view.get(servicePlans, version) === undefined)
+    yield "has a device but no plan";
   if (record.lastService !== undefined && !isSameId(view.get(services, record.lastService)?.unit, id))
     yield "its last service record is for another unit";
   // A plan that is newer than an installation can add faults, so only the summary's faults must be real.
@@ -43,5 +45,8 @@ function* usageViolations(view: StateView, id: Id<"unit">): Iterable<string> {
 }
 
 function faultsOfUnit(view: StateView, id: Id<"unit">): readonly UnitFault[] {
-  return faultsOf(usageChainOf(view, id), view.get(servicePlans, must(view.get(units, id), "a part").version));
+  return faultsOf(
+    usageChainOf(view, id),
+    view.get(servicePlans, must(view.get(units, id), "a part").version),
+  );
 }

@@ -33,7 +33,7 @@ function faultRefusals(send: (it: MeterFixture, unit: Id<"unit">) => unknown) {
   };
 }
 
-function fit(it: MeterFixture, unit: Id<"unit">, into = it.make()): string {
+function installDuringService(it: MeterFixture, unit: Id<"unit">, into = it.make()): string {
   return it.trySend("Mia", it.serviceOp(into, { installed: [{ unit, slot: "fan" }] }));
 }
 
@@ -121,19 +121,19 @@ const SERVICING = casesOf(setUp, {
     NOT_FOUND: (it) => it.trySend("Mia", revokeOp(it, it.make())),
   },
   "service.record": {
-    ok: (it) => fit(it, it.make()),
+    ok: (it) => installDuringService(it, it.make()),
     SERVICE_NOT_AUTHORISED: (it) => it.trySend("Max", it.serviceOp(it.make())),
     SERVICE_NOT_CERTIFIED: (it) =>
       it.trySend("Mia", it.serviceOp(it.make(it.design({ standard: it.standard })))),
     CONTENT_MISMATCH: (it) => it.trySend("Mia", it.serviceOp(it.make(), { file: otherFile(it) })),
-    NOT_YOURS: (it) => fit(it, it.make(), soldToAuthorisingOwner(it)),
-    UNIT_FLAGGED: (it) => fit(it, changed(it, { flag: "stolen" })),
-    UNIT_PLEDGED: (it) => fit(it, changed(it, { lien: it.ledger.id("Max") })),
-    CUSTODY_MISMATCH: (it) => fit(it, changed(it, { custodian: it.ledger.id("Max") })),
-    SLOT_TAKEN: (it) => fit(it, it.make(), changed(it, { children: [{ unit: NO_UNIT, slot: "fan" }] })),
+    NOT_YOURS: (it) => installDuringService(it, it.make(), soldToAuthorisingOwner(it)),
+    UNIT_FLAGGED: (it) => installDuringService(it, changed(it, { flag: "stolen" })),
+    UNIT_PLEDGED: (it) => installDuringService(it, changed(it, { lien: it.ledger.id("Max") })),
+    CUSTODY_MISMATCH: (it) => installDuringService(it, changed(it, { custodian: it.ledger.id("Max") })),
+    SLOT_TAKEN: (it) => installDuringService(it, it.make(), changed(it, { children: [{ unit: NO_UNIT, slot: "fan" }] })),
     LIST_FULL: (it) => {
       const children = Array.from({ length: CHILDREN_MAX }, (_, i) => ({ unit: NO_UNIT, slot: `${i}` }));
-      fit(it, it.make(), changed(it, { children }));
+      installDuringService(it, it.make(), changed(it, { children }));
     },
     RECALL_UNACKNOWLEDGED: (it) => {
       const part = it.make();
@@ -145,9 +145,9 @@ const SERVICING = casesOf(setUp, {
         notice: undefined,
         certificates: [],
       });
-      fit(it, part);
+      installDuringService(it, part);
     },
-    ASSEMBLY_TOO_DEEP: (it) => fit(it, changed(it, { height: ASSEMBLY_DEPTH_MAX })),
+    ASSEMBLY_TOO_DEEP: (it) => installDuringService(it, changed(it, { height: ASSEMBLY_DEPTH_MAX })),
     SUBASSEMBLY_INCOMPLETE: (it) => {
       const version = it.design();
       const [part, into] = [it.make(version), it.make(version)];
@@ -156,9 +156,9 @@ const SERVICING = casesOf(setUp, {
         height: 1,
         versions: [{ version, priceSeq: 1 }],
       });
-      fit(it, part, into);
+      installDuringService(it, part, into);
     },
-    ...faultRefusals(fit),
+    ...faultRefusals(installDuringService),
   },
   "service.reportDamage": {
     ok: (it) => it.trySend("Max", it.damageOp(changed(it, { custodian: it.ledger.id("Max") }))),

@@ -20,7 +20,7 @@ import { identityActions } from "./actions/identity.ts";
 import { kitActions } from "./actions/kits.ts";
 import { licenceActions } from "./actions/licences.ts";
 import { materialActions } from "./actions/materials.ts";
-import { meterActions } from "./actions/meters.ts";
+import { advanceFleet, meterActions } from "./actions/meters.ts";
 import { orderActions } from "./actions/orders.ts";
 import { paymentActions } from "./actions/payments.ts";
 import { recallActions } from "./actions/recalls.ts";
@@ -98,6 +98,7 @@ const LATER_LIFE_THEME = new ActionPicker(
   warrantyActions,
   warrantyActions,
 );
+const METER_THEME = new ActionPicker(designActions, fabricationActions, unitActions, meterActions);
 const FILE_THEME = new ActionPicker(designActions, orderActions, licenceActions, fileActions, fileActions);
 const CONTRACT_THEME = new ActionPicker(fabricationActions, paymentActions, meterActions, contractActions);
 
@@ -121,7 +122,7 @@ const THEMES: readonly ActionPicker[] = [
     rewardActions,
   ),
   new ActionPicker(orderActions, kitActions, fabricationActions, unitActions, sealActions, sealActions),
-  new ActionPicker(designActions, fabricationActions, unitActions, meterActions, meterActions),
+  METER_THEME,
   new ActionPicker(fabricationActions, unitActions, recallActions, recallActions),
   CONTRACT_THEME,
   FILE_THEME,
@@ -191,6 +192,7 @@ const ADVANCE_BY_THEME = new Map([
   [FILE_THEME, advanceChallenge],
   [ASSEMBLY_THEME, (world) => (world.chance(0.5) ? advanceAssembly(world) : advanceOrder(world))],
   [LATER_LIFE_THEME, replenishStock],
+  [METER_THEME, advanceFleet],
   [CONTRACT_THEME, advanceContract],
 ]);
 

@@ -6,7 +6,18 @@ import { describe, expect, test } from "vitest";
 import { type Meter, type Service, services, unitUsage } from "../../../src/records/meters.ts";
 import { installOp, MeterFixture, planned } from "./meter-fixture.ts";
 
-const DATA = join(import.meta.dirname, "..", "..", "..", "..", "..", "..", "shared", "outside", "maintenance");
+const DATA = join(
+  import.meta.dirname,
+  "..",
+  "..",
+  "..",
+  "..",
+  "..",
+  "..",
+  "shared",
+  "outside",
+  "maintenance",
+);
 const isAbsent = !existsSync(DATA);
 if (isAbsent) process.stdout.write(`\nMaintenance field data was NOT replayed: ${DATA} does not exist.\n`);
 
@@ -35,7 +46,10 @@ function historyOf(it: MeterFixture, unit: Unit): readonly Service[] {
 function replay(rows: readonly Row[], meter: Meter, per: typeof HOUR) {
   const it = new MeterFixture();
   const names = [...new Set(rows.map((row) => row.engine))];
-  const engines = it.makeMany(it.design({ meters: [planned(meter, { maxRate: { amount: 1, per } })] }), names.length);
+  const engines = it.makeMany(
+    it.design({ meters: [planned(meter, { maxRate: { amount: 1, per } })] }),
+    names.length,
+  );
   const partCount = names.length + rows.filter((row) => row.isReplacement).length;
   const spares = [...it.makeMany(it.design({ meters: [planned(meter)] }), partCount)];
   const nextSpare = () => must(spares.pop(), "a spare part");
@@ -50,7 +64,11 @@ function replay(rows: readonly Row[], meter: Meter, per: typeof HOUR) {
     const wait = start + BigInt(time) * per - it.ledger.now;
     if (wait > 0n) it.ledger.wait(wait);
     const reading = it.readingOp(unit, [{ meter, value: time }], Nanos.of(it.ledger.now + SECOND));
-    const exchange = () => ({ work: "repair", removed: [partOf(unit)], installed: [{ unit: nextSpare(), slot: "fan" }] });
+    const exchange = () => ({
+      work: "repair",
+      removed: [partOf(unit)],
+      installed: [{ unit: nextSpare(), slot: "fan" }],
+    });
     it.mustSend("Mia", reading, it.serviceOp(unit, isReplacement ? exchange() : { work: "inspection" }));
   }
   it.expectUsageInvariants();
@@ -80,15 +98,25 @@ function sum(values: readonly number[]): number {
 // tidy-allow(focus): the data is not part of the repository, and its absence is printed
 describe.skipIf(isAbsent)("field data", () => {
   test("MT-5, MT-10 the ledger reproduces the hours and replacements of 70 engine fans", () => {
-    const rows = readCsv("genfan.csv").map(([time = 0, status], engine) => ({ engine, time, isReplacement: status === 1 }));
+    const rows = readCsv("genfan.csv").map(([time = 0, status], engine) => ({
+      engine,
+      time,
+      isReplacement: status === 1,
+    }));
     const found = replay(rows, "hours", HOUR);
     expect(found).toEqual(expectedOf(rows));
     // The published figures for this data set.
-    expect([found.length, sum(found.map((it) => it.total)), sum(found.map((it) => it.replacements))]).toEqual([70, 344_440, 12]);
+    expect([found.length, sum(found.map((it) => it.total)), sum(found.map((it) => it.replacements))]).toEqual(
+      [70, 344_440, 12],
+    );
   });
 
-  test("MT-5, MT-10 the ledger reproduces the days and valve seat replacements of 41 engines", () => {
-    const rows = readCsv("valveSeat.csv").map(([engine = 0, time = 0, status]) => ({ engine, time, isReplacement: status === 1 }));
+  test("MT-5, MT-10 the ledger reproduces the days and replacements of the 41 engines in valveSeat.csv", () => {
+    const rows = readCsv("valveSeat.csv").map(([engine = 0, time = 0, status]) => ({
+      engine,
+      time,
+      isReplacement: status === 1,
+    }));
     const found = replay(rows, "days", DAY);
     expect(found).toEqual(expectedOf(rows));
     expect([found.length, sum(found.map((it) => it.replacements))]).toEqual([41, 48]);

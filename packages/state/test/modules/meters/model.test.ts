@@ -20,7 +20,9 @@ function draw(it: MeterFixture, prng: Prng, all: readonly Id<"unit">[]): readonl
   const roll = prng.below(100);
   if (roll < 35) return ["Mia", installOp(loose(), loose(), `slot ${prng.below(9)}`)];
   if (roll < 50) {
-    const parts = it.unit(having((unit) => it.unit(unit).status === "LIVE" && it.unit(unit).height > 0)).children;
+    const parts = it.unit(
+      having((unit) => it.unit(unit).status === "LIVE" && it.unit(unit).height > 0),
+    ).children;
     return ["Mia", { kind: "unit.remove", unit: parts.length === 0 ? faulty : prng.pick(parts).unit }];
   }
   if (roll < 72) {
@@ -36,22 +38,27 @@ function draw(it: MeterFixture, prng: Prng, all: readonly Id<"unit">[]): readonl
   return ["Cert", it.unitCertificateOp(prng.pick(all), "PASS")];
 }
 
-test.each(SEEDS)("MT-5, MT-7 random swaps, readings and corrections match the brute-force oracle (seed %i)", (seed) => {
-  const [it, prng] = [new MeterFixture(), new Prng(seed)];
-  const limited = it.design({ meters: [{ ...HOUR_METER, lifeLimit: 200 }] });
-  const tracked = it.design({ meters: [planned("hours")] });
-  const all = [
-    ...it.makeMany(it.engines, 3),
-    ...it.makeMany(limited, 2),
-    ...it.makeMany(it.fans, 5),
-    ...it.makeMany(tracked, 1),
-    ...it.makeMany(it.design(), 4),
-  ];
-  it.mustSend("Mia", ...all.map((unit) => it.authoriseOp(unit, "Cert")));
-  const results = new Set<string>();
-  for (let step = 1; step <= STEPS; step++) {
-    results.add(it.trySend(...draw(it, prng, all)));
-    if (step % 25 === 0) it.expectUsageInvariants();
-  }
-  expect([...results]).toEqual(expect.arrayContaining(["LIFE_UNKNOWN", "METER_ROLLBACK", "METER_TOO_FAST"]));
-});
+test.each(SEEDS)(
+  "MT-5, MT-7 random swaps, readings and corrections match the brute-force oracle (seed %i)",
+  (seed) => {
+    const [it, prng] = [new MeterFixture(), new Prng(seed)];
+    const limited = it.design({ meters: [{ ...HOUR_METER, lifeLimit: 200 }] });
+    const tracked = it.design({ meters: [planned("hours")] });
+    const all = [
+      ...it.makeMany(it.engines, 3),
+      ...it.makeMany(limited, 2),
+      ...it.makeMany(it.fans, 5),
+      ...it.makeMany(tracked, 1),
+      ...it.makeMany(it.design(), 4),
+    ];
+    it.mustSend("Mia", ...all.map((unit) => it.authoriseOp(unit, "Cert")));
+    const results = new Set<string>();
+    for (let step = 1; step <= STEPS; step++) {
+      results.add(it.trySend(...draw(it, prng, all)));
+      if (step % 25 === 0) it.expectUsageInvariants();
+    }
+    expect([...results]).toEqual(
+      expect.arrayContaining(["LIFE_UNKNOWN", "METER_ROLLBACK", "METER_TOO_FAST"]),
+    );
+  },
+);

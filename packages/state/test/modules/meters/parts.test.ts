@@ -15,7 +15,10 @@ interface Removal {
 
 const live = (it: MeterFixture) => it.engine();
 const REMOVALS: Readonly<Record<string, Removal>> = {
-  "unit.remove": { assembly: live, takeOut: (it, _, unit) => it.mustSend("Mia", { kind: "unit.remove", unit }) },
+  "unit.remove": {
+    assembly: live,
+    takeOut: (it, _, unit) => it.mustSend("Mia", { kind: "unit.remove", unit }),
+  },
   "service.record": {
     assembly: live,
     takeOut: (it, unit, part) => it.mustSend("Mia", it.serviceOp(unit, { removed: [part] })),
@@ -60,30 +63,36 @@ describe.each(Object.entries(REMOVALS))("removal by %s", (_, removal) => {
     return { it, engine, fan, strip };
   }
 
-  test.each([0, 2])("MT-5 a part %i subassemblies deep keeps its hours and expires in the next engine", (levels) => {
-    const { it, engine, fan, strip } = setUp(levels);
-    it.run(engine, 60);
-    strip();
-    const next = it.engine();
-    it.run(next, 500);
-    it.mustSend("Mia", installOp(fan, next));
-    it.run(next, 39);
-    expect([it.total(fan), it.faults(next)]).toEqual([99, []]);
-    it.run(next, 1);
-    expect([it.total(fan), it.faults(next)]).toEqual([100, ["expired"]]);
-    it.expectUsageInvariants();
-  });
+  test.each([0, 2])(
+    "MT-5 a part %i subassemblies deep keeps its hours and expires in the next engine",
+    (levels) => {
+      const { it, engine, fan, strip } = setUp(levels);
+      it.run(engine, 60);
+      strip();
+      const next = it.engine();
+      it.run(next, 500);
+      it.mustSend("Mia", installOp(fan, next));
+      it.run(next, 39);
+      expect([it.total(fan), it.faults(next)]).toEqual([99, []]);
+      it.run(next, 1);
+      expect([it.total(fan), it.faults(next)]).toEqual([100, ["expired"]]);
+      it.expectUsageInvariants();
+    },
+  );
 
-  test.each([0, 2])("MT-6 withholding readings makes the life of a part %i deep unknown until certified", (levels) => {
-    const { it, fan, strip } = setUp(levels);
-    it.ledger.wait(60n * HOUR);
-    strip();
-    const next = it.engine();
-    expect(it.trySend("Mia", installOp(fan, next))).toBe("LIFE_UNKNOWN");
-    it.certify(fan, 60);
-    expect([it.trySend("Mia", installOp(fan, next)), it.total(fan)]).toEqual(["ok", 60]);
-    it.expectUsageInvariants();
-  });
+  test.each([0, 2])(
+    "MT-6 withholding readings makes the life of a part %i deep unknown until certified",
+    (levels) => {
+      const { it, fan, strip } = setUp(levels);
+      it.ledger.wait(60n * HOUR);
+      strip();
+      const next = it.engine();
+      expect(it.trySend("Mia", installOp(fan, next))).toBe("LIFE_UNKNOWN");
+      it.certify(fan, 60);
+      expect([it.trySend("Mia", installOp(fan, next)), it.total(fan)]).toEqual(["ok", 60]);
+      it.expectUsageInvariants();
+    },
+  );
 });
 
 test("MT-6 a reading that is reported after the removal does not restore the part's life", () => {

@@ -39,7 +39,9 @@ test("MT-3 a signature is valid for one unit, one time and one set of values", (
 test("MT-3 the device time may be ahead by the allowed skew and no more", () => {
   const it = new MeterFixture();
   const engine = it.engine();
-  expect(it.trySend("Cy", it.readingOp(engine, hours(0), it.after(31n * SECOND + 1n)))).toBe("DEADLINE_OUT_OF_BOUNDS");
+  expect(it.trySend("Cy", it.readingOp(engine, hours(0), it.after(31n * SECOND + 1n)))).toBe(
+    "DEADLINE_OUT_OF_BOUNDS",
+  );
   expect(it.trySend("Cy", it.readingOp(engine, hours(0), it.after(31n * SECOND)))).toBe("ok");
 });
 
@@ -73,7 +75,9 @@ test("MT-2 replacing a device carries the totals forward and ends the old key", 
   it.ledger.wait(10n * HOUR);
   expect(it.trySend("Cy", it.readingOp(engine, hours(41)))).toBe("READING_UNSIGNED");
   it.mustSend("Cy", it.readingOp(engine, hours(17), undefined, "replacement"));
-  expect([it.total(engine), it.total(fan), signedReadingOf(it.view, engine, "hours")?.total]).toEqual([50, 50, 50]);
+  expect([it.total(engine), it.total(fan), signedReadingOf(it.view, engine, "hours")?.total]).toEqual([
+    50, 50, 50,
+  ]);
   expect(it.faults(engine)).toEqual([]);
   it.expectUsageInvariants();
 });
@@ -120,7 +124,9 @@ test("MT-4 parts inherit an upward correction but not a downward one, and the si
 
 test("MT-13 a part whose total exceeds the maximum can be removed but not installed", () => {
   const it = new MeterFixture();
-  const version = it.design({ meters: [planned("hours", { maxRate: { amount: METER_TOTAL_MAX, per: SECOND } })] });
+  const version = it.design({
+    meters: [planned("hours", { maxRate: { amount: METER_TOTAL_MAX, per: SECOND } })],
+  });
   const [engine, part] = [it.engine(version), it.make()];
   it.certify(part, METER_TOTAL_MAX);
   it.mustSend("Mia", installOp(part, engine));

@@ -25,7 +25,11 @@ test("MT-10 a service record exchanges the parts for the owner and links to the 
   const [worn, spare] = [it.fanIn(engine), it.make(it.fans)];
   const first = idIn(it.mustSend("Max", it.serviceOp(engine)), "service.recorded", "srvc", "service");
   it.run(engine, 80);
-  const exchange = it.serviceOp(engine, { work: "repair", removed: [worn], installed: [{ unit: spare, slot: "fan" }] });
+  const exchange = it.serviceOp(engine, {
+    work: "repair",
+    removed: [worn],
+    installed: [{ unit: spare, slot: "fan" }],
+  });
   expect(it.trySend("Max", exchange)).toBe("SERVICE_NOT_AUTHORISED");
   it.authorised(spare, "Max");
   const second = idIn(it.mustSend("Max", exchange), "service.recorded", "srvc", "service");
@@ -73,7 +77,12 @@ test("MT-11 a damaged part blocks its assemblies until the part itself is inspec
   const fan = it.fanIn(engine);
   it.mustSend("Mia", it.damageOp(fan, false));
   expect(it.faults(engine)).toEqual([]);
-  it.mustSend("Mia", it.damageOp(fan), it.serviceOp(engine, { work: "overhaul" }), it.serviceOp(fan, { work: "repair" }));
+  it.mustSend(
+    "Mia",
+    it.damageOp(fan),
+    it.serviceOp(engine, { work: "overhaul" }),
+    it.serviceOp(fan, { work: "repair" }),
+  );
   expect(it.trySend("Mia", installOp(engine, aircraft))).toBe("INSPECTION_REQUIRED");
   it.mustSend("Mia", it.serviceOp(fan, { work: "inspection" }), installOp(engine, aircraft));
   it.expectUsageInvariants();
@@ -84,7 +93,11 @@ test("MT-11 parts stripped from a damaged assembly need an inspection under the 
   const [aircraft, housing] = [it.make(it.design({ standard: it.standard })), it.make()];
   const fan = it.fanIn(housing);
   it.mustSend("Mia", installOp(housing, aircraft), it.damageOp(aircraft));
-  it.mustSend("Mia", { kind: "unit.scrap", unit: aircraft, how: "destroyed" }, { kind: "unit.remove", unit: fan });
+  it.mustSend(
+    "Mia",
+    { kind: "unit.scrap", unit: aircraft, how: "destroyed" },
+    { kind: "unit.remove", unit: fan },
+  );
   expect(it.trySend("Mia", installOp(fan, housing))).toBe("INSPECTION_REQUIRED");
   expect(it.trySend("Mia", it.serviceOp(fan, { work: "inspection" }))).toBe("SERVICE_NOT_CERTIFIED");
   const certificates = [it.workshopCertificate()];
@@ -106,7 +119,15 @@ test.each([
   it.machine("Mia", "logger", "reader");
   const from = it.ledger.now;
   it.ledger.wait(DAY);
-  it.mustSend("logger", { kind: "unit.condition", unit, ...bounds, from, to: it.ledger.now, digest: EVIDENCE, ...change });
+  it.mustSend("logger", {
+    kind: "unit.condition",
+    unit,
+    ...bounds,
+    from,
+    to: it.ledger.now,
+    digest: EVIDENCE,
+    ...change,
+  });
   expect(it.faults(unit)).toEqual(faults);
   it.expectUsageInvariants();
 });

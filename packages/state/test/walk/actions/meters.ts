@@ -5,17 +5,28 @@ import { holdersOf } from "../../../src/modules/unit-lifecycle/transitions.ts";
 import { standards } from "../../../src/records/certification.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import { hasRole } from "../../../src/records/identity.ts";
-import { faultsOf, serviceAuthorisations, SERVICE_WORK, servicePlans, unitUsage, usageChainOf } from "../../../src/records/meters.ts";
+import {
+  faultsOf,
+  SERVICE_WORK,
+  serviceAuthorisations,
+  servicePlans,
+  unitUsage,
+  usageChainOf,
+} from "../../../src/records/meters.ts";
 import { type Unit, units } from "../../../src/records/units.ts";
 import { signerOf } from "../keys.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
+import { replenishStock } from "./remanufacture.ts";
 
 type UnitEntry = Entry<Id<"unit">, Unit>;
 
 const DEVICE = signerOf("meter device");
 
 function unitInService(world: World, matches: (it: Unit, id: Id<"unit">) => boolean): UnitEntry | undefined {
-  return world.pickLikely(units, (it, id) => it.status !== "SCRAPPED" && it.status !== "RETIRED" && matches(it, id));
+  return world.pickLikely(
+    units,
+    (it, id) => it.status !== "SCRAPPED" && it.status !== "RETIRED" && matches(it, id),
+  );
 }
 
 function ownerOf(world: World, unit: Unit): Id<"acct"> {
@@ -27,7 +38,8 @@ function hasFault(world: World, id: Id<"unit">, { version }: Unit): boolean {
 }
 
 function declarePlan(world: World): WalkAction | undefined {
-  const version = unitInService(world, (it) => world.find(servicePlans, it.version) === undefined)?.[1].version;
+  const version = unitInService(world, (it) => world.find(servicePlans, it.version) === undefined)?.[1]
+    .version;
   const design = version && world.find(designVersions, version)?.design;
   const owner = design && world.find(designs, design)?.owner;
   if (version === undefined || owner === undefined) return undefined;
@@ -52,7 +64,9 @@ function authorise(world: World, [unit, record]: UnitEntry, organisation: Id<"ac
 function byCertifier(world: World, found: UnitEntry, op: WalkAction["op"]): WalkAction {
   const authorised = world
     .find(serviceAuthorisations, found[0])
-    ?.find((it) => world.now <= it.until && hasRole(world.participant(it.organisation), "certifier", world.now));
+    ?.find(
+      (it) => world.now <= it.until && hasRole(world.participant(it.organisation), "certifier", world.now),
+    );
   if (authorised !== undefined) return world.by(authorised.organisation, op);
   const certifier = world.withRole("certifier");
   return world.chance(0.9) ? authorise(world, found, certifier) : world.by(certifier, op);
@@ -98,11 +112,49 @@ function recordService(world: World): WalkAction | undefined {
     work: world.pick(SERVICE_WORK),
     summary: "",
     removed: record.children.filter(() => world.chance(0.5)).map((it) => it.unit),
-    installed: spare && world.chance(0.7) ? [{ unit: spare[0], slot: world.pick(["left", "right", "fan"]) }] : [],
+    installed:
+      spare && world.chance(0.7) ? [{ unit: spare[0], slot: world.pick(["left", "right", "fan"]) }] : [],
     report: world.digest(),
     file: undefined,
     certificates: [],
   });
+}
+
+/** Installs a part, preferably one with a fault, into a unit of the same holders, preferably one with a device. */
+function installPart(world: World): WalkAction | undefined {
+  const isLoose = (it: Unit) => it.status === "LIVE" && it.offer === undefined && it.flag === "none";
+  const part =
+    (world.chance(0.4)
+      ? world.pickMatching(units, (it, id) => isLoose(it) && hasFault(world, id, it))
+      : undefined) ?? world.pickMatching(units, isLoose);
+  if (part === undefined) return undefined;
+  const [unit, record] = part;
+  const fits = (it: Unit, id: Id<"unit">) =>
+    isLoose(it) &&
+    !isSame(id, unit) &&
+    isSame(it.owner, record.owner) &&
+    isSame(it.custodian, record.custodian);
+  const [into] =
+    world.pickMatching(units, (it, id) => fits(it, id) && world.find(unitUsage, id)?.device !== undefined) ??
+    world.pickMatching(units, fits) ??
+    [];
+  const slot = `slot ${world.prng.below(9)}`;
+  return into && world.by(ownerOf(world, record), { kind: "unit.install", unit, into, slot });
+}
+
+function removePart(world: World): WalkAction | undefined {
+  const found = world.pickMatching(units, (it) => it.parent !== undefined);
+  if (found === undefined) return undefined;
+  return world.by(ownerOf(world, found[1]), {
+    kind: world.chance(0.8) ? "unit.remove" : "meter.refresh",
+    unit: found[0],
+  });
+}
+
+/** Makes stock and moves parts between assemblies. Walks otherwise install too few parts to reach a limit. */
+export function advanceFleet(world: World): WalkAction | undefined {
+  const stock = world.chance(0.6) ? replenishStock(world) : undefined;
+  return stock ?? world.pick([installPart, installPart, removePart, submit])(world);
 }
 
 export const meterActions: ActionTable<keyof (typeof metersModule)["operations"]> = {
@@ -115,7 +167,10 @@ export const meterActions: ActionTable<keyof (typeof metersModule)["operations"]
       const isRepair = world.chance(0.5);
       const found = unitInService(world, (it, id) => !isRepair || hasFault(world, id, it));
       const totals = [{ meter: "hours", value: world.pick([0, 4, 50]) }] as const;
-      return found && byCertifier(world, found, { kind: "meter.certify", unit: found[0], totals, evidence: world.digest() });
+      return (
+        found &&
+        byCertifier(world, found, { kind: "meter.certify", unit: found[0], totals, evidence: world.digest() })
+      );
     },
   ],
   "meter.refresh": [
@@ -136,7 +191,11 @@ export const meterActions: ActionTable<keyof (typeof metersModule)["operations"]
     0.7,
     (world) => {
       const [unit, [entry] = []] = world.pickMatching(serviceAuthorisations, () => true) ?? [];
-      return unit && entry && world.by(entry.owner, { kind: "service.revoke", unit, organisation: entry.organisation });
+      return (
+        unit &&
+        entry &&
+        world.by(entry.owner, { kind: "service.revoke", unit, organisation: entry.organisation })
+      );
     },
   ],
   "service.record": [7, recordService],
@@ -145,7 +204,10 @@ export const meterActions: ActionTable<keyof (typeof metersModule)["operations"]
     (world) => {
       const found = unitInService(world, () => true);
       const report = { reason: "dropped", evidence: world.digest(), needsInspection: world.chance(0.6) };
-      return found && world.by(ownerOf(world, found[1]), { kind: "service.reportDamage", unit: found[0], ...report });
+      return (
+        found &&
+        world.by(ownerOf(world, found[1]), { kind: "service.reportDamage", unit: found[0], ...report })
+      );
     },
   ],
 };
