@@ -130,7 +130,8 @@ const SERVICING = casesOf(setUp, {
     UNIT_FLAGGED: (it) => installDuringService(it, changed(it, { flag: "stolen" })),
     UNIT_PLEDGED: (it) => installDuringService(it, changed(it, { lien: it.ledger.id("Max") })),
     CUSTODY_MISMATCH: (it) => installDuringService(it, changed(it, { custodian: it.ledger.id("Max") })),
-    SLOT_TAKEN: (it) => installDuringService(it, it.make(), changed(it, { children: [{ unit: NO_UNIT, slot: "fan" }] })),
+    SLOT_TAKEN: (it) =>
+      installDuringService(it, it.make(), changed(it, { children: [{ unit: NO_UNIT, slot: "fan" }] })),
     LIST_FULL: (it) => {
       const children = Array.from({ length: CHILDREN_MAX }, (_, i) => ({ unit: NO_UNIT, slot: `${i}` }));
       installDuringService(it, it.make(), changed(it, { children }));

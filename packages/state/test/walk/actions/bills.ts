@@ -56,7 +56,19 @@ function isFree(it: Unit, owner: Id<"acct">): boolean {
   );
 }
 
-function makeForStock(world: World, maker: Id<"acct">, version: Id<"vers">): WalkAction | undefined {
+/** Makes simple units, from designs that the walk then prefers to register. */
+export function makeSimpleStock(world: World, qty: number): WalkAction | undefined {
+  assemblyWalks.add(world);
+  const open = world.pickMatching(
+    jobs,
+    (it) => it.made < it.qty && ["OPEN", "RUNNING"].includes(it.status),
+  )?.[1];
+  if (open !== undefined && world.chance(0.8)) return makeForStock(world, open.maker, open.version, qty);
+  const [version] = world.pickMatching(designVersions, (it) => it.status === "LIVE" && isSimple(it)) ?? [];
+  return version && makeForStock(world, world.withRole("maker"), version, qty);
+}
+
+function makeForStock(world: World, maker: Id<"acct">, version: Id<"vers">, qty = 2): WalkAction | undefined {
   const running = world.pickMatching(
     jobs,
     (it) =>
@@ -78,7 +90,7 @@ function makeForStock(world: World, maker: Id<"acct">, version: Id<"vers">): Wal
     ...{
       machine: machine[0],
       lots: [],
-      qty: 2,
+      qty,
       settingsDigest: world.digest(),
       dueBy: world.after(60n * DAY),
     },

@@ -16,10 +16,11 @@ import {
 import { type Unit, units } from "../../../src/records/units.ts";
 import { signerOf } from "../keys.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
-import { replenishStock } from "./remanufacture.ts";
+import { makeSimpleStock } from "./bills.ts";
 
 type UnitEntry = Entry<Id<"unit">, Unit>;
 
+const STOCK_MIN = 6;
 const DEVICE = signerOf("meter device");
 
 function unitInService(world: World, matches: (it: Unit, id: Id<"unit">) => boolean): UnitEntry | undefined {
@@ -153,7 +154,8 @@ function removePart(world: World): WalkAction | undefined {
 
 /** Makes stock and moves parts between assemblies. Walks otherwise install too few parts to reach a limit. */
 export function advanceFleet(world: World): WalkAction | undefined {
-  const stock = world.chance(0.6) ? replenishStock(world) : undefined;
+  const isShort = world.all(units).filter(([, it]) => it.status === "LIVE").length < STOCK_MIN;
+  const stock = isShort && world.chance(0.6) ? makeSimpleStock(world, STOCK_MIN) : undefined;
   return stock ?? world.pick([installPart, installPart, removePart, submit])(world);
 }
 
