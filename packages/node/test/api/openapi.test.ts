@@ -54,6 +54,8 @@ const ENTITIES = {
   advances: "advn",
   jobs: "job",
   units: "unit",
+  services: "srvc",
+  recalls: "rcll",
   seals: "seal",
   contracts: "ctrt",
   lots: "lot",
