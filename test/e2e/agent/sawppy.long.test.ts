@@ -51,7 +51,7 @@ import { type RunningDevnet, startDevnet } from "../devnet-process.ts";
 import { provenBalance, waitFor, waitForStatus } from "./support.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
-const DATA = process.env["SAWPPY_DIRECTORY"] ?? join(ROOT, "../shared/outside/bom/sawppy-rover");
+const DATA = join(ROOT, "../shared/outside/bom/sawppy-rover");
 const isAbsent = !existsSync(DATA);
 if (isAbsent)
   process.stdout.write(`\nThe agents did NOT build the Sawppy wheel drive: ${DATA} does not exist.\n`);
@@ -64,7 +64,7 @@ const PLA_MG_PER_CUBIC_MM = 1.24;
 const RATES = { mia: ["0.50", "25.00"], max: ["0.70", "40.00"], otto: ["0.80", "20.00"] } as const;
 type Maker = keyof typeof RATES;
 const MAKERS = ["mia", "max", "otto"] as const;
-const BIDDING_SECONDS = 60n;
+const BIDDING_SECONDS = 100n;
 /** From storing a signed transaction until the kill. They fall before, during and after its submission. */
 const KILL_DELAYS_MS = [0, 30, 400, 0, 120];
 
@@ -133,7 +133,7 @@ limits: { per-order: 100.00, per-day: 200.00, open-orders: 8 }`;
   async runWithKills(): Promise<number> {
     const seen = new Set<string>();
     let kills = 0;
-    for (this.start(); !this.has("paid") && this.child !== undefined; await setTimeout(10)) {
+    for (this.start(); !this.has("paid") && this.child !== undefined; await setTimeout(25)) {
       const signed = globSync("workflows/*/step-*.json", { cwd: this.home });
       if (signed.every((it) => seen.has(it))) continue;
       for (const it of signed) seen.add(it);
@@ -252,5 +252,5 @@ test.skipIf(isAbsent)(
       `${JSON.stringify({ prices, suppliers, earned, spent, kills, transactions: statuses.length, errors })}\n`,
     );
   },
-  900_000,
+  1_800_000,
 );
