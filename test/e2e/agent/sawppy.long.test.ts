@@ -191,7 +191,7 @@ async function statusesSince({ api }: WorkflowClient, height: number): Promise<r
 test.skipIf(isAbsent)(
   "N-361 N-365 N-368 the cheapest of three agents sources and delivers an assembly, although it is killed after every transaction",
   async () => {
-    devnet = await startDevnet(net, "--validators", "4");
+    devnet = await startDevnet(net);
     const actors = new Actors(existingDevnet(net), new AbortController().signal);
     const [cy, mia] = [await actors.as("cy"), await actors.as("mia")];
     await giveMoney(actors, [actors.account("otto")], Amount.of(10_000));

@@ -89,6 +89,7 @@ export function addAgentTask(program: Command, sessionOf: SessionOf): void {
     .option("--check", "Check the policy and exit")
     .option("--until-idle", "Exit when nothing more can be done now")
     .option("--interval <duration>", "How often to look for work", "5s")
+    .option("--as <key>", "Your key, if you have several (env: TOUCHMARK_AS)")
     .option("--for <participant>", "Act for this participant under a delegation");
   onRead(command, sessionOf, async (task, path: string, flags: AgentFlags) => {
     const { client, session } = task;

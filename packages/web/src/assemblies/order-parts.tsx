@@ -1,5 +1,5 @@
 /** N-369: the parts that an order needs, and the sub-orders that supply them. */
-import { type Id, idToText, type OrderPart, unorderedParts } from "@touchmark/client";
+import { type Id, idToText, type OrderPart, shortId, unorderedParts } from "@touchmark/client";
 import { DesignLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { Badge } from "../ui/badge.tsx";
@@ -68,7 +68,7 @@ export function OrderParts({ order, parts, canSource }: OrderPartsProps) {
     { header: "Installed", number: true, cell: (it) => `${it.installed} of ${it.needed}` },
   ];
   const subOrders = parts.flatMap(({ title, subOrders: all }) => all.map((it) => ({ ...it, title })));
-  const name = idToText("ordr", order);
+  const name = shortId("ordr", order);
   return (
     <>
       <Table

@@ -12,7 +12,7 @@ import { Card } from "../ui/card.tsx";
 import { Select, TextField } from "../ui/fields.tsx";
 
 const SOURCES = [
-  { value: "design", label: "A published design" },
+  { value: "design", label: "A design" },
   { value: "bought", label: "Bought in" },
 ] as const;
 
