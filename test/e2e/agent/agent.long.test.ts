@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Actors, existingDevnet } from "@touchmark/cli";
+import { Actors, existingDevnet, publishProduct } from "@touchmark/cli";
 import {
   Agent,
   type AgentEvent,
@@ -32,7 +32,6 @@ import {
 import { must } from "@touchmark/core";
 import { numberOfKey, rfqs } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { publishProduct } from "../../../packages/cli/src/devnet/demo/products.ts";
 import { type RunningDevnet, startMembersDevnet } from "../devnet-process.ts";
 import { provenBalance, waitFor } from "./support.ts";
 

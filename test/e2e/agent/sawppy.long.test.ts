@@ -15,7 +15,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout } from "node:timers/promises";
-import { Actors, existingDevnet } from "@touchmark/cli";
+import { Actors, equipMaker, existingDevnet, giveMoney } from "@touchmark/cli";
 import {
   Amount,
   acceptLot,
@@ -44,9 +44,7 @@ import {
   type WorkflowClient,
 } from "@touchmark/client";
 import { Height, must } from "@touchmark/core";
-import { afterAll, expect, test } from "vitest";
-import { equipMaker } from "../../../packages/cli/src/devnet/demo/products.ts";
-import { giveMoney } from "../../../packages/cli/src/devnet/faucet.ts";
+import { afterAll, describe, expect, test } from "vitest";
 import { type RunningDevnet, startDevnet } from "../devnet-process.ts";
 import { provenBalance, waitFor, waitForStatus } from "./support.ts";
 
@@ -64,7 +62,7 @@ const PLA_MG_PER_CUBIC_MM = 1.24;
 const RATES = { mia: ["0.50", "25.00"], max: ["0.70", "40.00"], otto: ["0.80", "20.00"] } as const;
 type Maker = keyof typeof RATES;
 const MAKERS = ["mia", "max", "otto"] as const;
-const BIDDING_SECONDS = 100n;
+const BIDDING_SECONDS = 75n;
 /** From storing a signed transaction until the kill. They fall before, during and after its submission. */
 const KILL_DELAYS_MS = [0, 30, 400, 0, 120];
 
@@ -105,8 +103,13 @@ limits: { per-order: 100.00, per-day: 200.00, open-orders: 8 }`;
     processes.push(this);
   }
 
-  start(): void {
-    const flags = ["--home", this.home, "--as", this.maker, "--json", "--interval", "1s"];
+  /** A process that exits normally also fills the compile cache, which shortens every restart. */
+  async checkPolicy(): Promise<void> {
+    expect(await once(this.start("--check"), "close")).toEqual([0, null]);
+  }
+
+  start(...extra: readonly string[]): ChildProcess {
+    const flags = ["--home", this.home, "--as", this.maker, "--json", "--interval", "1s", ...extra];
     const command = [
       join(ROOT, "packages/cli/src/main.ts"),
       "agent",
@@ -115,8 +118,12 @@ limits: { per-order: 100.00, per-day: 200.00, open-orders: 8 }`;
     ];
     const env = { ...process.env, NODE_COMPILE_CACHE: join(net, "compiled") };
     const child = spawn(process.execPath, command, { env, stdio: ["ignore", "pipe", "inherit"] });
-    createInterface(child.stdout).on("line", (line) => this.log.push(JSON.parse(line)));
+    createInterface(child.stdout).on("line", (line) => {
+      process.stdout.write(`${this.maker} ${line}\n`);
+      this.log.push(JSON.parse(line));
+    });
     this.child = child;
+    return child;
   }
 
   async kill(): Promise<void> {
@@ -188,9 +195,9 @@ async function statusesSince({ api }: WorkflowClient, height: number): Promise<r
   return statuses;
 }
 
-test.skipIf(isAbsent)(
-  "N-361 N-365 N-368 the cheapest of three agents sources and delivers an assembly, although it is killed after every transaction",
-  async () => {
+// tidy-allow(focus): the data is not part of the repository, and its absence is printed
+describe.skipIf(isAbsent)("the Sawppy rover", () => {
+  test("N-361 N-365 N-368 the cheapest of three agents sources and delivers an assembly, although it is killed after every transaction", async () => {
     devnet = await startDevnet(net);
     const actors = new Actors(existingDevnet(net), new AbortController().signal);
     const [cy, mia] = [await actors.as("cy"), await actors.as("mia")];
@@ -206,6 +213,7 @@ test.skipIf(isAbsent)(
       new AgentProcess("max"),
       new AgentProcess("otto"),
     ] as const;
+    await winner.checkPolicy();
     for (const it of rivals) it.start();
     const killing = winner.runWithKills();
     const { rfq } = await publishRfq(cy, {
@@ -251,6 +259,5 @@ test.skipIf(isAbsent)(
     process.stdout.write(
       `${JSON.stringify({ prices, suppliers, earned, spent, kills, transactions: statuses.length, errors })}\n`,
     );
-  },
-  1_800_000,
-);
+  }, 1_800_000);
+});

@@ -1,8 +1,7 @@
-import { Actors, existingDevnet } from "@touchmark/cli";
+import { Actors, equipMaker, existingDevnet, makeStock, publishProduct } from "@touchmark/cli";
 import { Amount, acceptOrder, finishJob, idToText, openAndStartJob, placeOrder } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { expect, inject, test } from "vitest";
-import { equipMaker, makeStock, publishProduct } from "../../../packages/cli/src/devnet/demo/products.ts";
 import { perform, useBrowser } from "./support/browser.ts";
 
 const open = useBrowser();

@@ -8,7 +8,7 @@ import type { Commitments } from "./commitments.ts";
 import type { AgentPolicy } from "./policy.ts";
 
 /** A transaction that the agent has executed. */
-export type AgentAction =
+type AgentAction =
   | "bid"
   | "reveal"
   | "accept"
@@ -21,7 +21,7 @@ export type AgentAction =
   | "ship";
 
 /** Something that the agent has observed or decided without a transaction. */
-export type AgentNotice = "won" | "lost" | "paid" | "cancelled" | "skip" | "error";
+type AgentNotice = "won" | "lost" | "paid" | "cancelled" | "skip" | "error";
 
 export interface AgentEvent {
   readonly kind: AgentAction | AgentNotice;

@@ -24,7 +24,7 @@ const EXAMPLES = {
 } as const;
 export type PolicyKey = keyof typeof EXAMPLES;
 
-export interface PolicyValue {
+interface PolicyValue {
   /** One item, unless the value is a list. A map has an item `NAME=VALUE` for each entry. */
   readonly items: readonly string[];
   /** For example `policy.yaml:12: limits.per-day`. */

@@ -11,14 +11,14 @@ import { durationOf, oneOf, parsePercent } from "../workflows/order-terms.ts";
 import { exampleOf, type PolicyKey, parsePolicyFile, type WrittenPolicy } from "./policy-file.ts";
 
 /** `per` of the material's `unit` cost `price`. */
-export interface MaterialPrice {
+interface MaterialPrice {
   readonly class: string;
   readonly unit: string;
   readonly per: number;
   readonly price: Amount;
 }
 
-export interface Pricing {
+interface Pricing {
   /** Labour and machine time for each unit. */
   readonly perUnit: Amount;
   readonly marginBps: number;
@@ -57,7 +57,7 @@ export interface AgentPolicy {
   readonly limits: Limits;
 }
 
-export const OPEN_ORDERS_MAX = 100;
+const OPEN_ORDERS_MAX = 100;
 
 /** Parses `PLA=25.00/kg`. */
 function materialPriceOf(text: string, currency: CurrencyFormat): MaterialPrice {

@@ -114,7 +114,7 @@ function withRoyaltyLimit({ options }: WorkflowClient, max: Amount): WorkflowCli
         if (
           it.kind === "job.open" &&
           it.purpose.kind === "stock" &&
-          (it.purpose.maxPerUnit ?? Infinity) > max
+          (it.purpose.maxPerUnit ?? Number.POSITIVE_INFINITY) > max
         )
           throw new Declined("the royalty of a part has just changed");
       return Promise.resolve(undefined);

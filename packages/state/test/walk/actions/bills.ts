@@ -99,8 +99,8 @@ function makeForStock(world: World, maker: Id<"acct">, version: Id<"vers">, qty 
 
 /** Installs a part that the unit lacks, after making it if necessary. */
 function addPart(world: World, into: Id<"unit">, { version, owner, children }: Unit): WalkAction | undefined {
-  const count = (part: Id<"vers">) =>
-    children.filter((it) => isSame(world.find(units, it.unit)?.version, part)).length;
+  const count = (of: Id<"vers">) =>
+    children.filter((it) => isSame(world.find(units, it.unit)?.version, of)).length;
   const line = world.find(bills, version)?.lines.find((it) => count(it.version) < it.qty);
   if (line === undefined || owner === undefined) return undefined;
   const part = world.pickMatching(units, (it) => isSame(it.version, line.version) && isFree(it, owner));
