@@ -1,7 +1,13 @@
-import { parseReadings, readUsage, signedReadingSchema, signReading } from "@touchmark/client";
+import {
+  confirmRemoval,
+  parseReadings,
+  readUsage,
+  signedReadingSchema,
+  signReading,
+} from "@touchmark/client";
 import { HOUR, toJson } from "@touchmark/core";
 import { type Keyspace, publicUnits } from "@touchmark/state";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { hours, installOp, MeterFixture } from "../../packages/state/test/modules/meters/meter-fixture.ts";
 import { signerOf } from "../../packages/state/test/support/parties.ts";
 
@@ -36,4 +42,23 @@ test("N-303 the ledger accepts a reading that was signed offline and carried as 
   it.mustSend("Cy", ...parseReadings(`${line}\n\n`).map((reading) => ({ kind: "meter.submit", ...reading })));
   expect(it.total(unit)).toBe(5);
   expect(() => parseReadings(`${line}\n{}`)).toThrow("line 2");
+});
+
+test("N-304 a removal needs confirmation only if the assembly has no recent reading", async () => {
+  const it = new MeterFixture();
+  const engine = it.engine();
+  const fan = it.fanIn(engine);
+  it.run(engine, 10);
+  const client = {
+    get: <K, V>(space: Keyspace<K, V>, key: K) => Promise.resolve(it.view.get(space, key)),
+    hasVersion: () => Promise.resolve(true),
+    now: () => it.ledger.now,
+    confirm: vi.fn(() => Promise.resolve()),
+  };
+  await confirmRemoval(client, engine, [fan]);
+  it.ledger.wait(HOUR);
+  await confirmRemoval(client, engine, [fan], { at: it.ledger.now });
+  expect(client.confirm).not.toHaveBeenCalled();
+  await confirmRemoval(client, engine, [fan]);
+  expect(client.confirm).toHaveBeenCalledOnce();
 });

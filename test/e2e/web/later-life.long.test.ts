@@ -1,11 +1,9 @@
 /** Remanufacture, core deposits, warranty claims and recycling, through the web app's forms. */
+import { Actors, existingDevnet, makeStock, publishProduct } from "@touchmark/cli";
 import { Amount, acceptUnit, DAY, Duration, idToText, offerUnit } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import type { Page } from "playwright-core";
 import { expect, inject, test } from "vitest";
-import { Actors } from "../../../packages/cli/src/devnet/actors.ts";
-import { makeStock, publishProduct } from "../../../packages/cli/src/devnet/demo/products.ts";
-import { existingDevnet } from "../../../packages/cli/src/devnet/devnet-home.ts";
 import { card, perform, useBrowser } from "./support/browser.ts";
 import { press, submitForm } from "./support/production.ts";
 

@@ -80,7 +80,7 @@ export function parseReadings(text: string): readonly SignedReading[] {
 
 /** The unit's public record, with its proven totals, limits and faults. */
 export async function readUnitUsage(
-  client: WorkflowClient,
+  client: Pick<WorkflowClient, "get" | "hasVersion">,
   id: Id<"unit">,
 ): Promise<Usage & { readonly unit: PublicUnit }> {
   const unit = await client.get(publicUnits, id);
@@ -212,7 +212,7 @@ export async function refreshLimits(client: WorkflowClient, input: FieldsOf<"met
 
 /** N-304: asks before a removal that would make a part's life unknown. `reading` is submitted with the removal. */
 export async function confirmRemoval(
-  client: WorkflowClient,
+  client: Pick<WorkflowClient, "get" | "hasVersion" | "now" | "confirm">,
   assembly: Id<"unit">,
   parts: readonly Id<"unit">[],
   reading?: { readonly at: Nanos },

@@ -1,4 +1,4 @@
-/** N-305: the fleet demo. Two engines report their hours, and a fan with a life limit moves between them. */
+/** The fleet demo. Two engines report their hours, and a fan with a life limit moves between them. */
 import {
   authoriseService,
   bindMeter,
