@@ -152,7 +152,11 @@ const CASES: readonly Case[] = [
     ["Mia order.accept later @9 d", "Mia order.make one due", "Mia order.leave one @40 d"],
   ],
   ["assembly-ordered", "offer.publish", ["Mia order.sourceParts main due", "Mia order.make main due"]],
-  ["assembly-ordered", "unit.install", ["Mia order.assemble main due"]],
+  [
+    "assembly-ordered",
+    "unit.install",
+    ["Otto job.finish first due", "Mia order.assemble main due", "Mia job.finish second due"],
+  ],
   ["delegation", "delegation.accept", ["Cy delegation.accept Mia end"]],
   ["hold-deadline", "pay.post", ["Cy hold.post deposit due"]],
   ["redemption", "pay.void", ["Iss hold.honour first @6 d", "Iss hold.honour second"]],
