@@ -277,10 +277,10 @@ function addBid(ctx: Context, id: Id<"rfq">, rfq: Rfq, bid: NewBid, maxQuote: Qu
   const newBidId = ctx.newId("bid");
   const owner = { kind: "object", id: newBidId } as const;
   const deposit = takeHold(ctx, { payer: bidder, currency, amount, owner });
-  const added = { ...bid, rfq: id, bidder, priorityAt: ctx.now, deposit };
-  ctx.put(bids, newBidId, added);
+  const record = { ...bid, rfq: id, bidder, priorityAt: ctx.now, deposit };
+  ctx.put(bids, newBidId, record);
   changeRfq(ctx, id, { bids: [...rfq.bids, newBidId] });
-  requirePlaceable(ctx, rfq, added, maxQuote);
+  requirePlaceable(ctx, rfq, record, maxQuote);
   return newBidId;
 }
 

@@ -74,10 +74,10 @@ function claim(world: World): WalkAction | undefined {
   const found = world.pickLikely(rewards, (it) => world.now <= it.until);
   if (found === undefined) return world.chance(0.3) ? open(world) : undefined;
   const [reward, { openedAt }] = found;
-  const isNew = ({ work, at }: Candidate) =>
-    at !== undefined &&
-    at >= openedAt &&
-    (world.chance(0.2) || world.find(claimedWork, { reward, work }) === undefined);
+  const isNew = (it: Candidate) =>
+    it.at !== undefined &&
+    it.at >= openedAt &&
+    (world.chance(0.2) || world.find(claimedWork, { reward, work: it.work }) === undefined);
   const candidates = [...recordedWork(world)].filter(world.chance(0.9) ? isNew : () => true);
   if (candidates.length === 0) return refurbish(world);
   const { work, by, service } = world.pick(candidates);

@@ -6,7 +6,7 @@
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import { designVersions } from "../../../src/records/designs.ts";
-import { units } from "../../../src/records/units.ts";
+import { units as unitSpace } from "../../../src/records/units.ts";
 import { depositEffect } from "./cores.ts";
 import { show } from "./encoding.ts";
 import type { Model, ModelJob, ModelLot, OracleContext, StateEntries, UnitCharges } from "./model.ts";
@@ -70,7 +70,7 @@ function checkMaterials(ctx: OracleContext, version: string, lots: readonly LotQ
 
 /** J-5: a defect or a value outside its tolerance fails the unit. Returns the violations of one inspection. */
 export function inspectionViolations(state: StateEntries, event: Named): readonly string[] {
-  const version = findById(state.all(units), show(event["unit"]))?.version;
+  const version = findById(state.all(unitSpace), show(event["unit"]))?.version;
   const { characteristics = [] } = findById(state.all(designVersions), show(version)) ?? {};
   const values = [event["values"]].flat().map(Number);
   const isOutside = characteristics.some(
