@@ -30,6 +30,8 @@ import { caughtUp, type NewDatabase } from "./indexing-suite.ts";
 import { RecallWorld } from "./recall-world.ts";
 
 const BASELINE_UNITS = 60;
+/** The reads depend on which assemblies above a part are marked: at most 12 for each of 8 levels, and 1 at the top. */
+const UPDATE_READS_MAX = 12 * 8 + 1;
 const UNITS = sampleSize({ quick: 400, full: 100_000 });
 const TIMEOUT_MS = sampleSize({ quick: 120_000, full: 3_600_000 });
 
@@ -152,14 +154,17 @@ async function recallAtScale(unitCount: number, database: NewDatabase) {
 }
 
 function scaleTest(database: NewDatabase): void {
-  const name = `N-311 N-315 recalling one lot among ${UNITS} units flags exactly the affected ones, at the cost per operation of ${BASELINE_UNITS} units`;
+  const name = `N-311 N-315 recalling one lot among ${UNITS} units flags exactly the affected ones, at a bounded cost per operation`;
   test(name, { timeout: TIMEOUT_MS }, async ({ annotate }) => {
     const [baseline, result] = [
       await recallAtScale(BASELINE_UNITS, database),
       await recallAtScale(UNITS, database),
     ];
     await annotate(JSON.stringify(result));
-    expect(result.costs).toEqual(baseline.costs);
+    const update = "recall.updateAssemblies";
+    expect(result.costs[update]?.reads).toBeLessThanOrEqual(UPDATE_READS_MAX);
+    const anyReads = { ...baseline.costs[update], reads: expect.any(Number) };
+    expect(result.costs).toEqual({ ...baseline.costs, [update]: anyReads });
     expect(Object.keys(result.costs)).toHaveLength(9);
   });
 }

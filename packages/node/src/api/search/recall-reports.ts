@@ -14,7 +14,7 @@ import type { Viewer } from "../viewer.ts";
 import { countriesOf } from "./makers.ts";
 import { findLinks, type IndexedRecall, REACHED_UNITS } from "./recall-steps.ts";
 
-/** The rows that one request examines. A page can therefore be short and still have a `next`. */
+/** The rows that one query returns. A page of diversions can therefore be short and still have a `next`. */
 const CANDIDATES_MAX = 1_000;
 
 interface Page<T> {
@@ -29,6 +29,18 @@ function assembliesOf(state: StateView, { parent }: Unit): RecalledUnit["assembl
     : [];
 }
 
+async function* reachedUnits(sql: Sql, recall: Id<"rcll">, after: Id<"unit"> | undefined) {
+  const statement = `${REACHED_UNITS} SELECT id FROM reached WHERE id > ? ORDER BY id LIMIT ?`;
+  for (let last = after === undefined ? "" : idToText("unit", after); ; ) {
+    const rows = await sql.query(statement, [idToText("rcll", recall), last, CANDIDATES_MAX]);
+    for (const row of rows) {
+      last = textIn(row, "id");
+      yield storedId("unit", last);
+    }
+    if (rows.length < CANDIDATES_MAX) return;
+  }
+}
+
 /** The issuer sees every unit, and others see those that they may read. Opening a recall reveals no holder. */
 export async function findRecalledUnits(
   sql: Sql,
@@ -39,12 +51,7 @@ export async function findRecalledUnits(
 ): Promise<Page<RecalledUnit>> {
   const items: RecalledUnit[] = [];
   // A cursor is the id of a unit, so a page must end at one that the viewer sees.
-  const rows = await sql.query(`${REACHED_UNITS} SELECT id FROM reached WHERE id > ? ORDER BY id`, [
-    idToText("rcll", recall),
-    after === undefined ? "" : idToText("unit", after),
-  ]);
-  for (const row of rows) {
-    const id = storedId("unit", textIn(row, "id"));
+  for await (const id of reachedUnits(sql, recall, after)) {
     const unit = must(state.get(units, id), "an indexed unit");
     const isReadable = viewer.canSeeEntry(units, id, unit);
     if (!isReadable && !viewer.is(record.issuer)) continue;
