@@ -23,7 +23,7 @@ test("N-340 an order on credit becomes an invoice, a part of which is sold on th
   await page.getByLabel("Quantity").fill("2");
   await page.getByText("More terms").click();
   await page.getByLabel("Payment terms", { exact: true }).fill("60");
-  await page.getByText("Paid later").waitFor();
+  await page.getByText("Of which paid later").waitFor();
   expect(await amountsIn(page, "Summary")).toEqual(
     expect.arrayContaining(["Maker, by invoice max 37.40 EUR", "Price 40.00 EUR", "Held now 4.60 EUR"]),
   );

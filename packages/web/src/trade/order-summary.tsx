@@ -61,7 +61,7 @@ function Breakdown({ preview, choices }: { readonly preview: Preview; readonly c
         <AmountRow isTotal label="Price" amount={orderTotal(terms)} currency={currency} />
         {terms.paymentTerms && (
           <AmountRow
-            label="Paid later"
+            label="Of which paid later"
             note={`${durationInWords(terms.paymentTerms.period)} after settlement`}
             amount={makerShare(terms)}
             currency={currency}
