@@ -82,13 +82,7 @@ class ActionPicker {
 
 const ANY_ACTION = new ActionPicker(ALL_ACTIONS);
 
-const FINANCE_THEME = new ActionPicker(
-  designActions,
-  orderActions,
-  fabricationActions,
-  financeActions,
-  financeActions,
-);
+const FINANCE_THEME = new ActionPicker(designActions, orderActions, financeActions, financeActions);
 const ASSEMBLY_THEME = new ActionPicker(designActions, orderActions, rfqActions);
 const LATER_LIFE_THEME = new ActionPicker(
   unitActions,
@@ -175,7 +169,7 @@ const NEXT_FOR_ORDER = {
 const LATE: ReadonlySet<Order["status"]> = new Set(["READY", "SHIPPED", "DELIVERED", "DISPUTED", "RULED"]);
 
 function advanceOrder(world: World): WalkAction | undefined {
-  const financing = themeOf(world) === FINANCE_THEME && world.chance(0.4) ? advanceFinance(world) : undefined;
+  const financing = themeOf(world) === FINANCE_THEME && world.chance(0.8) ? advanceFinance(world) : undefined;
   if (financing !== undefined) return financing;
   const late = world.chance(0.6) ? world.pickMatching(orders, ({ status }) => LATE.has(status)) : undefined;
   const found = late ?? world.pickMatching(orders, ({ status }) => NEXT_FOR_ORDER[status].length > 0);

@@ -107,6 +107,7 @@ const EXTRA_ROLES: Readonly<Record<string, readonly Role[]>> = {
   Ivo: ["sealVerifier"],
   Moe: ["carrier"],
   Cy: ["financier"],
+  Ben: ["financier"],
   // Spare arbiters, so that orders can still be placed after some are suspended or removed.
   Std: ["arbiter"],
   Sue: ["arbiter"],

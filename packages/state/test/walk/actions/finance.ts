@@ -10,9 +10,23 @@ import {
   type Receivable,
   receivables,
 } from "../../../src/records/finance.ts";
+import { hasRole } from "../../../src/records/identity.ts";
 import { type Order, orderProposals, orders } from "../../../src/records/orders.ts";
+import { balances } from "../../../src/records/payments.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
-import { drawLateInterest, pickBuyer } from "./orders.ts";
+import { drawLateInterest, orderActions, pickBuyer } from "./orders.ts";
+
+const LARGE_MARGIN = 50;
+
+/** A financier, usually one that can pay. */
+function pickFinancier(world: World, currency: string): Id<"acct"> {
+  const funded = world.pickLikely(
+    balances,
+    ({ free }, at) =>
+      at.currency === currency && free >= 5 && hasRole(world.participant(at.account), "financier", world.now),
+  );
+  return funded?.[0].account ?? world.withRole("financier");
+}
 
 function invoiceStatus(world: World, { invoice }: Receivable) {
   return world.find(invoices, invoice)?.status;
@@ -49,7 +63,7 @@ function offer(world: World): WalkAction | undefined {
   return world.by(record.holder, {
     kind: "receivable.offer",
     receivable,
-    to: isFinanced ? world.withRole("financier") : pickBuyer(world, record.currency)[0],
+    to: isFinanced ? pickFinancier(world, record.currency) : pickBuyer(world, record.currency)[0],
     amount,
     price: isFinanced ? priceUpTo(world, repayment ?? amount) : Amount.of(world.prng.below(2)),
     repayment,
@@ -108,7 +122,7 @@ function request(world: World): WalkAction | undefined {
   return world.by(terms.maker, {
     kind: "advance.request",
     order,
-    financier: world.withRole("financier"),
+    financier: pickFinancier(world, terms.currency),
     amount: priceUpTo(world, repayment),
     repayment,
     lateInterest: drawLateInterest(world),
@@ -156,7 +170,7 @@ function giveCapital(world: World): WalkAction | undefined {
   const currency = world.currency();
   const [from, cash] = pickBuyer(world, currency);
   if (cash === 0) return undefined;
-  const amount = world.amountUpTo(Math.min(cash, 30));
+  const amount = world.amountUpTo(Math.min(cash, 60));
   return world.by(from, {
     kind: "pay.transfer",
     to: world.withRole(world.pick(["financier", "maker"])),
@@ -165,11 +179,46 @@ function giveCapital(world: World): WalkAction | undefined {
   });
 }
 
-/** Without this bias, few walks would issue an invoice, and fewer would trade one. */
+/** A debtor gives its money away, so that it defaults. */
+function emptyAccount(world: World): WalkAction | undefined {
+  const found = world.pickMatching(invoices, (it) => it.status === "OPEN");
+  if (found === undefined) return undefined;
+  const { debtor: account, currency } = found[1];
+  const amount = world.find(balances, { account, currency })?.free;
+  return amount
+    ? world.by(account, { kind: "pay.transfer", to: world.otherThan(account), currency, amount })
+    : undefined;
+}
+
+/** An order in escrow whose maker's share is large enough to split 32 ways. */
+function placeLargeOrder(world: World): WalkAction | undefined {
+  const action = orderActions["order.place"][1](world);
+  if (action?.op.kind !== "order.place" || action.op.agreement.paymentTerms !== undefined) return undefined;
+  const unitPrice = Amount.of(Math.min(Amount.max, action.op.unitPrice + LARGE_MARGIN));
+  return { ...action, op: { ...action.op, unitPrice } };
+}
+
+const STEPS = [
+  "order.accept",
+  "order.accept",
+  "advance.request",
+  "advance.request",
+  "advance.fund",
+  "advance.fund",
+  "receivable.offer",
+  "receivable.offer",
+  "receivable.accept",
+  "receivable.accept",
+  "receivable.claimRecourse",
+  "receivable.redeem",
+  "receivable.waive",
+] as const;
+
+/** Without this bias, few walks would issue an invoice, and fewer would trade one or see it default. */
 export function advanceFinance(world: World): WalkAction | undefined {
-  return world.chance(0.08)
-    ? giveCapital(world)
-    : world.pick([cancelFinanced, offer, offer, accept, accept])(world);
+  if (world.chance(0.45))
+    return world.pick([giveCapital, placeLargeOrder, emptyAccount, cancelFinanced, cancelFinanced])(world);
+  return { ...orderActions, ...financeActions }[world.pick(STEPS)][1](world);
 }
 
 export const financeActions: ActionTable<keyof (typeof financeModule)["operations"]> = {
