@@ -194,7 +194,7 @@ export const matures = timer({
 });
 
 /**
- * FI-8: unlike reputation (RP-1), this counts whoever the creditor is. Otherwise a debtor could sell an invoice
+ * FI-8: unlike reputation (RP-1), this counts for every creditor. Otherwise a debtor could sell an invoice
  * through a friend and then affiliate with that friend to keep a clean record.
  */
 function recordDefault(ctx: Context, id: Id<"inv">): void {

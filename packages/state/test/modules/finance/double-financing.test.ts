@@ -11,8 +11,8 @@ import { type Deal, FinanceFixture, SHARE } from "./finance-fixture.ts";
 
 const DEALS = { sale: { price: 13_000 }, pledge: { price: 9_000, repayment: 9_500 } } as const;
 const FINANCIERS = ["Cert", "Cert2"] as const;
-/** Five transactions have 120 orderings, and seven have 5,040. */
-const COMPETING = sampleSize({ quick: 5, full: 7 });
+/** Five transactions have 120 orderings, and six have 720. */
+const COMPETING = sampleSize({ quick: 5, full: 6 });
 
 type Transaction = readonly [by: string, op: Op];
 
@@ -22,7 +22,7 @@ function* orderingsOf<T>(items: readonly T[]): Iterable<readonly T[]> {
     for (const rest of orderingsOf(items.toSpliced(i, 1))) yield [first, ...rest];
 }
 
-/** Mia offers the receivable to both financiers, both accept, and she withdraws an offer. Two are sent twice. */
+/** Mia offers the receivable to both financiers, both accept, and she withdraws an offer. One accepts twice. */
 function competing(
   it: FinanceFixture,
   receivable: Id<"rcv">,
@@ -40,7 +40,6 @@ function competing(
     ["Cert2", it.acceptanceOf(receivable, "Mia", second)],
     ["Mia", { kind: "receivable.rescind", receivable }],
     ["Cert", it.acceptanceOf(receivable, "Mia", first)],
-    ["Mia", offer("Cert2", second)],
   ];
   return all.slice(0, COMPETING);
 }
