@@ -23,7 +23,14 @@ import { includesId, requireWithin, withoutId } from "../../engine/checks.ts";
 import { type Context, type EventDefinition, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { type Member, readMembers, readValidatorSet } from "../../engine/validators.ts";
-import { ACTIVATIONS_MAX, isWithdrawn, versionOfNumber, versions, withdrawn } from "../../engine/versions.ts";
+import {
+  ACTIVATIONS_MAX,
+  isWithdrawn,
+  versionAt,
+  versionOfNumber,
+  versions,
+  withdrawn,
+} from "../../engine/versions.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { currencyCode } from "../../records/fields.ts";
 import {
@@ -146,7 +153,8 @@ function activateVersion(ctx: Context, version: number, height: Height): void {
 
 function withdrawKind(ctx: Context, number: number): void {
   const target = ctx.operationOf(number);
-  if (target === undefined) return refuse("NOT_FOUND");
+  // L-9: `versionAt` cannot change the result, but version 1 charges for its state read.
+  if (target === undefined || target.since > versionAt(ctx, ctx.height)) return refuse("NOT_FOUND");
   check(target.alwaysAllowed !== true, "NOT_WITHDRAWABLE");
   check(!isWithdrawn(ctx, number), "WRONG_STATUS", { reason: "the operation is already disabled" });
   const numbers = [...(ctx.get(withdrawn, SINGLETON_KEY) ?? []), number].sort((a, b) => a - b);

@@ -1,5 +1,6 @@
 import { Amount, addNanos, DAY, Duration, Height, HOUR, MINUTE, must } from "@touchmark/core";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
+import { RunContext } from "../../../src/engine/context.ts";
 import { createRegistry } from "../../../src/engine/registry.ts";
 import { ACTIVATIONS_MAX, versionAt, versions, withdrawn } from "../../../src/engine/versions.ts";
 import { MODULES } from "../../../src/modules/all.ts";
@@ -327,6 +328,15 @@ describe("versions and withdrawn operations", () => {
     expect(openingCode(ledger, { kind: "kind.withdraw", operation: future })).toBe("NOT_FOUND");
     ledger.plant(versions, SINGLETON_KEY, [{ version: 2, from: Height.of(1) }]);
     expect(enact(ledger, { kind: "kind.withdraw", operation: future })).toBe("EXECUTED");
+  });
+
+  test("L-9 a withdrawal at version 1 reads the version schedule, because that read is charged", () => {
+    const ledger = new Ledger({ genesis: AT_VERSION_1 });
+    const get = vi.spyOn(RunContext.prototype, "get");
+    openingCode(ledger, { kind: "kind.withdraw", operation: 520 });
+    const names = get.mock.calls.map(([keyspace]) => keyspace.name);
+    get.mockRestore();
+    expect(names).toContain(versions.name);
   });
 
   test("L-18 always-allowed operations, including voting, cannot be withdrawn", () => {
