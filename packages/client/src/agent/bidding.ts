@@ -15,8 +15,14 @@ import { chooseLots } from "./workshop.ts";
 type Request = Omit<Terms, "maker" | "kit" | "feeSeq" | "fee" | "acceptBy" | "priceSeq"> &
   Partial<Pick<Terms, "kit">>;
 
+type Conditions = Pick<Request, "currency" | "buyer" | "version" | "paymentTerms" | "inspector" | "kit"> &
+  Pick<Request, "releaseSeal" | "releaseCertificates" | "termsDigest" | "configDigest">;
+
 /** Why the policy rules out these terms, if it does. */
-export function objectionTo(policy: AgentPolicy, terms: Request): string | undefined {
+export function objectionTo(
+  policy: Pick<AgentPolicy, "currency" | "buyers" | "designs">,
+  terms: Conditions,
+): string | undefined {
   const allows = (allowed: readonly Uint8Array[] | undefined, id: Uint8Array) =>
     allowed?.some((it) => equalBytes(it, id)) ?? true;
   const objections = [
@@ -24,6 +30,10 @@ export function objectionTo(policy: AgentPolicy, terms: Request): string | undef
     !allows(policy.buyers, terms.buyer) && "the buyer is not in the policy",
     !allows(policy.designs, terms.version) && "the design is not in the policy",
     terms.paymentTerms !== undefined && "the payment is deferred",
+    // any verified participant can be the inspector, and one FAIL gives the buyer the bond.
+    terms.inspector !== undefined &&
+      policy.buyers === undefined &&
+      "the terms name an inspector, and the policy lists no buyers",
     terms.releaseSeal && "the terms require seals",
     terms.releaseCertificates && "the terms require certificates",
     terms.kit !== undefined && "the terms require a kit",

@@ -9,6 +9,7 @@ import {
   idSchema,
   isRejection,
   list,
+  must,
   Nanos,
   optional,
   tuple,
@@ -32,6 +33,8 @@ const commitment = tuple({
   /** The most that it takes from the agent's balance, and when that was last raised. */
   amount: Amount.schema,
   at: Nanos.schema,
+  /** The highest cost that was reserved for each line of the bill. */
+  partCosts: list(Amount.schema, 0, BILL_PARTS_MAX),
   /** The stock jobs that make the order's parts. */
   jobs: list(tuple({ version: idSchema("vers"), job: idSchema("job") }), 0, BILL_PARTS_MAX),
   isOpen: boolean,
@@ -40,6 +43,14 @@ export type Commitment = ValueOf<typeof commitment>;
 const commitments = list(commitment, 0, COMMITMENTS_MAX);
 
 type Subject = Partial<Pick<Commitment, "rfq" | "order">>;
+
+interface PartsRequest {
+  /** The current cost of each line of the bill. */
+  readonly costs: readonly Amount[];
+  readonly bond: Amount;
+  /** What the order pays the maker. */
+  readonly earned: Amount;
+}
 
 function isAbout(it: Commitment, { rfq, order }: Subject): boolean {
   const isSame = (a: Uint8Array | undefined, b: Uint8Array | undefined) => a && b && equalBytes(a, b);
@@ -70,10 +81,34 @@ export class Commitments {
     return this.update((all) => {
       const before = all.find((it) => isAbout(it, subject));
       if (before !== undefined && amount <= before.amount) return all;
-      const others = all.filter((it) => it !== before && (it.isOpen || now - it.at < DAY));
+      const others = othersThan(before, all, now);
       this.checkLimits(others, amount, now);
       const { rfq, order } = subject;
-      return [...others, { rfq, order, bid: undefined, jobs: [], isOpen: true, ...before, amount, at: now }];
+      const empty = { rfq, order, bid: undefined, partCosts: [], jobs: [], isOpen: true };
+      return [...others, { ...empty, ...before, amount, at: now }];
+    });
+  }
+
+  /**
+   * Updates a reservation before parts are bought or made, or throws `Declined`. Each part counts at its highest
+   * cost so far. Otherwise a designer could raise one royalty after another, and collect the limit for each part.
+   */
+  reserveParts(subject: Subject, { costs, bond, earned }: PartsRequest, now: Nanos): Promise<void> {
+    return this.update((all) => {
+      const before = must(
+        all.find((it) => isAbout(it, subject)),
+        "the commitment of an order in production",
+      );
+      const partCosts = costs.map((it, line) => Amount.of(Math.max(it, before.partCosts[line] ?? 0)));
+      const total = partCosts.reduce((sum: number, it) => sum + it, 0);
+      const others = othersThan(before, all, now);
+      if (total + bond <= before.amount) return all.map((it) => (it === before ? { ...it, partCosts } : it));
+      this.checkLimits(others, total + bond, now);
+      if (total > earned + bond)
+        throw new Declined(
+          `a person must decide, because the parts now cost ${formatMoney(total, this.currency)}, which is more than the order's earnings and bond`,
+        );
+      return [...others, { ...before, partCosts, amount: Amount.of(total + bond), at: now }];
     });
   }
 
@@ -86,7 +121,7 @@ export class Commitments {
     return this.update((all) => all.filter((it) => !isAbout(it, subject)));
   }
 
-  private checkLimits(others: readonly Commitment[], amount: Amount, now: Nanos): void {
+  private checkLimits(others: readonly Commitment[], amount: number, now: Nanos): void {
     const { perOrder, perDay, openOrders } = this.limits;
     const money = (it: number) => formatMoney(it, this.currency);
     const today = others.reduce((sum, it) => sum + (now - it.at < DAY ? it.amount : 0), 0);
@@ -110,6 +145,11 @@ export class Commitments {
         return;
     }
   }
+}
+
+/** The other commitments that still count towards a limit. */
+function othersThan(own: Commitment | undefined, all: readonly Commitment[], now: Nanos) {
+  return all.filter((it) => it !== own && (it.isOpen || now - it.at < DAY));
 }
 
 function decodeAll(bytes: Uint8Array | undefined): readonly Commitment[] {

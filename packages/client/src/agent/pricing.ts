@@ -107,18 +107,21 @@ export function rfqAmounts(maxUnitPrice: Amount, qty: number) {
   return { bond, arbiterFee, held: total + bond + arbiterFee };
 }
 
-/** The most that an order takes from the agent's balance: its bond, and its parts or their royalties. */
+/** The most that each part takes from the agent's balance for `qty` units: its RFQ's holds, or its royalties. */
+export function partCostsOf({ sourcing }: Prices, { parts }: Estimate, qty: number): readonly Amount[] {
+  return parts.map((it) =>
+    sourcing === undefined
+      ? scaled(it.record.price, it.qty * qty, 1)
+      : scaled(rfqAmounts(it.budget, it.qty * qty).held, 1, 1),
+  );
+}
+
+/** The most that an order takes from the agent's balance: its bond and its parts. */
 export function exposureOf(
-  { sourcing }: Prices,
-  { parts }: Estimate,
+  policy: Prices,
+  plan: Estimate,
   { qty, bond }: Pick<Terms, "qty" | "bond">,
 ): Amount {
-  const costs = parts.map((it) =>
-    sourcing === undefined ? it.record.price * it.qty * qty : rfqAmounts(it.budget, it.qty * qty).held,
-  );
-  return scaled(
-    costs.reduce((sum: number, it) => sum + it, bond),
-    1,
-    1,
-  );
+  const total = partCostsOf(policy, plan, qty).reduce((sum: number, it) => sum + it, bond);
+  return scaled(total, 1, 1);
 }

@@ -14,6 +14,7 @@ import {
 import {
   JOB_UNITS_MAX,
   jobs,
+  makerShare,
   ORDER_UNITS_MAX,
   type Order,
   orders,
@@ -32,7 +33,7 @@ import { publishRfq } from "../workflows/rfqs.ts";
 import type { Commitment } from "./commitments.ts";
 import { type AgentContext, purchaseOnce } from "./context.ts";
 import type { Sourcing } from "./policy.ts";
-import { Declined, estimate, exposureOf, type PartPlan, rfqAmounts } from "./pricing.ts";
+import { Declined, estimate, type PartPlan, partCostsOf, rfqAmounts } from "./pricing.ts";
 import { chooseLots, freeMachine, logBooking, runJob } from "./workshop.ts";
 
 /** The RFQs for a part that the agent cannot make. For other parts it publishes one. */
@@ -163,7 +164,8 @@ export async function sourceParts(
   if (uncovered.length === 0) return false;
   // The royalties of the parts can have risen since the bid.
   const plan = await estimate(client, policy, terms.version);
-  await commitments.reserve(own, exposureOf(policy, plan, terms), client.now());
+  const costs = partCostsOf(policy, plan, terms.qty);
+  await commitments.reserveParts(own, { costs, bond: terms.bond, earned: makerShare(terms) }, client.now());
   for (const wanted of plan.parts) {
     const part = uncovered.find((it) => equalBytes(it.version, wanted.version));
     if (part === undefined) continue;

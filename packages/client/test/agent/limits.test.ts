@@ -15,7 +15,11 @@ function setUp() {
   const open = () => new Commitments(store.open("agent"), LIMITS, { code: "EUR", decimals: 2 });
   const reserve = (number: number, cents: number, at = 0n) =>
     open().reserve(rfq(number), Amount.of(cents), Nanos.of(at));
-  return { open, reserve };
+  const reserveParts = (costs: readonly number[], earned = 1_000) => {
+    const parts = { costs: costs.map((it) => Amount.of(it)), bond: Amount.of(50), earned: Amount.of(earned) };
+    return open().reserveParts(rfq(1), parts, Nanos.of(0n));
+  };
+  return { open, reserve, reserveParts };
 }
 
 test("N-364 one order cannot exceed its limit, even in steps", async () => {
@@ -58,4 +62,21 @@ test("N-364 a won bid and its order are one commitment", async () => {
   await open().change(rfq(1), { order });
   await open().reserve({ order }, Amount.of(600), Nanos.of(0n));
   expect(await open().open()).toMatchObject([{ ...rfq(1), order, amount: 600 }]);
+});
+
+test("N-364 attack: raising the royalty of one part after another cannot exceed the limit", async () => {
+  const { open, reserve, reserveParts } = setUp();
+  await reserve(1, 70);
+  await reserveParts([500, 10]);
+  await expect(reserveParts([10, 500])).rejects.toThrow("it can cost 10.50 EUR, and limits.per-order");
+  await reserveParts([10, 50]);
+  expect(await open().open()).toMatchObject([{ amount: 600, partCosts: [500, 50] }]);
+});
+
+test("N-364 attack: a raised royalty cannot cost more than the order's earnings and bond", async () => {
+  const { open, reserve, reserveParts } = setUp();
+  await reserve(1, 70);
+  await expect(reserveParts([141, 10], 100)).rejects.toThrow("the parts now cost 1.51 EUR");
+  expect(await open().open()).toMatchObject([{ amount: 70, partCosts: [] }]);
+  await reserveParts([140, 10], 100);
 });
