@@ -1,8 +1,29 @@
 /** Recalls in the authenticity result, and what a malicious node can do about them. */
-import { ClientError, LightClient, type ProofResponse, verifyAuthenticity } from "@touchmark/client";
-import { bytesToHex, Epoch, Height, type Id, MILLISECOND, MINUTE, must, Nanos } from "@touchmark/core";
+import {
+  ClientError,
+  keyFromSeed,
+  LightClient,
+  type ProofResponse,
+  signCodeUse,
+  signerOf,
+  verifyAuthenticity,
+  type WorkflowClient,
+} from "@touchmark/client";
+import {
+  bytesToHex,
+  Epoch,
+  Height,
+  type Id,
+  idToText,
+  MILLISECOND,
+  MINUTE,
+  must,
+  Nanos,
+  utf8ToBytes,
+} from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import {
+  chainDigest,
   KEYSPACE_DEFINITIONS,
   lots,
   numberOfKey,
@@ -84,6 +105,24 @@ describe("the authenticity result", () => {
     it.mustSend("Cy", { kind: "recall.updateAssemblies", part: last });
     expect(await check(assembly, { maxEntries: 10 })).toBe("recalled PART_RECALLED TOO_MANY_RECORDS");
   });
+});
+
+test("N-317 the ledger accepts a use that the client signs from a loosely typed code, and no other code", () => {
+  const { chain } = it.ledger;
+  const unit = it.liveUnit();
+  const seed = chainDigest(
+    chain,
+    "scratch-code",
+    utf8ToBytes(`${idToText("unit", unit)} 7K2MQ9XW4TB0HZC1RD8N`),
+  );
+  it.mustSend("Mia", { kind: "code.register", unit, key: signerOf(keyFromSeed(seed)).publicKey });
+  const client = { light: { chain } } as unknown as WorkflowClient;
+  const use = (code: string) =>
+    it.trySend("Cy", {
+      kind: "code.use",
+      ...signCodeUse(client, { unit, code, country: "de" }, new Uint8Array(16)),
+    });
+  expect([use("7K2MQ-9XW4T-B0HZC-1RD8M"), use("7k2mq-9xw4t bOhzc-lrd8n")]).toEqual(["CODE_INVALID", "ok"]);
 });
 
 type Prover = (key: Uint8Array) => ProofResponse;

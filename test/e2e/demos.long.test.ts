@@ -34,7 +34,7 @@ afterAll(async () => {
   rmSync(home, { recursive: true, force: true });
 });
 
-test.each(NAMES)("N-99 the demo %s succeeds on four validators", async (name) => {
+test.each(NAMES)("N-99 N-318 the demo %s succeeds on four validators", async (name) => {
   const { code, out, err } = await runDemos(name);
   expect(code, `${out}${err}`).toBe(EXIT.ok);
 });
