@@ -55,10 +55,7 @@ export function addRemedyTasks(program: Command, sessionOf: SessionOf): void {
     .addOption(
       new Option("--replacement <unit>", "A unit of yours, which the owner will own").conflicts("refund"),
     )
-    .option(
-      "--refund",
-      "A refund from the fund, for a unit whose job was still making units after the recall",
-    )
+    .option("--refund", "A refund from the fund, for a unit made after the recall or from a recycled unit")
     .option("--expires <duration>", "How long the owner has to accept", "90d")
     .addOption(makerOption());
   onWrite(offer, sessionOf, async (task, text: string, name: string, flags: OfferFlags) => {

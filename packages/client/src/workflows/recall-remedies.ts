@@ -104,7 +104,7 @@ export async function availableRemedies(
   ]);
   const offered = offer !== undefined && offer.until > client.now() ? offer.remedy : undefined;
   const isDue =
-    offered?.kind === "refund" || isRefundable(full, await client.get(jobPeriods, full.job), record);
+    offered?.kind === "refund" || isRefundable(unit, full, await client.get(jobPeriods, full.job), record);
   return [
     ...(offered === undefined || offered.kind === "refund" ? [] : [offered]),
     ...(refund !== undefined && isDue ? [refund] : []),

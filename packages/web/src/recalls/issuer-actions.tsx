@@ -72,7 +72,7 @@ const REMEDIES = [
   {
     value: "refund",
     label: "Refund",
-    hint: "Needs an offer only if the unit's job was still making units after the recall.",
+    hint: "Needs an offer only if the unit's job was still making units after the recall, or used a recycled unit.",
   },
 ] as const;
 

@@ -1,6 +1,6 @@
 /** RC-9: remedies. The issuer offers one and the owner accepts it. Most refunds need no offer. */
 import { encode, equalBytes, type Id, Nanos } from "@touchmark/core";
-import { requireActing, requireWithin } from "../../engine/checks.ts";
+import { includesId, requireActing, requireWithin } from "../../engine/checks.ts";
 import { type Context, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import {
@@ -13,13 +13,17 @@ import {
   recallRemedy,
   remedies,
   remedyOffers,
+  subjectsOfSource,
+  subjectsOfUnit,
 } from "../../records/recalls.ts";
 import { type Unit, unitId, units } from "../../records/units.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { accepted, offerLapsed } from "../unit-lifecycle/events.ts";
+import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
 import { partRecalled, refunded, remedied, remedyOffered } from "../unit-lifecycle/recall-events.ts";
 import { hasReachedUnit, isAffected, updateAssemblies } from "../unit-lifecycle/recalls.ts";
 import { holdersOf, requireSellable, requireUnit, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
+import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
 import { payRefund, requireOpenRecall } from "./fund.ts";
 
 interface RemedyKey {
@@ -36,12 +40,13 @@ function requireRemediable(ctx: Context, key: RemedyKey): Unit {
   return unit;
 }
 
-function requireReplacement(ctx: Context, id: Id<"unit">, { issuer }: Recall): void {
+function requireReplacement(ctx: Context, id: Id<"unit">, { issuer }: Recall): Unit {
   const unit = requireUnit(ctx, id);
   check(equalBytes(holdersOf(ctx, unit).owner, issuer), "NOT_YOURS");
   requireSellable(unit);
   check(unit.offer === undefined, "WRONG_STATUS", { reason: "the replacement is on offer" });
   check(!isAffected(ctx, id), "REPLACEMENT_RECALLED");
+  return unit;
 }
 
 function requireFunded(ctx: Context, recall: Id<"rcll">, refund: Extract<Remedy, { kind: "refund" }>): void {
@@ -79,16 +84,26 @@ export const offerRemedy = operation({
   },
 });
 
+/** Anyone who recycles one recalled unit can make many others from it, and the recall reaches those too. */
+function isOfSource(id: Id<"unit">, unit: Unit, { source, as, issuer }: Recall): boolean {
+  if (source.kind === "lot") return true;
+  if (source.kind === "machine") return as === "certifier" || equalBytes(unit.maker, issuer);
+  const recalled = subjectsOfSource(source).map((it) => it.id);
+  return subjectsOfUnit(id, unit).some((it) => includesId(recalled, it.id));
+}
+
 /**
  * Whether the unit's owner can claim a refund without an offer. A holder of recalled material could otherwise
  * make cheap units from it after the recall, and drain the fund.
  */
 export function isRefundable(
-  { royalty }: Pick<Unit, "royalty">,
+  id: Id<"unit">,
+  unit: Unit,
   period: Pick<JobPeriod, "to"> | undefined,
-  { openedAt }: Pick<Recall, "openedAt">,
+  recall: Recall,
 ): boolean {
-  return royalty === "PAID" && (period === undefined || period.to < openedAt);
+  const isOlder = period === undefined || period.to < recall.openedAt;
+  return unit.royalty === "PAID" && isOlder && isOfSource(id, unit, recall);
 }
 
 function isOffered(ctx: Context, key: RemedyKey, remedy: Remedy): boolean {
@@ -99,10 +114,11 @@ function isOffered(ctx: Context, key: RemedyKey, remedy: Remedy): boolean {
 
 function transferReplacement(ctx: Context, id: Id<"unit">, recall: Recall): void {
   const [from, to] = [recall.issuer, ctx.acting];
-  requireReplacement(ctx, id, recall);
+  const unit = requireReplacement(ctx, id, recall);
   check(!equalBytes(from, to), "SAME_PARTY");
   changeUnit(ctx, id, { owner: to });
   emitUnitEvent(ctx, accepted, { unit: id, what: "ownership", from, to, price: undefined });
+  startWarrantyOnSale(ctx, id, unit);
 }
 
 export const acceptRemedy = operation({
@@ -111,9 +127,9 @@ export const acceptRemedy = operation({
   fields: { recall: recallId, unit: unitId, remedy: recallRemedy },
   who: "The unit's owner",
   description:
-    "Accept the offered remedy, once per unit and recall. A refund needs no offer if the unit is paid for and its job made its last unit before the recall opened. Only a repair clears the recall from the unit.",
+    "Accept the offered remedy, once per unit and recall. A refund needs no offer if the unit is paid for, its job made its last unit before the recall opened, and it belongs to the recall's source. Only a repair clears the recall from the unit.",
   codes: [...REMEDY_CODES, "REMEDY_NOT_OFFERED", "SAME_PARTY"],
-  events: [remedied, refunded, accepted, partRecalled, offerLapsed],
+  events: [remedied, refunded, accepted, warrantyStarted, partRecalled, offerLapsed],
   // A suspension must not make the owner miss the fund's deadline.
   alwaysAllowed: true,
   objects: ({ recall, unit }) => [recall, unit],
@@ -123,7 +139,8 @@ export const acceptRemedy = operation({
     const key = { recall: id, unit: recalled };
     const unit = requireRemediable(ctx, key);
     requireActing(ctx, holdersOf(ctx, unit).owner);
-    const isClaim = remedy.kind === "refund" && isRefundable(unit, ctx.get(jobPeriods, unit.job), recall);
+    const isClaim =
+      remedy.kind === "refund" && isRefundable(recalled, unit, ctx.get(jobPeriods, unit.job), recall);
     check(isClaim || isOffered(ctx, key, remedy), "REMEDY_NOT_OFFERED");
     if (remedy.kind === "replacement") transferReplacement(ctx, remedy.unit, recall);
     if (remedy.kind === "refund") {

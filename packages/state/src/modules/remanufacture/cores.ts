@@ -95,6 +95,8 @@ export const returnCore = operation({
     "Return a LIVE unit of the same design, which you own and hold, before the deposit's deadline. The seller becomes its owner at once and is offered custody. The deposit is refunded after the `coreReviewTerm` parameter unless the seller disputes the core.",
   codes: [...IN_HAND_CODES, "CORE_MISMATCH"],
   events: [accepted, coreReturned, ...CUSTODY_EVENTS],
+  // A suspension must not make the buyer forfeit the deposit.
+  alwaysAllowed: true,
   objects: ({ deposit, unit }) => [deposit, unit],
   since: 2,
   run(ctx, { deposit: id, unit }) {

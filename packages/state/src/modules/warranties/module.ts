@@ -129,12 +129,14 @@ function endClaim(
 /** RM-15: a warranty counts once, so that one unit cannot be used to ruin a warrantor's record. */
 function recordUnhonoured(ctx: Context, { unit, warranty: number, warrantor }: WarrantyClaim): void {
   const record = ctx.require(unitWarranties, unit);
-  if (record.warranties.some((it) => it.number === number && it.isUnhonoured)) return;
+  const total = ctx.get(unhonouredWarranties, warrantor) ?? 0;
+  // A warranty that the unit no longer lists has no mark, so it may have been counted already.
+  if (record.warranties.find((it) => it.number === number)?.isUnhonoured ?? total > 0) return;
   const warranties = record.warranties.map((it) =>
     it.number === number ? { ...it, isUnhonoured: true } : it,
   );
   ctx.put(unitWarranties, unit, { ...record, warranties });
-  ctx.put(unhonouredWarranties, warrantor, (ctx.get(unhonouredWarranties, warrantor) ?? 0) + 1);
+  ctx.put(unhonouredWarranties, warrantor, total + 1);
 }
 
 function stakeFee(ctx: Context, id: Id<"wclm">, { fee }: WarrantyClaim): Id<"hold"> | undefined {

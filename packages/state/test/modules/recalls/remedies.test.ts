@@ -1,6 +1,8 @@
 import { DAY, must, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { lots } from "../../../src/records/materials.ts";
 import { recallFunds } from "../../../src/records/recalls.ts";
+import { unitWarranties } from "../../../src/records/warranties.ts";
 import { change } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
 import { codeOf } from "../../support/ledger.ts";
@@ -42,6 +44,21 @@ test("RC-9 units made from recalled material after the recall get a refund only 
   it.mustSend("Sue", it.offerRemedyOp(farmed, REFUND));
   expect(it.trySend("Mia", it.acceptRemedyOp(farmed, REFUND))).toBe("ok");
   it.expectInvariants();
+});
+
+test("RC-9 units made from a recycled unit get a refund only if the issuer offers it", () => {
+  const it = new RecallFixture();
+  const [original, lot] = [it.liveUnit(), it.giveLot("Mia", 100)];
+  it.ledger.plant(lots, lot, { ...must(it.view.get(lots, lot), "a lot"), recycledFrom: original });
+  const { job, unit } = it.madeFrom(lot);
+  it.sell(unit, "Mia", "Cy");
+  const { recall } = it.recalled(original);
+  it.mustSend("Mia", it.fundOp(recall));
+  it.mustSend("Cy", it.extendOp(recall, { kind: "unitToLot", from: original, to: lot }));
+  it.mustSend("Cy", it.extendOp(recall, { kind: "lotToJob", from: lot, to: job }));
+  expect(it.trySend("Cy", it.acceptRemedyOp({ recall, unit }, REFUND))).toBe("REMEDY_NOT_OFFERED");
+  it.mustSend("Mia", it.offerRemedyOp({ recall, unit }, REFUND));
+  expect(it.trySend("Cy", it.acceptRemedyOp({ recall, unit }, REFUND))).toBe("ok");
 });
 
 test("RC-9 a maker cannot claim refunds for test units or for units that nobody has paid for", () => {
@@ -119,4 +136,17 @@ test("RC-9 one replacement remedies one unit, and the replaced unit stays recall
   expect(it.isAffected(first.unit)).toBe(true);
   expect(it.trySend("Cy", it.acceptRemedyOp(second, remedy))).toBe("NOT_YOURS");
   it.expectInvariants();
+});
+
+test("RM-10 a replacement from the maker's stock starts the original warranty", () => {
+  const it = new RecallFixture();
+  const plan = { meters: [], unmeteredMax: DAY, conditions: [], standard: undefined, warranty: 100n * DAY };
+  it.mustSend("Ada", { kind: "service.plan", version: it.version, ...plan });
+  const recalled = it.recalledFromCy();
+  const remedy = { kind: "replacement", unit: it.liveUnit() } as const;
+  it.mustSend("Mia", it.offerRemedyOp(recalled, remedy));
+  it.mustSend("Cy", it.acceptRemedyOp(recalled, remedy));
+  expect(it.view.get(unitWarranties, remedy.unit)?.warranties).toMatchObject([
+    { basis: "original", warrantor: it.ledger.id("Mia") },
+  ]);
 });

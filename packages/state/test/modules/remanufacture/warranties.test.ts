@@ -96,6 +96,17 @@ test("RM-15 attack: closing the account does not escape a claim, and repeated cl
   expect([unhonouredOfMia(), it.warrantiesOf(unit)[0]?.isUnhonoured]).toEqual([1, true]);
 });
 
+test("RM-15 attack: successive owners cannot count a warranty twice by having it dropped", () => {
+  const unit = it.warranted();
+  it.claim(unit);
+  it.sell(unit, "Cy", "Max");
+  it.claim(unit, "Max");
+  for (let count = 0; count < 4; count++) it.mustSend("Max", it.repairOp(unit));
+  expect(it.warrantiesOf(unit).map(({ number }) => number)).toEqual([2, 3, 4, 5]);
+  it.ledger.wait(14n * DAY);
+  expect(unhonouredOfMia()).toBe(1);
+});
+
 test("RM-13 a refund is paid at once, and the stake returns when the claimant accepts", () => {
   const claim = it.claim();
   it.mustSend("Mia", it.answerOp(claim, "refund", euro(200)));

@@ -137,6 +137,14 @@ describe("core deposits", () => {
     expect([it.coreDeposit(deposit).status, ...it.free("Cy")]).toEqual(["REFUNDED", 10_000]);
   });
 
+  test("RM-6 a suspended buyer can return a core, and gets its deposit back", () => {
+    const deposit = it.deposit();
+    change(it.ledger, "Cy", { status: "SUSPENDED" });
+    it.mustSend("Cy", it.returnOp(deposit));
+    it.ledger.wait(30n * DAY);
+    expect(it.coreDeposit(deposit).status).toBe("REFUNDED");
+  });
+
   test("RM-6 attack: one core cannot redeem two deposits, or be sold after its return", () => {
     const [first, second] = [it.deposit(), it.deposit()];
     const core = it.coreDeposit(second).sold;

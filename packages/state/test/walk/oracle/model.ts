@@ -142,6 +142,8 @@ export interface ModelRecall {
   readonly openedAt: bigint;
   readonly isWithdrawn: boolean;
   readonly period: { readonly from: bigint; readonly to: bigint; readonly isCertified: boolean } | undefined;
+  /** The ids of the source, if that is a version, a job or units. */
+  readonly products: ReadonlySet<string> | undefined;
   /** The ids of the versions, jobs, lots, machines and units that it has reached. */
   readonly marked: ReadonlySet<string>;
   readonly fund:

@@ -83,6 +83,7 @@ const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
   "receivable.claimRecourse",
   "advance.cancel",
   "file.challenge",
+  "core.return",
   "core.refund",
   "core.dispute",
   "warranty.answer",

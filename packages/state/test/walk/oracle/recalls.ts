@@ -29,7 +29,7 @@ function openRecall(ctx: OracleContext, id: string): ModelRecall | undefined {
   return recall;
 }
 
-function reaches(model: Model, { marked }: ModelRecall, unit: string): boolean {
+function reaches(model: Model, { marked }: Pick<ModelRecall, "marked">, unit: string): boolean {
   const job = model.unitJobs.get(unit) ?? "";
   return [unit, job, model.jobs.get(job)?.version ?? ""].some((it) => marked.has(it));
 }
@@ -39,6 +39,7 @@ function open(ctx: OracleContext, { source, certificates }: OpOf<"recall.open">)
   const period = source.kind === "machine" ? { ...source, isCertified: certificates.length > 0 } : undefined;
   const opening = {
     period,
+    products: source.kind === "lot" || source.kind === "machine" ? undefined : marked,
     issuer: ctx.acting ?? "",
     openedAt: ctx.now,
     isWithdrawn: false,
@@ -162,7 +163,13 @@ function acceptRemedy(ctx: OracleContext, op: OpOf<"recall.acceptRemedy">): Effe
   if (recall === undefined) return undefined;
   const offer = recall.offers.get(unit);
   const job = model.jobs.get(model.unitJobs.get(unit) ?? "");
-  const isClaim = isRefund && model.paidUnits.has(unit) && (job?.lastOutputAt ?? 0n) < recall.openedAt;
+  const { products, period, issuer } = recall;
+  const isOfSource =
+    products === undefined
+      ? period?.isCertified !== false || job?.maker === issuer
+      : reaches(model, { marked: products }, unit);
+  const isClaim =
+    isRefund && isOfSource && model.paidUnits.has(unit) && (job?.lastOutputAt ?? 0n) < recall.openedAt;
   ctx.check(isClaim || (offer?.remedy === show(op.remedy) && now <= offer.until), "REMEDY_NOT_OFFERED");
   return () => {
     change(model, id, { remedies: new Map(recall.remedies).set(unit, op.remedy.kind) });
