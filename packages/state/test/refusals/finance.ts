@@ -124,6 +124,12 @@ const INVOICES = casesOf((options: LedgerOptions) => new FinanceFixture(options)
       it.code("Cert", { kind: "advance.consent", advance: it.funded(it.accepted()), proposal: CANCEL }),
   },
   "order.approve": {
+    IN_DEFAULT: (it) => {
+      const amendment = it.amendmentOf(it.accepted({ paymentTerms: NET_60 }), { qty: 4 });
+      it.mustSend("Mia", { kind: "order.propose", ...amendment });
+      markOverdue(it, "Cy");
+      it.code("Cy", { kind: "order.approve", ...amendment });
+    },
     CONSENT_MISSING: (it) => {
       const order = it.accepted();
       it.funded(order);

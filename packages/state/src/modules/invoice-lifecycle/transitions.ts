@@ -84,6 +84,10 @@ export function putReceivable(ctx: Context, id: Id<"rcv">, receivable: Receivabl
  */
 export function requireCreditworthy(ctx: Context): void {
   requireOwnKey(ctx);
-  const overdue = ctx.get(creditRecords, ctx.acting)?.overdue ?? 0;
+  requireNoDefault(ctx, ctx.acting);
+}
+
+export function requireNoDefault(ctx: Context, debtor: Id<"acct">): void {
+  const overdue = ctx.get(creditRecords, debtor)?.overdue ?? 0;
   check(overdue === 0, "IN_DEFAULT", { overdue });
 }

@@ -30,6 +30,7 @@ import {
   type Terms,
 } from "../../records/orders.ts";
 import { requireOwnKey, requireVerified } from "../identity/guards.ts";
+import { requireNoDefault } from "../invoice-lifecycle/transitions.ts";
 import { releaseQuota, reserveQuota } from "../licences/module.ts";
 import { addToHold, HOLDING_CODES, releaseHold } from "../payments/money.ts";
 import { dropAdvanceRequest, requireConsent } from "./financing.ts";
@@ -53,7 +54,7 @@ import {
 } from "./lifecycle.ts";
 import { checkTerms } from "./placement.ts";
 import { checkVoidUnits, settle, settlementOf } from "./settlement.ts";
-import { escrowTotal, finalDeadline, orderTotal } from "./terms.ts";
+import { deferredTotal, escrowTotal, finalDeadline } from "./terms.ts";
 
 const AMENDMENT_CODES: readonly RefusalCode[] = [
   "ALREADY_PAID",
@@ -62,6 +63,7 @@ const AMENDMENT_CODES: readonly RefusalCode[] = [
   "PENALTY_TOO_HIGH",
   "TERMS_INCOMPLETE",
   "LICENCE_EXHAUSTED",
+  "IN_DEFAULT",
   ...HOLDING_CODES,
 ];
 
@@ -78,8 +80,11 @@ function amend(ctx: Context, id: Id<"ordr">, change: Amendment): void {
   checkTerms(ctx, terms);
   const missing = unplannedUnits(ctx, { ...order, terms });
   if (missing < 0) refuse("QUANTITY_EXCEEDED", { missing });
-  // FI-3: a session's limit would cover only the escrow, and not the larger invoice.
-  if (terms.paymentTerms !== undefined) requireOwnKeyToPayMore(ctx, before, change);
+  // FI-3: a larger invoice is new debt, and a session's limit would cover only the escrow.
+  if (deferredTotal(terms) > deferredTotal(before)) {
+    if (equalBytes(terms.buyer, ctx.acting)) requireOwnKey(ctx);
+    requireNoDefault(ctx, terms.buyer);
+  }
   retainParties(ctx, terms);
   releaseParties(ctx, before);
   const escrow = adjustEscrow(ctx, id, order, terms);
@@ -91,9 +96,14 @@ function amend(ctx: Context, id: Id<"ordr">, change: Amendment): void {
   if (order.status === "MAKING") updateProductionStatus(ctx, id);
 }
 
+/**
+ * L-8: no spending limit applies when the maker approves. The escrow and the invoice are compared separately,
+ * because moving money from the invoice to a third party debits the buyer without changing the total.
+ */
 function requireOwnKeyToPayMore(ctx: Context, terms: Terms, change: Amendment): void {
-  const raisesTotal = orderTotal({ ...terms, ...change }) > orderTotal(terms);
-  if (raisesTotal && equalBytes(terms.buyer, ctx.acting)) requireOwnKey(ctx);
+  const after = { ...terms, ...change };
+  const paysMore = escrowTotal(after) > escrowTotal(terms) || deferredTotal(after) > deferredTotal(terms);
+  if (paysMore && equalBytes(terms.buyer, ctx.acting)) requireOwnKey(ctx);
 }
 
 function adjustEscrow(ctx: Context, id: Id<"ordr">, { terms, escrow }: Order, after: Terms): Order["escrow"] {
@@ -143,7 +153,7 @@ export const propose = operation({
   fields: { order: orderId, proposal: orderProposal },
   who: "The order's buyer or maker",
   description:
-    "Propose to settle, cancel or amend an order, replacing any earlier proposal. The proposal lapses when the order's status changes. A buyer that proposes a higher total must sign with its own key.",
+    "Propose to settle, cancel or amend an order, replacing any earlier proposal. The proposal lapses when the order's status changes. A buyer that proposes a larger escrow or invoice must sign with its own key.",
   events: [proposed],
   objects: (fields) => [fields.order],
   since: 1,

@@ -30,6 +30,11 @@ export function escrowTotal(
   return orderTotal({ ...terms, unitPrice: Amount.of(Number(duesPerUnit(terms))) });
 }
 
+/** FI-1: the part of the total that payment terms leave out of the escrow. Zero without payment terms. */
+export function deferredTotal(terms: Terms): Amount {
+  return Amount.of(orderTotal(terms) - escrowTotal(terms));
+}
+
 /** What the maker earns if every unit is delivered on time. */
 export function makerShare(terms: Terms): Amount {
   return dividePayment(terms, { units: terms.qty, tenderedAt: terms.dueAt }, { buyerBps: 0 }).earned;

@@ -10,6 +10,7 @@ import {
   type Receivable,
   receivables,
 } from "../../../src/records/finance.ts";
+import type { Amendment } from "../../../src/records/orders.ts";
 import { financeViolations } from "../../invariants/finance.ts";
 import type { LedgerOptions } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
@@ -50,6 +51,12 @@ export class FinanceFixture extends OrderFixture {
       invoice: idIn(receipt, "invoice.issued", "inv", "invoice"),
       receivable: idIn(receipt, "invoice.issued", "rcv", "receivable"),
     };
+  }
+
+  amendmentOf(order: Id<"ordr">, change: Partial<Amendment>): Omit<OpOf<"order.propose">, "kind"> {
+    const { qty, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } = this.terms(order);
+    const terms = { qty, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest, ...change };
+    return { order, proposal: { kind: "amend", terms } };
   }
 
   offerOf(receivable: Id<"rcv">, to: string, deal: Deal = {}): OpOf<"receivable.offer"> {

@@ -117,6 +117,33 @@ describe("payment terms", () => {
     expect(other.code(session(other.ledger, "Cy", 620), approval)).toBe("NOT_PERMITTED");
     expect(other.code("Cy", approval)).toBe("ok");
   });
+
+  test("FI-3 attack: a session cannot propose to move the deferred share into a payment to a third party", () => {
+    const it = new FinanceFixture();
+    const order = it.accepted({ paymentTerms: NET_60 });
+    // The total stays the same, but the maker's approval would debit the buyer with no spending limit.
+    const lines = [{ payee: it.ledger.id("Sue"), amount: amount(12_000), when: "shipped" }] as const;
+    const op = {
+      kind: "order.propose",
+      ...it.amendmentOf(order, { unitPrice: amount(999), lines }),
+    } as const;
+    expect(it.code(session(it.ledger, "Cy", 619), op)).toBe("NOT_PERMITTED");
+    expect(it.code("Cy", op)).toBe("ok");
+  });
+
+  test.each([
+    [{ qty: 4 }, "IN_DEFAULT"],
+    [{ unitPrice: amount(5_399), inspectionFee: amount(0) }, "IN_DEFAULT"],
+    [{ qty: 2 }, "ok"],
+  ])("FI-3 attack: for a buyer in default, the amendment %o results in %s", (terms, code) => {
+    const it = new FinanceFixture();
+    const { invoice } = it.invoiced({ ...NET_60, period: Duration.of(DAY) });
+    const amendment = it.amendmentOf(it.accepted({ paymentTerms: NET_60 }), terms);
+    it.defaulted(invoice);
+    it.mustSend("Cy", { kind: "order.propose", ...amendment });
+    expect(it.code("Mia", { kind: "order.approve", ...amendment })).toBe(code);
+    it.expectInvariants();
+  });
 });
 
 describe("payment", () => {
