@@ -42,7 +42,10 @@ export type OpOf<Kind extends Op["kind"]> = OpByKind[Kind];
 export type FieldsOf<Kind extends Op["kind"]> = Omit<OpOf<Kind>, "kind">;
 
 /** N-82: creates an operation whose fields are checked at compile time. */
-export function op<Kind extends Op["kind"]>(kind: Kind, fields: NoInfer<FieldsOf<Kind>>): NoInfer<OpOf<Kind>> {
+export function op<Kind extends Op["kind"]>(
+  kind: Kind,
+  fields: NoInfer<FieldsOf<Kind>>,
+): NoInfer<OpOf<Kind>> {
   const operation: unknown = { ...fields, kind };
   assert(isOpOf(kind, operation), "operation has the wrong kind");
   return operation;

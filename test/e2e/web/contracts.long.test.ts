@@ -82,5 +82,10 @@ test("N-333 a returned unit is disputed and ruled on, and the payments appear in
 
   await actAs(page, "mia");
   await page.goto("/balances");
-  await page.getByRole("row").filter({ hasText: "Service contract from cy" }).getByText("17.25").first().waitFor();
+  await page
+    .getByRole("row")
+    .filter({ hasText: "Service contract from cy" })
+    .getByText("17.25")
+    .first()
+    .waitFor();
 });

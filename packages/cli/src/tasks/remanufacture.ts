@@ -19,7 +19,7 @@ import {
 } from "@touchmark/client";
 import type { Command } from "commander";
 import { collect, parseInteger, requiredOption, subcommand } from "../common/flags.ts";
-import { type Row } from "../common/output.ts";
+import type { Row } from "../common/output.ts";
 import { fileField, findMachine, optionalFile, optionalPeriod, optionalPrice } from "../common/production.ts";
 import type { SessionOf } from "../common/session.ts";
 import { defineTask, onWrite, parsePeriod, shellQuote, type Task } from "../common/task.ts";

@@ -34,7 +34,13 @@ const GROUP_RECEIPTS_MAX = 10_000;
 const GROUP_BLOCKS_MAX = 10_000;
 
 /** The index keeps these rows for as long as the node keeps their blocks. */
-const HISTORY_TABLES: readonly TableName[] = ["events", "meter_readings", "unit_locations", "movement_blocks", "earnings"];
+const HISTORY_TABLES: readonly TableName[] = [
+  "events",
+  "meter_readings",
+  "unit_locations",
+  "movement_blocks",
+  "earnings",
+];
 
 interface ScanPosition {
   /** The kinds that are not complete yet. */

@@ -4,9 +4,9 @@ import { runFactoryDemo } from "./factory.ts";
 import { runFleetDemo } from "./fleet.ts";
 import { runPaymentsDemo } from "./payments.ts";
 import { runPowerByTheHourDemo } from "./power-by-the-hour.ts";
+import { runRecallDemo } from "./recall.ts";
 import { runRemanufactureDemo } from "./remanufacture.ts";
 import { runRewardsDemo } from "./rewards.ts";
-import { runRecallDemo } from "./recall.ts";
 
 /** The demos that `devnet --demo NAME` runs. Each throws `mismatchError` if a result is wrong. */
 export const DEMOS: Readonly<Record<string, (demo: Demo) => Promise<void>>> = {

@@ -36,7 +36,7 @@ import {
   priceSchema,
 } from "../../records/materials.ts";
 import { currencies } from "../../records/payments.ts";
-import { type MaterialQuantity } from "../../records/remanufacture.ts";
+import type { MaterialQuantity } from "../../records/remanufacture.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
 import { CAPACITY_CODES, drawCapacity, returnCapacity } from "../certification/programmes.ts";
 import { requireOverseer } from "../certification/standing.ts";

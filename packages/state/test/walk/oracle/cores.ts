@@ -1,8 +1,8 @@
 /** RM-5, RM-6: the oracle's model of core deposits. The whole deposit goes to the buyer or to the seller. */
 
-import { type Named } from "../../../src/engine/registry.ts";
+import type { Named } from "../../../src/engine/registry.ts";
 import type { Op } from "../../../src/modules/all.ts";
-import { type CoreCharge } from "../../../src/records/units.ts";
+import type { CoreCharge } from "../../../src/records/units.ts";
 import { show } from "./encoding.ts";
 import type { ModelDeposit } from "./later-life-model.ts";
 import type { OracleContext } from "./model.ts";
