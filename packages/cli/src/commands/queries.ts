@@ -116,7 +116,7 @@ function versionFields(versions: LedgerVersions | undefined): Row {
     supportedVersion: supported,
     validatorVersions: [...counts]
       .map(([version, items]) => `${version} on ${items.length} of ${validators.length}`)
-      .sort()
+      .sort((a, b) => a.localeCompare(b))
       .join(", "),
   };
 }
@@ -127,8 +127,8 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
     .description("Show the node's status and the ledger versions")
     .action(async (_: object, command: Command) => {
       const { api, out, isJson } = sessionOf(command);
-      const { versions, ...status } = await api.statusWithVersions();
-      const fields = objectOf(toJson(statusResponse, { ...status, versions: isJson ? versions : undefined }));
+      const { versions, ...rest } = await api.statusWithVersions();
+      const fields = objectOf(toJson(statusResponse, { ...rest, versions: isJson ? versions : undefined }));
       out.record(isJson ? fields : { ...fields, ...versionFields(versions) });
     });
   withExample(status, "status --node http://127.0.0.1:7702");

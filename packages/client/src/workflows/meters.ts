@@ -220,7 +220,7 @@ export async function confirmRemoval(
   if (parts.length === 0 || !(await client.hasVersion(2))) return;
   const device = (await client.get(unitUsage, assembly))?.device;
   if (device === undefined) return;
-  const lines = [];
+  const lines: { label: string; value: string }[] = [];
   for (const part of parts) {
     const { chain, plan, unit } = await readUnitUsage(client, part);
     const gap = secondsUnmetered(client.now(), reading?.at ?? device.at, chain[0].installedAt);

@@ -7,7 +7,7 @@ import { encodeVersionResponse, PeerVersions } from "../../src/membership/peer-v
 const PEER = must(toValidatorKeys([new Uint8Array(32)])[0], "a key");
 
 function failure(name: string): Error {
-  return new Error("failed", { cause: Object.assign(new Error(), { name }) });
+  return new Error("failed", { cause: Object.assign(new Error("cause"), { name }) });
 }
 
 test("N-373 a peer is asked once per connection, and one without the request supports version 1", async () => {

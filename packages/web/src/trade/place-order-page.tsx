@@ -136,7 +136,7 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
               />
             </div>
           </Card>
-          <Card title="Terms" description="Your payment stays in escrow until the order is delivered.">
+          <Card title="Terms" description="What you pay now stays in escrow until the order is delivered.">
             <TermsFields
               {...bind("terms")}
               value={termsOf(form)}

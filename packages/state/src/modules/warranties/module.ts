@@ -44,8 +44,8 @@ import { holdersOf, isEndOfLife } from "../unit-lifecycle/transitions.ts";
 
 type Outcome = (typeof CLAIM_OUTCOMES)[number];
 
-function about(claim: Id<"wclm">, { unit, claimant, warrantor }: WarrantyClaim) {
-  return { unit, claim, claimant, warrantor };
+function about(id: Id<"wclm">, { unit, claimant, warrantor }: WarrantyClaim) {
+  return { unit, claim: id, claimant, warrantor };
 }
 
 const claimEnds = timer({
@@ -68,8 +68,8 @@ const claimEnds = timer({
   },
 });
 
-function outcomeOfAnswer({ answer }: WarrantyClaim): Outcome {
-  return answer?.remedy === "none" ? "REJECTED" : "HONOURED";
+function outcomeOfAnswer(record: WarrantyClaim): Outcome {
+  return record.answer?.remedy === "none" ? "REJECTED" : "HONOURED";
 }
 
 function enterStatus(ctx: Context, id: Id<"wclm">, record: WarrantyClaim, term: DurationName): void {

@@ -18,8 +18,8 @@ type Party = "provider" | "customer" | "arbiter";
 
 const RUNNING: readonly Contract["status"][] = ["ACTIVE", "SUSPENDED"];
 
-function isFree({ status, flag, lien, offer, contract, owner, custodian }: Unit): boolean {
-  const isUnbound = flag === "none" && lien === undefined && offer === undefined && contract === undefined;
+function isFree({ status, flag, lien, offer: pending, contract, owner, custodian }: Unit): boolean {
+  const isUnbound = flag === "none" && lien === undefined && pending === undefined && contract === undefined;
   return status === "LIVE" && isUnbound && isSame(owner, custodian);
 }
 

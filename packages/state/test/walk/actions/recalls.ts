@@ -70,7 +70,7 @@ function open(world: World): WalkAction | undefined {
 }
 
 function extend(world: World): WalkAction | undefined {
-  const found = world.pickMatching(recallMarkIndexes, (_, { subject }) => subject.kind !== "version");
+  const found = world.pickMatching(recallMarkIndexes, (_, key) => key.subject.kind !== "version");
   if (found === undefined) return undefined;
   const [{ recall, subject }] = found;
   const isSource = (id: Uint8Array | undefined) => isSame(id, subject.id) || world.chance(0.01);
@@ -139,9 +139,9 @@ function target(world: World) {
     : undefined;
   const [recall, record] = funded ?? world.pickLikely(recalls, (it) => it.status === "OPEN") ?? [];
   if (recall === undefined || record === undefined) return undefined;
-  const isWanted = (_: Unit, unit: Id<"unit">) =>
-    hasReachedUnit(viewOf(world), recall, unit) &&
-    (!world.find(remedies, { recall, unit }) || world.chance(0.3));
+  const isWanted = (_: Unit, id: Id<"unit">) =>
+    hasReachedUnit(viewOf(world), recall, id) &&
+    (!world.find(remedies, { recall, unit: id }) || world.chance(0.3));
   const unit = world.pickLikely(units, isWanted)?.[0];
   const money = world.find(recallFunds, recall);
   const refund: Remedy | undefined = money && {

@@ -26,9 +26,9 @@ export function noteShares(
   }
   if (consumed.length === 0) return;
   const materials = (model.versions.get(version)?.materials ?? []).map(({ class: name, unit: measure }) => {
-    const parts = consumed.flatMap(({ lot, quantity }) => {
+    const parts = consumed.flatMap(({ lot, quantity: used }) => {
       const record = model.lots.get(lot);
-      return record?.class === name ? [[quantity, record.recycledBps] as const] : [];
+      return record?.class === name ? [[used, record.recycledBps] as const] : [];
     });
     const quantity = parts.reduce((sum, [it]) => sum + it, 0n) / pieces;
     return { share: { class: name, in: measure, quantity }, bps: mixedBps(parts) };
