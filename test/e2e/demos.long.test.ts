@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { EXIT } from "@touchmark/cli";
-import { Api } from "@touchmark/client";
+import { Api, WorkflowClient } from "@touchmark/client";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { DEMOS } from "../../packages/cli/src/devnet/demo/all.ts";
 import { TestUser } from "../../packages/cli/test/support/test-io.ts";
@@ -52,4 +52,20 @@ test("N-96 a demo exits with DEMO_MISMATCH if one node reports other balances", 
   });
   onTestFinished(() => spy.mockRestore());
   expect(await runDemos("payments")).toMatchObject(MISMATCH);
+});
+
+test("a demo exits with DEMO_MISMATCH if the balances differ from its own arithmetic", async () => {
+  const { get } = WorkflowClient.prototype;
+  let surplus = 0;
+  const spy = vi.spyOn(WorkflowClient.prototype, "get").mockImplementation(async function (
+    this: WorkflowClient,
+    space,
+    key,
+  ) {
+    const record = await get.call(this, space, key);
+    const isBalance = typeof record === "object" && record !== null && "free" in record;
+    return isBalance ? { ...record, free: Number(record.free) + ++surplus } : record;
+  });
+  onTestFinished(() => spy.mockRestore());
+  expect(await runDemos("chain-finance")).toMatchObject(MISMATCH);
 });

@@ -13,6 +13,8 @@ const OLD = previousRelease() ?? "";
 const UPGRADED = [0, 1, 2];
 const [LEFT_BEHIND, FOLLOWER] = [3, 4];
 const NODES = [...UPGRADED, LEFT_BEHIND, FOLLOWER];
+/** One for each node, because a second delegation to the same participant is refused. */
+const DELEGATES = ["alice", "bob", "carol", "dave", "sue"];
 const EXIT_HALTED = 6;
 
 let net: MixedDevnet;
@@ -47,7 +49,7 @@ async function sendVersion2(node: number): Promise<number | string> {
   const until = Nanos.of(BigInt(Date.now()) * MILLISECOND + DAY);
   const scope = { ops: Array.from({ length: 129 }, (_, i) => i + 1), objects: undefined, limits: [], until };
   const transaction = new TransactionBuilder(options).build(
-    op("delegation.offer", { to: actors.account("sue"), ...scope }),
+    op("delegation.offer", { to: actors.account(must(DELEGATES[node], "a delegate")), ...scope }),
   );
   try {
     for (;;) {
@@ -171,8 +173,8 @@ describe.skipIf(OLD === "")("a chain of the previous release", () => {
     await advance(NEW, orders.shipped, 4);
     for (const order of Object.values(orders))
       expect(await net.run(NEW, `order show ${order} --as cy`)).toContain("SETTLED");
-    // Of each 10.00 EUR, 1.00 is the royalty and 0.15 goes to the community fund.
-    expect((await free("mia")) - before).toBe(3 * 885);
+    // Of each 10.00 EUR, 1.00 is the royalty and 0.15 goes to the community fund. Two bonds of 1.00 were held before.
+    expect((await free("mia")) - before).toBe(3 * 885 + 2 * 100);
   });
 
   test("a design of version 1 can be recalled, which version 2 added", async () => {
