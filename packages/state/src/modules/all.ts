@@ -36,7 +36,8 @@ import { warrantiesModule } from "./warranties/module.ts";
  * Every module of the ledger. A directory under `modules/` may import only the ones listed before it here:
  *
  * identity, payments, unit-lifecycle, certification, materials, designs, kits, licences, files, reputation,
- * job-lifecycle, invoice-lifecycle, orders, rfqs, finance, fabrication, units, meters, seals, recalls, governance.
+ * job-lifecycle, invoice-lifecycle, orders, rfqs, finance, fabrication, units, meters, seals, recalls,
+ * remanufacture, warranties, contracts, rewards, governance.
  *
  * The `-lifecycle` directories and `reputation` have no operations. They hold the transitions that several
  * modules trigger. Any module may import any file in `records/`.
