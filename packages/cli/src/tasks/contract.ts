@@ -195,6 +195,7 @@ function addRunning(noun: Command, sessionOf: SessionOf): void {
   });
   const restore = {
     summary: "Report that an outage is over",
+    details: "A provider that has custody of the unit must hand it back first.",
     examples: ["contract restore PUMP-1 --as mia"],
   } as const;
   addAction(noun, sessionOf, ["restore", restore], async ({ client }, target) => {

@@ -91,7 +91,7 @@ function plannedMeters({
 function addPlanTasks(noun: Command, sessionOf: SessionOf): void {
   const plan = defineTask(noun, "plan <design>", {
     summary: "Declare a design version's meters, service intervals, life limits and warranty",
-    details: `The meters are ${METERS.join(", ")}. A plan cannot be changed. Repeat a flag for each meter.`,
+    details: `The meters are ${METERS.join(", ")}. A plan cannot be changed. Repeat a flag for each meter. The warranty does not cover earlier orders or jobs.`,
     examples: [
       "service plan Pump --max-rate hours=1/1h --service-every hours=500 --warranty 730d --as ada",
       "service plan Impeller --life-limit hours=9000 --as ada",

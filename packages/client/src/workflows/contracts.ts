@@ -1,5 +1,14 @@
 /** N-332: offering, accepting and running service contracts. `contract-closing.ts` ends them. */
-import { Amount, DAY, Duration, type Id, type Json, type Nanos, ZERO_DIGEST } from "@touchmark/core";
+import {
+  Amount,
+  DAY,
+  Duration,
+  equalBytes,
+  type Id,
+  type Json,
+  type Nanos,
+  ZERO_DIGEST,
+} from "@touchmark/core";
 import {
   arbiterRoster,
   type Contract,
@@ -304,7 +313,18 @@ export async function reportOutage(client: WorkflowClient, { contract }: Contrac
 
 export async function endOutage(client: WorkflowClient, { contract }: ContractInput): Promise<void> {
   await client.submit("contract.restore", { contract }, async () => {
-    await requireContractFor(client, contract, "end an outage", ["provider", "customer"], RUNNING_CONTRACT);
+    const by = ["provider", "customer"] as const;
+    const { terms } = await requireContractFor(client, contract, "end an outage", by, RUNNING_CONTRACT);
+    // Only the provider's read is certain to succeed, because the customer may have handed the unit over.
+    if (equalBytes(await client.me(), terms.provider)) {
+      const { custodian, serial } = await client.require(units, terms.unit);
+      if (custodian !== undefined && equalBytes(custodian, terms.provider))
+        throw new InputError(
+          `you have custody of ${serial}, so you cannot end its outage`,
+          "Hand it back to the customer first, with `touchmark unit transfer`.",
+          "PROVIDER_HAS_CUSTODY",
+        );
+    }
     return op("contract.restore", { contract });
   });
 }

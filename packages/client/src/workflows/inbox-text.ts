@@ -76,7 +76,10 @@ const ACTIONS: Readonly<Record<InboxAction, readonly [task: string, ...commands:
   "contract.accept": ["Accept or decline a service contract", "contract accept ID", "contract cancel ID"],
   "contract.fund": ["Add funds to a service contract", "contract fund ID"],
   "contract.report": ["Submit a meter reading for a service contract", "contract show ID"],
-  "contract.restore": ["Repair a unit under contract, then end its outage", "contract restore ID"],
+  "contract.restore": [
+    "Repair a unit under contract, hand it back and end its outage",
+    "contract restore ID",
+  ],
   "contract.terminate": ["Consider a request to end a service contract early", "contract terminate ID"],
   "contract.return": ["Return a unit whose contract has ended", "contract return ID"],
   "contract.close": [

@@ -210,5 +210,10 @@ export const contractsManifest = {
       "Submit a signed reading. If the device was replaced, have a certifier certify the unit's totals.",
     ],
     AWARD_TOO_HIGH: [1504, "Award is above the limit", "See `max` in the error details."],
+    PROVIDER_HAS_CUSTODY: [
+      1505,
+      "Provider has custody of the unit",
+      "Hand the unit back to the customer first.",
+    ],
   },
 } as const satisfies Manifest;

@@ -13,6 +13,7 @@ import {
   Nanos,
   optional,
   SECOND,
+  type TupleOf,
   text,
   tuple,
   type ValueOf,
@@ -75,10 +76,14 @@ export const servicePlanFields = {
   warranty: optional(Duration.schema),
 } as const;
 
-const servicePlan = tuple(servicePlanFields);
-export type ServicePlan = ValueOf<typeof servicePlan>;
+export type ServicePlan = TupleOf<typeof servicePlanFields>;
+const declaredPlan = tuple({
+  ...servicePlanFields,
+  /** RM-10: the warranty period does not bind a maker that committed before this time. */
+  declaredAt: Nanos.schema,
+});
 /** MT-1: a design version's meters and limits. A plan never changes. */
-export const servicePlans = keyspace("servicePlans", 200, versionId, servicePlan, "public");
+export const servicePlans = keyspace("servicePlans", 200, versionId, declaredPlan, "public");
 
 const counter = tuple({
   /** The counter's value, minus the parent's value if the unit inherits this meter. */

@@ -146,7 +146,15 @@ const OPERATIONS = casesOf(setUp, {
     (it) => it.started(),
     (id) => op("reportOutage", id),
   ),
-  "contract.restore": step("Mia", inOutage, (id) => op("restore", id)),
+  "contract.restore": {
+    ...step("Mia", inOutage, (id) => op("restore", id)),
+    PROVIDER_HAS_CUSTODY: (it) => {
+      const id = inOutage(it);
+      it.mustSend("Cy", it.offerOp(it.engine, { what: "custody", to: it.ledger.id("Mia") }));
+      it.mustSend("Mia", it.acceptOp(it.engine, { what: "custody" }));
+      it.trySend("Mia", op("restore", id));
+    },
+  },
   "contract.terminate": step(
     "Mia",
     (it) => it.started(),

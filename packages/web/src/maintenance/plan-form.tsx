@@ -65,8 +65,8 @@ export function DeclarePlan() {
       </div>
       <DurationField label="Warranty (optional)" {...bind("warranty")} />
       <p class="muted small">
-        A plan cannot be changed. For several meters, condition bounds or certified workshops, use{" "}
-        <code>touchmark service plan</code>.
+        A plan cannot be changed, and its warranty does not cover earlier orders or jobs. For several meters,
+        condition bounds or certified workshops, use <code>touchmark service plan</code>.
       </p>
     </ActionPrompt>
   );

@@ -1,6 +1,6 @@
 /** A running contract: its funds, the settlement of each period, the right of use, outages and termination. */
 import { Amount, Duration, durationBetween, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
-import { fromNow, requireActing } from "../../engine/checks.ts";
+import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import {
@@ -13,6 +13,7 @@ import {
 } from "../../records/contracts.ts";
 import { meterStateOf, NO_UNIT_USAGE, unitUsage } from "../../records/meters.ts";
 import { holds } from "../../records/payments.ts";
+import { units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { addAmounts, addToHold, DEBIT_CODES, postHold, takeHold } from "../payments/money.ts";
 import {
@@ -223,8 +224,9 @@ export const restore = operation({
   name: "contract.restore",
   number: 1505,
   fields: contractField,
-  who: "The provider or the customer",
+  who: "The customer, or the provider unless it has custody of the unit",
   description: "Report that an outage is over.",
+  codes: ["PROVIDER_HAS_CUSTODY"],
   events: [restored],
   objects: contractObject,
   since: 2,
@@ -235,6 +237,9 @@ export const restore = operation({
     requireActing(ctx, terms.provider, terms.customer);
     const { outageSince } = account;
     check(outageSince !== undefined, "WRONG_STATUS", { reason: "no outage is reported" });
+    // Otherwise the provider could keep the unit, and deny the customer its credit and its early termination.
+    if (equalBytes(ctx.acting, terms.provider))
+      check(!isSameId(ctx.require(units, terms.unit).custodian, terms.provider), "PROVIDER_HAS_CUSTODY");
     const downtime = downtimeAt(terms, account, ctx.now);
     changeContract(ctx, id, { account: { ...account, outageSince: undefined, downtime } });
     ctx.emit(restored, { contract: id, by: ctx.acting, outage: durationBetween(outageSince, ctx.now) });

@@ -48,7 +48,7 @@ const plan = operation({
   fields: { version: versionId, ...servicePlanFields },
   who: "The design's owner",
   description:
-    "Declare a design version's meters, service intervals, life limits, condition bounds and warranty period. A version has one plan, which never changes and also applies to units that already exist.",
+    "Declare a design version's meters, service intervals, life limits, condition bounds and warranty period. A version has one plan, which never changes. It also applies to units that already exist, except that the warranty period binds only makers that commit later.",
   codes: ["INVALID_BOUNDS"],
   events: [planned],
   objects: (fields) => [fields.version],
@@ -65,7 +65,14 @@ const plan = operation({
       meters.every((it) => it.maxRate?.per !== 0n) && conditions.every((it) => it.min <= it.max);
     check(isValid, "INVALID_BOUNDS");
     if (standard !== undefined) ctx.require(standards, standard);
-    ctx.put(servicePlans, version, { meters, unmeteredMax, conditions, standard, warranty });
+    ctx.put(servicePlans, version, {
+      meters,
+      unmeteredMax,
+      conditions,
+      standard,
+      warranty,
+      declaredAt: ctx.now,
+    });
     ctx.emit(planned, { version, by: ctx.acting });
   },
 });

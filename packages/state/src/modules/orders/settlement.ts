@@ -129,7 +129,7 @@ export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
   const forfeited = settleArbiterFeeAndBond(ctx, id, order, ruling);
   payBonus(ctx, id, terms, payable.length, ruling.buyerBps);
   markUnitsPaid(ctx, payable, terms.buyer);
-  startWarrantiesOnSettlement(ctx, payable, terms);
+  startWarrantiesOnSettlement(ctx, payable, order);
   // Void units that the buyer received are scrapped. The maker keeps the others, with royalties still due.
   for (const unit of voidUnits) if (includesId(order.received, unit)) voidUnit(ctx, unit);
   const { buyer, maker, currency } = terms;

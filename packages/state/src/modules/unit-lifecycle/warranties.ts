@@ -1,11 +1,12 @@
 /** Starting warranties (RM-10, RM-11). Sales and order settlement start the original one. */
 
-import { Amount, addNanos, type Duration, type Id } from "@touchmark/core";
+import { Amount, addNanos, type Duration, type Id, type Nanos } from "@touchmark/core";
 import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { designVersions } from "../../records/designs.ts";
 import { servicePlans } from "../../records/meters.ts";
-import type { Terms } from "../../records/orders.ts";
+import type { Order } from "../../records/orders.ts";
+import { jobPeriods } from "../../records/recalls.ts";
 import type { Unit } from "../../records/units.ts";
 import {
   boundedTerm,
@@ -48,25 +49,38 @@ function remainingWarranties(
   return kept.filter((it) => it !== first);
 }
 
-/** The term and fee of the version's original warranty. Undefined if it has none. */
-function originalTermsOf(ctx: Context, version: Id<"vers">) {
-  const term = ctx.version < 2 ? undefined : ctx.get(servicePlans, version)?.warranty;
-  if (term === undefined) return undefined;
+/**
+ * The term and fee of the version's original warranty. Undefined if it had none when the maker committed, because
+ * a designer could otherwise impose a warranty that the maker never priced in.
+ */
+function originalTermsOf(ctx: Context, version: Id<"vers">, committedAt: Nanos | undefined) {
+  const plan = ctx.version < 2 ? undefined : ctx.get(servicePlans, version);
+  if (plan?.warranty === undefined || committedAt === undefined || committedAt < plan.declaredAt)
+    return undefined;
   const { currency } = ctx.require(designVersions, version);
-  return { term: boundedTerm(term), fee: { currency, amount: Amount.of(ctx.parameter("warrantyFee")) } };
+  return {
+    term: boundedTerm(plan.warranty),
+    fee: { currency, amount: Amount.of(ctx.parameter("warrantyFee")) },
+  };
 }
 
 /** RM-10: the maker's first sale from stock. No arbiters were agreed, so the ledger draws them. */
-export function startWarrantyOnSale(ctx: Context, id: Id<"unit">, { maker, owner, version }: Unit): void {
-  const original = isSameId(owner, maker) ? originalTermsOf(ctx, version) : undefined;
+export function startWarrantyOnSale(ctx: Context, id: Id<"unit">, unit: Unit): void {
+  const { maker, owner, version, job } = unit;
+  if (ctx.version < 2 || !isSameId(owner, maker)) return;
+  // A job without a start time started under ledger version 1, and is older than every plan.
+  const original = originalTermsOf(ctx, version, ctx.get(jobPeriods, job)?.from);
   if (original === undefined || ctx.get(unitWarranties, id)?.hasOriginalStarted === true) return;
   const arbiters = drawArbiters(ctx, [maker, ctx.acting]).slice(0, WARRANTY_ARBITERS_MAX);
   startWarranty(ctx, id, original.term, { basis: "original", warrantor: maker, arbiters, fee: original.fee });
 }
 
 /** RM-10: the units that a buyer paid for get the order's arbiters. */
-export function startWarrantiesOnSettlement(ctx: Context, ids: readonly Id<"unit">[], terms: Terms): void {
-  const original = originalTermsOf(ctx, terms.version);
+export function startWarrantiesOnSettlement(ctx: Context, ids: readonly Id<"unit">[], order: Order): void {
+  const { terms, placedAt, committedAt = placedAt } = order;
+  // A bid or a firm offer commits the maker before the placement. Otherwise the placement counts, so that a plan
+  // cannot arrive just before the maker's acceptance.
+  const original = originalTermsOf(ctx, terms.version, committedAt < placedAt ? committedAt : placedAt);
   if (original === undefined) return;
   const { term, fee } = original;
   const arbiters = [terms.arbiter, terms.backupArbiter];

@@ -106,6 +106,24 @@ describe("billing", () => {
     expect(gains()).toEqual([116, -116, 0]);
   });
 
+  test("SC-7 SC-8 attack: a provider that has custody cannot end an outage to prevent an early termination", () => {
+    const id = it.started({ ...RENTAL, periods: 5 });
+    const handOver = (from: string, to: string) => {
+      it.mustSend(from, it.offerOp(it.engine, { what: "custody", to: it.ledger.id(to) }));
+      it.mustSend(to, it.acceptOp(it.engine, { what: "custody" }));
+    };
+    it.mustSend("Cy", op("reportOutage", id));
+    handOver("Cy", "Mia");
+    expect(it.trySend("Mia", op("restore", id))).toBe("PROVIDER_HAS_CUSTODY");
+    it.mustSend("Cy", op("restore", id), op("reportOutage", id));
+    it.passDeadline(id);
+    it.ledger.wait(HOUR);
+    it.mustSend("Cy", op("terminate", id));
+    expect(it.contract(id).account?.periods).toBe(2);
+    handOver("Mia", "Cy");
+    expect(it.trySend("Mia", op("restore", id))).toBe("ok");
+  });
+
   test("SC-3 a paused currency, a frozen balance and suspended parties do not stop a settlement", () => {
     const id = it.started({ ...RENTAL, periods: 2 });
     for (const name of ["Mia", "Cy"]) freeze(it, name);

@@ -1,6 +1,7 @@
-import { DAY, Duration } from "@touchmark/core";
+import { DAY, Duration, must, Nanos } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { servicePlans } from "../../../src/records/meters.ts";
+import { orders } from "../../../src/records/orders.ts";
 import { unhonouredWarranties, unitWarranties } from "../../../src/records/warranties.ts";
 import { change, close, mergeLegalEntities } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
@@ -15,6 +16,15 @@ beforeEach(() => {
 afterEach(() => it.expectInvariants());
 
 const unhonouredOfMia = () => it.view.get(unhonouredWarranties, it.ledger.id("Mia"));
+
+function plantPlan({ ledger, version }: OrderFixture, declaredAt: bigint, warranty: bigint = YEAR): void {
+  const plan = { meters: [], unmeteredMax: Duration.of(DAY), conditions: [], standard: undefined };
+  ledger.plant(servicePlans, version, {
+    ...plan,
+    warranty: Duration.of(warranty),
+    declaredAt: Nanos.of(declaredAt),
+  });
+}
 
 test("RM-10 the maker's first sale starts the original warranty, and no later sale restarts it", () => {
   it.plan();
@@ -36,8 +46,7 @@ test("RM-10 attack: a token repair before the first sale does not avoid the orig
 test("RM-10 settlement starts a warranty with the order's arbiters but not its private fee, whatever period the plan states", () => {
   const market = new OrderFixture();
   const order = market.delivered();
-  const plan = { meters: [], unmeteredMax: Duration.of(DAY), conditions: [], standard: undefined };
-  market.ledger.plant(servicePlans, market.version, { ...plan, warranty: Duration.of(2n ** 63n - 1n) });
+  plantPlan(market, market.order(order).placedAt, 2n ** 63n - 1n);
   market.mustSend("Cy", { kind: "order.confirm", order });
   const { terms, units } = market.order(order);
   const { maker: warrantor, arbiter, backupArbiter } = terms;
@@ -49,6 +58,30 @@ test("RM-10 settlement starts a warranty with the order's arbiters but not its p
   };
   expect(units.map((unit) => market.ledger.view.get(unitWarranties, unit)?.warranties)).toMatchObject(
     Array(terms.qty).fill([warranty]),
+  );
+});
+
+test("RM-10 attack: a plan declared after a job started puts no warranty on that job's units", () => {
+  const [older, job] = [it.liveUnit(), it.running(it.stock())];
+  it.plan();
+  const units = [older, must(it.produce(job, 1)[0], "a unit")];
+  for (const unit of units) it.sell(unit, "Mia", "Cy");
+  expect(units.map((unit) => it.warrantiesOf(unit))).toEqual([[], []]);
+});
+
+test.each([
+  ["the placement", 0n],
+  ["a bid or firm offer that preceded the placement", DAY],
+])("RM-10 attack: a plan declared just after %s puts no warranty on the order's units", (_, lead) => {
+  const market = new OrderFixture();
+  const order = market.delivered();
+  const record = market.order(order);
+  const committedAt = Nanos.of(record.placedAt - lead);
+  if (lead > 0n) market.ledger.plant(orders, order, { ...record, committedAt });
+  plantPlan(market, committedAt + 1n);
+  market.mustSend("Cy", { kind: "order.confirm", order });
+  expect(record.units.map((unit) => market.ledger.view.get(unitWarranties, unit))).toEqual(
+    Array(record.terms.qty).fill(undefined),
   );
 });
 

@@ -2,6 +2,8 @@
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import type { Price } from "../../../src/records/materials.ts";
+import { servicePlans } from "../../../src/records/meters.ts";
+import { units } from "../../../src/records/units.ts";
 import { show } from "./encoding.ts";
 import { type ModelClaim, moneyOf } from "./later-life-model.ts";
 import type { OracleContext } from "./model.ts";
@@ -14,7 +16,7 @@ import {
   type OpOf,
   spend,
 } from "./payments.ts";
-import type { Execution } from "./stakes.ts";
+import { type Execution, findById } from "./stakes.ts";
 
 function enter(ctx: OracleContext, id: string, claim: Omit<ModelClaim, "until">, term: string): void {
   const until = ctx.now + ctx.parameter(term);
@@ -22,7 +24,14 @@ function enter(ctx: OracleContext, id: string, claim: Omit<ModelClaim, "until">,
   ctx.model.setTimer("warranty.claimEnds", until, id);
 }
 
-export function followWarranty({ ctx, ops, violations }: Execution, event: Named): void {
+/** An order is placed before its jobs start, so this also holds for warranties from a settlement. */
+function isPlanOlderThanJob({ model }: OracleContext, state: Execution["state"], unit: string): boolean {
+  const plan = findById(state.all(servicePlans), show(findById(state.all(units), unit)?.version));
+  const startedAt = model.jobs.get(model.unitJobs.get(unit) ?? "")?.startedAt;
+  return plan !== undefined && startedAt !== undefined && plan.declaredAt <= startedAt;
+}
+
+export function followWarranty({ ctx, ops, state, violations }: Execution, event: Named): void {
   const { warranties } = ctx.model.laterLife;
   const unit = show(event["unit"]);
   if (event.kind === "warranty.started") {
@@ -33,6 +42,8 @@ export function followWarranty({ ctx, ops, violations }: Execution, event: Named
         show([unit, fee, until, event["warrantor"]]);
     if (event["basis"] === "original" ? fee?.amount !== ctx.parameter("warrantyFee") : !ops.some(isAsStated))
       violations.push(`RM-11 unit ${unit} got a warranty on terms that nobody stated`);
+    if (event["basis"] === "original" && !isPlanOlderThanJob(ctx, state, unit))
+      violations.push(`RM-10 unit ${unit} got a warranty that was declared after its job started`);
     warranties.set(`${unit} ${event["number"]}`, { warrantor: show(event["warrantor"]), fee, until });
   }
   if (event.kind !== "warranty.claimed") return;
