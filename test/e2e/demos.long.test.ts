@@ -1,10 +1,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { EXIT } from "@touchmark/cli";
+import { DEMOS, EXIT } from "@touchmark/cli";
 import { Api, WorkflowClient } from "@touchmark/client";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
-import { DEMOS } from "../../packages/cli/src/devnet/demo/all.ts";
 import { TestUser } from "../../packages/cli/test/support/test-io.ts";
 import { claimPorts } from "../support/ports.ts";
 

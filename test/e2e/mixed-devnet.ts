@@ -63,7 +63,9 @@ export class MixedDevnet {
 
   /** Runs a `touchmark` command of a release in this process, and returns all its output. It must succeed. */
   async run(release: string, line: string, node?: number): Promise<string> {
-    const cli: { readonly run: typeof run } = await import(join(release, "packages/cli/src/index.ts"));
+    const cli = await vi.importActual<{ readonly run: typeof run }>(
+      join(release, "packages/cli/src/index.ts"),
+    );
     const flags = node === undefined ? [] : ["--node", this.api(node).url];
     let output = "";
     const print = (text: string) => {

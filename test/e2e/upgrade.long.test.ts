@@ -9,7 +9,7 @@ import { claimPorts } from "../support/ports.ts";
 import { previousRelease } from "../support/previous-release.ts";
 import { EVENTUALLY, MixedDevnet, CURRENT_RELEASE as NEW, VALID_FOR } from "./mixed-devnet.ts";
 
-const OLD = previousRelease() ?? "";
+const OLD = previousRelease();
 const UPGRADED = [0, 1, 2];
 const [LEFT_BEHIND, FOLLOWER] = [3, 4];
 const NODES = [...UPGRADED, LEFT_BEHIND, FOLLOWER];
@@ -76,7 +76,7 @@ async function upgrade(node: number): Promise<void> {
   await net.caughtUp(node);
 }
 
-describe.skipIf(OLD === "")("a chain of the previous release", () => {
+describe("a chain of the previous release", () => {
   beforeAll(async () => {
     net = new MixedDevnet(await claimPorts());
     await net.run(OLD, `devnet --port-base ${net.portBase} --exit`);
@@ -212,8 +212,6 @@ describe.skipIf(OLD === "")("a chain of the previous release", () => {
   });
 
   test("N-95 the devnet of the previous release starts with the new command", async () => {
-    expect(await net.run(NEW, "devnet --ledger-version 1 --demo payments --exit")).toContain(
-      "The network has stopped.",
-    );
+    expect(await net.run(NEW, "devnet --ledger-version 1 --exit")).toContain("The network has stopped.");
   });
 });

@@ -11,8 +11,8 @@ function succeeds(cwd: string, program: string, ...args: readonly string[]): boo
   return spawnSync(program, args, { cwd, stdio: "ignore" }).status === 0;
 }
 
-/** Returns its directory, or prints a notice and returns undefined. */
-export function previousRelease(): string | undefined {
+/** Returns its directory. */
+export function previousRelease(): string {
   const chosen = process.env["PREVIOUS_RELEASE"];
   if (chosen !== undefined) return chosen;
   // Node does not run TypeScript under node_modules, so the project's cache directory cannot hold it.
@@ -25,10 +25,10 @@ export function previousRelease(): string | undefined {
     succeeds(ROOT, "git", "archive", "--output", join(directory, "source.tar"), COMMIT) &&
     succeeds(directory, "tar", "-xf", "source.tar") &&
     succeeds(directory, "npx", "-y", "pnpm", "install", "--frozen-lockfile", "--ignore-scripts");
-  if (isInstalled) writeFileSync(marker, "");
-  else
-    process.stderr.write(
-      `Skipping the upgrade test: cannot check out and install commit ${COMMIT}. Set PREVIOUS_RELEASE to an installed checkout of it.\n`,
+  if (!isInstalled)
+    throw new Error(
+      `cannot check out and install commit ${COMMIT}. Set PREVIOUS_RELEASE to an installed checkout of it`,
     );
-  return isInstalled ? directory : undefined;
+  writeFileSync(marker, "");
+  return directory;
 }

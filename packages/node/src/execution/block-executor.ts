@@ -80,6 +80,7 @@ export class BlockExecutor {
       block.parentBlockHash,
       `the block at height ${height} does not extend the previous block`,
     );
+    // N-371: this is where an outdated node stops.
     requireSupportedVersion(this.store.state.store, height, this.store.path);
     const transactions = block.transactions.map(({ txid, time }, i) => {
       return { txid, time, body: must(bodies[i], "the body of a transaction") };

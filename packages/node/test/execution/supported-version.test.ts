@@ -1,10 +1,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { compareBytes, encode, Height, must } from "@touchmark/core";
-import { MemoryStore, SINGLETON_KEY, StateStore, storeKey, versions } from "@touchmark/state";
+import { MemoryStore, SINGLETON_KEY, StateStore, snapshotChunk, storeKey, versions } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
-import { EntryHasher } from "../../../state/src/merkle/entry-hasher.ts";
-import { Chunker, SNAPSHOT_LIMITS, snapshotChunk } from "../../../state/src/snapshot/chunker.ts";
 import { Replay } from "../../src/admin/replay.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { ChainStore } from "../../src/execution/chain-store.ts";
@@ -32,20 +30,16 @@ function laterVersionFrom(height: number): Entry {
 /** A certified snapshot of the genesis state with one more entry. It fits in one chunk. */
 async function importWith(extra: Entry) {
   const entries = [...start.writes, extra].map(({ key, value }) => ({ key, value: must(value, "a value") }));
-  const leaves = new EntryHasher(start.chain).leavesOf(entries);
-  const sorted = entries
-    .map((entry, at) => ({ entry, leaf: must(leaves[at], "a leaf") }))
-    .sort((a, b) => compareBytes(a.leaf.keyHash, b.leaf.keyHash));
-  const chunker = new Chunker(start.chain.hasher, SNAPSHOT_LIMITS);
-  for (const { entry, leaf } of sorted) chunker.push(leaf, entry.value.length);
-  const { root, chunks } = chunker.end();
-  const { proof } = must([...chunks][0], "a chunk");
+  const hashOf = ({ key }: Entry) => start.chain.hasher.sha256(key);
+  const sorted = entries.toSorted((a, b) => compareBytes(hashOf(a), hashOf(b)));
+  const { root } = StateStore.create(start.chain, new MemoryStore(), entries).head;
+  const proof = { depth: 0, bits: new Uint8Array(), siblings: new Uint8Array() };
   const path = join(temporaryDirectory(), "chain");
   const state = await StateImport.begin(path, start, finalityOf(first, root));
   const accept = (change = (it: Entry) => it) =>
     state.accept({
       kind: "chunk",
-      bytes: encode(snapshotChunk, { proof, leaves: sorted.map((it) => change(it.entry)) }),
+      bytes: encode(snapshotChunk, { proof, leaves: sorted.map(change) }),
     });
   return { state, path, accept };
 }
