@@ -33,7 +33,7 @@ async function importWith(extra: Entry) {
   const hashOf = ({ key }: Entry) => start.chain.hasher.sha256(key);
   const sorted = entries.toSorted((a, b) => compareBytes(hashOf(a), hashOf(b)));
   const { root } = StateStore.create(start.chain, new MemoryStore(), entries).head;
-  const proof = { depth: 0, bits: new Uint8Array(), siblings: new Uint8Array() };
+  const proof = { depth: 0, bits: new Uint8Array(), filled: new Uint8Array(), siblings: new Uint8Array() };
   const path = join(temporaryDirectory(), "chain");
   const state = await StateImport.begin(path, start, finalityOf(first, root));
   const accept = (change = (it: Entry) => it) =>
