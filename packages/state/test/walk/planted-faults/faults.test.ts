@@ -6,12 +6,12 @@ import { invariantsViolatedBy } from "./detect.ts";
  * faults.
  */
 test.each([
-  ["identity-suspend", "I-8", 6],
-  ["certification-accreditation", "Q-2", 6],
-  ["materials-capacity", "Q-3", 7],
-  ["payments-mint", "L-22", 2],
-  ["orders-amend", "A-8", 5],
-  ["governance-open", "G-1", 6],
+  ["identity-suspend", "I-8", 13],
+  ["certification-accreditation", "Q-2", 13],
+  ["materials-capacity", "Q-3", 42],
+  ["payments-mint", "L-22", 3],
+  ["orders-amend", "A-8", 40],
+  ["governance-open", "G-1", 13],
   ["engine-revert", "L-5", 1],
   ["engine-timers", "L-10", 2],
 ])("random walks detect the planted fault %s, which violates %s", (name, _rule, from) => {
