@@ -78,7 +78,7 @@ test("N-330 a file is valid up to its expiry and from the minimum height", async
 
 test("N-330 a file for another unit, a proof of absence, an altered right and other signers are rejected", async () => {
   const file = await fileOf();
-  expect(verify(file, { unit: OTHER_UNIT })).toThrow("proves another record");
+  expect(verify(file, { unit: OTHER_UNIT })).toThrow(/the file is for unit1\w+, not for unit1/);
   expect(verify(await fileOf({ unit: OTHER_UNIT }), { unit: OTHER_UNIT })).toThrow("nobody has a right");
   file.right.entry.value = Buffer.from(
     encode(rightsOfUse.value, { ...RIGHT, until: Nanos.of(9_000n) }),

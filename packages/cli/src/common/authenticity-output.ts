@@ -3,8 +3,10 @@ import {
   ApiError,
   type Authenticity,
   ClientError,
+  FAULT_TEXT,
   idToText,
   participantName,
+  readUnitUsage,
   shortId,
   versionTitle,
   type WorkflowClient,
@@ -62,17 +64,22 @@ async function unitFields(client: WorkflowClient, { unit, unitRecord }: Authenti
   if (unit === undefined || unitRecord === undefined) return {};
   const { serial, version, maker, status, quality } = unitRecord;
   // A node that fails now must not hide the result.
-  const orId = (name: Promise<string>, id: string) =>
-    name.catch((error: unknown) => {
-      if (error instanceof ApiError || error instanceof ClientError) return id;
+  const orElse = (text: Promise<string>, fallback: string) =>
+    text.catch((error: unknown) => {
+      if (error instanceof ApiError || error instanceof ClientError) return fallback;
       throw error;
     });
+  const faults = await orElse(
+    readUnitUsage(client, unit).then((usage) => usage.faults.map((it) => FAULT_TEXT[it]).join(", ")),
+    "unknown, because the node did not prove the unit's usage",
+  );
   return {
     serial,
-    design: await orId(versionTitle(client, version), shortId("vers", version)),
-    maker: await orId(participantName(client, maker), idToText("acct", maker)),
+    design: await orElse(versionTitle(client, version), shortId("vers", version)),
+    maker: await orElse(participantName(client, maker), idToText("acct", maker)),
     status,
     inspection: quality === "NONE" ? "none" : quality,
+    ...(faults !== "" && { faults }),
     id: idToText("unit", unit),
   };
 }

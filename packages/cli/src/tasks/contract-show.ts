@@ -63,6 +63,7 @@ function addShow(noun: Command, sessionOf: SessionOf): void {
         isProven: true,
         record: toJson(contracts.value, contract),
         usableUntil,
+        warnings: page.warnings,
         statements: statements.map((it) => ({
           number: it.number,
           record: toJson(contractStatements.value, it),
@@ -83,6 +84,7 @@ async function printContract(task: Task, page: ContractPage): Promise<void> {
   const { client, out } = task;
   const { id, contract, serial, usableUntil, reading, reserved, termNotes, next } = page;
   const { terms, status, account, outcome, until } = contract;
+  if (page.warnings.length > 0) out.note(...page.warnings.map((it) => `WARNING: ${it}`), "");
   out.record({
     contract: idToText("ctrt", id),
     status,

@@ -82,6 +82,7 @@ export function addInvoiceTasks(program: Command, sessionOf: SessionOf): void {
 async function printInvoice({ client, out }: Task, id: Id<"inv">, page: InvoicePage): Promise<void> {
   const { invoice, title, due, parts, hiddenAmount, notes } = page;
   const money = (amount: number) => client.money(amount, invoice.currency);
+  const interest = due + invoice.pooled - invoice.unpaid;
   out.record({
     invoice: idToText("inv", id),
     status: invoice.status,
@@ -91,6 +92,7 @@ async function printInvoice({ client, out }: Task, id: Id<"inv">, page: InvoiceP
     "due date": formatDeadline(invoice.dueAt),
     "paid to holders": await money(invoice.paid),
     "paid into the pool": invoice.pooled > 0 ? await money(invoice.pooled) : undefined,
+    "unpaid late interest": interest > 0 ? await money(interest) : undefined,
     "left to pay": await money(due),
   });
   out.note("");

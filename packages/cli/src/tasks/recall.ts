@@ -80,8 +80,10 @@ async function sourceOf(task: Task, flags: OpenFlags): Promise<RecallSource> {
   return { kind: "units", ids: await findUnits(task, unit, flags) };
 }
 
-function extensionFields(recall: Id<"rcll">, { links, parts }: Extension): Row {
-  return { recall: idToText("rcll", recall), links, parts };
+/** Text output leaves out a count of zero. */
+function extensionFields({ session }: Task, recall: Id<"rcll">, { links, parts }: Extension): Row {
+  const shown = (count: number) => (session.isJson || count > 0 ? count : undefined);
+  return { recall: idToText("rcll", recall), links: shown(links), parts: shown(parts) };
 }
 
 function addOpen(noun: Command, sessionOf: SessionOf): void {
@@ -116,7 +118,7 @@ function addOpen(noun: Command, sessionOf: SessionOf): void {
     const id = shortId("rcll", recall);
     task.done({
       message: `Recalled ${await describeRecallSource(client, source)}.`,
-      fields: extensionFields(recall, extension),
+      fields: extensionFields(task, recall, extension),
       next: [`recall units ${id}`, `recall fund ${id} --per-unit AMOUNT --units COUNT`],
     });
   });
@@ -140,7 +142,7 @@ function addChanges(noun: Command, sessionOf: SessionOf): void {
     const extension = await extendRecall(task.client, recall);
     const isUnchanged = extension.links + extension.parts === 0;
     const message = isUnchanged ? "The node's index found nothing to extend." : "Extended the recall.";
-    task.done({ message, fields: extensionFields(recall, extension) });
+    task.done({ message, fields: extensionFields(task, recall, extension) });
   });
 
   const fund = defineTask(noun, "fund <recall>", {
@@ -170,7 +172,7 @@ function addChanges(noun: Command, sessionOf: SessionOf): void {
   onWrite(withdraw, sessionOf, async (task, text: string) => {
     const recall = await resolveRecall(task.client, text);
     const extension = await withdrawRecall(task.client, recall);
-    task.done({ message: "Withdrew the recall.", fields: extensionFields(recall, extension) });
+    task.done({ message: "Withdrew the recall.", fields: extensionFields(task, recall, extension) });
   });
 }
 

@@ -103,8 +103,14 @@ function provenRecord<K, V>(
   key: K,
 ) {
   const entry = verifyProofFile(trusted, file, crypto);
-  if (entry.space !== space.name || entry.key !== toJson(space.key, key))
-    throw unproven(`it proves another record than ${String(toJson(space.key, key))}`);
+  const expected = toJson(space.key, key);
+  if (entry.space === space.name && space.name === rightsOfUse.name && entry.key !== expected)
+    throw denied(
+      `the file is for ${String(entry.key)}, not for ${String(expected)}`,
+      "Check which unit you named, or ask the customer for this unit's file.",
+    );
+  if (entry.space !== space.name || entry.key !== expected)
+    throw unproven(`it proves another record than ${String(expected)}`);
   const record = entry.record === undefined ? undefined : fromJson(space.value, entry.record);
   if (isRejection(record)) throw unproven(`${record}`);
   return { record, height: entry.height };

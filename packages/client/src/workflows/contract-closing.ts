@@ -27,10 +27,23 @@ export async function returnContractUnit(
     const account = acceptedAccount(contract);
     const total = await requireRecentTotal(client, terms, periodEnd(terms, account, account.periods));
     const term = durationInWords(await client.parameter("contractReturnTerm"));
+    const arrears = Math.max(0, account.arrears - account.overpaid);
+    const refund =
+      arrears === 0
+        ? "Your deposit and unused funds return"
+        : "The arrears are taken from your funds and deposit. Anything that is left returns";
     await client.confirm({
       title: `Return ${await serialOf(client, terms.unit)} to ${await participantName(client, terms.provider)}`,
-      lines: total === undefined ? [] : [{ label: "Final reading", value: `${total} ${terms.meter}` }],
-      notes: [`Your deposit and unused funds return unless the provider opens a dispute within ${term}.`],
+      lines: [
+        ...(total === undefined ? [] : [{ label: "Final reading", value: `${total} ${terms.meter}` }]),
+        ...(arrears === 0
+          ? []
+          : [
+              await moneyLine(client, "Your deposit", terms.deposit, terms.currency),
+              await moneyLine(client, "Arrears so far", arrears, terms.currency),
+            ]),
+      ],
+      notes: [`${refund} unless the provider opens a dispute within ${term}.`],
     });
     return op("contract.return", { contract: id });
   });

@@ -16,10 +16,14 @@ import {
   spreadUsage,
   unreadReserve,
 } from "@touchmark/state";
+import { verifyAuthenticity } from "../light/authenticity.ts";
+import { isUnrepaired } from "../light/recalls.ts";
+import { FAULT_TEXT } from "../light/usage.ts";
 import { shortId } from "../short-id.ts";
 import { durationInWords } from "../time-text.ts";
 import type { WorkflowClient } from "./client.ts";
 import { getIfReadable } from "./ledger-reads.ts";
+import { readUnitUsage } from "./meters.ts";
 import { participantName } from "./names.ts";
 import type { ListedDocument } from "./order-page.ts";
 import { withProvenState } from "./proven-state.ts";
@@ -55,6 +59,25 @@ export async function describeContractTerms(
     !equalBytes(terms.termsDigest, ZERO_DIGEST) && "A contract document also applies.",
   ];
   return sentences.filter((it) => it !== false);
+}
+
+/** The proven faults and open recalls of a unit and its parts. The ledger allows a contract despite them. */
+export async function unitWarnings(client: WorkflowClient, id: Id<"unit">): Promise<readonly string[]> {
+  const [{ unit, faults }, { recalls, reasons }] = await Promise.all([
+    readUnitUsage(client, id),
+    verifyAuthenticity(client.light, { unit: id }),
+  ]);
+  const recalled = recalls.filter(isUnrepaired).map((it) => {
+    const subject = equalBytes(it.unit, id) ? it.serial : `The part ${it.serial} of ${unit.serial}`;
+    return `${subject} is recalled: ${it.record.reason}`;
+  });
+  return [
+    ...faults.map((it) => `${unit.serial} is not serviceable: ${FAULT_TEXT[it].toLowerCase()}.`),
+    ...recalled,
+    ...(reasons.some((it) => it.code === "NOT_PROVEN")
+      ? [`The node did not prove whether ${unit.serial} is recalled. Check it with another node.`]
+      : []),
+  ];
 }
 
 export interface ContractStep {
@@ -93,6 +116,8 @@ export interface ContractPage {
   readonly serial: string;
   readonly version: Id<"vers"> | undefined;
   readonly termNotes: readonly string[];
+  /** The unit's faults and recalls, while the contract is open. */
+  readonly warnings: readonly string[];
   /** The end of the right of use. Undefined unless the contract is ACTIVE. */
   readonly usableUntil: Nanos | undefined;
   /** The meter's latest total, while the contract is open. */
@@ -122,17 +147,29 @@ async function documentsOf(client: WorkflowClient, { terms, dispute, outcome }: 
 export async function readContractPage(client: WorkflowClient, id: Id<"ctrt">): Promise<ContractPage> {
   const contract = await client.require(contracts, id);
   const { terms, status, account, until } = contract;
-  const [unit, termNotes, right, reading, documents] = await Promise.all([
+  const [unit, termNotes, right, reading, documents, warnings] = await Promise.all([
     client.get(publicUnits, terms.unit),
     describeContractTerms(client, terms),
     status === "ACTIVE" ? getIfReadable(client, rightsOfUse, terms.unit) : undefined,
     until === undefined ? undefined : withProvenState(client, (state) => contractReadingOf(state, terms)),
     documentsOf(client, contract),
+    until === undefined ? [] : unitWarnings(client, terms.unit),
   ]);
   const reserved = account && until ? Math.min(account.funds, unreadReserve(terms, account)) : 0;
   const names = { serial: unit?.serial ?? shortId("unit", terms.unit), version: unit?.version };
   const next = nextContractStep(contract);
-  return { id, contract, ...names, termNotes, usableUntil: right?.until, reading, reserved, documents, next };
+  return {
+    id,
+    contract,
+    ...names,
+    termNotes,
+    warnings,
+    usableUntil: right?.until,
+    reading,
+    reserved,
+    documents,
+    next,
+  };
 }
 
 export interface NumberedStatement extends ContractStatement {

@@ -34,7 +34,7 @@ import { durationInWords } from "../time-text.ts";
 import { op } from "../transaction.ts";
 import { requireActingAs, requireStatus } from "./checks.ts";
 import type { WorkflowClient } from "./client.ts";
-import { describeContractTerms } from "./contract-page.ts";
+import { describeContractTerms, unitWarnings } from "./contract-page.ts";
 import { submitWithDocument } from "./documents.ts";
 import { type Found, participantName, resolve } from "./names.ts";
 import { formatDeadline, moneyLine } from "./order-summary.ts";
@@ -192,6 +192,10 @@ async function checkOffer(client: WorkflowClient, terms: ContractTerms): Promise
   await requireFunds(client, terms.arbiterFee, terms.currency);
 }
 
+async function warningNotes(client: WorkflowClient, unit: Id<"unit">): Promise<readonly string[]> {
+  return (await unitWarnings(client, unit)).map((it) => `WARNING: ${it}`);
+}
+
 export async function offerContract(
   client: WorkflowClient,
   input: OfferContractInput,
@@ -207,6 +211,7 @@ export async function offerContract(
       title: `Offer ${await participantName(client, customer)} the use of ${await serialOf(client, unit)}`,
       lines: [await moneyLine(client, "Held for the arbiter's fee", fields.arbiterFee, currency)],
       notes: [
+        ...(await warningNotes(client, unit)),
         ...(await describeContractTerms(client, { ...fields, provider })),
         "You cannot sell, pledge or scrap the unit until the contract ends.",
       ],
@@ -267,6 +272,7 @@ export async function acceptContract(client: WorkflowClient, input: FundContract
         await moneyLine(client, "  reserve for the arbiter", arbiterFee, currency),
       ],
       notes: [
+        ...(await warningNotes(client, terms.unit)),
         ...(await describeContractTerms(client, terms)),
         ...start,
         "You confirm that you have the unit.",

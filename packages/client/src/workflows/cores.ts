@@ -57,10 +57,12 @@ export async function returnCore(
       participantName(client, seller),
       client.parameter("coreReviewTerm"),
     ]);
+    const warning = `WARNING: ${serial} is the unit that you bought with this deposit. Its price is not refunded. To keep it, return a used unit of the same design instead.`;
     await client.confirm({
       title: `Return ${serial} to ${name}`,
       lines: [{ label: "Your deposit", value: await client.money(amount, currency) }],
       notes: [
+        ...(equalBytes(unit, sold) ? [warning] : []),
         `${name} becomes its owner now. You get the deposit back within ${durationInWords(term)}, unless ${name} disputes the core.`,
       ],
     });

@@ -88,7 +88,7 @@ export async function payInvoice(client: WorkflowClient, input: InvoicePayment):
     await requireFunds(client, amount, currency);
     const waits = status === "OPEN" && amount < due;
     await client.confirm({
-      title: `Pay ${await describeInvoice(client, invoice)}`,
+      title: `Pay your invoice for ${await versionTitle(client, invoice.version)}`,
       lines: [
         await moneyLine(client, "You pay", amount, currency),
         await moneyLine(client, "Left to pay", due - amount, currency),

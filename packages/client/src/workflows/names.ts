@@ -15,6 +15,7 @@ import {
   nameKey,
   participantNames,
   participants,
+  receivables,
 } from "@touchmark/state";
 import { ApiError, InputError } from "../errors.ts";
 import { provenName } from "../light/participant-names.ts";
@@ -68,7 +69,8 @@ export async function resolve<Kind extends IdKind, V>(
       `Use one of these ids instead:\n${await listChoices(client, entity, fitting)}`,
       "AMBIGUOUS",
     );
-  const hint = kind === "vers" || kind === "dsgn" ? `search ${name}` : `${entity.noun} list`;
+  const list = kind === "rwcl" ? "reward show PROGRAMME" : `${entity.noun} list`;
+  const hint = kind === "vers" || kind === "dsgn" ? `search ${name}` : list;
   throw new InputError(
     `no ${entity.noun} ${matches.length > 0 && that !== undefined ? `${that} ` : ""}matches ${name}`,
     matches.length === 0
@@ -168,9 +170,19 @@ async function listChoices<Kind extends IdKind, V>(
         parts.push(`${field} ${await participantName(client, toId("acct", party))}`);
     }
     if (entity.idKind === "vers") parts.push(...(await describeVersion(client, toId("vers", id))));
+    if (entity.idKind === "rcv") parts.push(...(await describeReceivable(client, toId("rcv", id))));
     lines.push(`  ${parts.join("  ")}`);
   }
   return lines.join("\n");
+}
+
+async function describeReceivable(client: WorkflowClient, id: Id<"rcv">): Promise<readonly string[]> {
+  const { amount, currency, holder, offer } = await client.require(receivables, id);
+  const money = (value: number) => client.money(value, currency);
+  const parts = [`face value ${await money(amount)}`, `holder ${await participantName(client, holder)}`];
+  if (offer === undefined || client.now() > offer.until) return parts;
+  if (offer.repayment !== undefined) return [...parts, `pledge for a loan of ${await money(offer.price)}`];
+  return [...parts, offer.price === 0 ? "transfer" : `sale for ${await money(offer.price)}`];
 }
 
 async function describeVersion(client: WorkflowClient, id: Id<"vers">): Promise<readonly string[]> {

@@ -18,6 +18,7 @@ import { op } from "../transaction.ts";
 import { requireActingAs } from "./checks.ts";
 import type { WorkflowClient } from "./client.ts";
 import { shortId } from "./ids.ts";
+import { participantName } from "./names.ts";
 import { withProvenState } from "./proven-state.ts";
 import { requireOwnRecall } from "./recalls.ts";
 
@@ -119,7 +120,12 @@ export interface RemedyChoice {
   readonly kind?: Remedy["kind"] | undefined;
 }
 
-function noRemedyError(serial: string, own: readonly UnitRecall[]): InputError {
+async function noRemedyError(
+  client: WorkflowClient,
+  serial: string,
+  own: readonly UnitRecall[],
+  kind: RemedyChoice["kind"],
+): Promise<InputError> {
   const [waiting] = own.filter((it) => it.remedy === undefined);
   if (own.length === 0)
     return new InputError(
@@ -133,10 +139,30 @@ function noRemedyError(serial: string, own: readonly UnitRecall[]): InputError {
       "Each recall gives one.",
       "ALREADY_REMEDIED",
     );
-  const advice = waiting.isRecorded
-    ? "Ask the recall's issuer to offer one."
-    : `The recall has not reached it yet. Run \`touchmark recall extend ${idToText("rcll", waiting.id)}\`.`;
-  return new InputError(`no such remedy is available for ${serial}`, advice, "REMEDY_NOT_OFFERED");
+  const unavailable = (reason: string, advice: string) =>
+    new InputError(
+      `no ${kind ?? "remedy"} is available for ${serial}: ${reason}`,
+      advice,
+      "REMEDY_NOT_OFFERED",
+    );
+  if (!waiting.isRecorded)
+    return unavailable(
+      "the recall has not reached it yet",
+      `Run \`touchmark recall extend ${idToText("rcll", waiting.id)}\`.`,
+    );
+  const issuer = await participantName(client, waiting.record.issuer);
+  if (kind !== undefined && kind !== "refund")
+    return unavailable("there is no open offer of one", `Ask ${issuer} to offer one.`);
+  // The ledger deletes an empty or expired fund, so these cases cannot be told apart.
+  if ((await client.get(recallFunds, waiting.id)) === undefined)
+    return unavailable(
+      "the recall's refund fund is used up, has expired or was never opened",
+      `Ask ${issuer} to fund more refunds, or to offer a repair or a replacement.`,
+    );
+  return unavailable(
+    "the fund covers only paid units that were made from the recalled source before the recall",
+    `Ask ${issuer} to offer a remedy for this unit.`,
+  );
 }
 
 async function chooseRemedy(client: WorkflowClient, { unit, recall, kind }: RemedyChoice, serial: string) {
@@ -147,7 +173,7 @@ async function chooseRemedy(client: WorkflowClient, { unit, recall, kind }: Reme
     for (const remedy of await availableRemedies(client, it))
       if (remedy.kind === (kind ?? remedy.kind)) choices.push({ recall: it.id, remedy });
   const [only, second] = choices;
-  if (only === undefined) throw noRemedyError(serial, own);
+  if (only === undefined) throw await noRemedyError(client, serial, own, kind);
   if (second === undefined) return only;
   const flags = choices.map((it) => `\n  --recall ${shortId("rcll", it.recall)} --remedy ${it.remedy.kind}`);
   throw new InputError(

@@ -9,6 +9,8 @@ import {
   utf8Length,
 } from "@touchmark/core";
 import {
+  designs,
+  designVersions,
   type Op,
   publicLots,
   publicMachines,
@@ -28,7 +30,7 @@ import { requireActingAs, requireStatus } from "./checks.ts";
 import type { WorkflowClient } from "./client.ts";
 import { versionTitle } from "./design-metadata.ts";
 import { shortId } from "./ids.ts";
-import { resolve } from "./names.ts";
+import { participantName, resolve } from "./names.ts";
 import { type Run, storageName } from "./run.ts";
 
 export async function resolveRecall(client: WorkflowClient, text: string): Promise<Id<"rcll">> {
@@ -72,6 +74,17 @@ export interface Extension {
   readonly parts: number;
 }
 
+/** RC-1: without a certificate, only the design's owner can recall a version. */
+async function requireDesignOwner(client: WorkflowClient, version: Id<"vers">): Promise<void> {
+  const { owner } = await client.require(designs, (await client.require(designVersions, version)).design);
+  if (equalBytes(owner, await client.me())) return;
+  throw new InputError(
+    `only the design's owner ${await participantName(client, owner)} or its certifier can recall every unit of ${await versionTitle(client, version)}`,
+    "As a maker, recall your own work with --job or --unit. As a certifier, name your certificate with --certificate.",
+    "NOT_YOURS",
+  );
+}
+
 /** Opens a recall and extends it to everything that was made from its source. Repeat the call to resume it. */
 export function openRecall(
   client: WorkflowClient,
@@ -85,6 +98,7 @@ export function openRecall(
     );
   return client.run("recall.open", input, async (run) => {
     const receipt = await run.submit("recall.open", async () => {
+      if (source.kind === "version" && certificates.length === 0) await requireDesignOwner(client, source.id);
       const notes = [`The passport of every affected unit will say: ${reason}`];
       await client.confirm({
         title: `Recall ${await describeRecallSource(client, source)}`,

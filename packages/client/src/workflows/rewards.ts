@@ -1,6 +1,7 @@
 /** RW-1, RW-2, RW-6: opening a reward programme, claiming from it and deciding claims. */
 import { type Amount, DAY, Duration, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
+  isIndependent,
   type Kit,
   kits,
   OPS_MAX,
@@ -22,10 +23,13 @@ import { type Found, participantName, resolve } from "./names.ts";
 import { formatDeadline, moneyLine } from "./order-summary.ts";
 import { requireFunds } from "./payments.ts";
 import { resolveUnit } from "./production-names.ts";
+import { withProvenState } from "./proven-state.ts";
 import { findRelated } from "./related.ts";
 import { describeRewardTerms, describeWork, rewardRateLines } from "./reward-page.ts";
 
 const DEFAULT_REVIEW_DAYS = 14n;
+/** An ISO 3166 country or subdivision code. */
+const REGION_CODE = /^[A-Z]{2}(-[A-Z0-9]{1,3})?$/i;
 
 export interface RewardInput {
   readonly name: string;
@@ -62,6 +66,13 @@ function checkRewardInput({ rates, cap, budget, attestors, regions = [] }: Rewar
       "a rate for local production and regions must be given together",
       "Name the regions that count as local, such as DE-BY, or leave out both.",
     );
+  // Unlike a search, a programme does not expand EU to its member states.
+  const unmatched = regions.find((it) => !REGION_CODE.test(it) || it.toUpperCase() === "EU");
+  if (unmatched !== undefined)
+    throw invalid(
+      `the region ${JSON.stringify(unmatched)} is not the code of a country or subdivision`,
+      "Write each region as machines register it, such as DE for Germany or DE-BY for Bavaria.",
+    );
 }
 
 export async function openReward(
@@ -73,7 +84,9 @@ export async function openReward(
   const { name, budget, currency } = given;
   const receipt = await client.submit("reward.open", input, async () => {
     const reviewTerm = reviewWithin ?? Duration.of(DEFAULT_REVIEW_DAYS * DAY);
-    const terms = { ...given, designs, regions, reviewTerm, until: client.after(endsIn) };
+    // Machines register their regions in uppercase, and the ledger compares them exactly.
+    const codes = regions.map((it) => it.toUpperCase());
+    const terms = { ...given, designs, regions: codes, reviewTerm, until: client.after(endsIn) };
     await requireFunds(client, budget, currency);
     await client.confirm({
       title: `Open the reward programme ${JSON.stringify(name)}`,
@@ -161,6 +174,24 @@ async function serviceFor(client: WorkflowClient, { openedAt }: Reward, work: Re
   return found?.id;
 }
 
+async function requireIndependentOfAttestors(client: WorkflowClient, { attestors }: Reward): Promise<void> {
+  const [me, now] = [await client.me(), client.now()];
+  const related = await withProvenState(
+    client,
+    (state) => attestors.find((it) => !isIndependent(state, me, it, now)),
+    { isDenialAbsent: true },
+  );
+  if (related === undefined) return;
+  const [claimant, attestor] = [await participantName(client, me), await participantName(client, related)];
+  throw new InputError(
+    equalBytes(me, related)
+      ? `${claimant} is an attestor of this programme, and so cannot claim from it`
+      : `${claimant} and the attestor ${attestor} are the same legal entity, affiliates or delegates`,
+    "A claimant must be independent of every attestor. Claim from a programme with other attestors.",
+    "NOT_INDEPENDENT",
+  );
+}
+
 /** Claims rewards for work that the caller did. If the ledger refuses one claim, none is made. */
 export async function claimRewards(
   client: WorkflowClient,
@@ -176,6 +207,7 @@ export async function claimRewards(
       ["OPEN"],
       "`touchmark reward list --status OPEN` shows the open ones.",
     );
+    await requireIndependentOfAttestors(client, reward);
     const lines: SummaryLine[] = [];
     for (const work of input.work)
       lines.push(

@@ -185,7 +185,11 @@ export const rewardsManifest = {
   keyspaces: [rewards, rewardClaims, claimedWork, rewardTotals, jobRegions, firstKits],
   commands: { reward: "Fund and claim rewards for repair, recycling and local production" },
   refusals: {
-    REWARD_TERMS_INVALID: [1700, "Reward terms are inconsistent", "See `reason` in the error details."],
+    REWARD_TERMS_INVALID: [
+      1700,
+      "Reward terms are inconsistent",
+      "Correct the terms, and open the programme again.",
+    ],
     WORK_NOT_RECORDED: [
       1701,
       "The ledger has no record that you did this work",
@@ -194,7 +198,7 @@ export const rewardsManifest = {
     WORK_NOT_ELIGIBLE: [
       1702,
       "The programme does not reward this work",
-      "See `reason` in the error details.",
+      "Read the programme's terms. Claim only work of its activities, designs and regions that was done after it opened.",
     ],
     REWARD_CLAIMED: [
       1703,

@@ -130,7 +130,7 @@ function ContractDetails({ page: { id, contract, serial, version, reading } }: P
 }
 
 function LoadedContract({ page }: PageProps) {
-  const { serial, contract, termNotes, documents } = page;
+  const { serial, contract, termNotes, warnings, documents } = page;
   const { provider, customer, meter } = contract.terms;
   const me = useMe();
   const party = me && PARTIES.find((it) => isMe(me, contract.terms[it]));
@@ -149,6 +149,9 @@ function LoadedContract({ page }: PageProps) {
     >
       <div class="with-aside">
         <div class="stack">
+          {warnings.map((it) => (
+            <Notice tone="danger">{it}</Notice>
+          ))}
           <Progress page={page} party={party} />
           <Card title="Terms">
             <Notes notes={termNotes} />
