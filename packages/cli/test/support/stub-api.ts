@@ -9,6 +9,7 @@ import {
   isRejection,
   keyFromSeed,
   readTransaction,
+  SUPPORTED_VERSION,
   signerOf,
   toId,
 } from "@touchmark/client";
@@ -152,6 +153,7 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
           validators: 4,
           peers: options.peers,
         },
+        versions: { active: SUPPORTED_VERSION, scheduled: [], supported: SUPPORTED_VERSION, validators: [] },
       };
     case "transactions":
       return body.length > 0 ? submit(options, body) : getTransaction(options, name);

@@ -28,6 +28,12 @@ const UPPER_LIMITS: readonly DurationName[] = [
   "windowMax",
   "proofAge",
   "proposalTerm",
+  "contractTermMax",
+  "contractReadingAge",
+  "paymentPeriodMax",
+  "repaymentTerm",
+  "recourseTerm",
+  "defaultWarranty",
 ];
 
 const ONE_SECOND: StoredParameter = { kind: "duration", value: SECOND };
