@@ -228,8 +228,8 @@ function badChunks(good: Uint8Array | undefined): readonly (readonly [string, Ui
     ["CHUNK_MALFORMED", bytes.slice(1)],
     ["CHUNK_MALFORMED", new Uint8Array()],
     // A forged entry of an unknown keyspace fails the proof, and so cannot pass for a later version.
-    ["CHUNK_ROOT", changed({ leaves: [{ ...first, key: Uint8Array.of(0, 0, 1) }] })],
-    ["CHUNK_ROOT", changed({ leaves: [{ ...first, key: Uint8Array.of(255, 0, 1) }] })],
+    ["CHUNK_PREFIX", changed({ leaves: [{ ...first, key: Uint8Array.of(0, 0, 1) }] })],
+    ["CHUNK_PREFIX", changed({ leaves: [{ ...first, key: Uint8Array.of(255, 0, 1) }] })],
     ["CHUNK_ORDER", changed({ leaves: [second, first, ...rest] })],
     ["CHUNK_ROOT", changed({ leaves: [second, ...rest] })],
     ["CHUNK_ROOT", changed({ leaves: [{ ...first, value: Uint8Array.of(1) }, second, ...rest] })],

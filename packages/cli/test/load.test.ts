@@ -1,7 +1,7 @@
-import { statSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ApiError, ClientError } from "@touchmark/client";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { EXIT } from "../src/index.ts";
 import { Latencies } from "../src/load/latencies.ts";
 import { chooseKeyAndNode, parseMix } from "../src/load/load-mix.ts";
@@ -128,15 +128,13 @@ test("N-128 keys without an account are skipped, or are an error if named with -
   expect(named.err).toContain("unregistered");
 });
 
-/** Interrupts a command once the stub node has received a transaction from it. */
+/** Interrupts a load test at its first progress line, which shows that the preflight is over. */
 async function interruptWhileRunning(...argv: readonly string[]) {
-  const ledgerSize = () =>
-    statSync(join(user.directory, "stub-ledger.txt"), { throwIfNoEntry: false })?.size ?? 0;
-  const [before, stop] = [ledgerSize(), new AbortController()];
-  const running = user.runIn({ interrupted: stop.signal }, ...argv);
-  await vi.waitUntil(() => ledgerSize() > before, { timeout: 60_000 });
-  stop.abort();
-  return await running;
+  const stop = new AbortController();
+  const onErr = (text: string) => {
+    if (text.includes(" failed")) stop.abort();
+  };
+  return await user.runIn({ interrupted: stop.signal, onErr }, ...argv);
 }
 
 test("N-128 an interrupted run prints a partial report and does not pass", async () => {

@@ -32,7 +32,7 @@ test("L-37 a participant that an event does not concern cannot read it, even if 
   }
 });
 
-test("L-38 outside its parties, an amount appears only in list prices, currency totals, contest bonds and governance", () => {
+test("L-38 outside its parties, an amount appears only in list prices, currency totals, recall funds, warranty fees, contest bonds and governance", () => {
   const subjects = [
     ...KEYSPACE_DEFINITIONS.map(({ name, visibility, value }) => ({ name, visibility, shape: value.shape })),
     ...registry.events.map(({ name, visibility, schema }) => ({ name, visibility, shape: schema.shape })),
@@ -51,6 +51,9 @@ test("L-38 outside its parties, an amount appears only in list prices, currency 
     "kit.published",
     "kit.repriced",
     "kits",
+    "recallFunds",
+    "unitWarranties",
+    "warranty.started",
   ]);
   expect(withAmounts("members")).toEqual([
     "design.contestDismissed",

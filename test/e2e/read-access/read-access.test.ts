@@ -65,6 +65,7 @@ beforeAll(async () => {
     "financier",
     "alice",
     "bob",
+    "carol",
     "operator-0",
   ]);
   cases = await casesOf(world);

@@ -16,6 +16,8 @@ export interface RunResult {
 }
 
 export interface RunOptions {
+  /** Receives the standard error output while the command runs. */
+  readonly onErr?: (text: string) => void;
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly input?: string;
   /** Responses to passphrase prompts, in order. */
@@ -63,7 +65,16 @@ export class TestUser {
   }
 
   async runIn(
-    { env = {}, input = "", typed = [], whileAsked, interrupted, outputError, hasRealNodes }: RunOptions,
+    {
+      env = {},
+      input = "",
+      typed = [],
+      whileAsked,
+      interrupted,
+      outputError,
+      hasRealNodes,
+      onErr,
+    }: RunOptions,
     ...argv: readonly string[]
   ): Promise<RunResult> {
     let [out, err] = ["", ""];
@@ -75,6 +86,7 @@ export class TestUser {
       flush: () => Promise.resolve(outputError),
       err: (text) => {
         err += text;
+        onErr?.(text);
       },
       env: { TOUCHMARK_NODE: this.url, ...env },
       homeDirectory: this.directory,

@@ -173,7 +173,8 @@ test("N-73 slow bodies cannot block small transactions, and their share of the b
 });
 
 test("N-73 a pipelined request holds its slot until its response is sent or the client disconnects", async () => {
-  const { server, url, failures } = await startNode({ limits: { requestsPerClient: 3 } });
+  // The server may notice the disconnection only when it writes a heartbeat.
+  const { server, url, failures } = await startNode({ limits: { requestsPerClient: 3, heartbeatMs: 20 } });
   const metrics = () => server.metrics.toText();
   // The event stream never ends, so the later responses stay queued.
   const pipeline = head("GET /v1/events") + head("GET /v1/problems").repeat(2);
