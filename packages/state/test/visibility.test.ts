@@ -32,7 +32,7 @@ test("L-37 a participant that an event does not concern cannot read it, even if 
   }
 });
 
-test("L-38 outside its parties, an amount appears only in list prices, currency totals, recall funds, warranty fees, contest bonds and governance", () => {
+test("L-38 outside its parties, an amount appears only in list prices, currency totals, recall funds, reward budgets, warranty fees, contest bonds and governance", () => {
   const subjects = [
     ...KEYSPACE_DEFINITIONS.map(({ name, visibility, value }) => ({ name, visibility, shape: value.shape })),
     ...registry.events.map(({ name, visibility, schema }) => ({ name, visibility, shape: schema.shape })),
@@ -64,5 +64,8 @@ test("L-38 outside its parties, an amount appears only in list prices, currency 
     "offers",
     "proposal.opened",
     "proposals",
+    "reward.ended",
+    "reward.opened",
+    "rewards",
   ]);
 });
