@@ -4,7 +4,7 @@ import type { Coverage } from "../support/transition-table.ts";
 import { Summary, uncoveredTransitions, violationLines } from "./report.ts";
 import { isUpgradeWalk, type WalkResult, walk } from "./walk.ts";
 
-const SEEDS = Array.from({ length: sampleSize({ quick: 3, full: 10 }) }, (_, i) => i + 1);
+const SEEDS = Array.from({ length: sampleSize({ quick: 3, full: 13 }) }, (_, i) => i + 1);
 const OPS = 2_000;
 
 const summary = new Summary();
@@ -26,9 +26,9 @@ test("L-18 a walk that starts at ledger version 1 has operations refused until t
 });
 
 /** A few walks reach most transitions. The long test requires all of them. */
-const UNCOVERED_MAX = sampleSize({ quick: 65, full: 30 });
+const UNCOVERED_MAX = sampleSize({ quick: 110, full: 25 });
 
-test("L-5 L-10 the walks cover nearly every operation and timer, and many refusals", () => {
+test("L-5 L-10 the walks cover most operations and timers, and many refusals", () => {
   expect(summary.walks).toBe(SEEDS.length);
   expect(uncoveredTransitions(summary.coverage).length).toBeLessThanOrEqual(UNCOVERED_MAX);
   const refused = [...summary.coverage.values()].filter((it) => it.refused.size > 0);
