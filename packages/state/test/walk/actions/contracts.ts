@@ -1,4 +1,4 @@
-import { Amount, DAY, Duration, HOUR, type Id, Nanos } from "@touchmark/core";
+import { Amount, addNanos, DAY, Duration, HOUR, type Id, Nanos } from "@touchmark/core";
 import type { Op } from "../../../src/modules/all.ts";
 import type { contractsModule } from "../../../src/modules/contracts/module.ts";
 import { readingOf } from "../../../src/modules/contracts/periods.ts";
@@ -122,13 +122,33 @@ function plain<Kind extends string>(kind: Kind) {
   return (contract: Id<"ctrt">) => ({ kind, contract });
 }
 
+function isDown({ status, account }: Contract): boolean {
+  return RUNNING.includes(status) && account?.outageSince !== undefined;
+}
+
+/** Hands the unit of a contract with an outage to its provider, who then tries to end the outage. */
+function restoreWithCustody(world: World): WalkAction | undefined {
+  const found = world.pickMatching(contracts, isDown);
+  if (found === undefined || world.chance(0.2)) return undefined;
+  const [contract, { terms }] = found;
+  const record = world.find(units, terms.unit);
+  const handover = { unit: terms.unit, what: "custody", price: undefined } as const;
+  if (isSame(record?.custodian, terms.provider))
+    return world.by(terms.provider, { kind: "contract.restore", contract });
+  if (record?.offer !== undefined) return world.by(terms.provider, { kind: "unit.accept", ...handover });
+  const until = addNanos(world.now, DAY);
+  return world.by(terms.customer, { kind: "unit.offer", ...handover, to: terms.provider, until });
+}
+
+const restore = step(RUNNING, ["provider", "customer"], plain("contract.restore"));
+
 export const contractActions: ActionTable<keyof (typeof contractsModule)["operations"]> = {
   "contract.offer": [10, offer],
   "contract.cancel": [0.7, step(["OFFERED"], ["provider", "customer"], plain("contract.cancel"))],
   "contract.accept": [10, accept],
   "contract.fund": [2, fund],
   "contract.reportOutage": [0.7, step(["ACTIVE"], ["customer"], plain("contract.reportOutage"))],
-  "contract.restore": [0.5, step(RUNNING, ["provider", "customer"], plain("contract.restore"))],
+  "contract.restore": [0.5, (world) => restoreWithCustody(world) ?? restore(world)],
   "contract.terminate": [0.3, step(RUNNING, ["provider", "customer"], plain("contract.terminate"))],
   "contract.return": [
     3,
@@ -160,6 +180,7 @@ const LIVE_UNITS_WANTED = 8;
 
 /** The operations that lead to stock units, then to contracts, and then through a contract's statuses. */
 export function kindsForContracts(world: World): readonly Op["kind"][] {
+  if (world.all(contracts).some(([, it]) => isDown(it)) && world.chance(0.3)) return ["contract.restore"];
   const open = world.pickMatching(contracts, (it) => world.now <= (it.until ?? 0n));
   if (open !== undefined && world.chance(0.5)) return NEXT_FOR_CONTRACT[open[1].status];
   const live = world.all(units).filter(([, it]) => it.status === "LIVE");

@@ -165,6 +165,14 @@ function cancelFinanced(world: World): WalkAction | undefined {
   return world.by(other, { kind: "order.approve", order, proposal });
 }
 
+const cancelRequest = onAdvance("advance.cancel", "REQUESTED", "maker", "financier");
+
+/** A request is answered soon after it is made, so some answers must be cancellations. */
+function answerRequest(world: World): WalkAction | undefined {
+  const funding = onAdvance("advance.fund", "REQUESTED", "financier")(world);
+  return funding !== undefined && world.chance(0.25) ? cancelRequest(world) : funding;
+}
+
 /** Gives a financier or a maker some money, because the mints at the start of a walk seldom choose one. */
 function giveCapital(world: World): WalkAction | undefined {
   const currency = world.currency();
@@ -244,8 +252,8 @@ export const financeActions: ActionTable<keyof (typeof financeModule)["operation
   "receivable.claimRecourse": [2, onReceivable("receivable.claimRecourse", isInDefault, claimant)],
   "receivable.waive": [0.4, onReceivable("receivable.waive", isInDefault, claimant)],
   "advance.request": [6, request],
-  "advance.cancel": [0.7, onAdvance("advance.cancel", "REQUESTED", "maker", "financier")],
-  "advance.fund": [8, onAdvance("advance.fund", "REQUESTED", "financier")],
+  "advance.cancel": [0.7, cancelRequest],
+  "advance.fund": [8, answerRequest],
   "advance.consent": [2, consent],
   "advance.repay": [0.7, onAdvance("advance.repay", "FUNDED", "maker")],
 };
