@@ -148,7 +148,7 @@ export class MixedDevnet {
     const outcomes: string[] = [];
     let isRunning = true;
     const senders = Array.from({ length: LOAD_SENDERS }, async (_, first) => {
-      const apis = Array.from({ length: validators }, (_, i) => this.api((first + i) % validators));
+      const apis = Array.from({ length: validators }, (_item, i) => this.api((first + i) % validators));
       const submitter = new Submitter({ apis });
       while (isRunning && this.nodes.size > 0) {
         const outcome = submitter.submit(builder.build(payment), { timeoutMs: EVENTUALLY.timeout });
