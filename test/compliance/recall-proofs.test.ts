@@ -7,7 +7,6 @@ import {
   signCodeUse,
   signerOf,
   verifyAuthenticity,
-  type WorkflowClient,
 } from "@touchmark/client";
 import {
   bytesToHex,
@@ -116,11 +115,10 @@ test("N-317 the ledger accepts a use that the client signs from a loosely typed 
     utf8ToBytes(`${idToText("unit", unit)} 7K2MQ9XW4TB0HZC1RD8N`),
   );
   it.mustSend("Mia", { kind: "code.register", unit, key: signerOf(keyFromSeed(seed)).publicKey });
-  const client = { light: { chain } } as unknown as WorkflowClient;
   const use = (code: string) =>
     it.trySend("Cy", {
       kind: "code.use",
-      ...signCodeUse(client, { unit, code, country: "de" }, new Uint8Array(16)),
+      ...signCodeUse(chain, { unit, code, country: "de" }, new Uint8Array(16)),
     });
   expect([use("7K2MQ-9XW4T-B0HZC-1RD8M"), use("7k2mq-9xw4t bOhzc-lrd8n")]).toEqual(["CODE_INVALID", "ok"]);
 });

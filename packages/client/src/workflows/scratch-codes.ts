@@ -1,6 +1,7 @@
 /** N-317: scratch-off codes, and the market for which a unit is intended. */
 import { equalBytes, type Id, idToText, type Nanos, utf8ToBytes } from "@touchmark/core";
 import {
+  type ChainHasher,
   CODE_NONCE_BYTES,
   chainDigest,
   codeUseDigest,
@@ -33,13 +34,9 @@ function codeText(secret: Uint8Array): string {
 }
 
 /** The unit is part of the key, so that one guess cannot be tried against every code at once. */
-function signerOfCode(client: WorkflowClient, unit: Id<"unit">, code: string) {
+function signerOfCode(chain: ChainHasher, unit: Id<"unit">, code: string) {
   const plain = code.toUpperCase().replace(/[\s-]/g, "").replace(/O/g, "0").replace(/[IL]/g, "1");
-  const seed = chainDigest(
-    client.light.chain,
-    "scratch-code",
-    utf8ToBytes(`${idToText("unit", unit)} ${plain}`),
-  );
+  const seed = chainDigest(chain, "scratch-code", utf8ToBytes(`${idToText("unit", unit)} ${plain}`));
   return signerOf(keyFromSeed(seed));
 }
 
@@ -65,7 +62,7 @@ export function issueCodes(
     for (const [at, batch] of batches.entries())
       await run.submit(`codes ${at}`, () =>
         batch.map(({ unit, code }) =>
-          op("code.register", { unit, key: signerOfCode(client, unit, code).publicKey }),
+          op("code.register", { unit, key: signerOfCode(client.light.chain, unit, code).publicKey }),
         ),
       );
     return issued;
@@ -106,13 +103,9 @@ export interface CodeCheck extends CodeUse {
 }
 
 /** Signs a use of the code. It needs no account, and any participant can relay the result with `code.use`. */
-export function signCodeUse(
-  client: WorkflowClient,
-  input: CodeInput,
-  nonce: Uint8Array,
-): FieldsOf<"code.use"> {
+export function signCodeUse(chain: ChainHasher, input: CodeInput, nonce: Uint8Array): FieldsOf<"code.use"> {
   const use = { unit: input.unit, nonce, country: input.country?.toUpperCase() };
-  const signature = signerOfCode(client, input.unit, input.code).sign(codeUseDigest(client.light.chain, use));
+  const signature = signerOfCode(chain, input.unit, input.code).sign(codeUseDigest(chain, use));
   return { ...use, signature };
 }
 
@@ -135,13 +128,13 @@ async function relayUse(client: WorkflowClient, input: CodeInput): Promise<CodeU
       "NOT_FOUND",
     );
   }
-  if (!equalBytes(signerOfCode(client, unit, input.code).publicKey, before.key))
+  if (!equalBytes(signerOfCode(client.light.chain, unit, input.code).publicKey, before.key))
     return { result: "wrong code", firstUsedAt: undefined };
   return await client.run("code.use", { unit }, async (run) => {
     const nonce = await run.remember("nonce", () => randomBytes(CODE_NONCE_BYTES));
     if (before.firstUse === undefined)
       await run
-        .submit("code.use", () => op("code.use", signCodeUse(client, input, nonce)))
+        .submit("code.use", () => op("code.use", signCodeUse(client.light.chain, input, nonce)))
         .catch(ignoreLostRace);
     const firstUse = (await client.get(scratchCodes, unit))?.firstUse;
     if (firstUse === undefined)
