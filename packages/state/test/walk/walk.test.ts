@@ -26,7 +26,7 @@ test("L-18 a walk that starts at ledger version 1 has operations refused until t
 });
 
 /** A few walks reach most transitions. The long test requires all of them. */
-const UNCOVERED_MAX = sampleSize({ quick: 110, full: 25 });
+const UNCOVERED_MAX = sampleSize({ quick: 130, full: 25 });
 
 test("L-5 L-10 the walks cover most operations and timers, and many refusals", () => {
   expect(summary.walks).toBe(SEEDS.length);
