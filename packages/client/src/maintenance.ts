@@ -1,4 +1,4 @@
-/** N-300: the service and life limits that units are approaching. The forecast is one node's word. */
+/** N-300: the service and life limits that units are approaching. The forecast has no proof. */
 import { boolean, type Id, idToText, list, Nanos, optional, tuple, type ValueOf } from "@touchmark/core";
 import { choice, countSchema, type MeterValues, meterSchema, serialText, unitId } from "@touchmark/state";
 import type { Api, CallOptions } from "./http.ts";

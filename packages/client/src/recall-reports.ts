@@ -1,4 +1,4 @@
-/** N-310 to N-313: what a node's index knows about recalls and diversion. It is that node's word, without proofs. */
+/** N-310 to N-313: recall and diversion reports from a node's index. They have no proofs. */
 import {
   type Id,
   idSchema,
