@@ -283,7 +283,8 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
     [
       "GET /v1/units/{id}/thread",
       caseOf(FILTERED, `/v1/units/${unit}/thread`, {
-        evidence: cy,
+        // The owner's id alone is no evidence, because public events name Cy as the repairer of some units.
+        evidence: `"to":"${cy}"`,
         more: idsOf(world, "units").map((it) => `/v1/units/${it}/thread`),
       }),
     ],
