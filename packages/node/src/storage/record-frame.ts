@@ -1,0 +1,47 @@
+/**
+ * Checksummed records for segment files. A frame is a CRC-32, the payload's length and the payload. Both
+ * numbers are 32 bits, big-endian. The checksum covers the length and the payload.
+ *
+ * The checksum starts from a `seed` that the reader knows, such as a height or a file offset. A valid frame
+ * in the wrong location therefore fails the check.
+ */
+import { crc32 } from "node:zlib";
+
+const CHECKSUM_BYTES = 4;
+export const FRAME_HEADER_BYTES = 8;
+
+/** Writes the header of a frame at `at`, whose payload is already in place. Returns the frame's end. */
+export function sealFrame(buffer: Uint8Array, at: number, payloadBytes: number, seed: number): number {
+  const end = at + FRAME_HEADER_BYTES + payloadBytes;
+  writeUint32(buffer, at + CHECKSUM_BYTES, payloadBytes);
+  writeUint32(buffer, at, checksumOf(buffer, at, end, seed));
+  return end;
+}
+
+/** Returns a view of the payload of the frame at `at`, or undefined if the frame is incomplete or damaged. */
+export function readFrame(buffer: Uint8Array, at: number, seed: number): Uint8Array | undefined {
+  const start = at + FRAME_HEADER_BYTES;
+  const end = start + readUint32(buffer, at + CHECKSUM_BYTES);
+  // Frames are never empty, so that zeroed space cannot pass as a frame.
+  if (end === start || end > buffer.length) return undefined;
+  return checksumOf(buffer, at, end, seed) === readUint32(buffer, at)
+    ? buffer.subarray(start, end)
+    : undefined;
+}
+
+function checksumOf(buffer: Uint8Array, at: number, end: number, seed: number): number {
+  return crc32(buffer.subarray(at + CHECKSUM_BYTES, end), seed >>> 0);
+}
+
+export function writeUint32(buffer: Uint8Array, at: number, value: number): void {
+  buffer[at] = value >>> 24;
+  buffer[at + 1] = value >>> 16;
+  buffer[at + 2] = value >>> 8;
+  buffer[at + 3] = value;
+}
+
+/** Bytes beyond the end of the buffer count as zero. */
+export function readUint32(buffer: Uint8Array, at: number): number {
+  const high = ((buffer[at] ?? 0) << 24) | ((buffer[at + 1] ?? 0) << 16);
+  return (high | ((buffer[at + 2] ?? 0) << 8) | (buffer[at + 3] ?? 0)) >>> 0;
+}
