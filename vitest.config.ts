@@ -6,7 +6,6 @@ const INTEGRATION = ["test/e2e/**/*.test.ts", "{packages,test}/**/*.integration.
 const WEB = "test/e2e/web/**/*.test.ts";
 const SIM = ["packages/simulator/test/**/*.test.ts", "test/sim/**/*.test.ts"];
 const UNIT = ["packages/*/test/**/*.test.ts", "test/{compliance,gates,vectors}/**/*.test.ts"];
-const BUNDLE_PROGRAMS = "scripts/bundle-programs.ts";
 /** Node loads these files itself. Vite's module runner would slow down every call between two modules. */
 const NATIVE_SOURCES = /\/packages\/(?!web\/).*(?<!\.test)\.ts$/;
 
@@ -30,14 +29,11 @@ interface ProjectOptions {
   readonly isolate: boolean;
   /** Starts something that all files use. They then run one after another. */
   readonly sharedSetup?: string;
-  /** Starts the command and the nodes from bundles. The long tests start them from their sources. */
-  readonly usesBundles?: true;
   readonly env?: Readonly<Record<string, string>>;
 }
 
 function project(name: string, options: ProjectOptions): TestProjectInlineConfiguration {
-  const { include, exclude, timeoutMs, isolate, sharedSetup, usesBundles, env = {} } = options;
-  const setups = [usesBundles && BUNDLE_PROGRAMS, sharedSetup];
+  const { include, exclude, timeoutMs, isolate, sharedSetup, env = {} } = options;
   return {
     extends: true,
     test: {
@@ -48,8 +44,7 @@ function project(name: string, options: ProjectOptions): TestProjectInlineConfig
       hookTimeout: timeoutMs,
       isolate,
       env,
-      globalSetup: setups.filter((it) => it !== undefined),
-      ...(sharedSetup === undefined ? {} : { fileParallelism: false }),
+      ...(sharedSetup === undefined ? {} : { globalSetup: [sharedSetup], fileParallelism: false }),
     },
   };
 }
@@ -79,14 +74,12 @@ export default defineConfig({
         exclude: [LONG, WEB],
         timeoutMs: 900_000,
         isolate: true,
-        usesBundles: true,
       }),
       project("web", {
         include: [WEB],
         exclude: [LONG],
         timeoutMs: 300_000,
         isolate: false,
-        usesBundles: true,
         sharedSetup: "test/e2e/web/support/setup.ts",
       }),
       project("web-long", {

@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { bundle, NATIVE_PACKAGES } from "./bundle.ts";
 import { bundleClient } from "./bundle-client.ts";
 
 const HELP = `Usage: pnpm package
@@ -91,13 +92,32 @@ function publishedManifest(name: Package, manifest: Manifest): Readonly<Record<s
   };
 }
 
-function buildPackage(name: Package): void {
-  const from = join(ROOT, "packages", name);
+function manifestOf(name: Package): Manifest {
+  return JSON.parse(readFileSync(join(ROOT, "packages", name, "package.json"), "utf8"));
+}
+
+/** N-430: `touchmark-node` runs from bundles. Returns the manifest with the native packages that they import. */
+async function bundleNode(manifest: Manifest): Promise<Manifest> {
+  await bundle({
+    programs: { "touchmark-node": "packages/node/src/main.ts" },
+    directory: join(OUT, "node/bundles"),
+    publishedAs: join(ROOT, "packages/node/bundles"),
+  });
+  writeFileSync(
+    join(OUT, "node/src/main.js"),
+    '#!/usr/bin/env node\nimport "../bundles/touchmark-node.mjs";\n',
+  );
+  const ofCore = Object.entries(manifestOf("core").dependencies ?? {});
+  const native = Object.fromEntries(ofCore.filter(([name]) => NATIVE_PACKAGES.includes(name)));
+  return { ...manifest, dependencies: { ...manifest.dependencies, ...native } };
+}
+
+async function buildPackage(name: Package): Promise<void> {
   const to = join(OUT, name);
-  const manifest: Manifest = JSON.parse(readFileSync(join(from, "package.json"), "utf8"));
+  const manifest = manifestOf(name);
   mkdirSync(to, { recursive: true });
   for (const file of Object.values(manifest.exports)) emit(name, file.split("/")[1] ?? "src");
-  pack(to, publishedManifest(name, manifest));
+  pack(to, publishedManifest(name, name === "node" ? await bundleNode(manifest) : manifest));
 }
 
 /** The web package is published as built files, so it needs no dependencies. */
@@ -126,7 +146,7 @@ async function main(args: readonly string[]): Promise<number> {
   rmSync(OUT, { recursive: true, force: true });
   // Each package compiles against the declaration files of its dependencies.
   run(join(ROOT, "node_modules/.bin/tsc"), ["-b"], ROOT);
-  for (const name of PACKAGES) buildPackage(name);
+  for (const name of PACKAGES) await buildPackage(name);
   buildWebPackage();
   const { code, bytes, gzipBytes } = await bundleClient("esm");
   writeFileSync(join(OUT, "touchmark-client.js"), code);

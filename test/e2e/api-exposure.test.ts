@@ -13,7 +13,7 @@ import {
 import { TestNetwork } from "../support/network.ts";
 import { claimPorts } from "../support/ports.ts";
 
-const CLI = join(import.meta.dirname, "../../packages/cli/src/main.ts");
+const CLI = join(import.meta.dirname, "../../scripts/touchmark.ts");
 const [ATTACKER, CUSTOMER] = ["127.0.0.2", "127.0.0.3"];
 const FLOOD = 5_000;
 const CONNECTIONS_PER_ADDRESS = 640;

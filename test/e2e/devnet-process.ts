@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { existingDevnet } from "@touchmark/cli";
 import { claimPorts } from "../support/ports.ts";
 
-const TOUCHMARK = join(import.meta.dirname, "../../packages/cli/src/main.ts");
+const TOUCHMARK = join(import.meta.dirname, "../../scripts/touchmark.ts");
 
 export interface RunningDevnet {
   /** The API of the first node. */

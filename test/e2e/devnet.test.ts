@@ -9,7 +9,7 @@ import { TestUser } from "../../packages/cli/test/support/test-io.ts";
 import { ByzantineProxy } from "../support/byzantine-proxy.ts";
 import { claimPorts } from "../support/ports.ts";
 
-const TOUCHMARK = join(import.meta.dirname, "../../packages/cli/src/main.ts");
+const TOUCHMARK = join(import.meta.dirname, "../../scripts/touchmark.ts");
 
 const directory = mkdtempSync(join(tmpdir(), "touchmark-e2e-"));
 const home = join(directory, "net");

@@ -10,7 +10,7 @@ import { idFromText, isRejection, must, secretKeyFromSeed } from "@touchmark/cor
 import { afterAll, expect, test } from "vitest";
 import { Cluster, NODES } from "./cluster.ts";
 
-const TOUCHMARK = join(import.meta.dirname, "../../packages/cli/src/main.ts");
+const TOUCHMARK = join(import.meta.dirname, "../../scripts/touchmark.ts");
 const MB = 1_000_000;
 const SIZE_MB = 500;
 const EXTRA_MB_MAX = 200;

@@ -93,7 +93,7 @@ test("N-3, P-7 the network resumes with the same state after all four nodes are 
   await cluster.expectOneChain();
 });
 
-const NODE_MAIN = join(import.meta.dirname, "../../packages/node/src/main.ts");
+const NODE_MAIN = join(import.meta.dirname, "../../scripts/touchmark-node.ts");
 const signers: ChildProcess[] = [];
 
 afterAll(() => {

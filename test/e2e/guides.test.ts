@@ -33,7 +33,7 @@ test("the Python program in other-languages.md makes a payment", () => {
     TOUCHMARK_HOME: home,
     TOUCHMARK_NODE: url(),
     NODE_BINARY: process.execPath,
-    CLI: join(import.meta.dirname, "../../packages/cli/src/main.ts"),
+    CLI: join(import.meta.dirname, "../../scripts/touchmark.ts"),
     // Debian installs the two packages for this interpreter.
     PYTHON: process.env["PYTHON"] ?? "/usr/bin/python3",
   };

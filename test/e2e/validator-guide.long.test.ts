@@ -48,7 +48,7 @@ const passphraseOf = (name: string) => `the passphrase of ${name}`;
 function organisations(portBase: number): readonly Organisation[] {
   const bin = join(directory, "bin");
   mkdirSync(bin);
-  const main = join(ROOT, "packages/cli/src/main.ts");
+  const main = join(ROOT, "scripts/touchmark.ts");
   writeFileSync(join(bin, "touchmark"), `#!/bin/sh\nexec "${process.execPath}" "${main}" "$@"\n`);
   chmodSync(join(bin, "touchmark"), 0o755);
   return [...GUIDE.matchAll(/^\| (\w+) \| `(--role [^`]+)` \|$/gm)].map(([, name = "", roles = ""], i) => {

@@ -25,7 +25,7 @@ import { nativeSigner } from "@touchmark/core/native";
 
 /** Node's compile cache, which shortens the start of each node process. */
 const COMPILE_CACHE = join(import.meta.dirname, "../../node_modules/.cache/compiled");
-const NODE_MAIN = join(import.meta.dirname, "../../packages/node/src/main.ts");
+const NODE_MAIN = join(import.meta.dirname, "../../scripts/touchmark-node.ts");
 /** Generous, so that the speed of the host never decides a test. */
 const HEALTHY_WITHIN_MS = 240_000;
 

@@ -5,4 +5,5 @@ export { DEMOS } from "./devnet/demo/all.ts";
 export { equipMaker, makeStock, publishProduct } from "./devnet/demo/products.ts";
 export { existingDevnet } from "./devnet/devnet-home.ts";
 export { giveMoney } from "./devnet/faucet.ts";
+export { runCliMain } from "./process.ts";
 export { run } from "./program.ts";

@@ -110,12 +110,7 @@ limits: { per-order: 100.00, per-day: 200.00, open-orders: 8 }`;
 
   start(...extra: readonly string[]): ChildProcess {
     const flags = ["--home", this.home, "--as", this.maker, "--json", "--interval", "1s", ...extra];
-    const command = [
-      join(ROOT, "packages/cli/src/main.ts"),
-      "agent",
-      join(this.home, "policy.yaml"),
-      ...flags,
-    ];
+    const command = [join(ROOT, "scripts/touchmark.ts"), "agent", join(this.home, "policy.yaml"), ...flags];
     const env = { ...process.env, NODE_COMPILE_CACHE: join(net, "compiled") };
     const child = spawn(process.execPath, command, { env, stdio: ["ignore", "pipe", "inherit"] });
     createInterface(child.stdout).on("line", (line) => {

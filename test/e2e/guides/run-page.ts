@@ -27,7 +27,7 @@ async function execute({ words, input }: ShellCommand, out: Io["out"], err: Io["
         readInput: () => Promise.resolve(Buffer.from(input)),
         promptHidden: () => Promise.resolve(undefined),
         confirm: () => Promise.resolve(true),
-        nodeBinary: join(import.meta.dirname, "../../../packages/node/src/main.ts"),
+        nodeBinary: join(import.meta.dirname, "../../../scripts/touchmark-node.ts"),
         interrupted: new AbortController().signal,
       });
     case "cat":

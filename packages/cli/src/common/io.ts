@@ -2,7 +2,7 @@ import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
 
 /**
- * N-90: a command's access to its environment. `main.ts` supplies the real process and tests supply fakes.
+ * N-90: a command's access to its environment. `process.ts` supplies the real process and tests supply fakes.
  */
 export interface Io {
   /** No newline is appended. */

@@ -7,7 +7,7 @@ import { stubApi } from "./stub-api.ts";
 
 export { EXIT } from "../../src/index.ts";
 
-const REAL_NODE = join(import.meta.dirname, "../../../node/src/main.ts");
+const REAL_NODE = join(import.meta.dirname, "../../../../scripts/touchmark-node.ts");
 
 export interface RunResult {
   readonly code: number;

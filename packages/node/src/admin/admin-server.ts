@@ -32,6 +32,7 @@ import type { PeerManager } from "../p2p/peer-manager.ts";
 import { isKey } from "../p2p/peer-score.ts";
 import { writePrivateFile } from "../runtime/durable-file.ts";
 import { isNodeErrorCode, NodeError } from "../runtime/errors.ts";
+import { profileWithSources } from "../runtime/source-maps.ts";
 import { onWorkerFailure, startWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
 import { LOG_LEVELS, type Log } from "../telemetry/log.ts";
 import { API_KEY_REQUESTS, type ApiKeyRequest, type ApiKeyStore } from "./api-keys.ts";
@@ -314,7 +315,7 @@ async function recordProfile(seconds: number, path: string): Promise<void> {
     await session.post("Profiler.start");
     await setTimeout(1_000 * seconds, undefined, { ref: false });
     const { profile } = await session.post("Profiler.stop");
-    writePrivateFile(path, JSON.stringify(profile));
+    writePrivateFile(path, JSON.stringify(profileWithSources(profile)));
   } finally {
     session.disconnect();
   }

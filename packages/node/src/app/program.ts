@@ -18,6 +18,7 @@ import { createHome, openHome, resolveHome } from "../config/home.ts";
 import { flagOf, SETTING_NAMES, SETTINGS, type SettingName } from "../config/settings.ts";
 import { categoryOf, NodeError } from "../runtime/errors.ts";
 import { limitHeapGrowth } from "../runtime/heaps.ts";
+import { stackWithSources } from "../runtime/source-maps.ts";
 import { runSigner } from "../signer/signer-server.ts";
 import { Log } from "../telemetry/log.ts";
 import { type NodeOptions, TouchmarkNode } from "./node.ts";
@@ -343,13 +344,17 @@ export async function runNode(
       io.err(`${error.code}: ${error.message}\n`);
       return error instanceof NodeError ? EXIT[categoryOf(error.code)] : EXIT.setup;
     }
-    io.err(`Internal error. Please report this bug.\n${error instanceof Error ? error.stack : error}\n`);
+    const stack = stackWithSources(`${error instanceof Error ? error.stack : error}`);
+    io.err(`Internal error. Please report this bug.\n${stack}\n`);
     return EXIT.internal;
   }
 }
 
 /** Runs `touchmark-node` as this process. A consensus fork calls this with its own replica factory. */
 export async function runNodeMain(options: NodeOptions = {}): Promise<void> {
+  process.on("uncaughtExceptionMonitor", (error: unknown) => {
+    if (error instanceof Error) error.stack = stackWithSources(`${error.stack}`);
+  });
   // Synchronous writes, so that the last log lines survive a crash.
   const stdout = pino.destination({ dest: 1, sync: true });
   const io: ProgramIo = {

@@ -1,5 +1,6 @@
 /** N-76: Structured logging with pino, as JSON lines or in a short format for terminals. */
 import { type Logger, pino } from "pino";
+import { stackWithSources } from "../runtime/source-maps.ts";
 
 export type LogFields = Readonly<Record<string, string | number | boolean | undefined>>;
 
@@ -56,7 +57,12 @@ export class Log {
   }
 
   error(message: string, fields?: LogFields): void {
-    this.logger.error({ message, ...fields });
+    const stack = fields?.["stack"];
+    this.logger.error({
+      message,
+      ...fields,
+      stack: typeof stack === "string" ? stackWithSources(stack) : stack,
+    });
   }
 }
 

@@ -6,7 +6,7 @@ import { Actors, existingDevnet } from "@touchmark/cli";
 import type { Signer, WorkflowClient } from "@touchmark/client";
 import { inject } from "vitest";
 
-const TOUCHMARK = join(import.meta.dirname, "../../../../packages/cli/src/main.ts");
+const TOUCHMARK = join(import.meta.dirname, "../../../../scripts/touchmark.ts");
 
 /** Runs a command with --json, and returns the last JSON value that it printed. Pass --yes to confirm. */
 export async function touchmark<T = Record<string, string>>(...args: readonly string[]): Promise<T> {

@@ -1,0 +1,29 @@
+import { homedir } from "node:os";
+import { confirm, promptHidden, watchOutput } from "./common/io.ts";
+import { run } from "./program.ts";
+
+async function readInput(): Promise<Uint8Array> {
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of process.stdin) chunks.push(chunk);
+  return Buffer.concat(chunks);
+}
+
+/** Runs `touchmark` as this process. `nodeBinary` is the path of `touchmark-node`. */
+export async function runCliMain(nodeBinary: string): Promise<void> {
+  const interrupted = new AbortController();
+  // A second signal gets the default behaviour and ends the process.
+  for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, () => interrupted.abort(name));
+  const stdout = watchOutput(process.stdout, () => interrupted.abort("SIGPIPE"));
+  process.exitCode = await run(process.argv.slice(2), {
+    ...stdout,
+    err: (text) => process.stderr.write(text),
+    env: process.env,
+    homeDirectory: homedir(),
+    isTerminal: process.stdout.isTTY === true,
+    readInput,
+    promptHidden: (question) => promptHidden(question, process.stdin, process.stderr),
+    confirm: (question) => confirm(question, process.stdin, process.stderr),
+    nodeBinary,
+    interrupted: interrupted.signal,
+  });
+}

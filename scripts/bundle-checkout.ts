@@ -1,0 +1,7 @@
+/** `node bundle-checkout.ts DIRECTORY`: a separate process, so that the bundler's memory is released. */
+import { bundle } from "./bundle.ts";
+
+const [directory] = process.argv.slice(2);
+if (directory === undefined) throw new Error("Usage: node scripts/bundle-checkout.ts DIRECTORY");
+const programs = { touchmark: "packages/cli/src/index.ts", "touchmark-node": "packages/node/src/main.ts" };
+await bundle({ programs, directory });

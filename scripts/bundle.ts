@@ -1,0 +1,82 @@
+/**
+ * N-430: Bundles the programs. Every thread loads its own copy of the code, so a node that runs from bundles
+ * starts several times faster and needs 100 MB less memory than one that runs from source files.
+ */
+import { globSync } from "node:fs";
+import { basename, dirname, join, relative, sep } from "node:path";
+import { pathToFileURL } from "node:url";
+import { build, type Plugin } from "rolldown";
+
+const ROOT = join(import.meta.dirname, "..");
+const WORKERS = "packages/node/src/**/*-worker.ts";
+/** These packages load native code from their own directories. */
+export const NATIVE_PACKAGES = ["classic-level", "pg", "sodium-native", "@chainsafe/hashtree"];
+const SOURCE_URL = /new URL\("\.\/([\w-]+)\.ts", import\.meta\.url\)/g;
+
+export interface BundleOptions {
+  /** Source files relative to the repository, by the name of their bundle. The node's workers are always added. */
+  readonly programs: Readonly<Record<string, string>>;
+  readonly directory: string;
+  /** For a published package: the directory that `directory` corresponds to in the repository. */
+  readonly publishedAs?: string;
+}
+
+/** In a checkout, only the package that depends on a native package can resolve its name. */
+const resolveNativePackages: Plugin = {
+  name: "resolve-native-packages",
+  resolveId: {
+    filter: { id: new RegExp(`^(?:${NATIVE_PACKAGES.join("|")})$`) },
+    async handler(id, importer) {
+      const resolved = await this.resolve(id, importer);
+      return resolved && { id: pathToFileURL(resolved.id).href, external: true };
+    },
+  },
+};
+
+function relativeUrl(from: string, to: string): string {
+  return relative(from, to).replaceAll(sep, "/");
+}
+
+/** A worker's URL becomes that of its bundle. Any other URL keeps its target, from which the web app is found. */
+function rewriteSourceUrls(location: string): Plugin {
+  return {
+    name: "rewrite-source-urls",
+    transform: {
+      filter: { code: "import.meta.url" },
+      handler(source, id) {
+        const code = source.replaceAll(SOURCE_URL, (_, name: string) => {
+          const file = join(dirname(id), `${name}.ts`);
+          const url = name.endsWith("-worker") ? `./${name}.mjs` : relativeUrl(location, file);
+          return `new URL(${JSON.stringify(url)}, import.meta.url)`;
+        });
+        // No line moves, so the source map stays valid.
+        return { code, map: null };
+      },
+    },
+  };
+}
+
+export async function bundle({ programs, directory, publishedAs }: BundleOptions): Promise<void> {
+  const workers = globSync(WORKERS, { cwd: ROOT }).map((it) => [basename(it, ".ts"), it]);
+  const isPublished = publishedAs !== undefined;
+  await build({
+    cwd: ROOT,
+    input: { ...programs, ...Object.fromEntries(workers) },
+    platform: "node",
+    external: isPublished ? NATIVE_PACKAGES : [],
+    plugins: [rewriteSourceUrls(publishedAs ?? directory), isPublished ? [] : resolveNativePackages],
+    logLevel: "silent",
+    output: {
+      dir: directory,
+      entryFileNames: "[name].mjs",
+      chunkFileNames: "[name]-[hash].mjs",
+      // V8 keeps the source text in memory, with two bytes per character unless all of it is ASCII.
+      // Names and line breaks are kept for stack traces and profiles.
+      minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
+      comments: false,
+      sourcemap: true,
+      sourcemapExcludeSources: true,
+      sourcemapPathTransform: (source, map) => relativeUrl(ROOT, join(dirname(map), source)),
+    },
+  });
+}

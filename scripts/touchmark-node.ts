@@ -1,0 +1,9 @@
+/** N-430: Runs `touchmark-node` from the bundles of this checkout. */
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { currentBundles } from "./bundle-cache.ts";
+
+const program = join(currentBundles(), "touchmark-node.mjs");
+// N-130: `start` executes this path again, which also unloads the TypeScript loader.
+process.argv[1] = program;
+await import(pathToFileURL(program).href);
