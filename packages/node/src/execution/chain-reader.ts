@@ -31,8 +31,7 @@ import {
   viewOf,
 } from "@touchmark/state";
 import { isBlocksPruned, NodeError } from "../runtime/errors.ts";
-import { toStoreError } from "../storage/level-client.ts";
-import { attachLevel, type Database, toPlainBytes } from "../storage/open-level.ts";
+import { LevelReader, type LevelReaderOptions } from "../storage/level-reader.ts";
 import { type Link, receiptRecord } from "./block-records.ts";
 import {
   type BlockRecord,
@@ -96,8 +95,6 @@ interface PageRange {
   readonly limit: number;
 }
 
-type Snapshot = ReturnType<Database["snapshot"]>;
-
 interface EntryRange extends PageRange {
   readonly prefix: Uint8Array;
 }
@@ -113,23 +110,23 @@ const TIMESTAMP_RECORDS_MAX = 64;
 export class ChainReader {
   /** The latest state. Two reads may see different heights. Use `withSnapshot` for consistent reads. */
   readonly view: StateView;
-  private readonly db: Database;
+  private readonly db: LevelReader;
   private readonly source: RecordSource;
 
-  private constructor(db: Database, path: string) {
+  private constructor(db: LevelReader, path: string) {
     this.db = db;
-    this.source = { path, get: (key) => this.read(key) };
-    this.view = viewOf(readerOf((key) => this.read(key)));
+    this.source = { path, get: (key) => this.db.get(key) };
+    this.view = viewOf(readerOf((key) => this.db.get(key)));
   }
 
   /** Another thread of this process must already have the database open. */
-  static async open(directory: string): Promise<ChainReader> {
+  static async open(directory: string, options?: LevelReaderOptions): Promise<ChainReader> {
     const path = resolve(directory);
-    return new ChainReader(await attachLevel(path), path);
+    return new ChainReader(await LevelReader.attach(path, options), path);
   }
 
   get height(): Height {
-    return headIn((key) => this.read(key), this.source.path).height;
+    return headIn((key) => this.db.get(key), this.source.path).height;
   }
 
   /** L-18: the ledger version of the latest executed block, and the versions that follow it. */
@@ -152,7 +149,7 @@ export class ChainReader {
   /** N-115: the value of an entry after the given height, which must be within the kept history. */
   async entryAt(key: Uint8Array, height: Height): Promise<Uint8Array | undefined> {
     // Read the current value first. If a block changes it in between, the history then has the old value.
-    const current = this.read(key);
+    const current = this.db.get(key);
     const next = { key, height: Height.of(height + 1) };
     const changes = await this.scan(tables.history, next, { key, height: Height.max }, { limit: 1 });
     return changes.length === 0 ? current : changes[0];
@@ -162,7 +159,7 @@ export class ChainReader {
   withSnapshot<T>(use: (state: StateSnapshot) => T): T {
     const snapshot = this.db.snapshot();
     try {
-      const entry = (key: Uint8Array) => this.read(key, snapshot);
+      const entry = (key: Uint8Array) => this.db.get(key, snapshot);
       return use({ head: headIn(entry, this.source.path), view: viewOf(readerOf(entry)), entry });
     } finally {
       void snapshot.close();
@@ -214,10 +211,10 @@ export class ChainReader {
     const firstKey = tableKey(threads, { unit, height: Height.min, index: 0 });
     const lte = tableKey(threads, { unit, height: Height.max, index: INDEX_MAX });
     const from = after === undefined ? { gte: firstKey } : { gt: tableKey(threads, { unit, ...after }) };
-    const found = await this.wrapErrors(() => this.db.iterator({ ...from, lte, limit }).all());
-    return found.flatMap(([key, value]) => {
-      const { height, index } = decodeTableKey(threads, toPlainBytes(key), path);
-      const { receipt: receiptIndex, at } = decodeRecord(threads, toPlainBytes(value), path);
+    const found = await this.db.range({ ...from, lte, limit });
+    return found.flatMap(({ key, value }) => {
+      const { height, index } = decodeTableKey(threads, key, path);
+      const { receipt: receiptIndex, at } = decodeRecord(threads, value, path);
       const receipt = unlessPruned(() =>
         this.receiptOf(readItem(this.source, tables.receipts, height, receiptIndex)),
       );
@@ -326,10 +323,8 @@ export class ChainReader {
   /** Up to `limit` state entries whose store keys have the prefix, ascending, starting after `after`. */
   async entries({ prefix, after, limit }: EntryRange): Promise<readonly StoredEntry[]> {
     const range = after === undefined ? { gte: prefix, limit } : { gt: after, limit };
-    const found = await this.wrapErrors(() => this.db.iterator(range).all());
-    return found
-      .map(([key, value]) => ({ key: toPlainBytes(key), value: toPlainBytes(value) }))
-      .filter(({ key }) => equalBytes(key.subarray(0, prefix.length), prefix));
+    const found = await this.db.range(range);
+    return found.filter(({ key }) => equalBytes(key.subarray(0, prefix.length), prefix));
   }
 
   close(): Promise<void> {
@@ -348,25 +343,8 @@ export class ChainReader {
     options: { limit: number; reverse?: true },
   ) {
     const range = { gte: tableKey(table, first), lte: tableKey(table, last), ...options };
-    const found = await this.wrapErrors(() => this.db.values(range).all());
-    return found.map((bytes) => decodeRecord(table, toPlainBytes(bytes), this.source.path));
-  }
-
-  private async wrapErrors<T>(read: () => Promise<T>): Promise<T> {
-    try {
-      return await read();
-    } catch (error) {
-      throw toStoreError(this.source.path, error);
-    }
-  }
-
-  private read(key: Uint8Array, snapshot?: Snapshot): Uint8Array | undefined {
-    try {
-      const found = snapshot === undefined ? this.db.getSync(key) : this.db.getSync(key, { snapshot });
-      return found && toPlainBytes(found);
-    } catch (error) {
-      throw toStoreError(this.source.path, error);
-    }
+    const found = await this.db.range(range);
+    return found.map(({ value }) => decodeRecord(table, value, this.source.path));
   }
 }
 

@@ -124,7 +124,12 @@ export class ExecutorThread implements ExecutorPort {
       const [message]: Startup[] = await once(worker, "message");
       const startup = must(message, "the executor's startup message");
       if ("error" in startup) throw deserializeError(startup.error);
-      return new ExecutorThread(worker, startup, await ChainReader.open(path), database);
+      return new ExecutorThread(
+        worker,
+        startup,
+        await ChainReader.open(path, { checksTables: false }),
+        database,
+      );
     } catch (error) {
       await worker?.terminate();
       await database?.close();

@@ -5,6 +5,7 @@ import type { Write } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
 import { waitForChange } from "../runtime/wait-for-change.ts";
 import { startWorker } from "../runtime/worker-rpc.ts";
+import { CHECKSUM_BYTES, entryChecksum } from "./level-checksum.ts";
 
 export interface LevelClientOptions {
   readonly path: string;
@@ -36,6 +37,8 @@ export type LevelReply =
   | { readonly kind: "done" }
   /** `next` is the start of the next page, or undefined after the last one. */
   | { readonly kind: "page"; readonly packed: Uint8Array; readonly next: Uint8Array | undefined }
+  /** The page is damaged. Other pages can still be read, and the store can still be written. */
+  | { readonly kind: "damaged"; readonly at: string; readonly detail: string | undefined }
   | { readonly kind: "pinned"; readonly pinned: number }
   | { readonly kind: "failed"; readonly error: unknown; readonly codes: readonly string[] };
 
@@ -151,21 +154,28 @@ const REMOVED = 0xffff_ffff;
 /**
  * Packs writes into one buffer for another thread. Each write is key length, value length, key and value. The
  * format never leaves the process, so it has no version.
+ *
+ * N-400: `addsChecksums` appends each value's checksum. Key and value are adjacent here, so that takes one call.
  */
-export function pack(writes: readonly Write[]): Uint8Array<ArrayBuffer> {
+export function pack(writes: readonly Write[], addsChecksums: boolean): Uint8Array<ArrayBuffer> {
+  const extra = addsChecksums ? CHECKSUM_BYTES : 0;
   let size = 0;
-  for (const { key, value } of writes) size += HEADER_BYTES + key.length + (value?.length ?? 0);
+  for (const { key, value } of writes)
+    size += HEADER_BYTES + key.length + (value === undefined ? 0 : value.length + extra);
   const packed = new Uint8Array(size);
   const header = new DataView(packed.buffer);
   let at = 0;
   for (const { key, value } of writes) {
     header.setUint32(at, key.length);
-    header.setUint32(at + 4, value?.length ?? REMOVED);
-    packed.set(key, at + HEADER_BYTES);
-    at += HEADER_BYTES + key.length;
+    header.setUint32(at + 4, value === undefined ? REMOVED : value.length + extra);
+    const keyAt = at + HEADER_BYTES;
+    packed.set(key, keyAt);
+    at = keyAt + key.length;
     if (value === undefined) continue;
     packed.set(value, at);
     at += value.length;
+    if (addsChecksums) header.setUint32(at, entryChecksum(packed.subarray(keyAt, at), key.length));
+    at += extra;
   }
   return packed;
 }

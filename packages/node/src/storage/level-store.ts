@@ -11,7 +11,8 @@ import {
 import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
 import { EntryCache } from "./entry-cache.ts";
 import { BlockingLevelClient, pack, toStoreError, unpack } from "./level-client.ts";
-import { type Database, openLevel, toPlainBytes } from "./open-level.ts";
+import { LevelReader } from "./level-reader.ts";
+import { type Database, openLevel } from "./open-level.ts";
 
 export interface LevelStoreOptions {
   /** A directory for this store alone. Created if it does not exist. */
@@ -35,7 +36,7 @@ const ENTRY_CACHE_BYTES = 128 * 1024 * 1024;
 const NUMBER_BYTES = 2;
 const NUMBER_MAX = 0xffff;
 
-const FORMAT = utf8ToBytes("touchmark store 1");
+const FORMAT = utf8ToBytes("touchmark store 2");
 
 /**
  * Opens a database that other threads will use. Call it before they open the database, and close it after
@@ -68,12 +69,13 @@ export function firstKeyOf(number: number): Uint8Array {
  * L-1: the state store on LevelDB. Point reads run on this thread. Writes and iteration run on a worker
  * thread while this one blocks.
  *
- * LevelDB silently skips damaged parts of its log. Open a chain's state with `openState`, which checks the
+ * A disk can lose writes without an error. Open a chain's state with `openState`, which checks the
  * entries against the last block's root.
  */
 export class LevelStore implements SnapshotStore {
   readonly path: string;
   private readonly db: Database;
+  private readonly reader: LevelReader;
   private readonly client: BlockingLevelClient;
   private readonly cache: EntryCache | undefined;
   private readonly writeBehind: boolean;
@@ -86,6 +88,8 @@ export class LevelStore implements SnapshotStore {
     this.writeBehind = writeBehind;
     this.path = path;
     this.db = db;
+    // N-401: too slow for execution. A wrong read there gives a state root that no quorum signs.
+    this.reader = new LevelReader(db, path, { checksTables: false });
     this.client = client;
   }
 
@@ -113,7 +117,7 @@ export class LevelStore implements SnapshotStore {
     const found = this.read(key);
     if (found === undefined) return undefined;
     cache?.add(key, found);
-    return toPlainBytes(found);
+    return found;
   }
 
   /** Reads lazily, so the store must not be written during the iteration. */
@@ -152,6 +156,7 @@ export class LevelStore implements SnapshotStore {
   private page(from: Uint8Array, before: Uint8Array | undefined, pinned: number | undefined) {
     this.checkUsable();
     const reply = this.client.call({ kind: "page", from, before, pinned });
+    if (reply.kind === "damaged") throw new NodeError("STORE_CORRUPT", reply);
     assert(reply.kind === "page", "a page request must return a page");
     // Copied, so that keeping one entry does not retain the whole page.
     const entries = unpack(reply.packed).map(({ key, value }) => {
@@ -166,7 +171,7 @@ export class LevelStore implements SnapshotStore {
     for (const { key } of batch)
       assert(key.length > NUMBER_BYTES, "a store key must consist of a keyspace number and a non-empty key");
     this.writes++;
-    const request = { kind: "write", packed: pack(batch) } as const;
+    const request = { kind: "write", packed: pack(batch, true) } as const;
     if (this.writeBehind) this.client.send(request);
     else this.client.call(request);
     if (this.cache !== undefined)
@@ -197,11 +202,7 @@ export class LevelStore implements SnapshotStore {
 
   private read(key: Uint8Array): Uint8Array | undefined {
     this.client.waitForPending();
-    try {
-      return this.db.getSync(key);
-    } catch (error) {
-      throw toStoreError(this.path, error);
-    }
+    return this.reader.get(key);
   }
 
   private checkUsable(): void {

@@ -2,6 +2,7 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { assert, concatBytes, equalBytes } from "@touchmark/core";
 import type { Write } from "@touchmark/state";
+import { NodeError } from "../runtime/errors.ts";
 import {
   type LevelReply,
   type LevelRequest,
@@ -11,6 +12,7 @@ import {
   pack,
   unpack,
 } from "./level-client.ts";
+import { LevelReader } from "./level-reader.ts";
 import { attachLevel, type Database } from "./open-level.ts";
 
 const PAGE_ENTRIES = 4_096;
@@ -63,19 +65,22 @@ interface Continuation {
 }
 let continuation: Continuation | undefined;
 
-async function readPage(db: Database, { from, before, pinned: id }: PageRequest): Promise<Page> {
+async function readPage(reader: LevelReader, { from, before, pinned: id }: PageRequest): Promise<Page> {
   const snapshot = id === undefined ? undefined : pinned.get(id);
-  const found = await db
-    .iterator({ gte: from, ...(before && { lt: before }), limit: PAGE_ENTRIES, snapshot })
-    .all();
-  const packed = pack(found.map(([key, value]) => ({ key, value })));
-  const last = found.length < PAGE_ENTRIES ? undefined : found.at(-1)?.[0];
+  const found = await reader.range({
+    gte: from,
+    ...(before && { lt: before }),
+    limit: PAGE_ENTRIES,
+    snapshot,
+  });
+  const packed = pack(found, false);
+  const last = found.length < PAGE_ENTRIES ? undefined : found.at(-1)?.key;
   // The smallest key greater than `last`.
   return { packed, next: last && concatBytes(last, Uint8Array.of(0)) };
 }
 
-function readAhead(db: Database, request: PageRequest): Promise<Page> {
-  const page = readPage(db, request);
+function readAhead(reader: LevelReader, request: PageRequest): Promise<Page> {
+  const page = readPage(reader, request);
   // The page may never be requested. If it is, the failure is reported then.
   page.catch(() => undefined);
   return page;
@@ -86,7 +91,12 @@ function isSame(a: PageRequest, b: PageRequest): boolean {
   return a.pinned === b.pinned && equalBytes(a.from, b.from) && equalBytes(...ends);
 }
 
-async function handle(db: Database, sync: boolean, request: LevelRequest): Promise<LevelReply> {
+async function handle(
+  db: Database,
+  reader: LevelReader,
+  sync: boolean,
+  request: LevelRequest,
+): Promise<LevelReply> {
   const previous = continuation;
   // A write invalidates the prefetched page, unless it comes from a pinned snapshot.
   continuation = request.kind === "write" && previous?.request.pinned !== undefined ? previous : undefined;
@@ -97,10 +107,13 @@ async function handle(db: Database, sync: boolean, request: LevelRequest): Promi
     }
     case "page": {
       const isContinued = previous !== undefined && isSame(previous.request, request);
-      const { packed, next } = await ((isContinued ? previous.page : undefined) ?? readPage(db, request));
+      const { packed, next } = await ((isContinued ? previous.page : undefined) ?? readPage(reader, request));
       if (next !== undefined) {
         const nextRequest = { ...request, from: next };
-        continuation = { request: nextRequest, page: isContinued ? readAhead(db, nextRequest) : undefined };
+        continuation = {
+          request: nextRequest,
+          page: isContinued ? readAhead(reader, nextRequest) : undefined,
+        };
       }
       return { kind: "page", packed, next };
     }
@@ -124,12 +137,18 @@ function failureOf(error: unknown): LevelReply {
   return { kind: "failed", error, codes: levelCodes(error) };
 }
 
+function pageFailureOf(error: unknown): LevelReply {
+  const isDamage = error instanceof NodeError && error.code === "STORE_CORRUPT";
+  return isDamage ? { kind: "damaged", at: error.at, detail: error.detail } : failureOf(error);
+}
+
 /** Handles one request at a time, because the client blocks until the signal changes. */
 async function serve({ path, sync, port, signal }: LevelThreadData): Promise<void> {
   const db = await attachLevel(path);
+  const reader = new LevelReader(db, path);
   port.on("message", (request: LevelRequest) => {
-    void handle(db, sync, request)
-      .catch(failureOf)
+    void handle(db, reader, sync, request)
+      .catch((error) => (request.kind === "page" ? pageFailureOf(error) : failureOf(error)))
       .then((reply) => {
         port.postMessage(reply);
         Atomics.add(signal, 0, 1);

@@ -1,11 +1,12 @@
 import { lstatSync, readdirSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { equalBytes } from "@touchmark/core";
+import { equalBytes, utf8ToBytes } from "@touchmark/core";
 import { ClassicLevel } from "classic-level";
 import { syncPath } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { toStoreError } from "./level-client.ts";
+import { checkLogFiles } from "./level-files/check-files.ts";
 
 export type Database = ClassicLevel<Uint8Array, Uint8Array>;
 
@@ -21,6 +22,10 @@ export const LEVEL_OPTIONS = { keyEncoding: "view", valueEncoding: "view", multi
 
 /** Sorts before all other keys, so no iteration reaches it. */
 const FORMAT_KEY = Uint8Array.of(0);
+/** The lowest key after the format marker. */
+export const FIRST_DATA_KEY = Uint8Array.of(0, 0);
+/** The marker of a chain database whose values have no checksums (N-400). */
+export const UNCONVERTED_FORMAT = utf8ToBytes("touchmark store 1");
 
 /** The files that LevelDB leaves if it is interrupted while creating a database. They hold no data. */
 const CREATION_FILES = /^(?:LOCK|LOG|LOG\.old|MANIFEST-000001|000001\.dbtmp)$/;
@@ -53,7 +58,8 @@ async function checkFormat(db: Database, { path, format }: OpenLevelOptions): Pr
     if (firstKey !== undefined) throw new NodeError("STORE_FORMAT_UNKNOWN", { at: path });
     await db.put(FORMAT_KEY, format, { sync: true });
   } else if (!equalBytes(found, format)) {
-    throw new NodeError("STORE_FORMAT_UNKNOWN", { at: path });
+    const isOld = equalBytes(found, UNCONVERTED_FORMAT);
+    throw new NodeError(isOld ? "STORE_NEEDS_CONVERSION" : "STORE_FORMAT_UNKNOWN", { at: path });
   }
 }
 
@@ -61,6 +67,11 @@ async function checkFormat(db: Database, { path, format }: OpenLevelOptions): Pr
 export async function openLevel(options: OpenLevelOptions): Promise<Database> {
   const { path, cacheBytes } = options;
   const isNew = !(await databaseExists(path));
+  try {
+    if (!isNew) checkLogFiles(path);
+  } catch (error) {
+    throw toStoreError(path, error);
+  }
   const db: Database = new ClassicLevel(path, {
     ...LEVEL_OPTIONS,
     createIfMissing: isNew,

@@ -5,6 +5,7 @@ import type { Caller } from "../../src/api/caller.ts";
 import { Problem } from "../../src/api/problems.ts";
 import { ROUTES } from "../../src/api/routes/table.ts";
 import { linkWrites } from "../../src/execution/block-records.ts";
+import { pack, unpack } from "../../src/storage/level-client.ts";
 import { attachLevel } from "../../src/storage/open-level.ts";
 import type { TestNode } from "./node.ts";
 
@@ -60,7 +61,7 @@ export async function plant(
   receipts: readonly Receipt[] = [],
 ): Promise<void> {
   const db = await attachLevel(path);
-  const writes = [...entries, ...linkWrites(receipts)];
+  const writes = unpack(pack([...entries, ...linkWrites(receipts)], true));
   await db.batch(writes.map(({ key, value }) => ({ type: "put", key, value: must(value, "a value") })));
   await db.close();
 }

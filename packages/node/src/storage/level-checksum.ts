@@ -1,0 +1,25 @@
+/** N-400: every value in the chain database ends with a CRC-32 over its key and the rest of the value. */
+import { crc32 } from "node:zlib";
+import { byteAt, bytesToHex } from "@touchmark/core";
+import { NodeError } from "../runtime/errors.ts";
+
+export const CHECKSUM_BYTES = 4;
+
+/** The checksum of a key followed by its value. It starts from the key's length, to cover the boundary. */
+export function entryChecksum(keyAndValue: Uint8Array, keyLength: number): number {
+  return crc32(keyAndValue, keyLength);
+}
+
+/** Verifies a stored value, and returns it without the checksum. */
+export function checkedValue(key: Uint8Array, stored: Uint8Array, path: string): Uint8Array {
+  const length = stored.length - CHECKSUM_BYTES;
+  if (length >= 0) {
+    // LevelDB returns a Buffer, whose `slice` shares memory. The `slice` of a plain Uint8Array copies.
+    const value = new Uint8Array(stored.buffer, stored.byteOffset, length);
+    const ofKey = entryChecksum(key, key.length);
+    let expected = 0;
+    for (let at = length; at < stored.length; at++) expected = expected * 256 + byteAt(stored, at);
+    if ((length === 0 ? ofKey : crc32(value, ofKey)) === expected) return value;
+  }
+  throw new NodeError("STORE_CORRUPT", { at: path, detail: `checksum mismatch at key ${bytesToHex(key)}` });
+}

@@ -1,0 +1,48 @@
+/** Checks of whole files, for a database that LevelDB has not opened yet. */
+import { closeSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { requireUndamaged } from "./damage-marker.ts";
+import { corruptFile } from "./encoding.ts";
+import { readLog } from "./log.ts";
+import { Manifest } from "./manifest.ts";
+import { openTable, TableIndex } from "./table.ts";
+
+/** N-402: when LevelDB opens a database, it drops damaged log records and deletes the log. This runs first. */
+export function checkLogFiles(directory: string): void {
+  new Manifest(directory).tables();
+  for (const name of readdirSync(directory).filter((it) => /^\d+\.log$/.test(it))) {
+    const path = join(directory, name);
+    const bytes = readUnlessDeleted(path);
+    if (bytes !== undefined) readLog(bytes, path);
+  }
+}
+
+/** Another thread or process may have the database open, and delete a log at any time. */
+function readUnlessDeleted(path: string): Uint8Array | undefined {
+  try {
+    return readFileSync(path);
+  } catch (error) {
+    if (error instanceof Error && "code" in error && error.code === "ENOENT") return undefined;
+    throw error;
+  }
+}
+
+/** Verifies every checksum that LevelDB has stored in the directory. */
+export function checkAllFiles(directory: string): void {
+  requireUndamaged(directory);
+  checkLogFiles(directory);
+  const manifest = new Manifest(directory);
+  for (const table of manifest.tables()) {
+    const fd = openTable(table);
+    if (fd === undefined) {
+      if (manifest.tables().includes(table)) throw corruptFile(table.path, "the file is missing");
+      continue;
+    }
+    try {
+      const index = new TableIndex(table, fd);
+      for (let block = 0; block < index.blockCount; block++) index.checkBlock(fd, block);
+    } finally {
+      closeSync(fd);
+    }
+  }
+}

@@ -1,0 +1,135 @@
+/**
+ * LevelDB's table format: data blocks, then a Bloom filter block, a meta-index block, an index block and a
+ * footer. Each block ends with its compression type and a checksum.
+ */
+import { openSync, readSync } from "node:fs";
+import { crc32 } from "node:zlib";
+import { byteAt, bytesToHex, compareBytes, must } from "@touchmark/core";
+import { corruptFile, FieldReader, maskedCrc32c, uncompress, viewOfBytes } from "./encoding.ts";
+import type { TableFile } from "./manifest.ts";
+
+const FOOTER_BYTES = 48;
+const MAGIC = "57fb808b247547db";
+const MAGIC_BYTES = 8;
+const TRAILER_BYTES = 5;
+const SNAPPY = 1;
+
+interface BlockHandle {
+  readonly offset: number;
+  readonly size: number;
+}
+
+interface IndexEntry extends BlockHandle {
+  /** At least the block's last key, and at most the next block's first key. */
+  readonly key: Uint8Array;
+}
+
+/** Returns undefined if the file does not exist, as happens when a compaction has just replaced it. */
+export function openTable({ path }: TableFile): number | undefined {
+  try {
+    return openSync(path, "r");
+  } catch (error) {
+    if (error instanceof Error && "code" in error && error.code === "ENOENT") return undefined;
+    throw error;
+  }
+}
+
+/** Reused by all reads, because most blocks are only checksummed and then dropped. */
+let scratch = new Uint8Array();
+
+/** The verified index of a table file. Every method reads the file again. */
+export class TableIndex {
+  private readonly table: TableFile;
+  private readonly blocks: readonly IndexEntry[];
+  /** Where the filter, the indexes and the footer start. */
+  private readonly metadataAt: number;
+  private readonly metadataChecksum: number;
+
+  /** Throws if the footer, an index or the filter is damaged. */
+  constructor(table: TableFile, fd: number) {
+    this.table = table;
+    const footer = this.read(fd, table.size - FOOTER_BYTES, FOOTER_BYTES);
+    if (bytesToHex(footer.subarray(-MAGIC_BYTES)) !== MAGIC) throw corruptFile(table.path, "invalid footer");
+    const handles = new FieldReader(footer, table.path);
+    const [metaIndex, index] = [readHandle(handles), readHandle(handles)];
+    const filters = this.readIndex(fd, metaIndex);
+    for (const filter of filters) this.readBlock(fd, filter);
+    this.blocks = this.readIndex(fd, index);
+    this.metadataAt = (filters[0] ?? metaIndex).offset;
+    this.metadataChecksum = this.checksumMetadata(fd);
+  }
+
+  get blockCount(): number {
+    return this.blocks.length;
+  }
+
+  /** Much faster than the constructor's check, because `zlib.crc32` is native code. */
+  checkMetadata(fd: number): void {
+    if (this.checksumMetadata(fd) !== this.metadataChecksum)
+      throw corruptFile(this.table.path, "checksum mismatch in the index or the filter");
+  }
+
+  /** Returns the block's size. */
+  checkBlock(fd: number, block: number): number {
+    return this.readBlock(fd, must(this.blocks[block], "a block of the table")).length;
+  }
+
+  /** The first and last block that can hold keys from `from` to `to`, inclusive. */
+  blocksBetween(from: Uint8Array, to: Uint8Array | undefined): readonly [number, number] {
+    const last = to === undefined ? this.blocks.length : this.search((key) => compareBytes(key, to) > 0);
+    return [this.search((key) => compareBytes(key, from) >= 0), Math.min(last, this.blocks.length - 1)];
+  }
+
+  private search(isAfter: (key: Uint8Array) => boolean): number {
+    let [low, high] = [0, this.blocks.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (isAfter(must(this.blocks[middle], "a block of the table").key)) high = middle;
+      else low = middle + 1;
+    }
+    return low;
+  }
+
+  private checksumMetadata(fd: number): number {
+    return crc32(this.read(fd, this.metadataAt, this.table.size - this.metadataAt));
+  }
+
+  private readIndex(fd: number, handle: BlockHandle): readonly IndexEntry[] {
+    const { path } = this.table;
+    const stored = this.readBlock(fd, handle);
+    const contents = stored.slice(0, handle.size);
+    const block = byteAt(stored, handle.size) === SNAPPY ? uncompress(contents, path) : contents;
+    const restarts = viewOfBytes(block).getUint32(block.length - 4, true);
+    const fields = new FieldReader(block.subarray(0, block.length - 4 * (restarts + 1)), path);
+    const entries: IndexEntry[] = [];
+    while (!fields.isDone) {
+      // The length of the prefix shared with the previous key, which is always zero in an index.
+      fields.varint();
+      const keyLength = fields.varint();
+      // The length of the handle.
+      fields.varint();
+      entries.push({ key: fields.key(keyLength), ...readHandle(fields) });
+    }
+    return entries;
+  }
+
+  private readBlock(fd: number, { offset, size }: BlockHandle): Uint8Array {
+    const stored = this.read(fd, offset, size + TRAILER_BYTES);
+    if (maskedCrc32c(stored.subarray(0, size + 1)) !== viewOfBytes(stored).getUint32(size + 1, true))
+      throw corruptFile(this.table.path, `checksum mismatch in the block at byte ${offset}`);
+    return stored;
+  }
+
+  /** The result is valid until the next read. */
+  private read(fd: number, offset: number, length: number): Uint8Array {
+    const { path, size } = this.table;
+    if (offset < 0 || !(offset + length <= size)) throw corruptFile(path, "a block lies outside the file");
+    if (scratch.length < length) scratch = new Uint8Array(length);
+    if (readSync(fd, scratch, 0, length, offset) < length) throw corruptFile(path, "the file is truncated");
+    return scratch.subarray(0, length);
+  }
+}
+
+function readHandle(fields: FieldReader): BlockHandle {
+  return { offset: fields.varint(), size: fields.varint() };
+}
