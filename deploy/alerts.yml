@@ -11,6 +11,10 @@ groups:
         expr: touchmark_halted == 1
         annotations:
           summary: "{{ $labels.instance }} has halted. See its log for the reason."
+      - alert: TouchmarkDataDamaged
+        expr: touchmark_damaged_reads_total > 0
+        annotations:
+          summary: "{{ $labels.instance }} has damaged data. Stop it and run `touchmark-node repair`."
       - alert: TouchmarkBehind
         expr: touchmark_height{stage="network"} - on (instance) touchmark_height{stage="final"} > 500
         for: 10m

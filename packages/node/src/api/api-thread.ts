@@ -6,6 +6,7 @@ import type { IndexSettings } from "../indexer/indexer.ts";
 import type { SubmitResult } from "../mempool/ports.ts";
 import type { NodeError } from "../runtime/errors.ts";
 import { onWorkerFailure, serializeError, startWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
+import { isDamage } from "../storage/damage-reports.ts";
 import {
   API_ORIGIN,
   type ApiMethods,
@@ -60,7 +61,9 @@ export class ApiThread {
       },
       internalError: onInternalError,
     };
-    const onHandlerError = (error: unknown) => onInternalError(serializeError(error, API_ORIGIN).cause);
+    const onHandlerError = (error: unknown): void => {
+      if (!isDamage(error)) onInternalError(serializeError(error, API_ORIGIN).cause);
+    };
     this.rpc = new WorkerRpc<ApiMethods, NodeMethods>(this.worker, {
       handlers,
       origin: API_ORIGIN,

@@ -6,6 +6,7 @@ import { Height, toJson, type ValueOf } from "@touchmark/core";
 import type { Named } from "@touchmark/state";
 import type { ChainReader, IndexedEvent } from "../execution/chain-reader.ts";
 import { isBlocksPruned } from "../runtime/errors.ts";
+import { isDamage, reportDamage } from "../storage/damage-reports.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
 import type { ApiLimits } from "./limits.ts";
 import { Problem, RETRY_AFTER } from "./problems.ts";
@@ -285,7 +286,8 @@ class Subscriber {
     } catch (error) {
       if (isBlocksPruned(error)) this.end();
       else {
-        this.options.onFailure(error);
+        if (isDamage(error)) reportDamage(error);
+        else this.options.onFailure(error);
         this.options.response.destroy();
       }
     }

@@ -3,7 +3,9 @@ import { byteAt, bytesToKey, type Duration, Height, Nanos, type Txid } from "@to
 import type { Receipt, Transaction } from "@touchmark/state";
 import type { ChainReader } from "../execution/chain-reader.ts";
 import type { BlockRecord } from "../execution/tables.ts";
+import { unlessDamaged } from "../storage/damage-reports.ts";
 import { ActivityLog } from "./activity-log.ts";
+import { ExpiryCheck } from "./expiry-check.ts";
 
 /** Tracks the final height for the API and wakes the requests that wait for a transaction or a height. */
 
@@ -99,6 +101,7 @@ export class FinalityTracker {
   private readonly certificates = new Map<number, FinalityCertificate>();
   private readonly listeners = new Set<() => void>();
   private readonly txids = new FinalTxidFilter(VALIDITY_MAX);
+  private readonly expiry: ExpiryCheck;
   readonly activity = new ActivityLog(() => Date.now());
   finalHeight: Height;
   private cachedHorizon: { readonly height: Height; readonly horizon: Nanos | undefined } | undefined;
@@ -109,6 +112,7 @@ export class FinalityTracker {
 
   constructor(chain: ChainReader, finalHeight: Height) {
     this.chain = chain;
+    this.expiry = new ExpiryCheck(chain, VALIDITY_MAX, () => performance.now());
     this.finalHeight = finalHeight;
   }
 
@@ -140,6 +144,12 @@ export class FinalityTracker {
   /** N-131: False if no final block can contain the transaction. If true, the database must be checked. */
   mayBeFinal(transaction: Pick<Transaction, "txid" | "validUntil">): boolean {
     return !this.txids.excludes(transaction, this.finalHeight);
+  }
+
+  /** N-405: For a past transaction that the txid index does not have. False if the node is too busy to check. */
+  confirmsExpiry(transaction: Pick<Transaction, "txid" | "validUntil">): boolean {
+    const { txid, validUntil } = transaction;
+    return !this.mayBeFinal(transaction) || this.expiry.confirm(txid, validUntil, this.finalHeight);
   }
 
   certificate(height: Height): Promise<FinalityCertificate | undefined> {
@@ -176,13 +186,13 @@ export class FinalityTracker {
     this.finalHeight = height;
     const isSmallStep = height - before <= UNAWAITED_BLOCKS_MAX;
     for (let at = before + 1; at <= height && (isSmallStep || this.waiting > 0); at++) {
-      const block = this.chain.block(Height.of(at));
+      const block = unlessDamaged(() => this.chain.block(Height.of(at)));
       if (block === undefined) continue;
       this.txids.add(block);
       this.activity.add(block);
-      if (this.waiting > 0) this.resolveFinal(block);
+      if (this.waiting > 0) unlessDamaged(() => this.resolveFinal(block));
     }
-    this.resolveExpired();
+    unlessDamaged(() => this.resolveExpired());
     for (const listener of this.listeners) listener();
   }
 

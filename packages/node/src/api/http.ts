@@ -7,6 +7,7 @@ import { errorCodes, type FastifyInstance, type FastifyReply, type FastifyReques
 import type { TlsFiles } from "../config/tls.ts";
 import { isLoopback, normalizeAddress, sourceOf } from "../p2p/addresses.ts";
 import { NodeError } from "../runtime/errors.ts";
+import { isDamage, reportDamage } from "../storage/damage-reports.ts";
 import { ConnectionLimiter } from "./connections.ts";
 import { hostNameOf, OwnHosts } from "./hosts.ts";
 import type { ApiLimits } from "./limits.ts";
@@ -70,6 +71,7 @@ export class HttpServer {
     this.hosts = new OwnHosts(options.hosts ?? []);
     this.connections = new ConnectionLimiter(limits, this.isProxy);
     const onError = (error: unknown, _: FastifyRequest, reply: FastifyReply): void => {
+      if (isDamage(error)) reportDamage(error);
       const problem = problemOf(error);
       if (problem === undefined) onFailure(error);
       sendProblem(reply, problem ?? new Problem("INTERNAL"));
@@ -197,6 +199,7 @@ function sendProblem(reply: FastifyReply, problem: Problem): void {
 /** N-72: The response for an error, or undefined if the error is a bug. */
 function problemOf(error: unknown): Problem | undefined {
   if (error instanceof Problem || error instanceof SubmitRejection) return error;
+  if (isDamage(error)) return new Problem("DATA_DAMAGED");
   if (error instanceof errorCodes.FST_ERR_CTP_BODY_TOO_LARGE) return new Problem("BODY_TOO_LARGE");
   if (error instanceof errorCodes.FST_ERR_CTP_INVALID_MEDIA_TYPE)
     return new Problem("UNSUPPORTED_MEDIA_TYPE");

@@ -11,6 +11,7 @@ import type { SubmitResult } from "../mempool/ports.ts";
 import type { PeerReport } from "../p2p/peer-manager.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { type RpcHandlers, WorkerRpc } from "../runtime/worker-rpc.ts";
+import { isDamage } from "../storage/damage-reports.ts";
 import type { LogFields } from "../telemetry/log.ts";
 import { Problem, RETRY_AFTER } from "./problems.ts";
 
@@ -101,6 +102,7 @@ export function connectToNode(
   const rpc = new WorkerRpc<NodeMethods, ApiMethods>(port, { handlers, origin: API_ORIGIN, timeout });
   const call: typeof rpc.call = (method, args, transfer) =>
     rpc.call(method, args, transfer).catch((error: unknown) => {
+      if (isDamage(error)) throw error;
       // A NodeError comes from the handler, and the consensus thread has already logged it. Anything else is a timeout.
       throw error instanceof NodeError
         ? new Problem("INTERNAL")

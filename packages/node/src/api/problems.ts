@@ -152,6 +152,11 @@ const API_PROBLEMS = {
     "The consensus thread did not respond in time",
     "Try another node. If this persists, check the node's log.",
   ],
+  DATA_DAMAGED: [
+    503,
+    "The node's stored data is damaged",
+    "Use another node. A submitted transaction may still execute, so resend the same bytes. Operators: stop the node and run `touchmark-node repair`.",
+  ],
   NODE_HALTED: [503, "The node has halted", "Try another node. The log of this node gives the reason."],
   CURSOR_PRUNED: [
     410,

@@ -156,7 +156,7 @@ export class Service {
         this.finality.isPast(validUntil)
       ) {
         if (this.finality.coversValidity(validUntil))
-          return this.finalOutcome({ txid, validUntil }) ?? this.markExpired(txid);
+          return this.finalOutcome({ txid, validUntil }) ?? this.markExpired(txid, validUntil);
         return rejectionOf(txid, "OUTCOME_PRUNED");
       }
       return rejectionOf(txid, admission.code);
@@ -176,7 +176,9 @@ export class Service {
     if (end.kind === "final" && end.receipt !== undefined) return outcomeOf(txid, end.height, end.receipt);
     const final = this.finalOutcome({ txid, validUntil });
     if (final !== undefined) return final;
-    return end.kind === "expired" ? this.markExpired(txid) : { ...EMPTY_ITEM, txid, status: "received" };
+    return end.kind === "expired"
+      ? this.markExpired(txid, validUntil)
+      : { ...EMPTY_ITEM, txid, status: "received" };
   }
 
   /** The outcome of a transaction in a final block, if there is one. */
@@ -189,7 +191,8 @@ export class Service {
   }
 
   /** O-2: Remembers that the transaction expired, so that later lookups do not report "not found". */
-  private markExpired(txid: Txid): BatchItem {
+  private markExpired(txid: Txid, validUntil: Nanos): BatchItem {
+    if (!this.finality.confirmsExpiry({ txid, validUntil })) return BUSY;
     const oldest = this.expired.size < EXPIRED_CACHE_SIZE ? undefined : this.expired.keys().next().value;
     if (oldest !== undefined) this.expired.delete(oldest);
     this.expired.add(bytesToKey(txid));

@@ -38,6 +38,7 @@ import { SigningGuard } from "../signer/signing-guard.ts";
 import { Wal } from "../storage/wal/wal.ts";
 import { type ImportNeeds, STATE_REQUEST } from "../sync/snapshot-protocol.ts";
 import { SnapshotUnavailable, StateSync } from "../sync/state-sync.ts";
+import { logDamage } from "../telemetry/damage-log.ts";
 import type { Log } from "../telemetry/log.ts";
 import { NodeMetrics } from "../telemetry/node-metrics.ts";
 import { VerifierPool } from "../verify/verifier-pool.ts";
@@ -134,6 +135,7 @@ export class TouchmarkNode {
         }),
       );
       const node = new TouchmarkNode(executor, key, log, resources);
+      resources.add(logDamage(paths.data, log, node.metrics));
       await node.startServices(home, holder, options);
       return node;
     } catch (error) {

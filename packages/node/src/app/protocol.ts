@@ -12,6 +12,7 @@ import { Mempool } from "../mempool/mempool.ts";
 import type { StageTracker, SubmitResult } from "../mempool/ports.ts";
 import { PeerRateLimiter } from "../p2p/peer-rate-limit.ts";
 import type { Transport, TransportHandlers } from "../p2p/transport.ts";
+import { unlessDamaged } from "../storage/damage-reports.ts";
 import type { Wal } from "../storage/wal/wal.ts";
 import { STATE_REQUEST, snapshotRequest } from "../sync/snapshot-protocol.ts";
 import type { VerifierPool } from "../verify/verifier-pool.ts";
@@ -131,7 +132,7 @@ function createMempool(
     wal,
     verifier: pool,
     stages,
-    blocks: { bodyOf: (txid) => executor.reader.body(txid) },
+    blocks: { bodyOf: (txid) => unlessDamaged(() => executor.reader.body(txid)) },
     peers: {
       get others(): readonly PeerKey[] {
         return loop().committees.others;

@@ -1,7 +1,14 @@
 import { randomInt } from "node:crypto";
 import type { FinalityCertificate } from "@touchmark/consensus";
-import { assert, type Digest, equalBytes, must } from "@touchmark/core";
-import { type AppliedBlock, admissionChanges, Engine, type LedgerSecret, registry } from "@touchmark/state";
+import { assert, type Digest, equalBytes, isRejection, must } from "@touchmark/core";
+import {
+  type AppliedBlock,
+  admissionChanges,
+  Engine,
+  type LedgerSecret,
+  registry,
+  verifyProof,
+} from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
 import { SharedVerifier } from "../verify/shared-checks.ts";
 import { consensusFieldsOf } from "./block-records.ts";
@@ -109,7 +116,14 @@ export class BlockExecutor {
   prove(key: Uint8Array) {
     const { commitment, head, store } = this.store.state;
     const value = store.get(key);
-    return { height: head.height, stateRoot: head.root, value, proof: commitment.prove(key, value) };
+    const proof = commitment.prove(key, value);
+    // N-401: the executor's reads can miss damage that hides an entry. The tree is in memory, and shows it.
+    if (isRejection(verifyProof(this.start.chain.hasher, head.root, { key, value }, proof)))
+      throw new NodeError("STORE_CORRUPT", {
+        at: this.store.path,
+        detail: "an entry does not match the state root",
+      });
+    return { height: head.height, stateRoot: head.root, value, proof };
   }
 
   private latestBlockHash(): Digest {

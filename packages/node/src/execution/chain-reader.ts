@@ -125,6 +125,10 @@ export class ChainReader {
     return new ChainReader(await LevelReader.attach(path, options), path);
   }
 
+  get path(): string {
+    return this.source.path;
+  }
+
   get height(): Height {
     return headIn((key) => this.db.get(key), this.source.path).height;
   }

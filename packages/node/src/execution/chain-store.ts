@@ -80,7 +80,7 @@ export class ChainStore implements ArchiveStore {
     { path, sync, keepsHistory = false }: ChainStoreOptions,
     start: ChainGenesis,
   ): Promise<ChainStore> {
-    const store = await LevelStore.open({ path, sync, cacheEntries: true });
+    const store = await LevelStore.open({ path, sync, cacheEntries: true, scrubs: true });
     try {
       await deleteEndedHistory(store);
       const opened = new ChainStore(store, start, keepsHistory);

@@ -23,6 +23,7 @@ import {
   WorkerRpc,
   workerPort,
 } from "../runtime/worker-rpc.ts";
+import { isDamage, reportDamage } from "../storage/damage-reports.ts";
 import {
   type ImportChunk,
   type ImportNeeds,
@@ -141,16 +142,16 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
   }
 
   readArchive(request: ArchiveRequest) {
-    return this.respond(() => {
+    this.flush();
+    return this.read(() => {
       const { store } = this.executor;
-      store.flush();
       const messages = serveFromArchive(store, request).map((it) => encode(message, it));
       return new Transfer(messages, buffersOf(messages));
     });
   }
 
   prove(key: Uint8Array) {
-    return this.respond(() => {
+    return this.read(() => {
       const { value, proof, ...head } = this.executor.prove(key);
       const bytes = encode(stateProof, proof);
       // Copied because the value is a view of a larger buffer, all of which would be cloned.
@@ -160,7 +161,7 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
   }
 
   serveSnapshot(request: Uint8Array) {
-    return this.respond(() => {
+    return this.read(() => {
       const response = this.executor.snapshots.serve(decodeTrusted(snapshotRequest, request));
       const bytes = encode(snapshotResponse, response);
       return new Transfer(bytes, buffersOf([bytes]));
@@ -218,6 +219,21 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
     const outcome = this.attempt(action);
     if (outcome === undefined) throw new NodeError(ORIGIN.code, { at: ORIGIN.at });
     return outcome.result;
+  }
+
+  /** N-404: like `respond`, but damaged data fails only this request. */
+  private read<T>(action: () => T): T {
+    const outcome = this.respond(() => {
+      try {
+        return { result: action() };
+      } catch (error) {
+        if (!isDamage(error)) throw error;
+        return error;
+      }
+    });
+    if (!(outcome instanceof NodeError)) return outcome.result;
+    reportDamage(outcome);
+    throw outcome;
   }
 
   private reportExecuted({ outcome, admissionChanges, writeMs }: BlockResult): void {

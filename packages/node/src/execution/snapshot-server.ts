@@ -15,6 +15,7 @@ import {
   Snapshot,
   type SnapshotStore,
 } from "@touchmark/state";
+import { isDamage, reportDamage, unlessDamaged } from "../storage/damage-reports.ts";
 import { LevelStore } from "../storage/level-store.ts";
 import { BOUNDARIES_MAX, type SnapshotRequest, type SnapshotResponse } from "../sync/snapshot-protocol.ts";
 
@@ -54,8 +55,9 @@ export class SnapshotServer {
     const names = existsSync(this.directory) ? readdirSync(this.directory) : [];
     for (const name of names) {
       const height = Number(name);
-      const store = Height.is(height) ? await this.open(height) : undefined;
-      const snapshot = store && Snapshot.open(store);
+      // A copy that cannot be read is deleted too, because the next request creates a new one.
+      const store = Height.is(height) ? await this.open(height).catch(() => undefined) : undefined;
+      const snapshot = store && unlessDamaged(() => Snapshot.open(store));
       if (store !== undefined && snapshot !== undefined && Height.is(height))
         this.copies.set(height, { store, snapshot, lastReadAt: performance.now() });
       else {
@@ -120,7 +122,8 @@ export class SnapshotServer {
       }
       const snapshot = Snapshot.open(store);
       if (snapshot !== undefined) this.copies.set(height, { store, snapshot, lastReadAt: performance.now() });
-    } catch {
+    } catch (error) {
+      if (isDamage(error)) reportDamage(error);
       // The incomplete copy is deleted below.
     }
     if (!this.copies.has(height)) {

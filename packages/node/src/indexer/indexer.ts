@@ -1,6 +1,7 @@
 /** N-200: keeps an index database in step with the final blocks, and answers queries on it. */
 import { rmSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
+import { isDamage, reportDamage } from "../storage/damage-reports.ts";
 import type { LogFields } from "../telemetry/log.ts";
 import { Conditions } from "./conditions.ts";
 import type { Database, Dialect, Row, Sql, SqlValue } from "./database.ts";
@@ -37,6 +38,8 @@ const GROUP_DELAY_MS = 250;
 const METADATA_WAIT_MS = 2_000;
 const METADATA_POLL_MS = 500;
 const RECONNECT_DELAY_MS = 2_000;
+/** SQLITE_CORRUPT and SQLITE_NOTADB. */
+const SQLITE_CORRUPTION_CODES = [11, 26];
 
 export function dialectOf({ url }: Pick<IndexSettings, "url">): Dialect {
   return url === "" ? "sqlite" : "postgres";
@@ -93,7 +96,12 @@ export class Indexer implements Index {
 
   async query(statement: string, parameters?: readonly SqlValue[]): Promise<readonly Row[]> {
     if (this.session === undefined) throw new Error("the index database is not open");
-    return await this.session.database.reader.query(statement, parameters);
+    try {
+      return await this.session.database.reader.query(statement, parameters);
+    } catch (error) {
+      this.rebuildIfCorrupt(error);
+      throw error;
+    }
   }
 
   /** N-203: discards the index and builds it again. */
@@ -101,6 +109,15 @@ export class Indexer implements Index {
     this.wantsRebuild = true;
     this.failure = undefined;
     this.endSession();
+  }
+
+  /** N-408: SQLite has no checksums, but it reports a file whose structure is damaged. */
+  private rebuildIfCorrupt(error: unknown): void {
+    const code = error instanceof Error && "errcode" in error ? Number(error.errcode) : 0;
+    // The low byte of an extended result code is the primary code.
+    if (this.wantsRebuild || !SQLITE_CORRUPTION_CODES.includes(code & 255)) return;
+    this.options.log("warn", "the index file is damaged; rebuilding it", { error: `${error}` });
+    this.rebuild();
   }
 
   async close(): Promise<void> {
@@ -125,7 +142,9 @@ export class Indexer implements Index {
           this.options.log("warn", "the index failed; retrying", { error: failure });
         this.failure = failure;
         this.conditions.changed();
+        if (isDamage(error)) reportDamage(error);
         const wasWanted = this.wantsRebuild;
+        this.rebuildIfCorrupt(error);
         await this.conditions.until(
           () => this.isClosed || this.wantsRebuild !== wasWanted,
           RECONNECT_DELAY_MS,

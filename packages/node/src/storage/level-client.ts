@@ -11,6 +11,8 @@ export interface LevelClientOptions {
   readonly path: string;
   /** Whether a write is flushed to disk before it returns. */
   readonly sync: boolean;
+  /** N-403: whether the thread looks for damage in the background. */
+  readonly scrubs?: boolean;
 }
 
 export interface LevelThreadData extends LevelClientOptions {
@@ -74,10 +76,10 @@ export class BlockingLevelClient {
   /** The worker increments `signal` with each reply. This is its value before the pending request, if any. */
   private pendingSignal: number | undefined;
 
-  private constructor({ path, sync }: LevelClientOptions) {
+  private constructor(options: LevelClientOptions) {
     const { port1, port2: port } = new MessageChannel();
-    const data: LevelThreadData = { path, sync, port, signal: this.signal };
-    this.path = path;
+    const data: LevelThreadData = { ...options, port, signal: this.signal };
+    this.path = options.path;
     this.port = port1;
     this.worker = startWorker(new URL("./level-worker.ts", import.meta.url), "database", data, [port]);
   }

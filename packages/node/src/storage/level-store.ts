@@ -28,6 +28,8 @@ export interface LevelStoreOptions {
    * the next call throws if it failed. Only for callers that start over after a failure.
    */
   readonly writeBehind?: boolean;
+  /** N-403: looks for damage in the background. Meant for the store of a running node. */
+  readonly scrubs?: boolean;
 }
 
 const BLOCK_CACHE_BYTES = 8 * 1024 * 1024;
@@ -94,14 +96,15 @@ export class LevelStore implements SnapshotStore {
   }
 
   static async open(options: LevelStoreOptions): Promise<LevelStore> {
-    const { sync = true, cacheBytes = BLOCK_CACHE_BYTES } = options;
+    const { sync = true, cacheBytes = BLOCK_CACHE_BYTES, scrubs = false } = options;
     const path = resolve(options.path);
     if (openPaths.has(path)) throw new NodeError("STORE_LOCKED", { at: path });
     openPaths.add(path);
     let db: Database | undefined;
     try {
       db = await openLevel({ path, format: FORMAT, cacheBytes });
-      return new LevelStore({ ...options, path }, db, await BlockingLevelClient.start({ path, sync }));
+      const client = await BlockingLevelClient.start({ path, sync, scrubs });
+      return new LevelStore({ ...options, path }, db, client);
     } catch (error) {
       await db?.close();
       openPaths.delete(path);

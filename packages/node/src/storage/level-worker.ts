@@ -2,7 +2,7 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { assert, concatBytes, equalBytes } from "@touchmark/core";
 import type { Write } from "@touchmark/state";
-import { NodeError } from "../runtime/errors.ts";
+import { isDamage } from "./damage-reports.ts";
 import {
   type LevelReply,
   type LevelRequest,
@@ -14,6 +14,7 @@ import {
 } from "./level-client.ts";
 import { LevelReader } from "./level-reader.ts";
 import { attachLevel, type Database } from "./open-level.ts";
+import { Scrubber } from "./scrubber.ts";
 
 const PAGE_ENTRIES = 4_096;
 /** Stands for a missing upper bound in comparisons. */
@@ -22,6 +23,7 @@ const NO_END = new Uint8Array();
 /** The LevelDB snapshots (frozen, read-only views) that "pin" requests created, by id. */
 const pinned = new Map<number, ReturnType<Database["snapshot"]>>();
 let lastSnapshotId = 0;
+let scrubber: Scrubber | undefined;
 
 /** classic-level's internal batch methods, which skip its encodings, hooks and events. */
 interface RawBatch {
@@ -128,6 +130,7 @@ async function handle(
     }
     case "close":
       await previous?.page?.catch(() => undefined);
+      await scrubber?.close();
       await db.close();
       return { kind: "done" };
   }
@@ -138,14 +141,15 @@ function failureOf(error: unknown): LevelReply {
 }
 
 function pageFailureOf(error: unknown): LevelReply {
-  const isDamage = error instanceof NodeError && error.code === "STORE_CORRUPT";
-  return isDamage ? { kind: "damaged", at: error.at, detail: error.detail } : failureOf(error);
+  return isDamage(error) ? { kind: "damaged", at: error.at, detail: error.detail } : failureOf(error);
 }
 
 /** Handles one request at a time, because the client blocks until the signal changes. */
-async function serve({ path, sync, port, signal }: LevelThreadData): Promise<void> {
+async function serve({ path, sync, scrubs, port, signal }: LevelThreadData): Promise<void> {
   const db = await attachLevel(path);
   const reader = new LevelReader(db, path);
+  scrubber = scrubs === true ? new Scrubber(reader) : undefined;
+  scrubber?.start();
   port.on("message", (request: LevelRequest) => {
     void handle(db, reader, sync, request)
       .catch((error) => (request.kind === "page" ? pageFailureOf(error) : failureOf(error)))

@@ -6,7 +6,7 @@ import { ClassicLevel } from "classic-level";
 import { syncPath } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { toStoreError } from "./level-client.ts";
-import { checkLogFiles } from "./level-files/check-files.ts";
+import { checkBeforeOpening } from "./level-files/check-files.ts";
 
 export type Database = ClassicLevel<Uint8Array, Uint8Array>;
 
@@ -68,7 +68,7 @@ export async function openLevel(options: OpenLevelOptions): Promise<Database> {
   const { path, cacheBytes } = options;
   const isNew = !(await databaseExists(path));
   try {
-    if (!isNew) checkLogFiles(path);
+    if (!isNew) checkBeforeOpening(path);
   } catch (error) {
     throw toStoreError(path, error);
   }

@@ -51,6 +51,7 @@ export class NodeMetrics {
   private readonly stateFetched = this.metrics.gauge("state_fetched_ratio", "State sync progress, 0 to 1");
   private readonly peers = this.metrics.gauge("peers", "Connected peers");
   private readonly halted = this.metrics.gauge("halted", "1 if the node has halted");
+  private readonly damagedReads = this.metrics.counter("damaged_reads_total", "Reads of damaged stored data");
   private readonly upgradeHeight = this.metrics.gauge("upgrade_height", "Height that needs a newer binary");
   private readonly ledgerVersion = this.metrics.gauge("ledger_version", "Ledger version by stage", ["stage"]);
   private readonly activationHeight = this.metrics.gauge(
@@ -84,6 +85,10 @@ export class NodeMetrics {
   replicaEvent(event: ReplicaEvent): void {
     this.events.inc({ kind: event.kind });
     if (event.kind === "prepared") this.stages.prepared(event.height);
+  }
+
+  damagedRead(): void {
+    this.damagedReads.inc();
   }
 
   messageRejected(code: string): void {

@@ -16,6 +16,7 @@ import { checkAllFiles, checkLogFiles } from "../../src/storage/level-files/chec
 import { LevelReader } from "../../src/storage/level-reader.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
 import { attachLevel } from "../../src/storage/open-level.ts";
+import { Scrubber } from "../../src/storage/scrubber.ts";
 import { flipBit } from "./bit-flips.ts";
 
 const ENTRIES = 400;
@@ -125,4 +126,44 @@ test("N-402 an unfinished last write is accepted, but a gap before a later write
     truncateSync(log, size);
     checkLogFiles(path);
   }
+});
+
+test("N-403 damage that a compaction has copied into a valid table is found, and reads are refused from then on", async () => {
+  await write(1, numbers);
+  await write(2);
+  const [raw, reader] = [await attachLevel(path), await LevelReader.attach(path)];
+  const scrubber = new Scrubber(reader);
+  await scrubber.step();
+  expect(await Promise.resolve(reader.get(keyOf(1)))).toEqual(u32ToBytes(1));
+  const table = newestFile(/\.ldb$/);
+  const bytes = readFileSync(table);
+  // The byte after a key is its entry type, where 0 means a deletion.
+  const endOf = (number: number) => bytes.indexOf(Uint8Array.of(...keyOf(number).subarray(-8), 1)) + 8;
+  const victim = must(
+    numbers.find((it) => endOf(it) > 8),
+    "an entry type that is not compressed",
+  );
+  flipBit(table, 8 * endOf(victim));
+  await raw.put(keyOf(ENTRIES), new Uint8Array());
+  await raw.del(keyOf(ENTRIES));
+  await raw.compactRange(Uint8Array.of(0), Uint8Array.of(255));
+  checkAllFiles(path);
+  expect(raw.getSync(keyOf(victim))).toBeUndefined();
+  await scrubber.close();
+  expect(() => reader.get(keyOf(victim))).toThrow(CORRUPT);
+  expect(() => checkAllFiles(path)).toThrow(CORRUPT);
+  await reader.close();
+  await raw.close();
+});
+
+test("N-403 the scrubber finds a damaged entry that no one has read", async () => {
+  await write(1, numbers);
+  const [raw, reader] = [await attachLevel(path), await LevelReader.attach(path)];
+  await raw.put(keyOf(ENTRIES), must(raw.getSync(keyOf(1)), "a value"));
+  const scrubber = new Scrubber(reader);
+  await scrubber.step();
+  await scrubber.close();
+  expect(() => reader.get(keyOf(2))).toThrow(/checksum mismatch at key/);
+  await reader.close();
+  await raw.close();
 });

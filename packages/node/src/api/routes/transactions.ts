@@ -185,6 +185,7 @@ async function pendingResponse(service: Service, txid: Txid): Promise<Transactio
   const isExpired =
     transaction === undefined ? service.isExpired(txid) : service.finality.isPast(transaction.validUntil);
   if (transaction === undefined && !isExpired) throw new Problem("TRANSACTION_NOT_FOUND");
+  if (transaction !== undefined && isExpired && !service.finality.confirmsExpiry(transaction)) throw busy();
   const timestamps = await service.chain.timestamps(txid);
   return {
     txid,
@@ -242,7 +243,7 @@ export const TRANSACTION_ROUTES: readonly Route[] = [
       "Returns a transaction with its status, consensus timestamp and each validator's receive timestamp. In members mode, only the sender gets the operations and refusal details, and each caller gets only the events that it may read.",
     parameters: { txid: txidParameter },
     responses: { 200: json("The transaction.", transactionResponse) },
-    problems: ["TRANSACTION_NOT_FOUND", "NODE_UNRESPONSIVE"],
+    problems: ["TRANSACTION_NOT_FOUND", "NODE_BUSY", "NODE_UNRESPONSIVE"],
     async handle(service, { path: { txid }, viewer }) {
       const found = await service.chain.transaction(txid);
       const response =

@@ -7,7 +7,7 @@ import { readLog } from "./log.ts";
 import { Manifest } from "./manifest.ts";
 import { openTable, TableIndex } from "./table.ts";
 
-/** N-402: when LevelDB opens a database, it drops damaged log records and deletes the log. This runs first. */
+/** N-402: when LevelDB opens a database, it drops damaged log records and deletes the log. */
 export function checkLogFiles(directory: string): void {
   new Manifest(directory).tables();
   for (const name of readdirSync(directory).filter((it) => /^\d+\.log$/.test(it))) {
@@ -27,12 +27,25 @@ function readUnlessDeleted(path: string): Uint8Array | undefined {
   }
 }
 
+/**
+ * N-402: LevelDB turns the log into a table of level 0 as it opens, and may at once merge levels 0 and 1. That
+ * is before the scrubber runs (N-403). Together these levels hold a few tens of megabytes.
+ */
+export function checkBeforeOpening(directory: string): void {
+  checkLogFiles(directory);
+  checkTables(directory, 1);
+}
+
 /** Verifies every checksum that LevelDB has stored in the directory. */
 export function checkAllFiles(directory: string): void {
   requireUndamaged(directory);
   checkLogFiles(directory);
+  checkTables(directory, Number.POSITIVE_INFINITY);
+}
+
+function checkTables(directory: string, levelMax: number): void {
   const manifest = new Manifest(directory);
-  for (const table of manifest.tables()) {
+  for (const table of manifest.tables().filter((it) => it.level <= levelMax)) {
     const fd = openTable(table);
     if (fd === undefined) {
       if (manifest.tables().includes(table)) throw corruptFile(table.path, "the file is missing");

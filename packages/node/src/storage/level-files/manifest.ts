@@ -9,6 +9,8 @@ const FILE_NUMBER_DIGITS = 6;
 
 export interface TableFile {
   readonly path: string;
+  /** The level at which the table was created. It can move to a higher one. */
+  readonly level: number;
   readonly size: number;
   readonly smallest: Uint8Array;
   readonly largest: Uint8Array;
@@ -61,15 +63,16 @@ export class Manifest {
       else if (tag === COMPACTION_POINTER) edit.take(edit.varint());
       else if (tag === REMOVED_TABLE) removed.add(edit.varint());
       // A table that moves to another level is removed and then added again.
-      else if (tag === ADDED_TABLE) removed.delete(this.add(edit));
+      else if (tag === ADDED_TABLE) removed.delete(this.add(first, edit));
     }
     for (const number of removed) this.live.delete(number);
   }
 
-  private add(edit: FieldReader): number {
+  private add(level: number, edit: FieldReader): number {
     const number = edit.varint();
     const table = {
       path: join(this.directory, `${String(number).padStart(FILE_NUMBER_DIGITS, "0")}.ldb`),
+      level,
       size: edit.varint(),
       smallest: edit.key(edit.varint()),
       largest: edit.key(edit.varint()),
