@@ -1,7 +1,7 @@
 import { must, type Prng } from "@touchmark/core";
 import { measureTogether, median, type Plan, Subject, type Work } from "./harness.ts";
 
-type Unit = "ns" | "B" | "verify/s" | "sign/s" | "ms" | "tx/s" | "ops/s" | "MB" | "%" | "handles";
+type Unit = "ns" | "B" | "verify/s" | "sign/s" | "ms" | "tx/s" | "ops/s" | "MB" | "%" | "handles" | "views";
 
 /** A bound on a figure's value, or on its ratio to the baseline. */
 export type Target =
@@ -61,6 +61,8 @@ export interface Context {
 export interface Bench {
   /** True if `run` measures once and must be repeated for a median. Other benchmarks repeat internally. */
   readonly isOnce?: boolean;
+  /** True if `--quick` includes this benchmark. */
+  readonly isQuick?: boolean;
   readonly kinds: readonly FigureKind[];
   /** Returns one measurement per entry of `kinds`, in the same order. */
   run(context: Context): readonly Measured[] | Promise<readonly Measured[]>;

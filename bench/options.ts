@@ -23,6 +23,7 @@ compare shows the changes between two files written with --json. flame renders a
 touchmark admin profile or node --cpu-prof) as an SVG, optionally limited to one function.
 
 Flags:
+  --quick         only the headline figures of net: throughput, latency and memory, in about 2 minutes
   --only PATTERN  only figures whose name contains PATTERN; * matches anything
   --html FILE     also write an HTML page with plots
   --json          print one JSON line per figure instead of a table
@@ -58,8 +59,8 @@ export interface UsageProblem {
   readonly problem: string;
 }
 
-const FLAGS = ["only", "html", "json", "seed", "runs", "minutes", "rate", "tiny", "help"] as const;
-const SWITCHES: ReadonlySet<string> = new Set(["json", "tiny", "help"]);
+const FLAGS = ["quick", "only", "html", "json", "seed", "runs", "minutes", "rate", "tiny", "help"] as const;
+const SWITCHES: ReadonlySet<string> = new Set(["quick", "json", "tiny", "help"]);
 const MINIMUMS: Readonly<Record<string, number>> = { runs: 1, minutes: 1, rate: 1 };
 const RUNS_MAX = 999;
 const [MINUTES, MINUTES_TINY, MINUTES_MAX] = [2, 0.05, 10_080];
@@ -95,6 +96,12 @@ function pickBenches(suites: Suites, positionals: readonly string[]): readonly B
   });
 }
 
+function quickOf(benches: readonly Bench[]): readonly Bench[] {
+  const quick = benches.filter((it) => it.isQuick === true);
+  if (quick.length > 0) return quick;
+  throw new UsageError("--quick applies only to the net suite. Run pnpm bench net --quick.");
+}
+
 /** Suggestions for a pattern: full figure names and their segments. */
 function namesAndParts(benches: readonly Bench[]): readonly string[] {
   const names = benches.flatMap((bench) => bench.kinds.map((kind) => kind.bench));
@@ -124,6 +131,7 @@ function parse(args: readonly string[], suites: Suites): Options {
     // pnpm passes `--` through. The arguments after it are still flags.
     args: args.filter((arg) => arg !== "--"),
     options: {
+      quick: { type: "boolean" },
       only: { type: "string" },
       html: { type: "string" },
       json: { type: "boolean" },
@@ -146,7 +154,8 @@ function parse(args: readonly string[], suites: Suites): Options {
   }
   const isTiny = values.tiny === true;
   const plan = isTiny ? TINY : FULL;
-  const benches = pickBenches(suites, positionals);
+  const all = pickBenches(suites, positionals);
+  const benches = values.quick === true ? quickOf(all) : all;
   const { only, html } = values;
   if (only !== undefined && typeof only !== "string") throw new UsageError("--only requires a pattern.");
   if (html !== undefined && (typeof html !== "string" || html === ""))

@@ -3,10 +3,12 @@ import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";
+import type { SignedTransaction } from "@touchmark/client";
 import type { Context } from "../figure.ts";
 import { median } from "../harness.ts";
 import type { BaselineRequest, BaselineResponse } from "./baseline-process.ts";
-import type { Load } from "./load.ts";
+import { Load } from "./load.ts";
+import { FULL_SIZES, Method, TINY_SIZES } from "./method.ts";
 import { RECORD, SyncedFile } from "./synced-file.ts";
 
 /** Finality takes six consecutive messages, each written to disk before it is sent. */
@@ -17,10 +19,33 @@ const [VERIFY_MS, VERIFY_MS_TINY] = [1_000, 50] as const;
 /** The description of the `verified` baseline. */
 export const VERIFIED_BY_TWO = "signature verification alone, two processes";
 
+/** The description of the `finality` baseline. */
+export const SIX_MESSAGES = "six consecutive durable messages between two processes";
+
 /** A network under load and its baselines. */
 export interface Setup {
   readonly load: Load;
   readonly baselines: Baselines;
+}
+
+export interface MethodSetup extends Setup {
+  readonly method: Method<SignedTransaction>;
+}
+
+/** Starts four validators with default settings, measures them and stops them. */
+export async function withNetwork<T>(
+  context: Context,
+  measure: (setup: MethodSetup) => Promise<T>,
+): Promise<T> {
+  const load = await Load.start();
+  const baselines = new Baselines(load.network.directory, context);
+  try {
+    const method = new Method(load, context.isTiny ? TINY_SIZES : FULL_SIZES);
+    return await measure({ load, baselines, method });
+  } finally {
+    baselines.close();
+    await load.stop();
+  }
 }
 
 /** Measures baselines with two helper processes. */

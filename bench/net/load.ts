@@ -24,7 +24,6 @@ import { nativeHasher } from "@touchmark/core/native";
 import { TestNetwork } from "../../test/support/network.ts";
 import { claimPorts } from "../../test/support/ports.ts";
 import { drawSigner } from "../micro/signed.ts";
-import { cpuSeconds } from "../verifying.ts";
 
 export const NODES = 4;
 /** Enough accounts that none reaches its quota (L-9). */
@@ -75,8 +74,6 @@ export interface NetworkProxy {
 export class Load {
   readonly network: TestNetwork;
   readonly apis: readonly Api[];
-  /** The generator's CPU time during the last `sustain`. On a small host, the nodes lose this time. */
-  sendingSeconds = 0;
   private readonly builders: readonly TransactionBuilder[];
   /** One machine per party, after `addMachines`. */
   private machines: readonly Id<"mach">[] = [];
@@ -202,6 +199,12 @@ export class Load {
     return performance.now() - startedAt;
   }
 
+  /** Submits a transaction in one request, which returns when it is final. */
+  async submitOne(transaction: SignedTransaction, turn: number): Promise<void> {
+    const { status } = await this.apiOf(turn).submit(transaction, { wait: "final" });
+    if (status !== "ok") throw new Error(`a payment ended with status ${status}`);
+  }
+
   /**
    * Measures finalized transactions per second with a fixed number in flight. Ramp-up and ramp-down are
    * excluded.
@@ -216,7 +219,6 @@ export class Load {
       Array.from({ length: Math.min(size, count - batch * size) }, (_unused, i) => make(batch * size + i)),
     );
     const finishTimes = [performance.now()];
-    const before = cpuSeconds();
     let next = 0;
     const send = async (): Promise<void> => {
       for (let at = next++; at < batches.length; at = next++) {
@@ -225,7 +227,6 @@ export class Load {
       }
     };
     await Promise.all(Array.from({ length: SENDERS }, send));
-    this.sendingSeconds = cpuSeconds() - before;
     // Measure over whole rounds, because the senders' batches often finish together.
     const rounds = Math.floor(batches.length / SENDERS);
     const [from, to] = rounds < ROUNDS ? [0, batches.length] : [SENDERS, (rounds - 1) * SENDERS];

@@ -5,16 +5,20 @@ import type { TestNetwork } from "../../test/support/network.ts";
 const BYTES_PER_MB = 1e6;
 const MS_PER_SECOND = 1e3;
 
+/** A counter appears in the metrics only after its first event. */
+const VIEW_CHANGES = /^touchmark_replica_events_total\{kind="viewChange"\} (\d+)$/m;
+
 /** Values from a node's metrics (N-77). */
 export interface NodeFigures {
   readonly cpuSeconds: number;
   /** Event loop delay since the previous scrape. */
   readonly delayMs: number;
   readonly megabytes: number;
+  readonly viewChanges: number;
 }
 
 /** Thread groups of a node. `runtime` is V8's garbage collection and compilation. */
-export const WORKERS = ["loop", "executor", "verifier", "api", "runtime", "files"] as const;
+export const WORKERS = ["loop", "executor", "verifier", "api", "indexer", "runtime", "files"] as const;
 export type WorkerName = (typeof WORKERS)[number];
 
 const BY_THREAD: Readonly<Record<string, WorkerName>> = {
@@ -22,6 +26,7 @@ const BY_THREAD: Readonly<Record<string, WorkerName>> = {
   executor: "executor",
   verifier: "verifier",
   api: "api",
+  index: "indexer",
   V8Worker: "runtime",
 };
 /** The kernel's clock tick rate (USER_HZ). */
@@ -66,6 +71,7 @@ export function readNodes(network: TestNetwork, nodes: number): Promise<readonly
         cpuSeconds: metricIn(text, "touchmark_cpu_seconds_total"),
         delayMs: metricIn(text, "touchmark_event_loop_delay_seconds") * MS_PER_SECOND,
         megabytes: metricIn(text, "touchmark_resident_memory_bytes") / BYTES_PER_MB,
+        viewChanges: Number(VIEW_CHANGES.exec(text)?.[1] ?? 0),
       };
     }),
   );

@@ -5,6 +5,7 @@ import type { Load, MakeTransaction } from "./load.ts";
 /** The interval between batches. Batches rotate through the nodes. */
 const EVERY_MS = 50;
 const MS_PER_SECOND = 1_000;
+const BUSY_STATUSES: ReadonlySet<number> = new Set([429, 503]);
 const WAIT = { wait: "final" } as const;
 
 export interface OfferResult {
@@ -43,9 +44,10 @@ function countOfFinal({ transactions }: BatchResponse = { transactions: [] }): n
   return transactions.filter((it) => it.status === "ok").length;
 }
 
-/** N-68: an overloaded node responds with 503 and Retry-After. Any other error is rethrown. */
-function ignoreBusy(error: unknown): undefined {
-  if (error instanceof ApiError && error.status === 503 && error.retryAfterMs !== undefined) return undefined;
+/** N-68: an overloaded node responds with 429 or 503, and Retry-After. Any other error is rethrown. */
+export function ignoreBusy(error: unknown): undefined {
+  if (error instanceof ApiError && BUSY_STATUSES.has(error.status) && error.retryAfterMs !== undefined)
+    return undefined;
   throw error;
 }
 

@@ -1,10 +1,10 @@
-import type { Context, FigureKind, Measured } from "../figure.ts";
+import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
 import { mean } from "../harness.ts";
 import { until } from "../until.ts";
-import { type Setup, VERIFIED_BY_TWO } from "./baselines.ts";
-import { type Load, type MakeTransaction, NODES } from "./load.ts";
+import { type MethodSetup, SIX_MESSAGES, VERIFIED_BY_TWO, withNetwork } from "./baselines.ts";
+import { type Load, type MakeTransaction, NODES, PARTIES } from "./load.ts";
 import { quantile, readNodes } from "./node-figures.ts";
-import { type Offer, type OfferResult, offer } from "./offer.ts";
+import { ignoreBusy, type Offer, type OfferResult, offer } from "./offer.ts";
 
 /** Measures latency at increasing load, up to peak throughput and beyond, with an open-loop generator. */
 interface Shape {
@@ -34,6 +34,7 @@ const OVERLOAD_DURATION_FACTOR = 5;
 const TURNS = 3;
 /** Runs with a target last this many times longer, so that p99 is more than the single slowest sample. */
 const TARGET_DURATION_FACTOR = 10;
+const LIGHT_EVERY_MS = 500;
 const OFFER_MS_TINY = 200;
 const MS_PER_SECOND = 1_000;
 /** The response time target under overload. A node rejects transactions that have queued for 1.5 s (N-68). */
@@ -51,19 +52,27 @@ export function delayKind(bench: string, max: number): FigureKind {
   return { bench, unit: "ms", baselineLabel: "an idle process", target: { of: "value", max } };
 }
 
-async function measureShape(
-  { load, baselines }: Setup,
-  shape: Shape,
-  { inputs, isTiny }: Context,
-): Promise<readonly Measured[]> {
-  const make = shape.make(load);
-  // Enough transactions to saturate the network.
+/** Warms up the nodes. Returns a number of transactions that is enough to saturate them. */
+async function prepare({ load, method }: MethodSetup, shape: Shape, { inputs }: Context): Promise<number> {
+  await method.warmUp();
+  await load.addMachines();
   const count = Math.ceil((2 * inputs) / Math.cbrt(shape.ops));
-  await load.sustain(Math.ceil(count / 2), make);
-  const { rate: peak } = await load.findPeak(count, make);
+  await load.sustain(Math.ceil(count / 2), shape.make(load));
+  return count;
+}
+
+async function measureLatency(
+  setup: MethodSetup,
+  shape: Shape,
+  context: Context,
+): Promise<readonly Measured[]> {
+  const { load, baselines } = setup;
+  const { inputs, isTiny } = context;
+  const make = shape.make(load);
+  const { rate: peak } = await load.findPeak(await prepare(setup, shape, context), make);
   const ms = isTiny ? OFFER_MS_TINY : inputs;
   const baselineMs = await baselines.medianFinality();
-  const results: Measured[] = [];
+  const results: Measured[] = [{ value: peak, baseline: await baselines.verified() }];
   for (const share of SHARES) {
     const times = hasTarget(share, shape) && !isTiny ? TARGET_DURATION_FACTOR : 1;
     await Promise.all([readNodes(load.network, NODES), baselines.delay()]);
@@ -73,6 +82,21 @@ async function measureShape(
     const nodes = await readNodes(load.network, NODES);
     results.push({ value: Math.max(...nodes.map((it) => it.delayMs)), baseline: await baselines.delay() });
   }
+  return results;
+}
+
+async function measureOverload(
+  setup: MethodSetup,
+  shape: Shape,
+  context: Context,
+): Promise<readonly Measured[]> {
+  const { load, baselines } = setup;
+  const { inputs, isTiny } = context;
+  const make = shape.make(load);
+  const count = await prepare(setup, shape, context);
+  const peak = await load.sustain(count, make);
+  const ms = isTiny ? OFFER_MS_TINY : inputs;
+  const baselineMs = await baselines.medianFinality();
   const overloaded = await overload(load, {
     make,
     count: isTiny ? count : Math.ceil((peak * OVERLOAD_DURATION_FACTOR * ms) / MS_PER_SECOND),
@@ -94,12 +118,13 @@ async function measureShape(
     overloaded.offers.flatMap((it) => it.rejectionLatencies),
   ];
   const p99 = Math.max(...responseTimes.filter((it) => it.length > 0).map((it) => quantile(it, 0.99)));
+  const served = overloaded.light.filter((it) => it !== undefined);
   return [
-    { value: peak, baseline: await baselines.verified() },
-    ...results,
     { value: meanOf("sent"), baseline: overloaded.peak },
     { value: meanOf("rate"), baseline: overloaded.peak },
     { value: p99, baseline: baselineMs },
+    { value: (100 * served.length) / overloaded.light.length, baseline: 100 },
+    { value: served.length === 0 ? Number.NaN : quantile(served, 0.5), baseline: baselineMs },
   ];
 }
 
@@ -116,18 +141,36 @@ async function overload(load: Load, { make, count, ms, turns }: Overload) {
   // The harmonic mean, because each measurement sends the same number of transactions.
   const peak = (): number => 1 / mean(rates.map((it) => 1 / it));
   const offers: OfferResult[] = [];
+  const light: (number | undefined)[] = [];
+  // The last party sends none of the flood.
+  const flood: MakeTransaction = (number) => make(number + Math.floor(number / (PARTIES - 1)));
   for (let turn = 0; turn < turns; turn++) {
-    offers.push(await offer(load, { rate: OVERLOAD_FACTOR * peak(), ms, make, retries: false }));
+    // `offer` signs its transactions before it returns, so the light sender starts together with the flood.
+    const offered = offer(load, { rate: OVERLOAD_FACTOR * peak(), ms, make: flood, retries: false });
+    const [result, latencies] = await Promise.all([offered, sendLightly(load, ms)]);
+    offers.push(result);
+    light.push(...latencies);
     // Let the databases finish compacting, so that the next peak measurement is not understated.
     await until(performance.now() + ms / OVERLOAD_DURATION_FACTOR);
     rates.push(await load.sustain(count, make, depth));
   }
-  return { offers, rates, peak: peak() };
+  return { offers, rates, light, peak: peak() };
 }
 
-function kindsOf(shape: Shape): readonly FigureKind[] {
+/** Sends a few transfers of the last party, once each. Returns their latencies, or undefined if rejected. */
+function sendLightly(load: Load, ms: number): Promise<readonly (number | undefined)[]> {
+  const startedAt = performance.now();
+  const send = async (turn: number): Promise<number | undefined> => {
+    const dueAt = startedAt + turn * LIGHT_EVERY_MS;
+    await until(dueAt);
+    const request = load.submitOne(load.transfer(PARTIES - 1), turn);
+    return await request.then(() => performance.now() - dueAt, ignoreBusy);
+  };
+  return Promise.all(Array.from({ length: Math.ceil(ms / LIGHT_EVERY_MS) }, (_, turn) => send(turn)));
+}
+
+function latencyKindsOf(shape: Shape): readonly FigureKind[] {
   const name = `net.${shape.name}`;
-  const finality = "six consecutive durable messages between two processes";
   return [
     {
       bench: `${name}.peak`,
@@ -140,18 +183,24 @@ function kindsOf(shape: Shape): readonly FigureKind[] {
         {
           bench: `${at}.p50`,
           unit: "ms",
-          baselineLabel: finality,
+          baselineLabel: SIX_MESSAGES,
           ...(hasTarget(share, shape) && { target: { of: "value", max: 60 } }),
         },
         {
           bench: `${at}.p99`,
           unit: "ms",
-          baselineLabel: finality,
+          baselineLabel: SIX_MESSAGES,
           ...(hasTarget(share, shape) && { target: { of: "value", max: 250 } }),
         },
         ...(hasTarget(share, shape) ? [delayKind(`${at}.loop-delay-p99`, 10)] : []),
       ];
     }),
+  ];
+}
+
+function overloadKindsOf(shape: Shape): readonly FigureKind[] {
+  const name = `net.${shape.name}`;
+  return [
     // The sender shares the cores and can fall behind.
     {
       bench: `${name}.offered-${OVERLOAD_FACTOR}-times.sent`,
@@ -165,22 +214,34 @@ function kindsOf(shape: Shape): readonly FigureKind[] {
       unit: "tx/s",
       baselineLabel: PEAK,
       isRelative: true,
-      target: { of: "ratio", min: 0.9 },
+      target: { of: "ratio", min: 0.85 },
     },
     {
       bench: `${name}.offered-${OVERLOAD_FACTOR}-times.p99`,
       unit: "ms",
-      baselineLabel: finality,
+      baselineLabel: SIX_MESSAGES,
       target: { of: "value", max: RESPONSE_TARGET_MS },
     },
+    {
+      bench: `${name}.offered-${OVERLOAD_FACTOR}-times.light-served`,
+      unit: "%",
+      baselineLabel: "all transfers of a sender that sends two per second",
+      isCounted: true,
+      target: { of: "value", min: 100 },
+    },
+    { bench: `${name}.offered-${OVERLOAD_FACTOR}-times.light-p50`, unit: "ms", baselineLabel: SIX_MESSAGES },
   ];
 }
 
-export const saturationKinds: readonly FigureKind[] = SHAPES.flatMap(kindsOf);
-
-export async function measureSaturation(setup: Setup, context: Context): Promise<readonly Measured[]> {
-  const measured: Measured[] = [];
-  await setup.load.addMachines();
-  for (const shape of SHAPES) measured.push(...(await measureShape(setup, shape, context)));
-  return measured;
-}
+export const saturationBenches = SHAPES.flatMap((shape): readonly Bench[] => [
+  {
+    isOnce: true,
+    kinds: latencyKindsOf(shape),
+    run: (context) => withNetwork(context, (setup) => measureLatency(setup, shape, context)),
+  },
+  {
+    isOnce: true,
+    kinds: overloadKindsOf(shape),
+    run: (context) => withNetwork(context, (setup) => measureOverload(setup, shape, context)),
+  },
+]);

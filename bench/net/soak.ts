@@ -4,8 +4,8 @@ import { directorySize } from "@touchmark/node";
 import type { Bench, Context, Measured } from "../figure.ts";
 import { median } from "../harness.ts";
 import { until } from "../until.ts";
-import { Baselines } from "./baselines.ts";
-import { Load, NODES } from "./load.ts";
+import { type MethodSetup, withNetwork } from "./baselines.ts";
+import { type Load, NODES } from "./load.ts";
 import { handlesOf, quantile, readNodes } from "./node-figures.ts";
 import { SteadyLoad } from "./steady.ts";
 
@@ -14,7 +14,7 @@ import { SteadyLoad } from "./steady.ts";
  * values after warm-up.
  */
 const MS_PER_MINUTE = 60_000;
-const SEND_EVERY_TINY_MS = 50;
+const SEND_EVERY_MS = 50;
 /** Samples per run, regardless of its length. */
 const SAMPLES = 60;
 const BYTES_PER_MB = 1e6;
@@ -35,9 +35,9 @@ class Soak {
   readonly steady: SteadyLoad;
   private readonly load: Load;
 
-  constructor(load: Load, { rate, isTiny }: Pick<Context, "rate" | "isTiny">) {
+  constructor(load: Load, { rate }: Pick<Context, "rate">) {
     this.load = load;
-    this.steady = isTiny ? new SteadyLoad(load, rate, SEND_EVERY_TINY_MS) : new SteadyLoad(load, rate);
+    this.steady = new SteadyLoad(load, rate, SEND_EVERY_MS);
   }
 
   async run(ms: number): Promise<void> {
@@ -87,28 +87,30 @@ class Soak {
   }
 }
 
-async function measure(context: Context): Promise<readonly Measured[]> {
-  const load = await Load.start();
-  const baselines = new Baselines(load.network.directory, context);
-  try {
-    const soak = new Soak(load, context);
-    await soak.run(context.minutes * MS_PER_MINUTE);
-    const finality = await baselines.medianFinality();
-    const levels = (["megabytes", "handles"] as const).map((name) => {
-      return {
-        value: soak.medianIn(QUARTERS - 1, (it) => it[name]),
-        baseline: soak.medianIn(1, (it) => it[name]),
-      };
-    });
-    return [
-      ...[0.5, 0.99].map((share) => ({ value: quantile(soak.steady.latencies, share), baseline: finality })),
-      ...levels,
-      { value: soak.growth(2, QUARTERS - 1), baseline: must(load.transfer(0).bytes, "a transfer").length },
-    ];
-  } finally {
-    baselines.close();
-    await load.stop();
-  }
+async function measure(
+  { load, baselines, method }: MethodSetup,
+  context: Context,
+): Promise<readonly Measured[]> {
+  await method.warmUp();
+  const viewChanges = async () =>
+    Math.max(...(await readNodes(load.network, NODES)).map((it) => it.viewChanges));
+  const viewChangesBefore = await viewChanges();
+  const soak = new Soak(load, context);
+  await soak.run(context.minutes * MS_PER_MINUTE);
+  const finality = await baselines.medianFinality();
+  const levels = (["megabytes", "handles"] as const).map((name) => {
+    return {
+      value: soak.medianIn(QUARTERS - 1, (it) => it[name]),
+      baseline: soak.medianIn(1, (it) => it[name]),
+    };
+  });
+  return [
+    ...[0.5, 0.99].map((share) => ({ value: quantile(soak.steady.latencies, share), baseline: finality })),
+    { value: soak.steady.longestGapMs, baseline: finality },
+    { value: (await viewChanges()) - viewChangesBefore, baseline: 1 },
+    ...levels,
+    { value: soak.growth(2, QUARTERS - 1), baseline: must(load.transfer(0).bytes, "a transfer").length },
+  ];
 }
 
 const EARLIER = "the same in the second quarter of the run";
@@ -121,10 +123,24 @@ export const soakBenches: readonly Bench[] = [
     kinds: [
       { bench: "soak.finality.p50", unit: "ms", baselineLabel: "six consecutive durable messages" },
       { bench: "soak.finality.p99", unit: "ms", baselineLabel: "the same" },
+      {
+        bench: "soak.longest-gap",
+        unit: "ms",
+        baselineLabel: "the same",
+        target: { of: "value", max: 1_000 },
+      },
+      {
+        bench: "soak.view-changes",
+        unit: "views",
+        baselineLabel: "one view change",
+        isRelative: true,
+        isCounted: true,
+        target: { of: "value", max: 0 },
+      },
       { bench: "soak.memory", unit: "MB", baselineLabel: EARLIER, target: FLAT },
       { bench: "soak.handles", unit: "handles", baselineLabel: EARLIER, target: FLAT },
       { bench: "soak.disk-per-transfer", unit: "B", baselineLabel: "the size of a transfer" },
     ],
-    run: measure,
+    run: (context) => withNetwork(context, (setup) => measure(setup, context)),
   },
 ];

@@ -5,6 +5,9 @@ export class SteadyLoad {
   /** Milliseconds until each batch was final. */
   readonly latencies: number[] = [];
   sent = 0;
+  /** The longest time in which no batch became final. */
+  longestGapMs = 0;
+  private lastFinalAt: number | undefined;
   private readonly load: Load;
   private readonly rate: number;
   private readonly waitingMax: number;
@@ -48,7 +51,10 @@ export class SteadyLoad {
     this.inFlight += count;
     const batch = Array.from({ length: count }, () => this.load.transfer(this.sent++));
     const request = this.load.submitAll(batch, this.turn++).then(() => {
-      this.latencies.push(performance.now() - startedAt);
+      const finalAt = performance.now();
+      this.latencies.push(finalAt - startedAt);
+      this.longestGapMs = Math.max(this.longestGapMs, finalAt - (this.lastFinalAt ?? finalAt));
+      this.lastFinalAt = finalAt;
       this.inFlight -= count;
       this.waiting.delete(request);
     });
