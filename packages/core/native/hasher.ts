@@ -4,12 +4,12 @@ import {
   DIGEST_BYTES,
   equalBytes,
   type Hasher,
-  must,
   pairOutputBuffer,
   portableHasher,
   type StreamHasher,
   toDigest,
 } from "@touchmark/core";
+import { offHeapCopier } from "./off-heap.ts";
 import { sodium } from "./sodium.ts";
 
 /**
@@ -70,22 +70,8 @@ const sha256Pairs: PairHash = await loadPairHash(() => import("@chainsafe/hashtr
  */
 const SODIUM_BYTES_MAX = 55;
 
-/**
- * V8 stores typed arrays of up to 64 bytes on its heap and relocates them (about 200 ns) when native code
- * first needs their address. Copying through preallocated off-heap buffers costs a tenth of that.
- */
-const IN_HEAP_BYTES_MAX = 64;
-const INPUT = Buffer.alloc(IN_HEAP_BYTES_MAX);
-const INPUT_VIEWS: readonly Uint8Array[] = Array.from({ length: IN_HEAP_BYTES_MAX + 1 }, (_, length) =>
-  INPUT.subarray(0, length),
-);
+const offHeap = offHeapCopier();
 const OUTPUT = Buffer.alloc(DIGEST_BYTES);
-
-function offHeap(bytes: Uint8Array): Uint8Array {
-  if (bytes.length > IN_HEAP_BYTES_MAX) return bytes;
-  INPUT.set(bytes);
-  return must(INPUT_VIEWS[bytes.length], "view of the input buffer");
-}
 
 /** Reads the digest as a binary string, because allocating an off-heap Buffer costs more than hashing. */
 function opensslInto(digest: Uint8Array, bytes: Uint8Array): void {

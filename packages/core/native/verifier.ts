@@ -8,6 +8,7 @@ import {
   type SignatureAlgorithm,
   type SignatureEquation,
 } from "@touchmark/core";
+import { offHeapCopier } from "./off-heap.ts";
 import { sodium } from "./sodium.ts";
 
 /**
@@ -56,12 +57,18 @@ export class ParsedKeys {
   }
 }
 
+const [offHeapKey, offHeapMessage, offHeapSignature] = [offHeapCopier(), offHeapCopier(), offHeapCopier()];
+
 /**
  * libsodium implements exactly the equation in W-22. W-29: the signature is accepted only if the library
  * returns exactly `true`, not merely a truthy value.
  */
 const sodiumEd25519: SignatureEquation = (publicKey, message, signature) =>
-  sodium.crypto_sign_verify_detached(signature, message, publicKey) === true;
+  sodium.crypto_sign_verify_detached(
+    offHeapSignature(signature),
+    offHeapMessage(message),
+    offHeapKey(publicKey),
+  ) === true;
 
 function openssl(digest: "sha256" | null, keys: ParsedKeys): SignatureEquation {
   return (publicKey, message, signature) => {

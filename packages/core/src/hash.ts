@@ -1,4 +1,5 @@
 import { sha256 as portableSha256 } from "@noble/hashes/sha2.js";
+import { Writer } from "./codec/index.ts";
 import type { Epoch } from "./units.ts";
 import type { Brand } from "./util/brand.ts";
 import { concatBytes, u64ToBytes, utf8Length, utf8ToBytes } from "./util/bytes.ts";
@@ -105,18 +106,16 @@ export function domainPrefix({ type, chainId, epoch }: Domain): Uint8Array {
   return bytes;
 }
 
-/** Scratch buffer for preimages. An allocation would cost as much as the hash. */
-const PREIMAGE = new Uint8Array(1024);
+/** Reused for every preimage. An allocation would cost as much as the hash. */
+const PREIMAGE = new Writer();
 
 /**
- * W-9: the digest that a signature in this domain covers. `fields` must be an unambiguous encoding: within
- * one type, different values must give different bytes.
+ * W-9: the digest that a signature in this domain covers. The concatenated `fields` must be an unambiguous
+ * encoding: within one type, different values must give different bytes.
  */
-export function domainDigest(hasher: Hasher, domain: Domain, fields: Uint8Array): Digest {
-  const prefix = domainPrefix(domain);
-  const length = prefix.length + fields.length;
-  if (length > PREIMAGE.length) return hasher.sha256(concatBytes(prefix, fields));
-  PREIMAGE.set(prefix);
-  PREIMAGE.set(fields, prefix.length);
-  return hasher.sha256(PREIMAGE.subarray(0, length));
+export function domainDigest(hasher: Hasher, domain: Domain, ...fields: readonly Uint8Array[]): Digest {
+  PREIMAGE.reset();
+  PREIMAGE.append(domainPrefix(domain));
+  for (const field of fields) PREIMAGE.append(field);
+  return hasher.sha256(PREIMAGE.view());
 }

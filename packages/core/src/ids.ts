@@ -5,7 +5,7 @@ import {
   fromBech32m,
   toBech32m,
 } from "./bech32m.ts";
-import { binary, refine, type Schema, shaped } from "./codec/index.ts";
+import { binary, branded, type Schema, shaped } from "./codec/index.ts";
 import { DIGEST_BYTES, type Digest, type Hasher, isDigest, lengthPrefixed } from "./hash.ts";
 import type { Brand } from "./util/brand.ts";
 import { concatBytes, copyBytes, u32ToBytes } from "./util/bytes.ts";
@@ -31,7 +31,7 @@ export function toId<Kind extends IdKind>(_kind: Kind, bytes: Uint8Array): Id<Ki
 
 export function idSchema<Kind extends IdKind>(kind: Kind): Schema<Id<Kind>> {
   assert(bech32mLength(kind, ID_BYTES) <= BECH32M_CHARACTERS_MAX, `id kind ${kind} is too long (W-11)`);
-  return shaped(refine(binary(ID_BYTES), isId<Kind>), { kind: "id", of: kind, bytes: ID_BYTES });
+  return shaped(branded(binary(ID_BYTES), isId<Kind>), { kind: "id", of: kind, bytes: ID_BYTES });
 }
 
 /** W-10: starts the hash input of an id. Digests start with "touchmark/v1/" instead (W-9). */
@@ -79,5 +79,5 @@ export function toTxid(bytes: Uint8Array): Txid {
   return bytes;
 }
 
-export const digestSchema: Schema<Digest> = refine(binary(DIGEST_BYTES), isDigest);
-export const txidSchema: Schema<Txid> = refine(binary(DIGEST_BYTES), isTxid);
+export const digestSchema: Schema<Digest> = branded(binary(DIGEST_BYTES), isDigest);
+export const txidSchema: Schema<Txid> = branded(binary(DIGEST_BYTES), isTxid);

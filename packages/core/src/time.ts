@@ -1,5 +1,5 @@
 /** W-30: times and durations. Both count nanoseconds, but neither type is assignable to the other. */
-import { refine, type Shape, shaped, u64 } from "./codec/index.ts";
+import { branded, type Shape, shaped, u64 } from "./codec/index.ts";
 import type { Unit } from "./units.ts";
 import type { Brand } from "./util/brand.ts";
 import { AssertionFailed } from "./util/errors.ts";
@@ -13,7 +13,7 @@ function u64Unit<Name extends string>(name: Name, shape: Shape) {
     if (!is(value)) throw new AssertionFailed(`${name} must be an integer from 0 to 2^64 - 1, got ${value}`);
     return value;
   };
-  return { name, min: of(0n), max: of(U64_MAX), is, of, schema: shaped(refine(u64, is), shape) };
+  return { name, min: of(0n), max: of(U64_MAX), is, of, schema: shaped(branded(u64, is), shape) };
 }
 
 /** A point in time, in nanoseconds since the Unix epoch. */

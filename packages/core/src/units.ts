@@ -1,4 +1,4 @@
-import { integer, refine, type Schema } from "./codec/index.ts";
+import { branded, integer, type Schema } from "./codec/index.ts";
 import type { Brand } from "./util/brand.ts";
 import { AssertionFailed } from "./util/errors.ts";
 
@@ -25,7 +25,7 @@ function integerUnit<Name extends string>(name: Name, min: number, max: number):
       throw new AssertionFailed(`${name} must be an integer from ${min} to ${max}, got ${value}`);
     return value;
   };
-  return { name, min: of(min), max: of(max), is, of, schema: refine(integer(min, max), is) };
+  return { name, min: of(min), max: of(max), is, of, schema: branded(integer(min, max), is) };
 }
 
 /** Block height. Genesis has height 0. */

@@ -13,6 +13,7 @@ export type { CodecCode } from "./failure.ts";
 export {
   binary,
   boolean,
+  branded,
   ENCODED_BYTES_MAX,
   type FieldShapes,
   integer,
@@ -75,12 +76,13 @@ export function encodeTo<T>(writer: Writer, schema: Schema<T>, value: T): void {
 export function withEncoded<T, R>(schema: Schema<T>, value: T, use: (bytes: Uint8Array) => R): R {
   return withWriter((writer) => {
     encodeTo(writer, schema, value);
-    return use(writer.bytes.subarray(0, writer.offset));
+    return use(writer.view());
   });
 }
 
 /** W-31: the first format version that can represent a trusted value. */
 export function versionOf<T>(schema: Schema<T>, value: T): number {
+  if (schema.maxVersion === 1) return 1;
   return withWriter((writer) => {
     encodeTo(writer, schema, value);
     return writer.version;
@@ -118,7 +120,8 @@ export function encodeEach<T>(
       ends.push(writer.offset);
     }
   });
-  return ends.map((end, i) => bytes.subarray(ends[i - 1] ?? 0, end));
+  // Reading index -1 would take V8's slow path for named properties.
+  return ends.map((end, i) => bytes.subarray(i === 0 ? 0 : ends[i - 1], end));
 }
 
 /**

@@ -1,11 +1,15 @@
 /** A MessagePack reader that accepts only the shortest (*canonical*) encoding of each value. */
-import { byteAt, bytesToUtf8, copyBytes } from "../util/bytes.ts";
+import { byteAt, copyBytes } from "../util/bytes.ts";
 import { fail } from "./failure.ts";
 import * as mark from "./markers.ts";
+import { decodeText } from "./text-cache.ts";
 
 const U32 = 0x1_0000_0000;
 /** The upper 32 bits of the largest safe integer. */
 const SAFE_HIGH = Math.floor(Number.MAX_SAFE_INTEGER / U32);
+
+/** Joins the halves of a u64 without allocating intermediate bigints. */
+const HALVES = new DataView(new ArrayBuffer(8));
 
 /** Reinterprets an unsigned number as two's complement. `half` is the value of the sign bit. */
 function signed(value: number, half: number): number {
@@ -121,8 +125,9 @@ export class Reader {
     }
     this.steps++;
     this.offset++;
-    const high = this.atLeast(this.u32(), 1);
-    return (BigInt(high) << 32n) | BigInt(this.u32());
+    HALVES.setUint32(0, this.atLeast(this.u32(), 1));
+    HALVES.setUint32(4, this.u32());
+    return HALVES.getBigUint64(0);
   }
 
   boolean(): boolean {
@@ -178,6 +183,6 @@ export class Reader {
     else if (marker === mark.TEXT32) length = this.atLeast(this.u32(), 0x1_0000);
     else return fail("CODEC_TYPE");
     const start = this.take(length, min, max);
-    return bytesToUtf8(this.bytes, start, this.offset) ?? fail("CODEC_TEXT");
+    return decodeText(this.bytes, start, this.offset) ?? fail("CODEC_TEXT");
   }
 }

@@ -31,6 +31,8 @@ export type FieldShapes = Readonly<Record<string, Shape>>;
 export interface Schema<T> {
   /** Upper bound on the encoded size, used to check size limits against each other. */
   readonly maxBytes: number;
+  /** W-31: the newest format version that any value can need. 1 unless the schema has an `extended` part. */
+  readonly maxVersion: number;
   /** A description of the schema as data. It does not include `refine` predicates. */
   readonly shape: Shape;
   /** Reads one value or throws a `Failure`. */
@@ -63,6 +65,7 @@ export function integer(min: number, max: number): Schema<number> {
   assert(Number.isSafeInteger(min) && Number.isSafeInteger(max) && min <= max, "invalid integer bounds");
   return {
     maxBytes: Math.max(integerBytes(min), integerBytes(max)),
+    maxVersion: 1,
     shape: { kind: "integer", min, max },
     read(reader) {
       const value = reader.integer();
@@ -80,6 +83,7 @@ export function integer(min: number, max: number): Schema<number> {
 /** An integer from 0 to 2^64 - 1, always represented as a bigint. */
 export const u64: Schema<bigint> = {
   maxBytes: 9,
+  maxVersion: 1,
   shape: { kind: "u64" },
   read: (reader) => reader.u64(),
   write(writer, value) {
@@ -90,6 +94,7 @@ export const u64: Schema<bigint> = {
 
 export const boolean: Schema<boolean> = {
   maxBytes: 1,
+  maxVersion: 1,
   shape: { kind: "boolean" },
   read: (reader) => reader.boolean(),
   write(writer, value) {
@@ -103,6 +108,7 @@ export function binary(min: number, max: number = min): Schema<Uint8Array> {
   assert(min >= 0 && min <= max, "invalid byte string bounds");
   return bounded({
     maxBytes: HEADER_BYTES_MAX + max,
+    maxVersion: 1,
     shape: { kind: "binary", min, max },
     read: (reader) => reader.binary(min, max),
     write(writer, value) {
@@ -119,6 +125,7 @@ export function text(min: number, max: number): Schema<string> {
   assert(min >= 0 && min <= max, "invalid string bounds");
   return bounded({
     maxBytes: HEADER_BYTES_MAX + max,
+    maxVersion: 1,
     shape: { kind: "text", min, max },
     read: (reader) => reader.text(min, max),
     write(writer, value) {
@@ -132,6 +139,7 @@ export function list<T>(item: Schema<T>, min: number, max: number): Schema<reado
   assert(min >= 0 && min <= max, "invalid list bounds");
   return bounded({
     maxBytes: HEADER_BYTES_MAX + max * item.maxBytes,
+    maxVersion: item.maxVersion,
     shape: { kind: "list", of: item.shape, min, max },
     read(reader) {
       const length = reader.listLength();
@@ -169,6 +177,7 @@ export function list<T>(item: Schema<T>, min: number, max: number): Schema<reado
 export function optional<T>(schema: Schema<T>): Schema<T | undefined> {
   return {
     maxBytes: Math.max(1, schema.maxBytes),
+    maxVersion: schema.maxVersion,
     shape: { kind: "optional", of: schema.shape },
     read: (reader) => (reader.nil() ? undefined : schema.read(reader)),
     write(writer, value) {
@@ -185,6 +194,7 @@ export function refine<T, Narrow extends T>(
 ): Schema<Narrow> {
   return {
     maxBytes: schema.maxBytes,
+    maxVersion: schema.maxVersion,
     shape: schema.shape,
     read(reader) {
       const value = schema.read(reader);
@@ -200,9 +210,25 @@ export function refine<T, Narrow extends T>(
   };
 }
 
+/** Like `refine`, for a guard that every value of the schema passes. The guard only provides the type. */
+export function branded<T, Narrow extends T>(
+  schema: Schema<T>,
+  _guard: (value: T) => value is Narrow,
+): Schema<Narrow> {
+  // biome-ignore lint/nursery/noUnsafeTypeAssertion: the schema's own bounds imply the guard
+  return schema as Schema<Narrow>;
+}
+
 /** Overrides a schema's shape with a more specific one, such as an id instead of plain bytes. */
 export function shaped<T>(schema: Schema<T>, shape: Shape): Schema<T> {
-  return { ...schema, shape };
+  // Not a spread: schemas with the same hidden class are faster to call.
+  return {
+    maxBytes: schema.maxBytes,
+    maxVersion: schema.maxVersion,
+    shape,
+    read: schema.read,
+    write: schema.write,
+  };
 }
 
 /** Adds a predicate over the whole value, such as `from <= to`, without changing its type. */

@@ -57,6 +57,7 @@ class FieldList {
   /** W-31: the number of fields that precede the added fields. */
   private readonly minLength: number;
   readonly maxBytes: number;
+  readonly maxVersion: number;
   readonly shapes: FieldShapes;
   /** A template with every field present. Copies of it stay out of dictionary mode. */
   private readonly template: RawObject;
@@ -76,6 +77,7 @@ class FieldList {
       "added fields must come last",
     );
     this.maxBytes = this.fields.reduce((sum, field) => sum + field.schema.maxBytes, 0);
+    this.maxVersion = Math.max(1, ...this.fields.map((field) => field.schema.maxVersion));
   }
 
   /** Creates the object that `read` fills. */
@@ -134,6 +136,7 @@ export function tuple<const F extends Fields>(fields: F): Schema<TupleOf<F>> {
   const list = new FieldList(fields);
   return bounded({
     maxBytes: HEADER_BYTES_MAX + list.maxBytes,
+    maxVersion: list.maxVersion,
     shape: { kind: "tuple", fields: list.shapes },
     read(reader) {
       const value = list.createTarget();
@@ -180,6 +183,7 @@ export function variant<const K extends Kinds>(kinds: K): Schema<VariantOf<K>> {
   }
   return bounded({
     maxBytes: HEADER_BYTES_MAX + maxBytes,
+    maxVersion: Math.max(1, ...[...byName.values()].map((kind) => kind.list.maxVersion)),
     shape: {
       kind: "variant",
       kinds: Object.fromEntries([...byName].map(([name, kind]) => [name, kind.list.shapes])),

@@ -13,6 +13,7 @@ export interface AddedField<T> extends Schema<T | undefined> {
 export function extended<T>(version: number, schema: Schema<T>, isNew: (value: T) => boolean): Schema<T> {
   return {
     maxBytes: schema.maxBytes,
+    maxVersion: Math.max(version, schema.maxVersion),
     shape: schema.shape,
     read: (reader) => schema.read(reader),
     write(writer, value) {

@@ -5,6 +5,8 @@ import * as mark from "./markers.ts";
 const INITIAL_BYTES = 1024;
 /** The largest buffer that a writer retains after a reset. */
 const RETAINED_BYTES_MAX = 1024 * 1024;
+/** `view` reuses its results up to this length. */
+const CACHED_VIEW_BYTES_MAX = 512;
 const U32 = 0x1_0000_0000;
 /** Splits a u64 into halves without allocating intermediate bigints. */
 const HALVES = new DataView(new ArrayBuffer(8));
@@ -18,6 +20,17 @@ export class Writer {
   isUntrusted = false;
   /** W-31: the first format version that can represent everything written since the last reset. */
   version = 1;
+  /** Views of the start of `bytes`, by length. Creating one costs as much as encoding a small record. */
+  private views: (Uint8Array | undefined)[] | undefined;
+
+  /** The output, without a copy. It is valid until the next write or reset. */
+  view(): Uint8Array {
+    const { offset } = this;
+    if (offset > CACHED_VIEW_BYTES_MAX) return this.bytes.subarray(0, offset);
+    this.views ??= new Array(CACHED_VIEW_BYTES_MAX + 1);
+    this.views[offset] ??= this.bytes.subarray(0, offset);
+    return this.views[offset];
+  }
 
   /** Returns a copy of the output and resets the writer. */
   finish(): Uint8Array {
@@ -31,7 +44,12 @@ export class Writer {
     this.offset = 0;
     this.isUntrusted = false;
     this.version = 1;
-    if (this.bytes.length > RETAINED_BYTES_MAX) this.bytes = new Uint8Array(INITIAL_BYTES);
+    if (this.bytes.length > RETAINED_BYTES_MAX) this.useBuffer(new Uint8Array(INITIAL_BYTES));
+  }
+
+  private useBuffer(bytes: Uint8Array<ArrayBuffer>): void {
+    this.bytes = bytes;
+    this.views = undefined;
   }
 
   private reserve(count: number): void {
@@ -41,7 +59,7 @@ export class Writer {
   private grow(count: number): void {
     const grown = new Uint8Array(Math.max(this.bytes.length * 2, this.offset + count));
     grown.set(this.bytes);
-    this.bytes = grown;
+    this.useBuffer(grown);
   }
 
   private u8(marker: number, value: number): void {
@@ -114,6 +132,14 @@ export class Writer {
   }
 
   /** Appends already encoded bytes without a header. */
+  append(bytes: Uint8Array): void {
+    const { length } = bytes;
+    this.reserve(length);
+    this.bytes.set(bytes, this.offset);
+    this.offset += length;
+  }
+
+  /** Like `append`, for a short range of a larger array. */
   raw(from: Uint8Array, start: number, end: number): void {
     const length = end - start;
     this.reserve(length);
@@ -127,9 +153,7 @@ export class Writer {
     if (length < 0x100) this.u8(mark.BIN8, length);
     else if (length < 0x1_0000) this.u16(mark.BIN16, length);
     else this.u32(mark.BIN32, length);
-    this.reserve(length);
-    this.bytes.set(value, this.offset);
-    this.offset += length;
+    this.append(value);
   }
 
   text(value: string, min: number, max: number): void {

@@ -1,5 +1,5 @@
 /**
- * N-40: a fixed-size cache of encoded state entries. It is about ten times faster than the database, and
+ * N-40: a bounded cache of encoded state entries. It is about ten times faster than the database, and
  * serves ledgers that outgrow the engine's cache of decoded entries.
  *
  * Entries are appended to a ring buffer and overwrite the oldest ones. An eight-way set-associative table
@@ -8,9 +8,14 @@
  *
  * Positions increase forever and never wrap. An entry is intact while the write position is at most one ring
  * length ahead of it.
+ *
+ * The ring starts small, so that a small ledger does not pay for it. It doubles, and starts empty, when the
+ * entries that were added in one lap and not removed fill half of it. Entries that are read once before they
+ * are removed, such as those of the block ring (L-16), therefore do not make it grow.
  */
 import { assert, byteAt } from "@touchmark/core";
 
+const INITIAL_BYTES = 1024 * 1024;
 const WAYS = 8;
 /** A low estimate of the average entry size, used to size the table. */
 const ENTRY_BYTES = 64;
@@ -23,23 +28,47 @@ const NOT_FOUND = -1;
 const SLAB_BYTES = 16 * 1_024;
 
 export class EntryCache {
-  private readonly ring: Uint8Array;
-  private readonly hashes: Uint32Array;
+  private readonly bytesMax: number;
+  private ring = new Uint8Array();
+  private hashes = new Uint32Array();
   /** Each entry's position, from 1. Zero means empty, so the table needs no initialisation. */
-  private readonly starts: Float64Array;
-  private readonly mask: number;
+  private starts = new Float64Array();
+  private mask = 0;
   private end = 1;
+  /** The position at which the current lap ends, and the bytes added minus those removed in that lap. */
+  private lapEnd = 0;
+  private lapBytes = 0;
   private slab = new Uint8Array(SLAB_BYTES);
   private slabEnd = 0;
 
-  /** `bytes` must be a power of two. */
-  constructor(bytes: number) {
-    const buckets = bytes / ENTRY_BYTES / WAYS;
+  /** `bytesMax` must be a power of two. */
+  constructor(bytesMax: number) {
+    const buckets = bytesMax / ENTRY_BYTES / WAYS;
     assert(buckets >= 1 && Number.isInteger(Math.log2(buckets)), "the cache size must be a power of two");
+    this.bytesMax = bytesMax;
+    this.allocate(Math.min(INITIAL_BYTES, bytesMax));
+  }
+
+  /** The current size of the ring. */
+  get bytes(): number {
+    return this.ring.length;
+  }
+
+  private allocate(bytes: number): void {
+    const slots = bytes / ENTRY_BYTES;
     this.ring = new Uint8Array(bytes);
-    this.hashes = new Uint32Array(buckets * WAYS);
-    this.starts = new Float64Array(buckets * WAYS);
-    this.mask = buckets - 1;
+    this.hashes = new Uint32Array(slots);
+    this.starts = new Float64Array(slots);
+    this.mask = slots / WAYS - 1;
+    this.end = 1;
+    this.lapEnd = bytes;
+  }
+
+  private endLap(): void {
+    const { bytes } = this;
+    if (bytes < this.bytesMax && 2 * this.lapBytes > bytes) this.allocate(2 * bytes);
+    else this.lapEnd += bytes;
+    this.lapBytes = 0;
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
@@ -63,6 +92,7 @@ export class EntryCache {
   /** Adds an entry that was read from the database and is not cached yet. */
   add(key: Uint8Array, value: Uint8Array): void {
     if (value.length > VALUE_BYTES_MAX) return;
+    if (this.end >= this.lapEnd) this.endLap();
     const hash = hashOf(key);
     const slot = this.oldestSlot(hash);
     this.hashes[slot] = hash;
@@ -77,6 +107,7 @@ export class EntryCache {
       this.ring.set(value, this.offsetOf(slot) + HEADER_BYTES + key.length);
       return;
     }
+    this.lapBytes -= HEADER_BYTES + key.length + this.valueLength(slot);
     this.starts[slot] = 0;
     if (value !== undefined) this.add(key, value);
   }
@@ -96,6 +127,7 @@ export class EntryCache {
     ring.set(key, at + HEADER_BYTES);
     ring.set(value, at + HEADER_BYTES + key.length);
     this.end += size;
+    this.lapBytes += size;
     return start;
   }
 

@@ -1,4 +1,4 @@
-import { bytesToHex, concatBytes, must, Prng } from "@touchmark/core";
+import { bytesToHex, concatBytes, must, Prng, u32ToBytes } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { EntryCache } from "../../src/storage/entry-cache.ts";
 
@@ -48,4 +48,18 @@ test("N-40 a value that looks like a cache entry is never mistaken for one, at a
     }
     expect(cache.get(victim)).toBeUndefined();
   }
+});
+
+test("N-40 the cache grows to its limit for entries that stay, and not for entries that are removed", () => {
+  const mebibyte = 1024 * 1024;
+  const cache = new EntryCache(4 * mebibyte);
+  const value = new Uint8Array(1_000).fill(7);
+  for (let i = 0; i < 5_000; i++) {
+    cache.add(u32ToBytes(i), value);
+    cache.update(u32ToBytes(i), undefined);
+  }
+  expect(cache.bytes).toBe(mebibyte);
+  for (let i = 0; i < 12_000; i++) cache.add(u32ToBytes(i), value);
+  expect(cache.bytes).toBe(4 * mebibyte);
+  expect([cache.get(u32ToBytes(0)), cache.get(u32ToBytes(11_000))]).toEqual([undefined, value]);
 });

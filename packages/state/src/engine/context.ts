@@ -1,7 +1,6 @@
 /** The engine's implementation of `Context`. One instance is reused for every transaction and timer. */
 import {
-  assert,
-  concatBytes,
+  AssertionFailed,
   type Digest,
   deriveId,
   Epoch,
@@ -156,10 +155,10 @@ export class RunContext implements Context {
 
   emit<const F extends Fields>(event: EventDefinition<F>, fields: TupleOf<F>): void {
     const isDeclared = this.isDryRun || this.declaredEvents.some((it) => it.number === event.number);
-    assert(
-      isDeclared,
-      `event ${event.name} must be listed in the events of the operation or timer that emits it`,
-    );
+    if (!isDeclared)
+      throw new AssertionFailed(
+        `event ${event.name} must be listed in the events of the operation or timer that emits it`,
+      );
     // L-15: refuse here, because exceeding the limit would otherwise fail later when the receipt is encoded.
     if (this.events.length === EVENTS_MAX) refuse("OVERFLOW", { events: EVENTS_MAX });
     const value = { kind: event.name, ...fields };
@@ -229,7 +228,8 @@ export class RunContext implements Context {
 
   /** L-42: older binaries would compute another state root, so stopping is safer than continuing. */
   assertActive(name: string, since: number): void {
-    assert(since <= this.version, `${name} needs ledger version ${since}, but ${this.version} is active`);
+    if (since > this.version)
+      throw new AssertionFailed(`${name} needs ledger version ${since}, but ${this.version} is active`);
   }
 
   /**
@@ -238,8 +238,9 @@ export class RunContext implements Context {
    */
   private timerEntry(name: string, due: Nanos, fields: object): { key: TimerKey; value: Named } {
     const value = { kind: name, ...fields };
-    const bytes = concatBytes(u64ToBytes(due), encode(this.registry.timerSchema, value), this.chain.secret);
-    return { key: { due, id: chainDigest(this.chain, "timer", bytes) }, value };
+    const bytes = encode(this.registry.timerSchema, value);
+    const id = chainDigest(this.chain, "timer", u64ToBytes(due), bytes, this.chain.secret);
+    return { key: { due, id }, value };
   }
 }
 

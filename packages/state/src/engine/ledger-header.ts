@@ -6,13 +6,13 @@ import {
   DIGEST_BYTES,
   type Digest,
   digestSchema,
-  encode,
   Height,
   list,
   Nanos,
   type Txid,
   tuple,
   type ValueOf,
+  withEncoded,
   ZERO_DIGEST,
 } from "@touchmark/core";
 import {
@@ -50,7 +50,7 @@ export const ledgerHead = keyspace(
 );
 
 export function headerDigest(chain: ChainHasher, header: LedgerHeader): Digest {
-  return chainDigest(chain, "header", encode(ledgerHeader, header));
+  return withEncoded(ledgerHeader, header, (bytes) => chainDigest(chain, "header", bytes));
 }
 
 export function txidsDigest(chain: ChainHasher, txids: readonly Txid[]): Digest {

@@ -3,7 +3,10 @@ import { binary, must, Nanos, optional, subtractNanos, tuple, type ValueOf } fro
 import { choice } from "../records/fields.ts";
 import { acct } from "../records/identity.ts";
 import { QUOTA_PERIOD } from "../records/parameters.ts";
-import { type HashSecret, KeyBytes, KeyCache } from "../store/key-table.ts";
+import { type HashSecret, KeyBytes, KeyCache, NO_KEYSPACE } from "../store/key-table.ts";
+import { ChargeQueue } from "./charge-queue.ts";
+
+const KEY_KINDS = ["key", "recovery", "previous", "session", "machine", "validator"] as const;
 
 /**
  * Identifies a quota. A participant has one per kind of key, so a stolen session key, for example, cannot use
@@ -11,7 +14,7 @@ import { type HashSecret, KeyBytes, KeyCache } from "../store/key-table.ts";
  */
 const payer = tuple({
   account: acct,
-  by: choice(["key", "recovery", "previous", "session", "machine", "validator"]),
+  by: choice(KEY_KINDS),
 });
 export type Payer = ValueOf<typeof payer>;
 
@@ -20,42 +23,30 @@ export const chargedSchema = optional(payer);
 export type Charged = Payer | undefined;
 
 /** A participant can have many sessions and machines. The keys of each kind share one quota. */
-function isShared(charged: Charged): boolean {
-  return charged?.by === "session" || charged?.by === "machine";
+function isShared({ by }: Payer): boolean {
+  return by === "session" || by === "machine";
 }
 
 /** How many keys it takes to use up a shared quota. */
 const KEYS_PER_SHARED_QUOTA = 2;
 
+/** The cost charged within the window to a quota, or to one key of a shared quota. */
 interface Total {
   sum: number;
+  /** For a key's total, the total of the quota that the key shares. */
+  readonly shared: Total | undefined;
 }
 
-/** The totals that a transaction is charged to. `key` exists only in a shared quota. */
-interface Totals {
-  readonly quota: Total;
-  readonly key: Total | undefined;
-}
-
-interface Charge {
-  readonly totals: Totals;
-  readonly cost: number;
-  readonly time: Nanos;
-}
-
-/** Expired charges are removed from `charges` in bulk, once there are at least this many. */
-const COMPACT_AFTER = 4_096;
-const totalKey = tuple({ charged: chargedSchema, sender: optional(binary(32)) });
-/** The key prefix for in-memory tables, which belong to no keyspace. */
-export const NO_KEYSPACE = 0;
+const sharingKey = tuple({ payer, sender: binary(32) });
 
 export class QuotaUsage {
   private readonly lookupKey: KeyBytes;
   private readonly totals = new KeyCache<Total>();
+  private readonly unregistered: Total = { sum: 0, shared: undefined };
+  private readonly charges = new ChargeQueue<Total>();
   private rotatedAt = Nanos.of(0n);
-  private charges: Charge[] = [];
-  private first = 0;
-  private last: { readonly charged: Charged; readonly totals: Totals } | undefined;
+  private lastPayer: Payer | undefined;
+  private lastTotal = this.unregistered;
   /**
    * The limit of one key in a shared quota. The quota's total counts each key only up to this limit, so a key
    * that overdraws cannot take the other keys' part.
@@ -73,78 +64,72 @@ export class QuotaUsage {
     cost: number,
     max: number,
   ): { readonly used: number; readonly max: number } | undefined {
-    const { quota, key } = this.totalsOf(charged, sender);
-    if (key !== undefined) {
+    const total = this.totalOf(charged, sender);
+    if (total.shared !== undefined) {
       this.setKeyMax(Math.floor(max / KEYS_PER_SHARED_QUOTA));
-      if (key.sum + cost > this.keyMax) return { used: key.sum, max: this.keyMax };
+      if (total.sum + cost > this.keyMax) return { used: total.sum, max: this.keyMax };
     }
-    return quota.sum + cost > max ? { used: quota.sum, max } : undefined;
+    const used = (total.shared ?? total).sum;
+    return used + cost > max ? { used, max } : undefined;
   }
 
   add(charged: Charged, sender: Uint8Array, cost: number, time: Nanos): void {
     if (cost === 0) return;
-    const totals = this.totalsOf(charged, sender);
-    this.adjust(totals, cost);
-    this.charges.push({ totals, cost, time });
+    const total = this.totalOf(charged, sender);
+    this.charge(total, cost);
+    this.charges.push(total, cost, time);
   }
 
   /** Moves the window forward. This cannot be undone, so a dry run must not call it (L-24). */
   advance(now: Nanos): void {
     const from = subtractNanos(now, QUOTA_PERIOD);
-    this.slide(from);
+    this.charges.removeBefore(from, this.refund);
     // A total not looked up since the last `rotate` has no charges left in the window, so it can be evicted.
     if (from > this.rotatedAt) {
       this.totals.rotate();
       this.rotatedAt = now;
-      this.last = undefined;
+      this.lastPayer = undefined;
     }
   }
 
-  private adjust({ quota, key }: Totals, change: number): void {
-    if (key === undefined) {
-      quota.sum += change;
-      return;
-    }
-    quota.sum += Math.min(key.sum + change, this.keyMax) - Math.min(key.sum, this.keyMax);
-    key.sum += change;
-  }
+  private readonly charge = (total: Total, cost: number): void => {
+    if (total.shared !== undefined)
+      total.shared.sum += Math.min(total.sum + cost, this.keyMax) - Math.min(total.sum, this.keyMax);
+    total.sum += cost;
+  };
+
+  private readonly refund = (total: Total, cost: number): void => this.charge(total, -cost);
 
   /** Recounts the window, so that the totals do not depend on when the limit changed or the node started. */
   private setKeyMax(keyMax: number): void {
     if (keyMax === this.keyMax) return;
-    const current = this.charges.slice(this.first);
-    for (const { totals, cost } of current) this.adjust(totals, -cost);
+    this.charges.forEach(this.refund);
     this.keyMax = keyMax;
-    for (const { totals, cost } of current) this.adjust(totals, cost);
+    this.charges.forEach(this.charge);
   }
 
   /**
    * Remembers the last result, because a transaction is charged right after its quota is checked. Each
    * transaction has its own `Payer` object, so the same object implies the same sender.
    */
-  private totalsOf(charged: Charged, sender: Uint8Array): Totals {
-    if (this.last !== undefined && this.last.charged === charged) return this.last.totals;
-    const quota = this.totalOf(charged, undefined);
-    const totals = { quota, key: isShared(charged) ? this.totalOf(charged, sender) : undefined };
-    this.last = { charged, totals };
-    return totals;
-  }
-
-  private totalOf(charged: Charged, sender: Uint8Array | undefined): Total {
-    this.lookupKey.set(NO_KEYSPACE, totalKey, { charged, sender });
-    let index = this.totals.find(this.lookupKey);
-    if (index < 0) index = this.totals.add(this.lookupKey, { sum: 0 });
-    return must(this.totals.values[index], "a payer's total");
-  }
-
-  private slide(from: Nanos): void {
-    for (let charge = this.charges[this.first]; charge !== undefined && charge.time < from; ) {
-      this.adjust(charge.totals, -charge.cost);
-      this.first++;
-      charge = this.charges[this.first];
+  private totalOf(charged: Charged, sender: Uint8Array): Total {
+    if (charged === undefined) return this.unregistered;
+    if (charged === this.lastPayer) return this.lastTotal;
+    // The prefix of the lookup key tells the kinds of key apart.
+    this.lookupKey.set(NO_KEYSPACE + 1 + KEY_KINDS.indexOf(charged.by), acct, charged.account);
+    let total = this.findOrAdd(undefined);
+    if (isShared(charged)) {
+      this.lookupKey.set(NO_KEYSPACE, sharingKey, { payer: charged, sender });
+      total = this.findOrAdd(total);
     }
-    if (this.first < COMPACT_AFTER || this.first * 2 < this.charges.length) return;
-    this.charges = this.charges.slice(this.first);
-    this.first = 0;
+    this.lastPayer = charged;
+    this.lastTotal = total;
+    return total;
+  }
+
+  private findOrAdd(shared: Total | undefined): Total {
+    let index = this.totals.find(this.lookupKey);
+    if (index < 0) index = this.totals.add(this.lookupKey, { sum: 0, shared });
+    return must(this.totals.values[index], "a payer's total");
   }
 }

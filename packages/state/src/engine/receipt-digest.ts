@@ -3,7 +3,6 @@
  * of its details and events, so anyone may see it.
  */
 import {
-  concatBytes,
   DIGEST_BYTES,
   type Digest,
   digestSchema,
@@ -14,6 +13,7 @@ import {
   tuple,
   u64ToBytes,
   type ValueOf,
+  withEncoded,
 } from "@touchmark/core";
 import { listRoot } from "../merkle/list-tree.ts";
 import { choice } from "../records/fields.ts";
@@ -40,11 +40,10 @@ export function summarise(
   receipt: Receipt,
 ): ReceiptSummary {
   const { kind, refusal } = receipt;
-  const [cause, time] = kind === "transaction" ? [receipt.txid, receipt.time] : [receipt.id, receipt.due];
-  const events = receipt.events.map((event) => {
-    const bytes = encode(eventSchema, event);
-    return eventDigest(chain, eventSalt(chain, cause, bytes), bytes);
-  });
+  const cause = kind === "transaction" ? receipt.txid : receipt.id;
+  const time = kind === "transaction" ? receipt.time : receipt.due;
+  const digestOf = (event: Uint8Array) => eventDigest(chain, eventSalt(chain, cause, event), event);
+  const events = receipt.events.map((event) => withEncoded(eventSchema, event, digestOf));
   if (refusal === undefined) return { kind, cause, time, refusal, events };
   const bytes = encode(refusalSchema, refusal);
   const details = saltedDigest(chain, "refusal", saltOf(chain, "refusal", cause, bytes), bytes);
@@ -52,7 +51,7 @@ export function summarise(
 }
 
 export function receiptDigest(chain: ChainHasher, summary: ReceiptSummary): Digest {
-  return chainDigest(chain, "receipt", encode(receiptSummary, summary));
+  return withEncoded(receiptSummary, summary, (bytes) => chainDigest(chain, "receipt", bytes));
 }
 
 /** The concatenated digests of a block's receipts. */
@@ -69,7 +68,7 @@ export function receiptDigests(
 
 /** Binds the number of receipts, which fixes the shape of their tree. */
 export function receiptsRootOfTree(chain: ChainHasher, count: number, treeRoot: Digest): Digest {
-  return chainDigest(chain, "receipts", concatBytes(u64ToBytes(BigInt(count)), treeRoot));
+  return chainDigest(chain, "receipts", u64ToBytes(BigInt(count)), treeRoot);
 }
 
 /** L-15: `digests` is the result of `receiptDigests`. */

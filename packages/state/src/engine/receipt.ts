@@ -33,6 +33,7 @@ const codeNumber = refine(integer(1, CODE_MAX), (number): number is number => CO
 /** Encodes a refusal code as its number. */
 export const codeSchema: Schema<RefusalCode> = {
   maxBytes: codeNumber.maxBytes,
+  maxVersion: 1,
   shape: { kind: "choice", names: [...CODE_NAMES.values()] },
   read: (reader) => must(CODE_NAMES.get(codeNumber.read(reader)), "the name of a refusal code"),
   write: (writer, value) => codeNumber.write(writer, CODE_NUMBERS.get(value) ?? 0),

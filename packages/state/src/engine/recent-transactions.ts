@@ -10,27 +10,29 @@ import {
   addNanos,
   assert,
   binary,
+  concatBytes,
   type Digest,
   decode,
   digestSchema,
-  encode,
+  encodeTo,
   equalBytes,
   Height,
   integer,
   isRejection,
   list,
-  must,
   Nanos,
   tuple,
   txidSchema,
   type ValueOf,
+  Writer,
 } from "@touchmark/core";
 import { ENGINE_KEYSPACES } from "../records/engine.ts";
 import { TIMESTAMP_TTL } from "../records/parameters.ts";
-import { type HashSecret, KeyBytes, KeyCache, NO_SECRET } from "../store/key-table.ts";
+import { type HashSecret, NO_SECRET } from "../store/key-table.ts";
 import { keyspace } from "../store/keyspace.ts";
 import { type Chain, type ChainHasher, chainDigest } from "./module.ts";
-import { chargedSchema, NO_KEYSPACE, QuotaUsage } from "./quota.ts";
+import { chargedSchema, QuotaUsage } from "./quota.ts";
+import { ReplayMarkers } from "./replay-markers.ts";
 
 /** The maximum cost of one transaction. */
 export const COST_MAX = 65_535;
@@ -66,80 +68,69 @@ export interface RecentRecord {
 
 interface MarkedBlock {
   readonly height: Height;
-  /** The timestamp of the block's last transaction. */
-  readonly lastTime: Nanos;
+  /** L-4: the block's markers expire after this time. */
+  readonly expiresAt: Nanos;
+  /** The position that follows the block's last marker. */
+  readonly markersEnd: number;
 }
-
-/** L-4: the replay marker. Only one transaction with this sender and `at` can run. */
-const markerSchema = tuple({ sender: binary(32), at: Nanos.schema });
 
 export class RecentTransactions {
   readonly quotas: QuotaUsage;
   private readonly chain: Chain;
-  /** For each replay marker, the height of the last block that contained it. */
-  private readonly markers = new KeyCache<number>();
-  private readonly markerKey: KeyBytes;
-  private lastSender: Uint8Array | undefined;
-  private lastAt: Nanos | undefined;
-  /** Markers from blocks below this height have expired. */
-  private minHeight = 0;
-  /** `markers` evicts its older half (see KeyCache) only after the block at this height has expired. */
-  private oldGenerationHeight = 0;
+  private readonly markers: ReplayMarkers;
+  /** The blocks before the index `firstBlock` have expired, and are removed in bulk. */
   private blocks: MarkedBlock[] = [];
-  private pending: RecentEntry[] = [];
+  private firstBlock = 0;
+  /** The current block's entries are encoded at once, so that their objects do not outlive the transaction. */
+  private readonly entries = new Writer();
+  private readonly header = new Writer();
+  private entryCount = 0;
+  private lastTime = Nanos.of(0n);
 
   constructor(chain: Chain, secret: HashSecret = NO_SECRET) {
     this.chain = chain;
-    this.markerKey = new KeyBytes(secret);
+    this.markers = new ReplayMarkers(secret);
     this.quotas = new QuotaUsage(secret);
   }
 
+  /** L-4: only one transaction with this sender and `at` can run. */
   isReplay(sender: Uint8Array, at: Nanos): boolean {
-    const height = this.markers.values[this.findMarker(sender, at)];
-    return height !== undefined && height >= this.minHeight;
+    return this.markers.has(sender, at);
   }
 
-  add(height: Height, entry: RecentEntry): void {
-    this.pending.push(entry);
-    const index = this.findMarker(entry.sender, entry.at);
-    if (index < 0) this.markers.add(this.markerKey, height);
-    else this.markers.values[index] = height;
-    this.quotas.add(entry.charged, entry.sender, entry.cost, entry.time);
-  }
-
-  /** Caches the encoded key, because each marker is looked up both before and after its transaction runs. */
-  private findMarker(sender: Uint8Array, at: Nanos): number {
-    if (sender !== this.lastSender || at !== this.lastAt)
-      this.markerKey.set(NO_KEYSPACE, markerSchema, { sender, at });
-    this.lastSender = sender;
-    this.lastAt = at;
-    return this.markers.find(this.markerKey);
+  add(entry: RecentEntry): void {
+    encodeTo(this.entries, recentEntry, entry);
+    this.entryCount++;
+    this.track(entry);
   }
 
   /** Returns the block's list, or undefined if the block was empty. */
   endBlock(height: Height): RecentRecord | undefined {
-    const { pending } = this;
-    const last = pending.at(-1);
-    if (last === undefined) return undefined;
-    this.blocks.push({ height, lastTime: last.time });
-    this.pending = [];
-    const bytes = encode(recentList, pending);
+    const { header, entries, entryCount } = this;
+    if (entryCount === 0) return undefined;
+    assert(entryCount <= BLOCK_TRANSACTIONS_MAX, "a block's transactions must fit in its list");
+    this.markBlock(height);
+    header.listLength(entryCount);
+    const bytes = concatBytes(header.view(), entries.view());
+    header.reset();
+    entries.reset();
+    this.entryCount = 0;
     return { bytes, digest: recentListDigest(this.chain, bytes) };
   }
 
   /** L-4: expires the blocks whose transactions can no longer be valid, and returns their heights. */
   expire(now: Nanos): readonly Height[] {
-    const first = this.blocks.findIndex((it) => addNanos(it.lastTime, TIMESTAMP_TTL) >= now);
-    const expired = this.blocks.slice(0, first < 0 ? this.blocks.length : first);
-    if (expired.length === 0) return [];
-    this.blocks = this.blocks.slice(expired.length);
-    // A marker that a later block repeated is stored with that later height, so it does not expire yet.
-    this.minHeight = must(expired.at(-1), "an expired block").height + 1;
-    if (this.oldGenerationHeight < this.minHeight) {
-      this.markers.rotate();
-      this.oldGenerationHeight = this.blocks.at(-1)?.height ?? 0;
+    const expired: Height[] = [];
+    for (let block = this.blocks[this.firstBlock]; block !== undefined && block.expiresAt < now; ) {
+      this.markers.expireBefore(block.markersEnd);
+      expired.push(block.height);
+      block = this.blocks[++this.firstBlock];
     }
-    return expired.map((it) => it.height);
+    if (2 * this.firstBlock > this.blocks.length) {
+      this.blocks = this.blocks.slice(this.firstBlock);
+      this.firstBlock = 0;
+    }
+    return expired;
   }
 
   /** Loads a stored list at startup and checks it against its digest. Call in ascending height order. */
@@ -150,9 +141,21 @@ export class RecentTransactions {
     );
     const entries = decode(recentList, bytes);
     assert(!isRejection(entries), "a recent-transaction list with the right digest must decode");
-    for (const entry of entries) this.add(height, entry);
-    const lastTime = must(entries.at(-1), "the last entry of a recent-transaction list").time;
-    this.blocks.push({ height, lastTime });
-    this.pending = [];
+    for (const entry of entries) {
+      this.quotas.advance(entry.time);
+      this.track(entry);
+    }
+    this.markBlock(height);
+  }
+
+  private track({ sender, at, charged, cost, time }: RecentEntry): void {
+    this.markers.add(sender, at);
+    this.quotas.add(charged, sender, cost, time);
+    this.lastTime = time;
+  }
+
+  private markBlock(height: Height): void {
+    const expiresAt = addNanos(this.lastTime, TIMESTAMP_TTL);
+    this.blocks.push({ height, expiresAt, markersEnd: this.markers.end });
   }
 }

@@ -3,6 +3,7 @@
  * Duplicate names and numbers fail at startup.
  */
 import {
+  AssertionFailed,
   assert,
   type Digest,
   digestSchema,
@@ -35,6 +36,8 @@ export interface Registry {
   operation(kind: string): Operation;
   timer(kind: string): TimerDefinition;
   readonly operationSchema: Schema<Named>;
+  /** L-41: the names of the operations that have a field that a later version added or extended. */
+  readonly extendedOperations: ReadonlySet<string>;
   readonly timerSchema: Schema<Named>;
   readonly eventSchema: Schema<Named>;
   /** L-10: timers are state entries, so the state root commits to them. */
@@ -74,9 +77,14 @@ function finder<T extends Entry>(entries: readonly T[], label: string): (kind: s
   const byName = new Map(entries.map((it) => [it.name, it]));
   return (kind) => {
     const found = byName.get(kind);
-    assert(found !== undefined, `unknown ${label} ${kind}`);
+    // Not `assert`: this is a hot path, so the message is built only on failure.
+    if (found === undefined) throw new AssertionFailed(`unknown ${label} ${kind}`);
     return found;
   };
+}
+
+function isExtended({ fields }: Entry): boolean {
+  return Object.values(fields).some((it) => it.maxVersion > 1);
 }
 
 function operationsOf(module: Module): readonly Operation[] {
@@ -101,6 +109,7 @@ export function createRegistry(modules: readonly Module[]): Registry {
     operation: finder(operations, "operation"),
     timer: finder(timers, "timer"),
     operationSchema: schemaOf(operations),
+    extendedOperations: new Set(operations.filter(isExtended).map((it) => it.name)),
     timerSchema,
     eventSchema: schemaOf(events),
     timerSpace: keyspace("timers", ENGINE_KEYSPACES.timers, timerKey, timerSchema, "operator"),

@@ -126,7 +126,7 @@ export class Runner {
     const isInactive = isRefused && charged === undefined && overlay.get(keys, sender) !== undefined;
     const spent = isInactive || (isRefused && actor.code === "QUOTA") ? 0 : cost;
     // L-4: refused transactions also leave a replay marker.
-    recent.add(context.height, { txid, sender, at, validUntil, charged, cost: spent, time });
+    recent.add({ txid, sender, at, validUntil, charged, cost: spent, time });
     return receipt;
   }
 
@@ -199,7 +199,7 @@ export class Runner {
 
   private checkOperation(operation: Operation, op: Named, actor: Actor): RefusalCode | undefined {
     const { overlay, registry, context } = this.deps;
-    // The second check encodes the operation, so a chain at the latest version skips it.
+    // The second check may encode the operation, so a chain at the latest version skips it.
     if (operation.since > context.version) return "KIND_NOT_ACTIVE";
     if (context.version < SUPPORTED_VERSION && requiredVersion(registry, op) > context.version)
       return "KIND_NOT_ACTIVE";

@@ -8,32 +8,27 @@ import { type Chain, type ChainHasher, chainDigest } from "./module.ts";
 
 export type SaltSource = Pick<Chain, "chainId" | "hasher" | "secret">;
 
-/** Holds the usual short preimage. Allocating one would cost as much as hashing it. */
-const SCRATCH = new Uint8Array(1_024);
-const NO_BYTES = new Uint8Array();
-
-/** The result is valid only until the next call. */
-function join(first: Uint8Array, second: Uint8Array, third: Uint8Array = NO_BYTES): Uint8Array {
-  const length = first.length + second.length + third.length;
-  const joined = length > SCRATCH.length ? new Uint8Array(length) : SCRATCH.subarray(0, length);
-  joined.set(first);
-  joined.set(second, first.length);
-  joined.set(third, first.length + second.length);
-  return joined;
-}
+/** The domain of the salt, for each kind of content. */
+const SALT_TYPES = { event: "event-salt", refusal: "refusal-salt" } as const;
+type ContentType = keyof typeof SALT_TYPES;
 
 /**
  * The salt of `content`. `type` names the kind of content, and `cause` is the txid or timer id that produced
  * it. The salt depends on the content, so revealing it does not help to guess any other content.
  */
-export function saltOf(chain: SaltSource, type: string, cause: Digest, content: Uint8Array): Digest {
+export function saltOf(chain: SaltSource, type: ContentType, cause: Digest, content: Uint8Array): Digest {
   // The secret comes last, which rules out length extension.
-  return chainDigest(chain, `${type}-salt`, join(cause, content, chain.secret));
+  return chainDigest(chain, SALT_TYPES[type], cause, content, chain.secret);
 }
 
 /** Commits to `content` without revealing it. */
-export function saltedDigest(chain: ChainHasher, type: string, salt: Digest, content: Uint8Array): Digest {
-  return chainDigest(chain, type, join(salt, content));
+export function saltedDigest(
+  chain: ChainHasher,
+  type: ContentType,
+  salt: Digest,
+  content: Uint8Array,
+): Digest {
+  return chainDigest(chain, type, salt, content);
 }
 
 /** `event` is in its receipt encoding: its number, then its fields (W-7). */

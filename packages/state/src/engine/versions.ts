@@ -20,15 +20,19 @@ const FIRST_NUMBERS = [{ version: 2, handler: 1_200, record: 200 }] as const;
 
 /** L-40: the ledger version that introduced a number. */
 export function versionOfNumber(range: "handler" | "record", number: number): number {
-  return FIRST_NUMBERS.findLast((it) => it[range] <= number)?.version ?? 1;
+  let version = 1;
+  for (const first of FIRST_NUMBERS) if (first[range] <= number) version = first.version;
+  return version;
 }
 
 /** L-41: the first ledger version that supports the operation with these field values. */
 export function requiredVersion(
-  registry: Pick<Registry, "operation" | "operationSchema">,
+  registry: Pick<Registry, "operation" | "operationSchema" | "extendedOperations">,
   op: Named,
 ): number {
-  return Math.max(registry.operation(op.kind).since, versionOf(registry.operationSchema, op));
+  const { since } = registry.operation(op.kind);
+  if (!registry.extendedOperations.has(op.kind)) return since;
+  return Math.max(since, versionOf(registry.operationSchema, op));
 }
 
 /** The most version activations stored, counting the one in force and the scheduled ones. */

@@ -73,52 +73,28 @@ export class ChangeList {
   }
 }
 
-/** Three radix passes sort by the first 32 bits of the key hash, least significant digit first. */
-const PASS_BITS = 11;
-const PASSES = 3;
-const BUCKETS = 1 << PASS_BITS;
-
-/** The start offset of each bucket in one radix pass. */
-function bucketStarts(prefixes: Uint32Array, shift: number): Uint32Array {
-  const starts = new Uint32Array(BUCKETS);
-  for (const prefix of prefixes) {
-    const bucket = (prefix >>> shift) & (BUCKETS - 1);
-    starts[bucket] = (starts[bucket] ?? 0) + 1;
-  }
-  let sum = 0;
-  for (let bucket = 0; bucket < BUCKETS; bucket++) {
-    const count = starts[bucket] ?? 0;
-    starts[bucket] = sum;
-    sum += count;
-  }
-  return starts;
-}
+/** A double holds 53 bits exactly: a prefix of the key hash, then an index below CHANGES_MAX. */
+const PREFIX_BITS = 29;
 
 /**
- * Returns the indexes of the changes in key hash order. Hashes are uniform, so a radix sort on the first 32
- * bits orders almost all of them, ten times faster than a comparator. Ties are then compared in full.
+ * Returns the indexes of the changes in key hash order. Hashes are uniform, so a numeric sort by a prefix
+ * orders almost all of them, several times faster than a comparator. Ties are then compared in full.
  */
 export function sortedIndexes({ rows, length }: ChangeList): Uint32Array {
-  let [prefixes, indexes] = [new Uint32Array(length), new Uint32Array(length)];
+  const ranks = new Float64Array(length);
   for (let index = 0; index < length; index++) {
     const at = index * LEAF_BYTES;
     const high = (byteAt(rows, at) << 8) | byteAt(rows, at + 1);
-    prefixes[index] = (high << 16) | (byteAt(rows, at + 2) << 8) | byteAt(rows, at + 3);
-    indexes[index] = index;
+    const word = (high << 16) | (byteAt(rows, at + 2) << 8) | byteAt(rows, at + 3);
+    ranks[index] = (word >>> (32 - PREFIX_BITS)) * CHANGES_MAX + index;
   }
-  let [sourcePrefixes, sourceIndexes] = [new Uint32Array(length), new Uint32Array(length)];
-  for (let pass = 0; pass < PASSES; pass++) {
-    [prefixes, sourcePrefixes, indexes, sourceIndexes] = [sourcePrefixes, prefixes, sourceIndexes, indexes];
-    const shift = pass * PASS_BITS;
-    const starts = bucketStarts(sourcePrefixes, shift);
-    for (let i = 0; i < length; i++) {
-      const prefix = sourcePrefixes[i] ?? 0;
-      const bucket = (prefix >>> shift) & (BUCKETS - 1);
-      const to = starts[bucket] ?? 0;
-      starts[bucket] = to + 1;
-      prefixes[to] = prefix;
-      indexes[to] = sourceIndexes[i] ?? 0;
-    }
+  ranks.sort();
+  const [prefixes, indexes] = [new Uint32Array(length), new Uint32Array(length)];
+  for (let i = 0; i < length; i++) {
+    const rank = ranks[i] ?? 0;
+    const prefix = Math.floor(rank / CHANGES_MAX);
+    prefixes[i] = prefix;
+    indexes[i] = rank - prefix * CHANGES_MAX;
   }
   sortTies(rows, indexes, prefixes);
   return indexes;

@@ -2,13 +2,13 @@ import {
   assert,
   type Brand,
   binary,
+  branded,
   byteAt,
   concatBytes,
   DIGEST_BYTES,
   type Digest,
   type Hasher,
   isDigest,
-  refine,
   type Schema,
   ZERO_DIGEST,
 } from "@touchmark/core";
@@ -41,9 +41,9 @@ function isStateRoot(bytes: Uint8Array): bytes is StateRoot {
   return isDigest(bytes);
 }
 
-export const keyHashSchema: Schema<KeyHash> = refine(binary(DIGEST_BYTES), isKeyHash);
-export const valueHashSchema: Schema<ValueHash> = refine(binary(DIGEST_BYTES), isValueHash);
-export const stateRootSchema: Schema<StateRoot> = refine(binary(DIGEST_BYTES), isStateRoot);
+export const keyHashSchema: Schema<KeyHash> = branded(binary(DIGEST_BYTES), isKeyHash);
+export const valueHashSchema: Schema<ValueHash> = branded(binary(DIGEST_BYTES), isValueHash);
+export const stateRootSchema: Schema<StateRoot> = branded(binary(DIGEST_BYTES), isStateRoot);
 
 export function toKeyHash(bytes: Uint8Array): KeyHash {
   assert(isKeyHash(bytes), `a key hash must be ${DIGEST_BYTES} bytes`);

@@ -14,6 +14,7 @@ export function choice<const Name extends string>(names: readonly Name[]): Schem
   const positions = new Map<unknown, number>(names.map((name, i) => [name, i + 1]));
   return {
     maxBytes: position.maxBytes,
+    maxVersion: 1,
     shape: { kind: "choice", names },
     read: (reader) => must(names[position.read(reader) - 1], "the name of a choice"),
     // An unknown name maps to 0, which the integer bounds reject.
@@ -25,8 +26,14 @@ export function choice<const Name extends string>(names: readonly Name[]): Schem
 const CODE = /^[A-Z0-9](?:[A-Z0-9.-]{0,10}[A-Z0-9])?$/;
 const CODE_BYTES_MAX = 12;
 
+/** A payment encodes its currency code several times, and the pattern takes longer than the encoding. */
+let lastValidCode: string | undefined;
+
 export function isCurrencyCode(code: string): boolean {
-  return CODE.test(code);
+  if (code === lastValidCode) return true;
+  const isValid = CODE.test(code);
+  if (isValid) lastValidCode = code;
+  return isValid;
 }
 
 export const currencyCode = where(text(1, CODE_BYTES_MAX), isCurrencyCode);

@@ -19,6 +19,9 @@ const HEADER_WORDS = 2;
 export type HashSecret = readonly [number, number];
 export const NO_SECRET: HashSecret = [0, 0];
 
+/** The key prefix for in-memory tables, which belong to no keyspace. */
+export const NO_KEYSPACE = 0;
+
 /** A reusable lookup key: the encoded bytes, zero-padded to a whole word, and their hash. */
 export class KeyBytes {
   length = 0;
@@ -45,7 +48,7 @@ export class KeyBytes {
       this.bytes = writer.bytes;
       this.words = new Uint32Array(this.bytes.buffer);
     }
-    this.hash = hashOf(this.words, this.length, this.secret);
+    this.hash = hashWords(this.words, this.length, this.secret);
   }
 
   copy(): Uint8Array {
@@ -53,7 +56,8 @@ export class KeyBytes {
   }
 }
 
-function hashOf(words: Uint32Array, length: number, secret: HashSecret): number {
+/** The seeded hash of the first `length` bytes of `words`, which must be zero-padded to a whole word. */
+export function hashWords(words: Uint32Array, length: number, secret: HashSecret): number {
   const count = (length + BYTES_PER_WORD - 1) >>> 2;
   let v0 = secret[0] | 0;
   let v1 = secret[1] | 0;
@@ -85,11 +89,12 @@ export class KeyTable {
   #rows = new Uint32Array(INITIAL_WORDS);
   #bytes = new Uint8Array(this.#rows.buffer);
   #rowsEnd = 1;
-  /** The row offset of each index. */
-  readonly #rowOf: number[] = [];
+  /** The row offset of each index. The table grows when half of its buckets are in use. */
+  #rowOf = new Uint32Array(INITIAL_BUCKETS / 2);
+  #size = 0;
 
   get size(): number {
-    return this.#rowOf.length;
+    return this.#size;
   }
 
   /** The key's index, or -1. */
@@ -105,13 +110,13 @@ export class KeyTable {
 
   /** Adds a key that is not in the table and returns its index. */
   add({ words, length, hash }: KeyBytes): number {
-    const index = this.size;
+    const index = this.#size++;
     if (4 * (index + 1) > this.#buckets.length) this.#growBuckets();
     const count = (length + BYTES_PER_WORD - 1) >>> 2;
     const row = this.#rowsEnd;
     this.#rowsEnd += HEADER_WORDS + count;
     if (this.#rowsEnd > this.#rows.length) this.#growRows();
-    this.#rowOf.push(row);
+    this.#rowOf[index] = row;
     const rows = this.#rows;
     rows[row] = index;
     rows[row + 1] = length;
@@ -143,6 +148,9 @@ export class KeyTable {
       if (row !== 0) insertBucket(grown, before[at] ?? 0, row);
     }
     this.#buckets = grown;
+    const rowOf = new Uint32Array(2 * this.#rowOf.length);
+    rowOf.set(this.#rowOf);
+    this.#rowOf = rowOf;
   }
 
   #growRows(): void {

@@ -1,6 +1,7 @@
-import { assert, byteAt, compareBytes, encodeEach, equalBytes, must } from "@touchmark/core";
+import { assert, must } from "@touchmark/core";
+import { type Change, encodeChanges } from "./changes.ts";
 import { type HashSecret, KeyBytes, KeyCache, NO_SECRET } from "./key-table.ts";
-import { decodeStored, type Keyspace, projectedKey, type StateView } from "./keyspace.ts";
+import { decodeStored, type Keyspace, type StateView } from "./keyspace.ts";
 import type { Reader, Write } from "./store.ts";
 
 /**
@@ -18,6 +19,8 @@ interface UndoRecord {
   readonly index: number;
   readonly value: unknown;
   readonly wasChanged: boolean;
+  /** The journal is a linked list, because emptying an array after each transaction would reallocate it. */
+  readonly previous: UndoRecord | undefined;
 }
 
 /** Marks an entry whose decoded value was evicted and must be reloaded from the store. */
@@ -42,13 +45,16 @@ class Table {
   }
 }
 
-export const DEFAULT_CACHE_SIZE = 200_000;
+/** The number of decoded entries to keep. Each takes up to about 1 kB of the JavaScript heap. */
+export const DEFAULT_CACHE_SIZE = 50_000;
 
 export class Overlay implements StateView {
   private readonly reader: Reader;
   private readonly cacheSize: number;
-  private readonly tables: (Table | undefined)[] = [];
-  private readonly journal: UndoRecord[] = [];
+  private readonly tables: Table[] = [];
+  private readonly tableByNumber: (Table | undefined)[] = [];
+  private journal: UndoRecord | undefined;
+  private journalLength = 0;
   private readonly lookupKey: KeyBytes;
   private hasBeenFull = false;
 
@@ -81,14 +87,15 @@ export class Overlay implements StateView {
 
   /** Returns a savepoint for `revert`. Savepoints can be nested. */
   mark(): number {
-    return this.journal.length;
+    return this.journalLength;
   }
 
   /** L-5: rolls back every write since the savepoint. */
   revert(mark: number): void {
-    assert(mark >= 0 && mark <= this.journal.length, "the savepoint must be within the journal");
-    while (this.journal.length > mark) {
-      const { table, index, value, wasChanged } = must(this.journal.pop(), "a journal entry");
+    assert(mark >= 0 && mark <= this.journalLength, "the savepoint must be within the journal");
+    for (; this.journalLength > mark; this.journalLength--) {
+      const { table, index, value, wasChanged, previous } = must(this.journal, "a journal entry");
+      this.journal = previous;
       table.entries.values[index] = value;
       table.revision++;
       if (!wasChanged) table.changed.delete(index);
@@ -97,7 +104,8 @@ export class Overlay implements StateView {
 
   /** Makes all writes so far permanent and discards the savepoints. */
   commit(): void {
-    this.journal.length = 0;
+    this.journal = undefined;
+    this.journalLength = 0;
   }
 
   /**
@@ -107,19 +115,19 @@ export class Overlay implements StateView {
    * The caller must store the writes before the next block. They share one buffer, so copy any that you keep.
    */
   takeChanges(): readonly Write[] {
-    assert(this.journal.length === 0, "changes cannot be taken during a transaction");
-    // The keyspace number is also the key prefix, so the result is sorted.
-    const byNumber: (readonly Write[])[] = [];
-    for (const [number, table] of this.tables.entries()) {
-      if (table === undefined || table.changed.size === 0) continue;
-      const { writes, projected } = writesOf(table, this.reader);
-      byNumber[number] = writes;
-      const { projection } = table.space;
-      if (projection === undefined) continue;
-      assert(this.tables[projection.number] === undefined, "a module must not access a projection");
-      byNumber[projection.number] = projected;
+    assert(this.journalLength === 0, "changes cannot be taken during a transaction");
+    const changes: Change[] = [];
+    for (const { space, entries, changed } of this.tables) {
+      if (changed.size === 0) continue;
+      const isProjectionUsed = space.projection && this.tableByNumber[space.projection.number] !== undefined;
+      assert(isProjectionUsed !== true, "a module must not access a projection");
+      changed.forEach((wasStored, index) => {
+        const value = entries.values[index];
+        if (wasStored || value !== undefined) changes.push({ space, keys: entries.keys, index, value });
+      });
+      changed.clear();
     }
-    return byNumber.flat();
+    return encodeChanges(changes, this.reader);
   }
 
   /**
@@ -129,11 +137,10 @@ export class Overlay implements StateView {
    * large ledger are read rarely, and caching their decoded values would slow garbage collection (ADR 25).
    */
   evict(): void {
-    const young = this.tables.reduce((sum, table) => sum + (table?.entries.size ?? 0), 0);
+    const young = this.tables.reduce((sum, table) => sum + table.entries.size, 0);
     const isFull = young > this.cacheSize / 2;
     this.hasBeenFull ||= isFull;
     for (const table of this.tables) {
-      if (table === undefined) continue;
       assert(table.changed.size === 0, "unwritten changes must not be evicted");
       for (const index of table.firstLoads) table.entries.values[index] = EVICTED;
       table.firstLoads = [];
@@ -149,7 +156,8 @@ export class Overlay implements StateView {
     const { values } = table.entries;
     const before = values[index];
     const wasChanged = table.changed.has(index);
-    this.journal.push({ table, index, value: before, wasChanged });
+    this.journal = { table, index, value: before, wasChanged, previous: this.journal };
+    this.journalLength++;
     // Before its first write in this block, the cached value is the stored value.
     if (!wasChanged) table.changed.set(index, before !== undefined);
     values[index] = value;
@@ -157,10 +165,11 @@ export class Overlay implements StateView {
   }
 
   private tableOf<K, V>(keyspace: Keyspace<K, V>): Table {
-    const existing = this.tables[keyspace.number];
+    const existing = this.tableByNumber[keyspace.number];
     if (existing !== undefined) return existing;
     const created = new Table(keyspace);
-    this.tables[keyspace.number] = created;
+    this.tableByNumber[keyspace.number] = created;
+    this.tables.push(created);
     return created;
   }
 
@@ -183,72 +192,4 @@ export class Overlay implements StateView {
     const bytes = this.reader.get(this.lookupKey.copy());
     return bytes === undefined ? undefined : decodeStored(keyspace.value, bytes, keyspace.name);
   }
-}
-
-interface TableWrites {
-  readonly writes: readonly Write[];
-  /** L-36: the writes to the table's projection. */
-  readonly projected: readonly Write[];
-}
-
-/** Encodes and clears the table's pending writes, in ascending key order. */
-function writesOf({ space, entries, changed }: Table, reader: Reader): TableWrites {
-  const { keys: keyTable, values: current } = entries;
-  const indexes: number[] = [];
-  for (const [index, wasStored] of changed)
-    if (wasStored || current[index] !== undefined) indexes.push(index);
-  changed.clear();
-  const keys = encodeEach(indexes, (writer, index) => keyTable.write(writer, index));
-  const values = encodeEach(indexes, (writer, index) => {
-    const value = current[index];
-    if (value !== undefined) space.value.write(writer, value);
-  });
-  const { projection } = space;
-  const projected: Write[] = [];
-  const writes = sortedIndexes(keys).map((i) => {
-    const key = must(keys[i], "an encoded key");
-    const record = current[indexes[i] ?? 0];
-    if (projection !== undefined) {
-      const value = record === undefined ? undefined : projection.encode(record);
-      const write = { key: projectedKey(projection, key), value };
-      if (!isStored(reader, write)) projected.push(write);
-    }
-    return { key, value: record === undefined ? undefined : values[i] };
-  });
-  return { writes, projected };
-}
-
-function isStored(reader: Reader, { key, value }: Write): boolean {
-  const stored = reader.get(key);
-  return stored === undefined || value === undefined ? stored === value : equalBytes(stored, value);
-}
-
-/** The most keys for which a four-byte key prefix and the key's index fit exactly in one double. */
-const PRESORT_MAX = 0x10_0000;
-
-/**
- * Returns the indexes of the keys in ascending key order. It first sorts numerically by the four bytes after
- * the common prefix, which is ten times faster than comparing keys and leaves the final sort almost nothing
- * to do.
- */
-function sortedIndexes(keys: readonly Uint8Array[]): readonly number[] {
-  const first = keys[0] ?? new Uint8Array();
-  const compare = (a: number, b: number): number => compareBytes(keys[a] ?? first, keys[b] ?? first);
-  if (keys.length > PRESORT_MAX) return Array.from(keys, (_, i) => i).sort(compare);
-  const shared = keys.reduce((max, key) => sharedLength(first, key, max), first.length);
-  const ranks = Float64Array.from(keys, (key, i) => rankOf(key, shared) * PRESORT_MAX + i).sort();
-  return Array.from(ranks, (rank) => rank % PRESORT_MAX).sort(compare);
-}
-
-function sharedLength(a: Uint8Array, b: Uint8Array, max: number): number {
-  let length = 0;
-  while (length < max && a[length] === b[length]) length++;
-  return length;
-}
-
-/** Four bytes as a big-endian number, zero-padded if the key is shorter. */
-function rankOf(key: Uint8Array, from: number): number {
-  let rank = 0;
-  for (let i = from; i < from + 4; i++) rank = rank * 256 + byteAt(key, i);
-  return rank;
 }

@@ -1,0 +1,60 @@
+import { must, type Nanos } from "@touchmark/core";
+
+/** A power of two. */
+const INITIAL_CAPACITY = 64;
+
+/**
+ * L-9: the charges in the quota window, oldest first. It is a ring buffer of parallel arrays, because an
+ * object per charge would live long enough to burden the garbage collector.
+ */
+export class ChargeQueue<Total> {
+  private totals = new Array<Total | undefined>(INITIAL_CAPACITY);
+  private costs = new Uint32Array(INITIAL_CAPACITY);
+  private times = new BigUint64Array(INITIAL_CAPACITY);
+  private first = 0;
+  private length = 0;
+
+  push(total: Total, cost: number, time: Nanos): void {
+    if (this.length === this.costs.length) this.grow();
+    const slot = this.slotOf(this.length++);
+    this.totals[slot] = total;
+    this.costs[slot] = cost;
+    this.times[slot] = time;
+  }
+
+  /** Removes the oldest charges as long as they are earlier than `time`, and passes each to `onRemoved`. */
+  removeBefore(time: Nanos, onRemoved: (total: Total, cost: number) => void): void {
+    while (this.length > 0 && (this.times[this.first] ?? 0n) < time) {
+      this.visitSlot(this.first, onRemoved);
+      this.totals[this.first] = undefined;
+      this.first = this.slotOf(1);
+      this.length--;
+    }
+  }
+
+  forEach(visit: (total: Total, cost: number) => void): void {
+    for (let i = 0; i < this.length; i++) this.visitSlot(this.slotOf(i), visit);
+  }
+
+  private visitSlot(slot: number, visit: (total: Total, cost: number) => void): void {
+    visit(must(this.totals[slot], "the total of a charge"), this.costs[slot] ?? 0);
+  }
+
+  private slotOf(index: number): number {
+    return (this.first + index) & (this.costs.length - 1);
+  }
+
+  private grow(): void {
+    const capacity = 2 * this.length;
+    const totals = new Array<Total | undefined>(capacity);
+    const costs = new Uint32Array(capacity);
+    const times = new BigUint64Array(capacity);
+    for (let i = 0; i < this.length; i++) {
+      const slot = this.slotOf(i);
+      totals[i] = this.totals[slot];
+      costs[i] = this.costs[slot] ?? 0;
+      times[i] = this.times[slot] ?? 0n;
+    }
+    [this.totals, this.costs, this.times, this.first] = [totals, costs, times, 0];
+  }
+}

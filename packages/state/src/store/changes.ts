@@ -1,0 +1,81 @@
+/** Turns the entries that a block changed into the block's writes. */
+import { byteAt, compareBytes, encodeEach, equalBytes, must } from "@touchmark/core";
+import type { KeyTable } from "./key-table.ts";
+import { type Keyspace, numberOfKey, projectedKey } from "./keyspace.ts";
+import type { Reader, Write } from "./store.ts";
+
+export interface Change {
+  readonly space: Pick<Keyspace<unknown, unknown>, "value" | "projection">;
+  /** The entry's store key is at `index` in `keys`. */
+  readonly keys: KeyTable;
+  readonly index: number;
+  /** Undefined if the entry was removed. */
+  readonly value: unknown;
+}
+
+/** The writes in ascending key order, including those to projections (L-36). `reader` is the old state. */
+export function encodeChanges(changes: readonly Change[], reader: Reader): readonly Write[] {
+  const keys = encodeEach(changes, (writer, it) => it.keys.write(writer, it.index));
+  const values = encodeEach(changes, (writer, { space, value }) => {
+    if (value !== undefined) space.value.write(writer, value);
+  });
+  const byKeyspace = new Map<number, Write[]>();
+  const add = (write: Write): void => {
+    const number = numberOfKey(write.key);
+    const writes = byKeyspace.get(number);
+    if (writes === undefined) byKeyspace.set(number, [write]);
+    else writes.push(write);
+  };
+  changes.forEach(({ space: { projection }, value }, i) => {
+    const key = must(keys[i], "an encoded key");
+    add({ key, value: value === undefined ? undefined : values[i] });
+    if (projection === undefined) return;
+    const projected = value === undefined ? undefined : projection.encode(value);
+    const write = { key: projectedKey(projection, key), value: projected };
+    if (!isStored(reader, write)) add(write);
+  });
+  const sorted: Write[] = [];
+  // The keyspace number is also the key prefix.
+  for (const [, writes] of [...byKeyspace].sort(([a], [b]) => a - b))
+    for (const write of presort(writes).sort((a, b) => compareBytes(a.key, b.key))) sorted.push(write);
+  return sorted;
+}
+
+function isStored(reader: Reader, { key, value }: Write): boolean {
+  const stored = reader.get(key);
+  return stored === undefined || value === undefined ? stored === value : equalBytes(stored, value);
+}
+
+/** Fewer writes are faster to sort with the comparator alone. */
+const PRESORT_MIN = 16;
+/** The most keys for which a four-byte key prefix and the key's index fit exactly in one double. */
+const PRESORT_MAX = 0x10_0000;
+
+/**
+ * Sorts numerically by the four bytes after the keys' common prefix. That is ten times faster than comparing
+ * keys, and leaves the final sort almost nothing to do.
+ */
+function presort(writes: Write[]): Write[] {
+  if (writes.length < PRESORT_MIN || writes.length > PRESORT_MAX) return writes;
+  const first = must(writes[0], "a write").key;
+  const shared = writes.reduce((max, { key }) => sharedLength(first, key, max), first.length);
+  const ranks = new Float64Array(writes.length);
+  writes.forEach(({ key }, i) => {
+    ranks[i] = rankOf(key, shared) * PRESORT_MAX + i;
+  });
+  ranks.sort();
+  return writes.map((_, i) => must(writes[(ranks[i] ?? 0) % PRESORT_MAX], "a write"));
+}
+
+function sharedLength(a: Uint8Array, b: Uint8Array, max: number): number {
+  let length = 0;
+  while (length < max && a[length] === b[length]) length++;
+  return length;
+}
+
+/** Four bytes as a big-endian number, zero-padded if the key is shorter. */
+function rankOf(key: Uint8Array, from: number): number {
+  let rank = 0;
+  for (let i = from; i < from + 4; i++) rank = rank * 256 + byteAt(key, i);
+  return rank;
+}
