@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { chmodSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -16,8 +17,10 @@ afterAll(() => Cluster.stopAll());
 /** The node that suffers the fault. */
 const VICTIM = NODES - 1;
 
-/** Limits the size of every file to 128 KiB, which looks like a full disk to the node. */
-const FULL_DISK = ["bash", "-c", 'ulimit -f 128; exec "$0" "$@"'];
+/** Stops a running process from writing beyond 128 KiB of any file, which looks like a full disk. */
+function fillDisk(pid: number): void {
+  execFileSync("prlimit", [`--pid=${pid}`, `--fsize=${128 * 1024}`]);
+}
 
 /** Root ignores file modes unless these capabilities are dropped. */
 const WITHOUT_ROOT_OVERRIDE =
@@ -44,14 +47,12 @@ async function payAll(count: number, node: number): Promise<void> {
 
 test("N-13, N-32 a full disk stops the node with an error and loses no acknowledged payment", async () => {
   const { network } = cluster;
-  await network.kill(VICTIM, "SIGTERM");
-  network.startWith(VICTIM, { wrapper: FULL_DISK });
   const exited = network.exitCodeOf(VICTIM);
   let hasExited = false;
   void exited.then(() => {
     hasExited = true;
   });
-  await network.healthy(VICTIM);
+  fillDisk(network.pidOf(VICTIM));
   while (!hasExited) await Promise.all([1, 2, 3, 4, 5, 6, 7, 8].map(() => payAll(4, VICTIM)));
   expect(await exited).toBe(4);
   expect(network.outputOf(VICTIM)).toMatch(/STORE_IO: Cannot read or write/);

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { must, Prng } from "@touchmark/core";
 import { expect } from "vitest";
-import { losePower } from "../../packages/node/test/storage/wal/torn-disk.ts";
+import { losePower } from "../../packages/node/test/storage/torn-leveldb.ts";
 import { Cluster, NODES, PARTIES } from "./cluster.ts";
 
 const PAYMENTS_AT_A_TIME = 8;
@@ -60,8 +60,8 @@ export async function killAtRandom(seed: number, kills: number): Promise<void> {
     kill++;
     isDown.add(victim);
     await cluster.network.kill(victim);
-    if (random.chance(0.5))
-      for (const it of ["wal", "chain"]) losePower(join(cluster.network.homeOf(victim), "data", it), random);
+    // Only the chain database has unsynced writes to lose: each WAL write is synced.
+    if (random.chance(0.5)) losePower(join(cluster.network.homeOf(victim), "data", "chain"), random);
     const restart = async (): Promise<void> => {
       await pause(random.between(20, DOWN_MAX_MS));
       cluster.network.startWith(victim, WITH_WATCHED_DISK);

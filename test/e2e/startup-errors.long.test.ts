@@ -113,7 +113,7 @@ test("N-61, P-7 a node restarts after a transaction expired without being includ
     code: "OUTSIDE_WINDOW",
   });
   await new Promise((resolve) => setTimeout(resolve, 1_500));
-  // Later blocks release the transaction, and later WAL writes delete its body.
+  // Later blocks release the transaction, but its body stays in the WAL.
   for (let i = 0; i < 3; i++)
     expect((await api.submit(attest(60n * SECOND), { wait: "final" })).status).toBe("ok");
   await network.kill(0);

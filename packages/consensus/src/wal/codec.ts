@@ -19,6 +19,7 @@ import {
   txidSchema,
   type ValueOf,
   variant,
+  withEncoded,
 } from "@touchmark/core";
 import {
   type Chunk,
@@ -144,10 +145,9 @@ export class WalCodec {
     return { records: [header, ...retained].map((it) => encode(storedRecord, it)), chunks };
   }
 
-  /** The digests of the chunks that a record refers to. They must be stored for as long as the record is. */
-  chunksOf(bytes: Uint8Array): readonly Digest[] {
-    const stored = decode(storedRecord, bytes);
-    return isRejection(stored) || stored.kind !== "checkpoint" ? [] : chunkDigests(stored.manifest);
+  /** Like `encode`, but allocates no copy. The bytes are valid only during the call of `use`. */
+  withEncodedEntry(entry: WalEntry, use: (bytes: Uint8Array) => void): void {
+    withEncoded(storedRecord, entry, use);
   }
 
   /** Decodes all records of a WAL, in order. */

@@ -100,7 +100,6 @@ describe("WAL records", () => {
     const stored = new Stored();
     const records = stored.encode(core.must(RECORDS["checkpoint"], "checkpoint"));
     const [header = new Uint8Array()] = records;
-    expect(codec.chunksOf(header).map(core.bytesToKey)).toEqual([...stored.chunks.keys()]);
     const [[key, chunk] = ["", header]] = stored.chunks;
     stored.chunks.set(key, header);
     expect(stored.decode(...records)).toMatchObject({ code: "WAL_CHUNK_INVALID" });
@@ -108,7 +107,6 @@ describe("WAL records", () => {
     expect(stored.decode(...records)).toMatchObject({ code: "WAL_CHUNK_MISSING" });
     stored.chunks.set(key, chunk);
     expect(core.isRejection(stored.decode(...records))).toBe(false);
-    expect(stored.encode(body).flatMap((it) => codec.chunksOf(it))).toEqual([]);
   });
 
   test("P-7 a checkpoint without all its retained records is rejected as truncated", () => {

@@ -3,6 +3,7 @@
 import { copyFileSync, cpSync, existsSync, mkdirSync, renameSync, rmSync, statfsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { createDirectory } from "@touchmark/client/native";
+import { startingPoint } from "@touchmark/consensus";
 import type { Height } from "@touchmark/core";
 import { readOverrides } from "../config/config.ts";
 import { type CreatedHome, createHome, type HomePaths, homePaths, readGenesis } from "../config/home.ts";
@@ -12,7 +13,8 @@ import { syncDirectoryOf, syncTree } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { LevelStore, openState } from "../storage/level-store.ts";
 import { directorySize } from "../storage/open-level.ts";
-import { createCheckpointWal, DatabaseSnapshot, latestCheckpoint, readHomeGenesis } from "./databases.ts";
+import { readWalRecords } from "../storage/wal/offline-wal.ts";
+import { createCheckpointWal, DatabaseSnapshot, readHomeGenesis } from "./databases.ts";
 
 export interface BackupResult {
   readonly backup: string;
@@ -30,7 +32,7 @@ export function tempPathOf(to: string): string {
 }
 
 /** Creates an empty directory in which to prepare the destination `to`, replacing any left by a crash. */
-export function createWorkDirectory(path: string, to: string): void {
+function createWorkDirectory(path: string, to: string): void {
   try {
     rmSync(path, { recursive: true, force: true });
     createDirectory(path);
@@ -40,7 +42,7 @@ export function createWorkDirectory(path: string, to: string): void {
 }
 
 /**
- * N-112: Copies a home directory without its keys. Both databases are copied as of one moment, and the WAL is
+ * N-112: Copies a home directory without its keys. The chain is copied as of one moment, and the WAL is
  * reduced to its latest checkpoint (Y-1) without the validator's own signed messages. A restored node
  * therefore cannot double-sign, however old the backup is. The state root is verified before the backup gets
  * its final name.
@@ -69,10 +71,11 @@ export async function createBackup(
         at: to,
         detail: `${megabytes(required)} required, ${megabytes(free)} free`,
       });
-    await copyDatabases(paths, copy);
+    // The WAL is read first, so that the chain copy has the state of the checkpoint at which the WAL starts.
+    const records = await readWalRecords(paths.wal, chain);
+    await (await DatabaseSnapshot.open(paths.chain)).copyTo(copy.chain);
     const height = await verifiedHeight(copy.chain, chain);
-    const checkpoint = await latestCheckpoint(copy.wal, chain, height);
-    rmSync(copy.wal, { recursive: true });
+    const { checkpoint } = startingPoint({ records, stateHeight: height });
     await createCheckpointWal(copy.wal, chain, checkpoint);
     await copyFiles(paths, copy);
     copyFileSync(paths.config, copy.config);
@@ -105,17 +108,6 @@ function freeBytes(directory: string): number {
 
 function megabytes(bytes: number): string {
   return `${Math.ceil(bytes / 1e6)} MB`;
-}
-
-/** Snapshots the WAL first, so that the chain copy contains every height that a WAL checkpoint refers to. */
-async function copyDatabases(from: HomePaths, to: HomePaths): Promise<void> {
-  const snapshots: DatabaseSnapshot[] = [];
-  try {
-    for (const name of ["wal", "chain"] as const) snapshots.push(await DatabaseSnapshot.open(from[name]));
-    for (const name of ["wal", "chain"] as const) await snapshots.shift()?.copyTo(to[name]);
-  } finally {
-    for (const it of snapshots) await it.close();
-  }
 }
 
 /** L-23: Returns the database's height. Opening the state throws if its entries do not match its root. */

@@ -1,7 +1,7 @@
 /** Helpers for maintenance commands that read or copy a node's databases. */
 
 import { existsSync } from "node:fs";
-import { type Chain, type Checkpoint, startingPoint, type WalRecord } from "@touchmark/consensus";
+import { type Chain, type Checkpoint, startingPoint } from "@touchmark/consensus";
 import { equalBytes, type Height } from "@touchmark/core";
 import { chainSpace, SINGLETON_KEY, viewOf } from "@touchmark/state";
 import { ClassicLevel } from "classic-level";
@@ -13,7 +13,7 @@ import { NodeError } from "../runtime/errors.ts";
 import { toStoreError } from "../storage/level-client.ts";
 import { LevelStore } from "../storage/level-store.ts";
 import { attachLevel, type Database, LEVEL_OPTIONS } from "../storage/open-level.ts";
-import { Wal } from "../storage/wal/wal.ts";
+import { createWal, readWalRecords } from "../storage/wal/offline-wal.ts";
 
 const PAGE_ENTRIES = 1_000;
 
@@ -88,17 +88,6 @@ export async function openStoppedChain(home: string): Promise<StoppedChain> {
   throw new NodeError(origin === undefined ? "STORE_EMPTY" : "GENESIS_MISMATCH", { at: paths.chain });
 }
 
-/** Reads a WAL that is not being written. */
-export async function readWalRecords(path: string, chain: Chain): Promise<readonly WalRecord[]> {
-  const onFailure = (error: NodeError): never => {
-    throw error;
-  };
-  const wal = await Wal.open({ path, chain, onFailure });
-  const { records } = wal.takeRecovered();
-  await wal.close();
-  return records;
-}
-
 export async function latestCheckpoint(
   path: string,
   chain: Chain,
@@ -113,15 +102,6 @@ export async function createCheckpointWal(
   chain: Chain,
   checkpoint: Checkpoint | undefined,
 ): Promise<void> {
-  const failed = Promise.withResolvers<never>();
-  failed.promise.catch(() => undefined);
-  const wal = await Wal.open({ path, chain, onFailure: failed.reject });
-  try {
-    if (checkpoint !== undefined) {
-      wal.append({ kind: "checkpoint", checkpoint: { ...checkpoint, retained: [] } });
-      await Promise.race([new Promise<void>((done) => wal.whenDurable(done)), failed.promise]);
-    }
-  } finally {
-    await wal.close();
-  }
+  if (checkpoint === undefined) await createWal(path, chain, []);
+  else await createWal(path, chain, [{ kind: "checkpoint", checkpoint: { ...checkpoint, retained: [] } }]);
 }

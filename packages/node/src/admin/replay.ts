@@ -33,7 +33,8 @@ import {
 } from "../execution/tables.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { LevelStore, openState } from "../storage/level-store.ts";
-import { openStoppedChain, readWalRecords, type StoppedChain } from "./databases.ts";
+import { readWalRecords } from "../storage/wal/offline-wal.ts";
+import { openStoppedChain, type StoppedChain } from "./databases.ts";
 import { importChunks, SnapshotFile, type StateChunks } from "./snapshot.ts";
 
 /** N-110: Re-executes stored blocks on a temporary state next to the chain database. */

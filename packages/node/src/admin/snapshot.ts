@@ -3,7 +3,18 @@
  * checkpoint (the consensus state at one height), the ledger state at that height in verifiable "chunks", and
  * a "list" of the transactions of each recent height, which is needed to detect replays.
  */
-import { closeSync, existsSync, fsyncSync, openSync, readSync, renameSync, rmSync, writeSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readSync,
+  renameSync,
+  rmSync,
+  writeSync,
+} from "node:fs";
+import { dirname } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import {
   type Checkpoint,
@@ -53,8 +64,7 @@ import type {
   SnapshotRequest,
   SnapshotResponse,
 } from "../sync/snapshot-protocol.ts";
-import { createWorkDirectory } from "./backup.ts";
-import { createCheckpointWal, DatabaseSnapshot, latestCheckpoint, readHomeGenesis } from "./databases.ts";
+import { createCheckpointWal, latestCheckpoint, readHomeGenesis } from "./databases.ts";
 
 export interface ExportedSnapshot {
   readonly snapshot: string;
@@ -76,11 +86,8 @@ export async function exportSnapshot(
   const start = readHomeGenesis(paths);
   const { chain } = start;
   const reader = await ChainReader.open(paths.chain);
-  const walCopy = `${to}.log`;
   try {
-    createWorkDirectory(walCopy, to);
-    await (await DatabaseSnapshot.open(paths.wal)).copyTo(walCopy);
-    const checkpoint = await latestCheckpoint(walCopy, chain, reader.height);
+    const checkpoint = await latestCheckpoint(paths.wal, chain, reader.height);
     if (checkpoint === undefined) throw new NodeError("NO_CHECKPOINT", { at: to });
     const { height, stateRoot } = checkpoint.finality;
     const fetchChunk = async (request: SnapshotRequest): Promise<Uint8Array> => {
@@ -105,7 +112,6 @@ export async function exportSnapshot(
     return { snapshot: to, chainId: chain.chainId, height };
   } finally {
     await reader.close();
-    if (existsSync(walCopy)) rmSync(walCopy, { recursive: true, force: true });
   }
 }
 
@@ -237,7 +243,7 @@ async function writeSnapshotFile(start: ChainGenesis, to: string, contents: Snap
   const header: SnapshotMessage = { kind: "snapshot", knownEpoch: Epoch.of(0), changes, finality, manifest };
   verifyHeader(start, header, to);
   const tempPath = `${to}.new`;
-  const file = openSync(tempPath, "w", 0o600);
+  const file = createDestination(tempPath, to);
   const writeEntry = (bytes: Uint8Array): void => {
     writeSync(file, u32ToBytes(bytes.length));
     writeSync(file, bytes);
@@ -331,5 +337,14 @@ export class SnapshotFile implements StateChunks {
       at += count;
     }
     return bytes;
+  }
+}
+
+function createDestination(tempPath: string, to: string): number {
+  try {
+    mkdirSync(dirname(tempPath), { recursive: true, mode: 0o700 });
+    return openSync(tempPath, "w", 0o600);
+  } catch (cause) {
+    throw new NodeError("DESTINATION_UNWRITABLE", { at: to, cause });
   }
 }

@@ -171,7 +171,7 @@ export class TouchmarkNode {
     const onFailure = (error: NodeError): void => this.fail(error);
     executor.onFailure = onFailure;
     await this.finalHeights.restore(executor);
-    const wal = resources.add(await Wal.open({ path: paths.wal, chain, onFailure }));
+    const wal = resources.add(await Wal.open({ path: paths.wal, chain, onFailure, log: this.log }));
     const { records, bodies } = wal.takeRecovered();
     const isMember = membersIn(executor.reader.view).some((it) => equalBytes(it, key));
     const guard = new SigningGuard(wal, { path: paths.signed, records, isValidator: isMember });

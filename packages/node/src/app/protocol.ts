@@ -32,8 +32,8 @@ export interface ProtocolOptions {
   readonly wal: Wal;
   /** The WAL as the replica sees it, with the checks that prevent double-signing. */
   readonly guardedWal: WalPort;
-  /** Transaction bodies recovered from the WAL. */
-  readonly bodies: ReadonlyMap<string, Uint8Array>;
+  /** Transaction bodies recovered from the WAL. Emptied once the mempool has loaded them. */
+  readonly bodies: Map<string, Uint8Array>;
   readonly executor: ExecutorThread;
   readonly pool: VerifierPool;
   readonly transport: Transport;
@@ -61,7 +61,11 @@ export function createProtocol(options: ProtocolOptions): Protocol {
     wal: guardedWal,
     executor,
     mempool: {
-      restore: (records) => mempool.restore(records, bodies),
+      restore(records) {
+        const missing = mempool.restore(records, bodies);
+        bodies.clear();
+        return missing;
+      },
       bodyOf: (txid) => mempool.bodyOf(txid),
       fetch: (txids, from) => mempool.fetch(txids, from),
       release: (txids) => mempool.release(txids),

@@ -220,7 +220,7 @@ export class ConsensusLoop {
         mempool.fetch(effect.txids, effect.from);
         break;
       case "release":
-        // Until the record that makes the bodies obsolete is durable, a restart would still need them.
+        // This frees only memory. The WAL keeps the bodies until a checkpoint's state is durable (N-384).
         wal.whenDurable(() => mempool.release(effect.txids));
         break;
       case "dropped":
@@ -273,9 +273,14 @@ export class ConsensusLoop {
   }
 
   private persist(record: WalRecord): void {
-    const { wal } = this.options;
+    const { wal, mempool } = this.options;
     const position = wal.append(record);
     if (record.kind !== "checkpoint") return;
+    // N-384: truncation discards every body before the checkpoint, so store the pending ones again.
+    for (const it of record.checkpoint.retained) {
+      const bytes = it.kind === "body" ? mempool.bodyOf(it.transaction.txid) : undefined;
+      if (bytes !== undefined) wal.storeBody(bytes);
+    }
     const { height } = record.checkpoint.finality;
     wal.whenDurable(() => {
       this.truncation = { height, position };

@@ -22,6 +22,8 @@ import type { NodeError } from "../runtime/errors.ts";
 export interface WalPort {
   /** Returns the record's position. */
   append(record: WalRecord): number;
+  /** S-1: copies a transaction's signed bytes. They are kept as long as the records of the same iteration. */
+  storeBody(bytes: Uint8Array): void;
   /** Calls `run` once all earlier records are durable. Callbacks run in order, never synchronously. */
   whenDurable(run: () => void): void;
   /** Y-1: discards the records before this position. */

@@ -20,7 +20,6 @@ import {
   type Hasher,
   type Height,
   isRejection,
-  keyToBytes,
   MILLISECOND,
   must,
   type Nanos,
@@ -131,9 +130,6 @@ export class Mempool {
       if (bytes === undefined) missing.add(key);
       else this.bodies.set(key, bytes);
     }
-    // A crash can leave bodies whose records were already truncated.
-    const orphans = [...recovered.keys()].filter((key) => !this.bodies.has(key));
-    this.options.wal.deleteBodies(orphans.map((key) => toTxid(keyToBytes(key))));
     return missing;
   }
 
@@ -208,7 +204,6 @@ export class Mempool {
       this.bodies.delete(bytesToKey(txid));
       this.options.stages.forget(txid);
     }
-    this.options.wal.deleteBodies(txids);
   }
 
   /** S-1: these verifications were too slow and lost their timestamps. They get new ones on finishing. */
@@ -354,7 +349,7 @@ export class Mempool {
     this.bodies.set(bytesToKey(item.txid), item.bytes);
     stages.passed(item.txid, "verify");
     // The replica's record for this body is appended in the same iteration, so both become durable together.
-    wal.storeBody(item.txid, item.bytes);
+    wal.storeBody(item.bytes);
   }
 
   private passToReplica(batch: readonly FinishedVerification[]): void {

@@ -15,7 +15,7 @@ type InputOf<Kind extends Input["kind"]> = Omit<Extract<Input, { readonly kind: 
 export type MempoolInput = InputOf<"arrived"> | InputOf<"checked">;
 
 /** The part of the WAL that stores transaction bodies. */
-export type BodyWal = Pick<Wal, "storeBody" | "deleteBodies" | "whenDurable">;
+export type BodyWal = Pick<Wal, "storeBody" | "whenDurable">;
 
 export type TransactionVerifier = Pick<VerifierPool, "verifyTransaction">;
 

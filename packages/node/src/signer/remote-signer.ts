@@ -133,6 +133,7 @@ export class RemoteSigner implements Signer {
         this.loggedCount = this.signedCount;
         return wal.append(record);
       },
+      storeBody: (bytes) => wal.storeBody(bytes),
       truncateBefore: (position) => wal.truncateBefore(position),
       whenDurable: (run) => {
         const number = this.loggedCount;

@@ -47,6 +47,10 @@ export class SigningGuard implements WalPort {
     return position;
   }
 
+  storeBody(bytes: Uint8Array): void {
+    this.wal.storeBody(bytes);
+  }
+
   whenDurable(run: () => void): void {
     this.wal.whenDurable(run);
   }

@@ -6,13 +6,13 @@ import { decode, Height, isRejection, must, Prng, secretKeyFromSeed } from "@tou
 import { SINGLETON_KEY } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { createBackup } from "../../src/admin/backup.ts";
-import { readWalRecords } from "../../src/admin/databases.ts";
 import { exportSnapshot } from "../../src/admin/snapshot.ts";
 import { verifyChain } from "../../src/admin/verify.ts";
 import { homePaths } from "../../src/config/home.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { readChainGenesis } from "../../src/execution/chain-genesis.ts";
 import { recordWrite, tables } from "../../src/execution/tables.ts";
+import { readWalRecords } from "../../src/storage/wal/offline-wal.ts";
 import { snapshotResponse } from "../../src/sync/snapshot-protocol.ts";
 import { run } from "../config/run.ts";
 import { genesisOf, history } from "../execution/test-chain.ts";

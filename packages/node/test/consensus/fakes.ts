@@ -35,6 +35,7 @@ export const processClock: Clock = {
 /** An in-memory WAL. Records become durable in the next event loop iteration, and a crash loses the rest. */
 export class MemoryWal implements WalPort {
   readonly durable: WalRecord[];
+  readonly bodies: Uint8Array[] = [];
   private pending: WalRecord[] = [];
   private waiting: (() => void)[] = [];
   private base = 0;
@@ -48,6 +49,10 @@ export class MemoryWal implements WalPort {
     this.pending.push(record);
     this.schedule();
     return this.base + this.durable.length + this.pending.length - 1;
+  }
+
+  storeBody(bytes: Uint8Array): void {
+    this.bodies.push(bytes);
   }
 
   whenDurable(run: () => void): void {

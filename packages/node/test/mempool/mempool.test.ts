@@ -88,8 +88,7 @@ class Rig {
       hasher: nativeHasher,
       clock: { now: () => Nanos.of(this.now) },
       wal: {
-        storeBody: (txid, bytes) => this.stored.set(bytesToKey(txid), bytes),
-        deleteBodies: (txids) => txids.forEach((txid) => void this.stored.delete(bytesToKey(txid))),
+        storeBody: (bytes) => this.stored.set(bytesToKey(txidOf(bytes)), bytes),
         whenDurable: (run) => this.durable.push(run),
       },
       verifier: {
@@ -502,7 +501,7 @@ test("N-61 recovery loads the bodies from the WAL and reports those that were re
   const orphan = transactionOf(2);
   for (const it of [bytes, orphan]) rig.stored.set(bytesToKey(txidOf(it)), it);
   expect(rig.mempool.restore([record], new Map(rig.stored)).size).toBe(0);
-  expect([...rig.stored.values()]).toEqual([bytes]);
+  expect(rig.mempool.bodyOf(txidOf(orphan))).toBe(undefined);
   expect(rig.mempool.bodyOf(metadata.txid)).toEqual(bytes);
   rig.mempool.release([metadata.txid]);
   expect(rig.mempool.bodyOf(metadata.txid)).toBe(undefined);

@@ -4,7 +4,7 @@
  */
 import { renameSync, writeFileSync } from "node:fs";
 import { ClassicLevel } from "classic-level";
-import { logEnd } from "./wal/torn-disk.ts";
+import { logEnd } from "./torn-leveldb.ts";
 
 function noteEnd(location: string): void {
   const { file, bytes } = logEnd(location);

@@ -1,273 +1,180 @@
-import { crc32 } from "node:zlib";
-import {
-  bytesToKey,
-  bytesToUtf8,
-  concatBytes,
-  type Digest,
-  keyToBytes,
-  type Txid,
-  u64ToBytes,
-  utf8ToBytes,
-} from "@touchmark/core";
-
 /**
- * N-31: the LevelDB keys and values of the write-ahead log (WAL). A key starts with one of four kinds:
- * - The head says where the log starts.
- * - A commit holds the records of one disk write. Records are numbered by position.
- * - A chunk is a piece of a consensus checkpoint. Checkpoints share identical chunks.
- * - A body is the signed bytes of a transaction.
+ * N-380: the format of WAL segment files. Sector 0 is the segment's header. Each commit then takes a whole
+ * number of sectors, and the rest of the file is zeros.
  *
- * A value starts with a CRC-32 over key and value, because LevelDB does not verify checksums when it reads.
+ * Every sector has its own checksum. A disk writes a sector completely or not at all, so a crash can leave a
+ * sector blank but never invalid. This is how recovery tells a torn write from corruption (N-382).
  */
-const [HEAD, COMMIT, CHUNK, BODY] = [1, 2, 3, 4];
+import { join } from "node:path";
+import { bytesToUtf8, utf8ToBytes } from "@touchmark/core";
+import { NodeError } from "../../runtime/errors.ts";
+import { SECTOR_BYTES } from "../disk.ts";
+import { FRAME_HEADER_BYTES, readFrame, readUint32, sealFrame, writeUint32 } from "../record-frame.ts";
 
-export const WAL_FORMAT = utf8ToBytes("touchmark log 1");
-export const HEAD_KEY = Uint8Array.of(HEAD);
+export type WalFileKind = "segment" | "chunks";
 
-export interface KeyRange {
-  readonly gte: Uint8Array;
-  readonly lt: Uint8Array;
+const NAME_DIGITS = 10;
+
+export function walFilePath(directory: string, kind: WalFileKind, number: number): string {
+  return join(directory, `${`${number}`.padStart(NAME_DIGITS, "0")}.${kind}`);
 }
 
-export function commitKey(number: number): Uint8Array {
-  return concatBytes(Uint8Array.of(COMMIT), u64ToBytes(BigInt(number)));
+/** The numbers of the files of one kind, in ascending order. */
+export function walFileNumbers(names: readonly string[], kind: WalFileKind): readonly number[] {
+  const pattern = new RegExp(`^\\d{${NAME_DIGITS}}\\.${kind}$`);
+  const numbers = names.filter((it) => pattern.test(it)).map((it) => Number.parseInt(it, 10));
+  return numbers.toSorted((a, b) => a - b);
 }
 
-export function chunkKey(digest: Digest): Uint8Array {
-  return concatBytes(Uint8Array.of(CHUNK), digest);
+export function corruptionAt(file: string, offset: number, detail: string): NodeError {
+  return new NodeError("WAL_CORRUPT", { at: `${file}, offset ${offset}`, detail });
 }
 
-export function bodyKey(txid: Txid): Uint8Array {
-  return concatBytes(Uint8Array.of(BODY), txid);
+/** Binds a checksum to its location, so that a misplaced sector or a renamed segment is invalid. */
+function seedOf(segment: number, sector: number): number {
+  return Math.imul(segment, 0x9e37_79b1) + sector;
 }
 
-/** The part of a key after its kind. */
-export function keySuffix(key: Uint8Array): Uint8Array {
-  return Uint8Array.from(key.subarray(1));
-}
+const FORMAT = "touchmark wal 2 ";
+const SECTOR_PAYLOAD_BYTES = SECTOR_BYTES - FRAME_HEADER_BYTES;
 
-export const CHUNKS: KeyRange = { gte: Uint8Array.of(CHUNK), lt: Uint8Array.of(CHUNK + 1) };
-export const BODIES: KeyRange = { gte: Uint8Array.of(BODY), lt: Uint8Array.of(BODY + 1) };
-
-/** The commits in [from, before), or all from `from` on. */
-export function commitsBetween(from: number, before?: number): KeyRange {
-  return { gte: commitKey(from), lt: before === undefined ? CHUNKS.gte : commitKey(before) };
-}
-
-export function commitNumber(key: Uint8Array): number {
-  return Number(viewOf(key).getBigUint64(1));
-}
-
-const CHECKSUM_BYTES = 4;
-
-function viewOf(bytes: Uint8Array): DataView {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-}
-
-/** Allocates a value with space for its checksum in front. */
-function allocate(length: number): Uint8Array {
-  return new Uint8Array(CHECKSUM_BYTES + length);
-}
-
-function writeChecksum(key: Uint8Array, stored: Uint8Array): Uint8Array {
-  viewOf(stored).setUint32(0, crc32(stored.subarray(CHECKSUM_BYTES), crc32(key)));
-  return stored;
-}
-
-export function addChecksum(key: Uint8Array, value: Uint8Array): Uint8Array {
-  const stored = allocate(value.length);
-  stored.set(value, CHECKSUM_BYTES);
-  return writeChecksum(key, stored);
-}
-
-/** Returns a copy of the value, or undefined if its checksum does not match. */
-export function checkChecksum(key: Uint8Array, stored: Uint8Array): Uint8Array | undefined {
-  if (stored.length < CHECKSUM_BYTES) return undefined;
-  const value = Uint8Array.from(stored.subarray(CHECKSUM_BYTES));
-  return crc32(value, crc32(key)) === viewOf(stored).getUint32(0) ? value : undefined;
-}
-
-/** The start of the WAL, and the chain that it belongs to. */
-export interface Head {
+export interface SegmentHeader {
   readonly chainId: string;
-  /** The number of the first commit that has not been truncated. */
-  readonly commit: number;
-  /** The first record position that is not truncated. Earlier records in that commit are ignored. */
+  /** The size at creation. The file may grow, but never shrinks. */
+  readonly size: number;
+}
+
+export function encodeSegmentHeader(segment: number, { chainId, size }: SegmentHeader): Uint8Array {
+  const sector = new Uint8Array(SECTOR_BYTES);
+  writeUint32(sector, FRAME_HEADER_BYTES, size);
+  sector.set(utf8ToBytes(FORMAT + chainId), FRAME_HEADER_BYTES + 4);
+  sealFrame(sector, 0, SECTOR_PAYLOAD_BYTES, seedOf(segment, 0));
+  return sector;
+}
+
+export function decodeSegmentHeader(segment: number, file: Uint8Array): SegmentHeader | undefined {
+  const payload = readFrame(file, 0, seedOf(segment, 0));
+  const text = payload && bytesToUtf8(payload.subarray(4, payload.indexOf(0, 4)));
+  if (payload === undefined || text?.startsWith(FORMAT) !== true) return undefined;
+  return { chainId: text.slice(FORMAT.length), size: readUint32(payload, 0) };
+}
+
+/** A sector's payload starts with the index of its commit's first sector and the commit's sector count. */
+const SECTOR_FIELDS_BYTES = 8;
+const SECTOR_DATA_BYTES = SECTOR_PAYLOAD_BYTES - SECTOR_FIELDS_BYTES;
+
+export interface Sector {
+  readonly first: number;
+  readonly count: number;
+  readonly data: Uint8Array;
+}
+
+const BLANK_SECTOR = new Uint8Array(SECTOR_BYTES);
+
+export function readSector(segment: number, file: Uint8Array, index: number): Sector | "blank" | "invalid" {
+  const bytes = file.subarray(index * SECTOR_BYTES, (index + 1) * SECTOR_BYTES);
+  const payload = readFrame(bytes, 0, seedOf(segment, index));
+  if (payload === undefined) return Buffer.compare(bytes, BLANK_SECTOR) === 0 ? "blank" : "invalid";
+  const data = payload.subarray(SECTOR_FIELDS_BYTES);
+  return { first: readUint32(payload, 0), count: readUint32(payload, 4), data };
+}
+
+/** Where the WAL starts. Older segments are obsolete, and so are earlier records in this segment. */
+export interface Head {
+  readonly segment: number;
   readonly position: number;
 }
 
-const NUMBER_BYTES = 8;
-
-export function encodeHead({ chainId, commit, position }: Head): Uint8Array {
-  const numbers = [commit, position].map((it) => u64ToBytes(BigInt(it)));
-  return addChecksum(HEAD_KEY, concatBytes(...numbers, utf8ToBytes(chainId)));
+export interface CommitHeader {
+  /** The position of the commit's first record. */
+  readonly position: number;
+  readonly head: Head;
+  /** N-383: the WAL continues in the next segment, which already exists. */
+  readonly endsSegment: boolean;
 }
 
-export function decodeHead(stored: Uint8Array): Head | undefined {
-  const value = checkChecksum(HEAD_KEY, stored);
-  if (value === undefined || value.length < 2 * NUMBER_BYTES) return undefined;
-  const chainId = bytesToUtf8(value, 2 * NUMBER_BYTES);
-  if (chainId === undefined) return undefined;
-  const numbers = viewOf(value);
+/** The offsets of the header's fields. Items follow the header: a kind byte, a length and the bytes. */
+const [POSITION_AT, HEAD_POSITION_AT, HEAD_SEGMENT_AT, LENGTH_AT, ENDS_AT, ITEMS_AT] = [0, 8, 16, 20, 24, 25];
+const ITEM_HEADER_BYTES = 5;
+export const [RECORD_ITEM, BODY_ITEM] = [1, 2];
+
+export interface Commit extends CommitHeader {
+  readonly records: readonly Uint8Array[];
+  readonly bodies: readonly Uint8Array[];
+}
+
+/** `data` comes from sectors with valid checksums. The results are views of it. */
+export function decodeCommit(data: Uint8Array): Commit {
+  const view = new DataView(data.buffer, data.byteOffset, data.length);
+  const [records, bodies]: [Uint8Array[], Uint8Array[]] = [[], []];
+  for (let at = ITEMS_AT, length = view.getUint32(LENGTH_AT); at < length; ) {
+    const end = at + ITEM_HEADER_BYTES + readUint32(data, at + 1);
+    (data[at] === BODY_ITEM ? bodies : records).push(data.subarray(at + ITEM_HEADER_BYTES, end));
+    at = end;
+  }
   return {
-    chainId,
-    commit: Number(numbers.getBigUint64(0)),
-    position: Number(numbers.getBigUint64(NUMBER_BYTES)),
+    position: Number(view.getBigUint64(POSITION_AT)),
+    head: { segment: view.getUint32(HEAD_SEGMENT_AT), position: Number(view.getBigUint64(HEAD_POSITION_AT)) },
+    endsSegment: data[ENDS_AT] === 1,
+    records,
+    bodies,
   };
 }
 
-/** An encoded record, and whether it refers to checkpoint chunks. */
-export interface StoredRecord {
-  readonly bytes: Uint8Array;
-  readonly hasChunks: boolean;
-}
+/** Commits up to this size reuse the same two buffers. A larger commit gets its own. */
+const REUSED_BYTES = 256 * 1024;
 
-/** A stored commit: first position, checksum of the bodies, then each record's flag, length and bytes. */
-export interface CommitEntry {
-  readonly position: number;
-  readonly bodies: BodiesChecksum;
-  readonly records: readonly StoredRecord[];
-}
+/** Collects the items of the next commit in one buffer. */
+export class CommitBuffer {
+  private readonly reusedData = new Uint8Array(REUSED_BYTES);
+  private readonly reusedSectors = new Uint8Array(REUSED_BYTES);
+  private data = this.reusedData;
+  private length = ITEMS_AT;
 
-/** Eight bytes for the position, and four each for the count and the XOR. */
-const ENTRY_HEADER_BYTES = 16;
-const RECORD_HEADER_BYTES = 5;
-
-export function encodeCommit(key: Uint8Array, { position, bodies, records }: CommitEntry): Uint8Array {
-  const recordBytes = records.reduce((sum, { bytes }) => sum + RECORD_HEADER_BYTES + bytes.length, 0);
-  const stored = allocate(ENTRY_HEADER_BYTES + recordBytes);
-  const value = stored.subarray(CHECKSUM_BYTES);
-  const numbers = viewOf(value);
-  numbers.setBigUint64(0, BigInt(position));
-  numbers.setUint32(8, bodies.count);
-  numbers.setUint32(12, bodies.xor);
-  let at = ENTRY_HEADER_BYTES;
-  for (const { bytes, hasChunks } of records) {
-    numbers.setUint8(at, hasChunks ? 1 : 0);
-    numbers.setUint32(at + 1, bytes.length);
-    value.set(bytes, at + RECORD_HEADER_BYTES);
-    at += RECORD_HEADER_BYTES + bytes.length;
-  }
-  return writeChecksum(key, stored);
-}
-
-export function decodeCommit(key: Uint8Array, stored: Uint8Array): CommitEntry | undefined {
-  const value = checkChecksum(key, stored);
-  if (value === undefined || value.length < ENTRY_HEADER_BYTES) return undefined;
-  const numbers = viewOf(value);
-  const records: StoredRecord[] = [];
-  let at = ENTRY_HEADER_BYTES;
-  while (at < value.length) {
-    if (at + RECORD_HEADER_BYTES > value.length) return undefined;
-    const start = at + RECORD_HEADER_BYTES;
-    const end = start + numbers.getUint32(at + 1);
-    if (end > value.length) return undefined;
-    records.push({ bytes: value.subarray(start, end), hasChunks: numbers.getUint8(at) === 1 });
-    at = end;
-  }
-  const bodies = { count: numbers.getUint32(8), xor: numbers.getUint32(12) };
-  return { position: Number(numbers.getBigUint64(0)), bodies, records };
-}
-
-/** A checksum over the set of bodies that are stored once a commit is durable. */
-export interface BodiesChecksum {
-  readonly count: number;
-  /** The XOR of the first four bytes of each txid. */
-  readonly xor: number;
-}
-
-/** A txid is a digest, so any four of its bytes are uniformly distributed. */
-function txidPrefix(txid: Uint8Array): number {
-  const [a = 0, b = 0, c = 0, d = 0] = txid;
-  return (a << 24) | (b << 16) | (c << 8) | d;
-}
-
-/** N-31: the set of stored bodies. They have no positions, so only the checksum reveals a missing one. */
-export class StoredBodies {
-  private readonly keys: Set<string>;
-  private xor = 0;
-
-  constructor(keys: Iterable<string> = []) {
-    this.keys = new Set(keys);
-    for (const key of this.keys) this.xor ^= txidPrefix(keyToBytes(key));
+  get isEmpty(): boolean {
+    return this.length === ITEMS_AT;
   }
 
-  get checksum(): BodiesChecksum {
-    return { count: this.keys.size, xor: this.xor >>> 0 };
+  get sectorCount(): number {
+    return Math.ceil(this.length / SECTOR_DATA_BYTES);
   }
 
-  add(key: string, txid: Txid): void {
-    if (this.keys.has(key)) return;
-    this.keys.add(key);
-    this.xor ^= txidPrefix(txid);
-  }
-
-  /** Returns whether the body was in the set. */
-  delete(key: string, txid: Txid): boolean {
-    if (!this.keys.delete(key)) return false;
-    this.xor ^= txidPrefix(txid);
-    return true;
-  }
-}
-
-interface CheckpointRefs {
-  readonly position: number;
-  readonly digests: readonly Digest[];
-}
-
-/** N-30: reference counts of checkpoint chunks, so that each chunk is stored only once. */
-export class ChunkRefCounts {
-  private checkpoints: CheckpointRefs[] = [];
-  private readonly counts = new Map<string, number>();
-  private readonly unreferenced = new Map<string, Digest>();
-
-  /** Adds the references of the checkpoint at this position. Returns the chunks that must be stored. */
-  retain(position: number, digests: readonly Digest[]): readonly Digest[] {
-    this.checkpoints.push({ position, digests });
-    return digests.filter((digest) => {
-      const key = bytesToKey(digest);
-      const counts = this.counts.get(key) ?? 0;
-      this.counts.set(key, counts + 1);
-      this.unreferenced.delete(key);
-      return counts === 0;
-    });
-  }
-
-  /** Removes the references of the checkpoints before this position. */
-  releaseBefore(position: number): void {
-    const released = this.checkpoints.filter((it) => it.position < position);
-    this.checkpoints = this.checkpoints.filter((it) => it.position >= position);
-    for (const { digests } of released) {
-      for (const digest of digests) {
-        const key = bytesToKey(digest);
-        const counts = (this.counts.get(key) ?? 0) - 1;
-        if (counts > 0) this.counts.set(key, counts);
-        else {
-          this.counts.delete(key);
-          this.unreferenced.set(key, digest);
-        }
-      }
+  /** Copies the bytes. */
+  add(kind: number, bytes: Uint8Array): void {
+    const at = this.length;
+    this.length += ITEM_HEADER_BYTES + bytes.length;
+    if (this.length > this.data.length) {
+      const grown = new Uint8Array(2 * this.length);
+      grown.set(this.data);
+      this.data = grown;
     }
+    this.data[at] = kind;
+    writeUint32(this.data, at + 1, bytes.length);
+    this.data.set(bytes, at + ITEM_HEADER_BYTES);
   }
 
-  /** Registers a chunk found during recovery, so that it is deleted if nothing refers to it. */
-  registerStored(digest: Digest): void {
-    const key = bytesToKey(digest);
-    if (!this.counts.has(key)) this.unreferenced.set(key, digest);
-  }
-
-  get hasUnreferenced(): boolean {
-    return this.unreferenced.size > 0;
-  }
-
-  /** Removes and returns up to `count` unreferenced chunks. */
-  takeUnreferenced(count: number): readonly Digest[] {
-    const taken: Digest[] = [];
-    for (const [key, digest] of this.unreferenced) {
-      if (taken.length === count) break;
-      this.unreferenced.delete(key);
-      taken.push(digest);
+  /** Empties the buffer and returns the commit's sectors, which stay valid until the next call. */
+  take(header: CommitHeader, segment: number, first: number): Uint8Array {
+    const { data, length, sectorCount } = this;
+    const view = new DataView(data.buffer);
+    view.setBigUint64(POSITION_AT, BigInt(header.position));
+    view.setBigUint64(HEAD_POSITION_AT, BigInt(header.head.position));
+    view.setUint32(HEAD_SEGMENT_AT, header.head.segment);
+    view.setUint32(LENGTH_AT, length);
+    view.setUint8(ENDS_AT, header.endsSegment ? 1 : 0);
+    const size = sectorCount * SECTOR_BYTES;
+    const sectors = size > REUSED_BYTES ? new Uint8Array(size) : this.reusedSectors.subarray(0, size);
+    sectors.fill(0, size - SECTOR_BYTES);
+    for (let i = 0; i < sectorCount; i++) {
+      const [from, payloadAt] = [i * SECTOR_DATA_BYTES, i * SECTOR_BYTES + FRAME_HEADER_BYTES];
+      writeUint32(sectors, payloadAt, first);
+      writeUint32(sectors, payloadAt + 4, sectorCount);
+      const part = data.subarray(from, Math.min(length, from + SECTOR_DATA_BYTES));
+      sectors.set(part, payloadAt + SECTOR_FIELDS_BYTES);
+      sealFrame(sectors, i * SECTOR_BYTES, SECTOR_PAYLOAD_BYTES, seedOf(segment, first + i));
     }
-    return taken;
+    this.data = this.reusedData;
+    this.length = ITEMS_AT;
+    return sectors;
   }
 }

@@ -1,173 +1,136 @@
 /**
- * N-31: Reads and checks the whole WAL at startup. The WAL is a series of numbered disk writes ("commits"),
- * and its "head" record says where it starts. LevelDB drops a last write that a crash left incomplete, which
- * is safe because it was never acknowledged. But LevelDB also silently skips damage in the middle. That
- * leaves a gap in the commits, which is reported as corruption.
+ * N-31: reads and checks the whole WAL, without changing it. The last complete commit says where the WAL
+ * starts, and whether it continues in another segment, so a missing segment is detected at either end (N-383).
  */
-import type { Chain, WalCodec, WalRecord } from "@touchmark/consensus";
-import { bytesToHex, bytesToKey, type Digest, isRejection, toDigest } from "@touchmark/core";
+import { type Chain, WalCodec, type WalRecord } from "@touchmark/consensus";
+import { bytesToKey, isRejection } from "@touchmark/core";
 import { NodeError } from "../../runtime/errors.ts";
-import { levelCodes, toStoreError } from "../level-client.ts";
-import type { Database } from "../open-level.ts";
-import {
-  BODIES,
-  type BodiesChecksum,
-  CHUNKS,
-  ChunkRefCounts,
-  type CommitEntry,
-  checkChecksum,
-  chunkKey,
-  commitKey,
-  commitNumber,
-  commitsBetween,
-  decodeCommit,
-  decodeHead,
-  encodeHead,
-  HEAD_KEY,
-  type Head,
-  type KeyRange,
-  keySuffix,
-  StoredBodies,
-} from "./wal-format.ts";
+import type { Disk } from "../disk.ts";
+import { ChunkFiles } from "./chunk-files.ts";
+import { readSegment, type Segment, type WalLocation } from "./segment-reader.ts";
+import { corruptionAt, type Head, walFileNumbers, walFilePath } from "./wal-format.ts";
 
 export interface RecoveredWal {
   readonly records: readonly WalRecord[];
-  /** Keyed by `bytesToKey(txid)`. */
-  readonly bodies: ReadonlyMap<string, Uint8Array>;
+  /** Keyed by `bytesToKey(txid)`. Includes bodies that were released after the WAL's first checkpoint. */
+  readonly bodies: Map<string, Uint8Array>;
 }
+
+/** The segment and offset at which the next commit belongs. */
+export type Tail = Omit<Segment, "commits">;
 
 /** Everything that `Wal` needs to continue after recovery. */
 export interface RecoveryResult {
   readonly head: Head;
-  /** The position of the first record of each commit, from the head on. */
-  readonly positions: readonly number[];
+  /** The first record position of each segment, from the head's to the tail's. */
+  readonly starts: readonly Head[];
+  readonly tail: Tail;
   readonly nextPosition: number;
-  readonly chunks: ChunkRefCounts;
-  /** The oldest commit on disk. Those before the head are obsolete and not deleted yet. */
-  readonly oldestCommit: number;
+  readonly chunks: ChunkFiles;
   readonly recovered: RecoveredWal;
 }
 
-const WRONG_CHECKSUM = "checksum mismatch";
+export const FIRST_SEGMENT = 1;
+/** LevelDB's pointer to its manifest. While this file exists, the directory holds an old WAL (N-386). */
+export const LEVELDB_MARKER = "CURRENT";
+
+/** Whether the directory has no WAL yet. Throws if it holds an old WAL or anything else. */
+export function isWalMissing(disk: Disk, path: string): boolean {
+  const names = disk.list(path);
+  if (names.includes(LEVELDB_MARKER)) throw new NodeError("STORE_NEEDS_CONVERSION", { at: path });
+  if (walFileNumbers(names, "segment").length > 0) return false;
+  if (walFileNumbers(names, "chunks").length > 0)
+    throw new NodeError("WAL_CORRUPT", { at: path, detail: "all segments are missing" });
+  if (names.every((it) => it === "new.segment")) return true;
+  throw new NodeError("STORE_FORMAT_UNKNOWN", { at: path });
+}
 
 export class WalRecovery {
-  private readonly db: Database;
-  private readonly path: string;
+  private readonly location: WalLocation;
   private readonly chain: Chain;
+  private readonly numbers: readonly number[];
+  private readonly records: Uint8Array[] = [];
+  private readonly bodies = new Map<string, Uint8Array>();
+  private readonly starts: Head[] = [];
+  private nextPosition: number | undefined;
 
-  constructor(db: Database, path: string, chain: Chain) {
-    this.db = db;
-    this.path = path;
+  constructor(disk: Disk, path: string, chain: Chain) {
+    this.location = { disk, path, chainId: chain.chainId };
     this.chain = chain;
+    this.numbers = walFileNumbers(disk.list(path), "segment");
   }
 
-  async read(format: WalCodec): Promise<RecoveryResult> {
-    try {
-      return await this.readAll(format);
-    } catch (error) {
-      if (error instanceof NodeError || levelCodes(error).length === 0) throw error;
-      throw toStoreError(this.path, error);
+  read(): RecoveryResult {
+    const { head, last } = this.findEnd();
+    for (let number = head.segment; number < last.number; number++) {
+      const segment = this.segment(number);
+      if (!isFinished(segment))
+        throw corruptionAt(segment.file, segment.end, "the segment is incomplete, but later commits exist");
+      this.collect(segment, head);
+    }
+    this.collect(last, head);
+    const { commits: _, ...tail } = last;
+    const chunks = new ChunkFiles(this.location.disk, this.location.path);
+    const recovered = { records: this.decode(chunks, head), bodies: this.bodies };
+    return { head, starts: this.starts, tail, nextPosition: this.nextPosition ?? 0, chunks, recovered };
+  }
+
+  /** Searches backwards, because a crash can leave any subset of the obsolete segments. */
+  private findEnd(): { readonly head: Head; readonly last: Segment } {
+    const later: Segment[] = [];
+    let found: Segment | undefined;
+    for (let number = this.numbers.at(-1) ?? 0; found === undefined; number--) {
+      const segment = this.segment(number);
+      if (segment.commits.length > 0 || number === FIRST_SEGMENT) found = segment;
+      else later.push(segment);
+    }
+    const last = isFinished(found) ? (later.pop() ?? this.segment(found.number + 1)) : found;
+    if (later.some((it) => it.tornBytes > 0))
+      throw corruptionAt(last.file, last.end, "the segment is incomplete, but a later one has data");
+    return { head: found.commits.at(-1)?.head ?? { segment: FIRST_SEGMENT, position: 0 }, last };
+  }
+
+  private segment(number: number): Segment {
+    if (this.numbers.includes(number)) return readSegment(this.location, number);
+    const at = walFilePath(this.location.path, "segment", number);
+    throw new NodeError("WAL_CORRUPT", { at, detail: "the segment is missing" });
+  }
+
+  private collect({ number, file, commits }: Segment, head: Head): void {
+    this.starts.push({ segment: number, position: commits[0]?.position ?? this.nextPosition ?? 0 });
+    for (const { position, records, bodies } of commits) {
+      const expected = this.nextPosition ?? Math.min(position, head.position);
+      if (position !== expected) {
+        const detail = `a commit starts at record ${position}, expected ${expected}`;
+        throw new NodeError("WAL_CORRUPT", { at: file, detail });
+      }
+      this.nextPosition = position + records.length;
+      if (position < head.position && this.nextPosition <= head.position) continue;
+      for (const record of records.slice(Math.max(0, head.position - position))) this.records.push(record);
+      // A copy, so that one pending body does not keep its whole commit in memory.
+      for (const body of bodies) this.bodies.set(bytesToKey(this.chain.hasher.sha256(body)), body.slice());
     }
   }
 
-  private async readAll(format: WalCodec): Promise<RecoveryResult> {
-    const head = await this.readHead();
-    const chunks = new ChunkRefCounts();
-    const positions: number[] = [];
-    let checksum: BodiesChecksum = { count: 0, xor: 0 };
-    let next = head.position;
-    const entries = this.entriesFrom(head, (entry) => {
-      positions.push(entry.position);
-      checksum = entry.bodies;
-    });
-    const tracked = function* (): Iterable<Uint8Array> {
-      for (const { bytes, hasChunks, position } of entries) {
-        if (hasChunks) chunks.retain(position, format.chunksOf(bytes));
-        next = position + 1;
+  private decode(files: ChunkFiles, head: Head): readonly WalRecord[] {
+    const chunks = files.load();
+    let position = head.position - 1;
+    const counted = function* (all: readonly Uint8Array[]) {
+      for (const bytes of all) {
+        position++;
         yield bytes;
       }
     };
-    const records = format.decode(tracked(), (digest) => this.readChunk(digest));
-    if (isRejection(records))
-      throw this.corruptionError(`position ${Math.max(head.position, next - 1)}`, records.toString());
-    const laterCommits = await this.keysOf(commitsBetween(head.commit + positions.length), 1);
-    if (laterCommits.length > 0) throw this.corruptionError(`position ${next}`, "a commit is missing");
-    for (const key of await this.keysOf(CHUNKS)) chunks.registerStored(toDigest(keySuffix(key)));
-    const [oldest] = await this.keysOf(commitsBetween(0, head.commit), 1);
-    const bodies = await this.readBodies(checksum);
-    const oldestCommit = oldest === undefined ? head.commit : commitNumber(oldest);
-    return { head, positions, nextPosition: next, chunks, oldestCommit, recovered: { records, bodies } };
+    // The codec asks for a checkpoint's chunks before it reads the next record.
+    const records = new WalCodec(this.chain).decode(counted(this.records), (digest) =>
+      files.retain(digest, position) ? chunks.get(bytesToKey(digest)) : undefined,
+    );
+    if (!isRejection(records)) return records;
+    const at = `${this.location.path}, record ${position}`;
+    throw new NodeError("WAL_CORRUPT", { at, detail: records.toString() });
   }
+}
 
-  private async readHead(): Promise<Head> {
-    const { chainId } = this.chain;
-    const stored = this.db.getSync(HEAD_KEY);
-    if (stored === undefined) {
-      const keys = await this.keysOf({ gte: HEAD_KEY, lt: BODIES.lt }, 1);
-      if (keys.length > 0) throw this.corruptionError("head", "the record is missing");
-      const head = { chainId, commit: 0, position: 0 };
-      await this.db.put(HEAD_KEY, encodeHead(head), { sync: true });
-      return head;
-    }
-    const head = decodeHead(stored);
-    if (head === undefined) throw this.corruptionError("head", WRONG_CHECKSUM);
-    if (head.chainId === chainId) return head;
-    throw new NodeError("WAL_CHAIN_MISMATCH", {
-      at: this.path,
-      detail: `it belongs to chain ${head.chainId}, expected ${chainId}`,
-    });
-  }
-
-  /** Yields the records from the head on, with their positions. */
-  private *entriesFrom(head: Head, onCommit: (entry: CommitEntry) => void) {
-    let expected: number | undefined;
-    for (let number = head.commit; ; number++) {
-      const key = commitKey(number);
-      const stored = this.db.getSync(key);
-      if (stored === undefined) return;
-      const entry = decodeCommit(key, stored);
-      const at = `position ${expected ?? head.position}`;
-      if (entry === undefined) throw this.corruptionError(at, "commit checksum mismatch");
-      const end = entry.position + entry.records.length;
-      const isFirst = entry.position <= head.position && head.position <= end;
-      if (expected === undefined ? !isFirst : entry.position !== expected)
-        throw this.corruptionError(at, `the commit starts at position ${entry.position}`);
-      onCommit(entry);
-      for (const [i, record] of entry.records.entries()) {
-        const position = entry.position + i;
-        if (position >= head.position) yield { ...record, position };
-      }
-      expected = end;
-    }
-  }
-
-  private readChunk(digest: Digest): Uint8Array | undefined {
-    const key = chunkKey(digest);
-    const stored = this.db.getSync(key);
-    if (stored === undefined) return undefined;
-    const bytes = checkChecksum(key, stored);
-    if (bytes === undefined) throw this.corruptionError(`chunk ${bytesToHex(digest)}`, WRONG_CHECKSUM);
-    return bytes;
-  }
-
-  private async readBodies(expected: BodiesChecksum): Promise<ReadonlyMap<string, Uint8Array>> {
-    const bodies = new Map<string, Uint8Array>();
-    for await (const [key, stored] of this.db.iterator(BODIES)) {
-      const txid = keySuffix(key);
-      const bytes = checkChecksum(key, stored);
-      if (bytes === undefined) throw this.corruptionError(`body ${bytesToHex(txid)}`, WRONG_CHECKSUM);
-      bodies.set(bytesToKey(txid), bytes);
-    }
-    const { count, xor } = new StoredBodies(bodies.keys()).checksum;
-    if (count === expected.count && xor === expected.xor) return bodies;
-    throw this.corruptionError("transaction bodies", `found ${count}, expected ${expected.count}`);
-  }
-
-  private async keysOf(range: KeyRange, limit = -1): Promise<readonly Uint8Array[]> {
-    return await this.db.keys({ ...range, limit }).all();
-  }
-
-  private corruptionError(location: string, detail: string): NodeError {
-    return new NodeError("WAL_CORRUPT", { at: `${this.path}, ${location}`, detail });
-  }
+function isFinished({ commits }: Segment): boolean {
+  return commits.at(-1)?.endsSegment === true;
 }

@@ -1,129 +1,118 @@
 /**
  * N-30: the write-ahead log (WAL). It stores consensus records, each at a numbered position, and the bodies
- * (signed bytes) of pending transactions. One fsynced write, called a "commit", is in progress at a time.
- * Everything appended meanwhile collects in the "open" commit, which is written next.
+ * (signed bytes) of transactions. One durable write, called a "commit", is in progress at a time. Everything
+ * appended meanwhile collects in the "open" commit, which is written next.
  *
- * The "head" is a stored record that says where the log starts. Truncation first makes a new head durable and
- * then deletes the keys before it in small steps, so a crash never leaves a gap.
+ * Each commit states the "head", where the log starts. Truncation makes a new head durable and only then
+ * deletes the files before it (N-384).
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { type Chain, type WalChunk, WalCodec, type WalRecord } from "@touchmark/consensus";
-import { assert, bytesToKey, type Txid } from "@touchmark/core";
+import { type Chain, WalCodec, type WalRecord } from "@touchmark/consensus";
+import { assert } from "@touchmark/core";
 import type { WalPort } from "../../consensus/ports.ts";
 import { NodeError } from "../../runtime/errors.ts";
-import { toStoreError } from "../level-client.ts";
-import { type Database, openLevel } from "../open-level.ts";
+import type { Log } from "../../telemetry/log.ts";
+import { type Disk, localDisk } from "../disk.ts";
+import type { ChunkFiles } from "./chunk-files.ts";
+import { createSegment, SegmentWriter } from "./segment-writer.ts";
 import {
-  addChecksum,
-  bodyKey,
-  type ChunkRefCounts,
-  chunkKey,
-  commitKey,
-  encodeCommit,
-  encodeHead,
-  HEAD_KEY,
-  StoredBodies,
-  type StoredRecord,
-  WAL_FORMAT,
+  BODY_ITEM,
+  CommitBuffer,
+  type Head,
+  RECORD_ITEM,
+  walFileNumbers,
+  walFilePath,
 } from "./wal-format.ts";
-import { type RecoveredWal, type RecoveryResult, WalRecovery } from "./wal-recovery.ts";
-
-/** A group commit: data that becomes durable together, and the callbacks that wait for it. */
-class Commit {
-  readonly records: StoredRecord[] = [];
-  readonly chunks: WalChunk[] = [];
-  /** Keyed by `bytesToKey(txid)`, like `deleted`. */
-  readonly bodies = new Map<string, { readonly txid: Txid; readonly bytes: Uint8Array }>();
-  readonly deleted = new Map<string, Txid>();
-  readonly callbacks: (() => void)[] = [];
-
-  /** Deletions do not count, because no callback ever depends on them. */
-  get hasData(): boolean {
-    return this.records.length > 0 || this.bodies.size > 0;
-  }
-
-  get isEmpty(): boolean {
-    return !this.hasData && this.deleted.size === 0;
-  }
-}
+import {
+  FIRST_SEGMENT,
+  isWalMissing,
+  type RecoveredWal,
+  type RecoveryResult,
+  WalRecovery,
+} from "./wal-recovery.ts";
 
 export interface WalOptions {
-  /** A directory for this WAL alone. Created if it does not exist. */
+  /** A directory for this WAL alone, created if missing. The chain database's lock keeps other nodes out. */
   readonly path: string;
   readonly chain: Chain;
   /** N-32: a write failed. Nothing becomes durable afterwards, and no more callbacks run. */
   readonly onFailure: (error: NodeError) => void;
+  readonly log?: Pick<Log, "warn">;
+  readonly disk?: Disk;
+  /** A multiple of the sector size. */
+  readonly segmentBytes?: number;
 }
 
-type Batch = ReturnType<Database["batch"]>;
-
-/** Small, because the WAL is read only at startup. */
-const CACHE_BYTES = 1024 * 1024;
-/** LevelDB's lock only excludes other processes, so this set rejects a second owner in the same process. */
-const openPaths = new Set<string>();
-/** Obsolete keys deleted per write: in a write that stores data, and in one that does not. */
-const [DELETES_WITH_DATA, DELETES_WITHOUT_DATA] = [32, 256];
+const SEGMENT_BYTES = 4 * 1024 * 1024;
 /** Data that no callback waits for is written with the next commit, or after this delay. */
 const FLUSH_DELAY_MS = 20;
 
+/** Converts a failed system call into an error for the operator. Other errors are returned unchanged. */
+export function toWalError(path: string, cause: unknown): unknown {
+  if (cause instanceof NodeError || !(cause instanceof Error && "code" in cause)) return cause;
+  const code = cause.code === "ENOTDIR" ? "STORE_FORMAT_UNKNOWN" : "STORE_IO";
+  return new NodeError(code, { at: path, detail: `${cause.code}`, cause });
+}
+
 export class Wal implements WalPort {
   readonly path: string;
-  private readonly db: Database;
-  private readonly format: WalCodec;
+  private readonly disk: Disk;
+  private readonly codec: WalCodec;
   private readonly onFailure: (error: NodeError) => void;
+  private readonly segments: SegmentWriter;
+  private readonly chunks: ChunkFiles;
   private recovered: RecoveredWal | undefined;
   /** The head on disk, or being written. */
-  private head: RecoveryResult["head"];
-  /** The position of the first record of each commit, from the head on. */
-  private readonly positions: number[];
-  private nextPosition: number;
-  /** The position to which the next write moves the head. */
+  private head: Head;
+  /** The position to which the next commit moves the head. */
   private truncateAt: number | undefined;
-  private readonly chunks: ChunkRefCounts;
-  /** The bodies on disk, or being written. */
-  private readonly storedBodies: StoredBodies;
-  /** Commits from this one up to the head are obsolete and not deleted yet. */
-  private oldestCommit: number;
-  /** The commit that collects new data for the next write. */
-  private open = new Commit();
-  /** The commit that is being written. */
-  private inFlight: Commit | undefined;
+  /** The open commit: its items, its first position and the callbacks that wait for it. */
+  private readonly open = new CommitBuffer();
+  private openPosition: number;
+  private openCallbacks: (() => void)[] = [];
+  private nextPosition: number;
+  /** The callbacks of the commit that is being written. */
+  private inFlight: (() => void)[] | undefined;
   private writing: Promise<void> | undefined;
+  /** Creates and deletes files, one task at a time. Commits never wait for it. */
+  private background = Promise.resolve();
   /** Set while the open commit has data that no callback waits for. Forces a write after `FLUSH_DELAY_MS`. */
   private timer: NodeJS.Timeout | undefined;
   private isOverdue = false;
-  private failure: NodeError | undefined;
+  private hasFailed = false;
   private state: "open" | "closing" | "closed" = "open";
+  private readonly addRecord = (bytes: Uint8Array): void => this.open.add(RECORD_ITEM, bytes);
 
-  private constructor(db: Database, recovery: RecoveryResult, format: WalCodec, options: WalOptions) {
-    this.db = db;
+  private constructor(segments: SegmentWriter, recovery: RecoveryResult, options: WalOptions) {
     this.path = options.path;
-    this.format = format;
+    this.disk = options.disk ?? localDisk;
+    this.codec = new WalCodec(options.chain);
     this.onFailure = options.onFailure;
+    this.segments = segments;
+    this.chunks = recovery.chunks;
     this.recovered = recovery.recovered;
     this.head = recovery.head;
-    this.positions = [...recovery.positions];
+    this.openPosition = recovery.nextPosition;
     this.nextPosition = recovery.nextPosition;
-    this.chunks = recovery.chunks;
-    this.storedBodies = new StoredBodies(recovery.recovered.bodies.keys());
-    this.oldestCommit = recovery.oldestCommit;
+    this.deleteObsolete();
   }
 
-  /** Throws if the WAL is damaged or belongs to another chain. */
+  /** Throws if the WAL is damaged, has an older format or belongs to another chain. */
   static async open(options: WalOptions): Promise<Wal> {
-    const { path, chain } = options;
-    if (openPaths.has(path)) throw new NodeError("STORE_LOCKED", { at: path });
-    // N-112: opened for use by several threads, so that a backup can read it while the node runs.
-    const db = await openLevel({ path, format: WAL_FORMAT, cacheBytes: CACHE_BYTES });
+    const { path, chain, disk = localDisk, segmentBytes = SEGMENT_BYTES } = options;
+    const files = { disk, path, chainId: chain.chainId, segmentBytes };
     try {
-      const format = new WalCodec(chain);
-      const wal = new Wal(db, await new WalRecovery(db, path, chain).read(format), format, options);
-      wal.schedule();
-      openPaths.add(path);
-      return wal;
+      if (isWalMissing(disk, path)) {
+        disk.createDirectory(path);
+        await createSegment(files, FIRST_SEGMENT);
+      }
+      const recovery = new WalRecovery(disk, path, chain).read();
+      const { file, end: offset, tornBytes: bytes } = recovery.tail;
+      if (bytes > 0)
+        options.log?.warn("discarding an incomplete, unacknowledged WAL write", { file, offset, bytes });
+      return new Wal(await SegmentWriter.open(files, recovery), recovery, options);
     } catch (error) {
-      await db.close();
-      throw error;
+      throw toWalError(path, error);
     }
   }
 
@@ -136,68 +125,39 @@ export class Wal implements WalPort {
   }
 
   append(record: WalRecord): number {
-    this.checkOpen();
-    const { records, chunks } = this.format.encode(record);
-    const position = this.nextPosition;
-    this.nextPosition += records.length;
-    if (this.failure !== undefined) return position;
-    const hasChunks = record.kind === "checkpoint";
-    for (const [i, bytes] of records.entries())
-      this.open.records.push({ bytes, hasChunks: hasChunks && i === 0 });
-    if (hasChunks) this.storeChunks(position, chunks);
+    const position = this.nextPosition++;
+    if (!this.isWritable()) return position;
+    if (record.kind === "checkpoint") {
+      const { records, chunks } = this.codec.encode(record);
+      for (const bytes of records) this.addRecord(bytes);
+      this.nextPosition = position + records.length;
+      this.chunks.add(chunks, position);
+    } else this.codec.withEncodedEntry(record, this.addRecord);
     this.schedule();
     return position;
   }
 
-  private storeChunks(position: number, chunks: readonly WalChunk[]): void {
-    const newDigests = new Set(
-      this.chunks.retain(
-        position,
-        chunks.map((it) => it.digest),
-      ),
-    );
-    for (const chunk of chunks) if (newDigests.has(chunk.digest)) this.open.chunks.push(chunk);
+  storeBody(bytes: Uint8Array): void {
+    if (!this.isWritable()) return;
+    this.open.add(BODY_ITEM, bytes);
+    this.schedule();
   }
 
   whenDurable(run: () => void): void {
-    this.checkOpen();
-    if (this.failure !== undefined) return;
+    if (!this.isWritable()) return;
     // If the open commit has no data, the callback only needs the write in progress.
-    const commit = this.open.hasData ? this.open : (this.inFlight ?? this.open);
-    commit.callbacks.push(run);
+    (this.open.isEmpty ? (this.inFlight ?? this.openCallbacks) : this.openCallbacks).push(run);
     this.schedule();
   }
 
   truncateBefore(position: number): void {
-    this.checkOpen();
     assert(position <= this.nextPosition, "the truncation position must not be beyond the end of the WAL");
-    if (this.failure !== undefined || position <= (this.truncateAt ?? this.head.position)) return;
+    if (!this.isWritable() || position <= (this.truncateAt ?? this.head.position)) return;
     this.truncateAt = position;
     this.schedule();
   }
 
-  /** S-1: the body becomes durable with the records of the same event loop iteration. */
-  storeBody(txid: Txid, bytes: Uint8Array): void {
-    this.checkOpen();
-    if (this.failure !== undefined) return;
-    const key = bytesToKey(txid);
-    this.open.bodies.set(key, { txid, bytes });
-    this.open.deleted.delete(key);
-    this.schedule();
-  }
-
-  /** Does not trigger a write. The deletions go with the next one. */
-  deleteBodies(txids: readonly Txid[]): void {
-    this.checkOpen();
-    if (this.failure !== undefined) return;
-    for (const txid of txids) {
-      const key = bytesToKey(txid);
-      this.open.bodies.delete(key);
-      this.open.deleted.set(key, txid);
-    }
-  }
-
-  /** Waits until all data is durable and all callbacks have run. Returns at once after a disk failure. */
+  /** Waits until all data is durable and all callbacks have run. Writes nothing after a disk failure. */
   async close(): Promise<void> {
     if (this.state !== "open") return;
     this.state = "closing";
@@ -206,28 +166,24 @@ export class Wal implements WalPort {
       await this.writing;
     }
     this.state = "closed";
-    await this.db.close();
-    openPaths.delete(this.path);
+    await this.background;
+    this.segments.close();
+  }
+
+  private isWritable(): boolean {
+    assert(this.state !== "closed", "the WAL is closed");
+    return !this.hasFailed;
   }
 
   private get needsWrite(): boolean {
-    if (this.failure !== undefined) return false;
-    const { open, state } = this;
-    if (open.callbacks.length > 0 || this.truncateAt !== undefined || this.isOverdue) return true;
-    return state === "closing" ? !open.isEmpty : this.hasObsolete;
-  }
-
-  private get hasObsolete(): boolean {
-    return this.oldestCommit < this.head.commit || this.chunks.hasUnreferenced;
-  }
-
-  private checkOpen(): void {
-    assert(this.state !== "closed", "the WAL is closed");
+    if (this.hasFailed) return false;
+    if (this.openCallbacks.length > 0 || this.truncateAt !== undefined || this.isOverdue) return true;
+    return this.state === "closing" && !this.open.isEmpty;
   }
 
   private schedule(): void {
     if (this.needsWrite) this.writing ??= this.writeAll();
-    else if (this.open.hasData) {
+    else if (!this.open.isEmpty) {
       this.timer ??= setTimeout(() => {
         this.isOverdue = true;
         this.schedule();
@@ -235,80 +191,64 @@ export class Wal implements WalPort {
     }
   }
 
-  /** Starts a new open commit and returns the previous one. */
-  private takeOpen(): Commit {
-    clearTimeout(this.timer);
-    this.timer = undefined;
-    this.isOverdue = false;
-    const { open } = this;
-    this.open = new Commit();
-    return open;
-  }
-
   private async writeAll(): Promise<void> {
     do {
       // Lets the rest of this event loop iteration join the commit.
       await nextTurn();
-      const commit = this.takeOpen();
-      this.inFlight = commit;
-      await this.write(commit);
+      clearTimeout(this.timer);
+      this.timer = undefined;
+      this.isOverdue = false;
+      const callbacks = this.openCallbacks;
+      this.openCallbacks = [];
+      this.inFlight = callbacks;
+      if (!this.open.isEmpty || this.truncateAt !== undefined) await this.commit();
       this.inFlight = undefined;
       // An exception in a callback is an internal error. It stops further writes and ends the process.
-      if (this.failure === undefined) for (const run of commit.callbacks) run();
+      if (!this.hasFailed) for (const run of callbacks) run();
     } while (this.needsWrite);
     this.writing = undefined;
   }
 
-  private async write(commit: Commit): Promise<void> {
-    const batch = this.db.batch();
-    // Runs before the head moves, so keys that this write makes obsolete are deleted by a later one.
-    this.deleteObsolete(batch, commit.hasData ? DELETES_WITH_DATA : DELETES_WITHOUT_DATA);
-    const deleted = batch.length;
-    this.put(batch, commit);
-    this.moveHead(batch);
-    try {
-      if (batch.length > 0) await batch.write({ sync: batch.length > deleted });
-      else await batch.close();
-    } catch (error) {
-      this.failure = toStoreError(this.path, error);
-      this.takeOpen();
-      this.onFailure(this.failure);
-    }
-  }
-
-  private put(batch: Batch, { records, chunks, bodies, deleted, isEmpty }: Commit): void {
-    if (isEmpty) return;
-    const putChecked = (at: Uint8Array, value: Uint8Array) => batch.put(at, addChecksum(at, value));
-    for (const { digest, bytes } of chunks) putChecked(chunkKey(digest), bytes());
-    for (const [name, { txid, bytes }] of bodies) {
-      this.storedBodies.add(name, txid);
-      putChecked(bodyKey(txid), bytes);
-    }
-    for (const [name, txid] of deleted) if (this.storedBodies.delete(name, txid)) batch.del(bodyKey(txid));
-    const key = commitKey(this.head.commit + this.positions.length);
-    const position = this.nextPosition - records.length;
-    batch.put(key, encodeCommit(key, { position, bodies: this.storedBodies.checksum, records }));
-    this.positions.push(position);
-  }
-
-  private moveHead(batch: Batch): void {
-    const { truncateAt, head, positions } = this;
-    if (truncateAt === undefined) return;
+  private async commit(): Promise<void> {
+    if (this.hasFailed) return;
+    const { truncateAt, segments, chunks } = this;
     this.truncateAt = undefined;
-    const at = Math.max(
-      0,
-      positions.findLastIndex((position) => position <= truncateAt),
-    );
-    positions.splice(0, at);
-    this.head = { ...head, position: truncateAt, commit: head.commit + at };
-    batch.put(HEAD_KEY, encodeHead(this.head));
-    this.chunks.releaseBefore(truncateAt);
+    if (truncateAt !== undefined) this.head = segments.headAt(truncateAt);
+    const commit = segments.prepare(this.open, this.openPosition, this.nextPosition, this.head);
+    this.openPosition = this.nextPosition;
+    try {
+      // N-385: a checkpoint must never be durable without its chunks.
+      if (chunks.hasUnwritten) await chunks.write();
+      await segments.write(commit);
+    } catch (error) {
+      this.fail(error);
+      return;
+    }
+    if (commit.nextSegmentAt !== undefined) this.runInBackground(() => segments.createSpare());
+    if (truncateAt !== undefined) this.deleteObsolete();
   }
 
-  private deleteObsolete(batch: Batch, count: number): void {
-    const digests = this.chunks.takeUnreferenced(count);
-    for (const digest of digests) batch.del(chunkKey(digest));
-    const before = Math.min(this.head.commit, this.oldestCommit + count - digests.length);
-    for (; this.oldestCommit < before; this.oldestCommit++) batch.del(commitKey(this.oldestCommit));
+  /** The head must be durable. The deletions need not be: recovery ignores these files and deletes them again. */
+  private deleteObsolete(): void {
+    const { disk, path, head } = this;
+    const chunkFiles = this.chunks.takeObsolete(head.position);
+    this.runInBackground(async () => {
+      for (const number of walFileNumbers(disk.list(path), "segment"))
+        if (number < head.segment) await disk.remove(walFilePath(path, "segment", number));
+      for (const file of chunkFiles) await disk.remove(file);
+    });
+  }
+
+  private runInBackground(task: () => Promise<void>): void {
+    this.background = this.background.then(task).catch((error: unknown) => this.fail(error));
+  }
+
+  private fail(cause: unknown): void {
+    const error = toWalError(this.path, cause);
+    if (!(error instanceof NodeError)) throw error;
+    if (this.hasFailed) return;
+    this.hasFailed = true;
+    clearTimeout(this.timer);
+    this.onFailure(error);
   }
 }

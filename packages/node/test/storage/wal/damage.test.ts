@@ -1,102 +1,115 @@
-import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { must, Prng } from "@touchmark/core";
-import { expect, test } from "vitest";
-import { NodeError } from "../../../src/runtime/errors.ts";
-import { Wal } from "../../../src/storage/wal/wal.ts";
-import { openWal, temporaryDirectory } from "./directories.ts";
-import { CHAIN, recordOf, txidOf } from "./records.ts";
+import { beforeAll, expect, test, vi } from "vitest";
+import { sampleSize } from "../../../../../test/support/sample-size.ts";
+import { SECTOR_BYTES } from "../../../src/storage/disk.ts";
+import { readWholeFile } from "../../../src/storage/wal/wal-files.ts";
+import { SimulatedDisk } from "../simulated-disk.ts";
+import { filesOf, openWal, readWal, SEGMENT_BYTES } from "./open-wal.ts";
+import { checkpointOf, recordOf, voteOf } from "./records.ts";
 import { durable } from "./wal-suite.ts";
-import { bodyOf, lastEntryOf, writeEntry } from "./workload.ts";
 
-const BYTES = 2_000;
-/** LevelDB reads its log in blocks of this size, and skips the rest of a damaged block. */
-const BLOCK_BYTES = 32 * 1024;
-const ENTRIES = 150;
+/** Each commit takes three sectors, so five fill a segment. */
+const [COMMITS, COMMIT_BYTES] = [12, 3 * SECTOR_BYTES];
+const LAST_COMMIT_AT = SECTOR_BYTES + COMMIT_BYTES;
 
-function fileOf(path: string, ending: string): string {
-  const names = readdirSync(path).filter((it) => it.endsWith(ending));
-  return join(path, must(names.toSorted().at(-1), `a ${ending} file`));
-}
+/** Two full segments, one with two commits, a blank one, and a chunk file. The last record is a vote. */
+const intact = new SimulatedDisk();
+const segment = (number: number) => `/wal/000000000${number}.segment`;
 
-/** Copies the WAL and corrupts one byte of a file. */
-function damagedCopy(path: string, ending: string, at: number): string {
-  const copy = join(temporaryDirectory(), "wal");
-  cpSync(path, copy, { recursive: true });
-  const file = fileOf(copy, ending);
-  const bytes = readFileSync(file);
-  bytes.set([(bytes[at] ?? 0) ^ 0x55], at);
-  writeFileSync(file, bytes);
-  return copy;
-}
-
-/** Returns the last entry if the WAL opens, and otherwise the error code. */
-async function outcomeOf(path: string): Promise<number | string> {
-  try {
-    const wal = await Wal.open({ path, chain: CHAIN, onFailure: () => undefined });
-    const recovered = wal.takeRecovered();
-    await wal.close();
-    return lastEntryOf(recovered, BYTES);
-  } catch (error) {
-    if (error instanceof NodeError) return error.code;
-    throw error;
-  }
-}
-
-async function walWith(entries: number): Promise<string> {
-  const wal = await openWal(join(temporaryDirectory(), "wal"));
-  for (let number = 1; number <= entries; number++) {
-    writeEntry(wal, number, BYTES);
-    if (number % 3 === 0) await durable(wal);
-  }
-  await wal.close();
-  return wal.path;
-}
-
-test("N-31 damage in LevelDB's log is either detected or loses only the tail", async () => {
-  const path = await walWith(ENTRIES);
-  const { length } = readFileSync(fileOf(path, ".log"));
-  const prng = new Prng(5);
-  const outcomes = new Map<string, number>();
-  for (let i = 0; i < 40; i++) {
-    const at = prng.below(length);
-    const outcome = await outcomeOf(damagedCopy(path, ".log", at));
-    const name = typeof outcome === "number" ? "opened" : outcome;
-    outcomes.set(name, (outcomes.get(name) ?? 0) + 1);
-    // Later blocks are still read, so the gap is detected.
-    if (Math.floor(at / BLOCK_BYTES) + 1 < Math.floor(length / BLOCK_BYTES))
-      expect(outcome).not.toBe("opened");
-    if (typeof outcome === "number") expect(outcome).toBeLessThanOrEqual(ENTRIES);
-  }
-  expect([...outcomes.keys()].toSorted()).toEqual(["WAL_CORRUPT", "opened"]);
-});
-
-test("N-31 damage in a LevelDB table is either detected or harmless", async () => {
-  const path = await walWith(ENTRIES);
-  // Reopening turns LevelDB's log into a table.
-  await (await openWal(path)).close();
-  const { length } = readFileSync(fileOf(path, ".ldb"));
-  const prng = new Prng(6);
-  const codes = new Set<string>();
-  for (let i = 0; i < 40; i++) {
-    const outcome = await outcomeOf(damagedCopy(path, ".ldb", prng.below(length)));
-    if (typeof outcome === "number") expect(outcome).toBe(ENTRIES);
-    else codes.add(outcome);
-  }
-  expect(codes).toContain("WAL_CORRUPT");
-  for (const code of codes) expect(["WAL_CORRUPT", "STORE_CORRUPT", "STORE_FORMAT_UNKNOWN"]).toContain(code);
-});
-
-test("N-31 missing bodies are detected even if no record is missing", async () => {
-  const wal = await openWal(join(temporaryDirectory(), "wal"));
-  wal.append(recordOf(1));
-  await durable(wal);
-  for (let number = 1; number < 100; number++) {
-    wal.storeBody(txidOf(number), bodyOf(number, BYTES));
+beforeAll(async () => {
+  const wal = await openWal(intact);
+  for (let number = 1; number <= COMMITS; number++) {
+    wal.append(number === 2 ? checkpointOf(number) : voteOf(number));
+    wal.storeBody(new Uint8Array(number === 2 ? 700 : 1_200));
     await durable(wal);
+    await vi.waitUntil(() => filesOf(intact, "segment").includes(segment(2 + Math.floor(number / 5))), {
+      interval: 1,
+    });
   }
-  wal.append(recordOf(2));
   await wal.close();
-  const outcome = await outcomeOf(damagedCopy(wal.path, ".log", BLOCK_BYTES + 100));
-  expect(outcome).toBe("WAL_CORRUPT");
+  expect(filesOf(intact, "segment")).toEqual([1, 2, 3, 4].map(segment));
+});
+
+function overwritten(path: string, offset: number, bytes: Uint8Array): SimulatedDisk {
+  const disk = intact.afterKill();
+  disk.open(path, "write").write(bytes, offset);
+  return disk;
+}
+
+function flipped(path: string, bit: number): SimulatedDisk {
+  const byte = must(readWholeFile(intact, path)[bit >> 3], "a byte");
+  return overwritten(path, bit >> 3, Uint8Array.of(byte ^ (1 << (bit & 7))));
+}
+
+async function without(...paths: readonly string[]): Promise<SimulatedDisk> {
+  const disk = intact.afterKill();
+  for (const path of paths) await disk.remove(path);
+  return disk;
+}
+
+test("N-380, N-382 a flipped bit in the last commit is corruption, not a torn tail", () => {
+  const step = sampleSize({ quick: 13, full: 1 });
+  for (let bit = 8 * LAST_COMMIT_AT; bit < 8 * (LAST_COMMIT_AT + COMMIT_BYTES); bit += step) {
+    const offset = Math.floor(bit / 8 / SECTOR_BYTES) * SECTOR_BYTES;
+    expect(() => readWal(flipped(segment(3), bit))).toThrow(`${segment(3)}, offset ${offset}: checksum`);
+  }
+});
+
+test("N-31, N-385 a flipped bit in any file is reported with the file and the fix", () => {
+  const prng = new Prng(1);
+  const paths = filesOf(intact, "");
+  expect(paths.length).toBe(5);
+  for (let i = 0; i < sampleSize({ quick: 250, full: 20_000 }); i++) {
+    const path = must(paths[i % paths.length], "a file");
+    const disk = flipped(path, prng.below(8 * readWholeFile(intact, path).length));
+    expect(() => readWal(disk)).toThrow(new RegExp(`${path}, offset \\d+: .*touchmark-node recover`));
+  }
+});
+
+test("N-382 a last commit with any blank sector is logged and erased, and the WAL continues", async () => {
+  for (let at = LAST_COMMIT_AT; at < LAST_COMMIT_AT + COMMIT_BYTES; at += SECTOR_BYTES) {
+    const [disk, warn] = [overwritten(segment(3), at, new Uint8Array(SECTOR_BYTES)), vi.fn()];
+    const wal = await openWal(disk, { log: { warn } });
+    expect(warn.mock.calls).toMatchObject([
+      [expect.any(String), { file: segment(3), offset: LAST_COMMIT_AT }],
+    ]);
+    wal.append(recordOf(99));
+    await wal.close();
+    expect(readWal(disk).records.slice(-2)).toEqual([voteOf(COMMITS - 1), recordOf(99)]);
+  }
+});
+
+test("N-382 blank sectors before the last commit are corruption, and opening changes nothing", async () => {
+  for (const [number, offset, bytes] of [
+    [3, SECTOR_BYTES, SECTOR_BYTES],
+    [3, SECTOR_BYTES, COMMIT_BYTES],
+    [2, SEGMENT_BYTES - COMMIT_BYTES, COMMIT_BYTES],
+    [1, SECTOR_BYTES, SEGMENT_BYTES - SECTOR_BYTES],
+  ] as const) {
+    const disk = overwritten(segment(number), offset, new Uint8Array(bytes));
+    disk.onBoundary = vi.fn();
+    await expect(openWal(disk)).rejects.toThrow(`The WAL is corrupt: ${segment(number)}, offset ${offset}`);
+    expect(disk.onBoundary).not.toHaveBeenCalled();
+  }
+});
+
+test("N-383 a missing first, middle or last segment is named in the error", async () => {
+  for (const numbers of [[1], [2], [3], [3, 4], [2, 3, 4], [3, 2, 1]]) {
+    const disk = await without(...numbers.map(segment));
+    expect(() => readWal(disk)).toThrow(`${segment(numbers[0] ?? 0)}: the segment is missing`);
+  }
+  expect(readWal(await without(segment(4))).records.length).toBe(COMMITS);
+  await expect(openWal(await without(...filesOf(intact, "segment")))).rejects.toThrow("all segments");
+  await expect(openWal(await without(...filesOf(intact, "chunks")))).rejects.toThrow("WAL_CHUNK_MISSING");
+});
+
+test("N-383 swapped segments, a misplaced sector and a shortened file are corruption", () => {
+  const swapped = overwritten(segment(1), 0, readWholeFile(intact, segment(2)));
+  swapped.open(segment(2), "write").write(readWholeFile(intact, segment(1)), 0);
+  expect(() => readWal(swapped)).toThrow("belongs to another segment");
+  const sector = intact.open(segment(2), "read").read(LAST_COMMIT_AT, SECTOR_BYTES);
+  expect(() => readWal(overwritten(segment(3), LAST_COMMIT_AT, sector))).toThrow("checksum mismatch");
+  const shortened = intact.afterKill();
+  shortened.open(segment(3), "write").truncate(LAST_COMMIT_AT);
+  expect(() => readWal(shortened)).toThrow(`expected ${SEGMENT_BYTES} bytes`);
 });

@@ -18,6 +18,7 @@ import {
   toDigest,
   toTxid,
   utf8ToBytes,
+  View,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 
@@ -33,7 +34,7 @@ function digestOf(name: string) {
   return toDigest(nativeHasher.sha256(utf8ToBytes(name)));
 }
 
-export function txidOf(number: number): Txid {
+function txidOf(number: number): Txid {
   return toTxid(digestOf(`transaction ${number}`));
 }
 
@@ -42,12 +43,17 @@ export function recordOf(number: number): WalEntry {
   return { kind: "body", transaction, arrived: Nanos.of(BigInt(number)) };
 }
 
+export function voteOf(number: number): WalEntry {
+  const at = { epoch: Epoch.of(0), view: View.of(0), height: Height.of(number), digest: digestOf("cut") };
+  return { kind: "sent", message: { kind: "prepare", ...at, validator: INDEX, signature: SIGNATURE } };
+}
+
 function rememberedOf(number: number): RememberedChunk {
   return [{ txid: txidOf(number), validUntil: Nanos.of(BigInt(number)) }];
 }
 
-/** Shares one chunk with the previous checkpoint, and carries over `retainedCount` records. */
-export function checkpointOf(number: number, retainedCount = 0): WalRecord {
+/** Shares one chunk with the checkpoint `interval` heights earlier, and carries over `retainedCount` records. */
+export function checkpointOf(number: number, retainedCount = 0, interval = 1): WalRecord {
   const [epoch, height, digest] = [Epoch.of(0), Height.of(number), digestOf(`cut ${number}`)];
   const names = { epoch, height, digest, blockHash: digestOf("block") };
   const order = {
@@ -55,7 +61,7 @@ export function checkpointOf(number: number, retainedCount = 0): WalRecord {
     horizon: Nanos.of(2n),
     lastTime: Nanos.of(1n),
     lanes: [{ key: KEY, tip: { seq: Seq.of(0), digest }, head: Nanos.of(0n), dead: false, live: [] }],
-    remembered: [rememberedOf(number - 1), rememberedOf(number)],
+    remembered: [rememberedOf(number - interval), rememberedOf(number)],
   };
   const memory = { order, validators: [KEY], epochEnd: Height.of(number), joiners: [], past: [] };
   const finality = {
@@ -72,6 +78,7 @@ export function checkpointOf(number: number, retainedCount = 0): WalRecord {
 
 export function numberOf(record: WalRecord): number {
   if (record.kind === "checkpoint") return record.checkpoint.finality.height;
-  assert(record.kind === "body", "test records are bodies or checkpoints");
+  if (record.kind === "sent" && record.message.kind === "prepare") return record.message.height;
+  assert(record.kind === "body", "test records are bodies, votes or checkpoints");
   return record.transaction.bytes;
 }

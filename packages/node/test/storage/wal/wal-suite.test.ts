@@ -1,9 +1,9 @@
-import { join } from "node:path";
 import { must, Prng } from "@touchmark/core";
+import type { WalPort } from "../../../src/consensus/ports.ts";
 import { Wal } from "../../../src/storage/wal/wal.ts";
 import { MemoryWal } from "../../consensus/fakes.ts";
-import { crashedCopy, openWal, temporaryDirectory } from "./directories.ts";
-import { type LogEnd, logEnd } from "./torn-disk.ts";
+import { SimulatedDisk } from "../simulated-disk.ts";
+import { openWal } from "./open-wal.ts";
 import { durable, walSuite } from "./wal-suite.ts";
 
 walSuite("memory", {
@@ -16,33 +16,20 @@ walSuite("memory", {
   },
 });
 
-/** The synced end of each WAL's LevelDB log, as of its latest commit. */
-const ends = new Map<Wal, LogEnd>();
+const disks = new Map<WalPort, SimulatedDisk>();
 const prng = new Prng(1);
 
-async function openAt(path: string): Promise<Wal> {
-  const wal = await openWal(path);
-  ends.set(wal, logEnd(path));
-  const whenDurable = wal.whenDurable.bind(wal);
-  wal.whenDurable = (run) =>
-    whenDurable(() => {
-      ends.set(wal, logEnd(path));
-      run();
-    });
+async function openOn(disk: SimulatedDisk): Promise<Wal> {
+  const wal = await openWal(disk);
+  disks.set(wal, disk);
   return wal;
 }
 
-walSuite("LevelDB", {
-  open: () => openAt(join(temporaryDirectory(), "wal")),
+walSuite("segment files", {
+  open: () => openOn(new SimulatedDisk()),
   async reopen(log, how) {
-    if (!(log instanceof Wal)) throw new Error("unexpected WAL implementation");
-    if (how === "closed") await log.close();
-    const path =
-      how === "closed"
-        ? log.path
-        : crashedCopy(log.path, must(ends.get(log), "the synced end of the log"), prng);
-    await log.close();
-    const again = await openAt(path);
+    if (how === "closed" && log instanceof Wal) await log.close();
+    const again = await openOn(must(disks.get(log), "the WAL's disk").afterPowerLoss(prng));
     return { log: again, records: again.takeRecovered().records };
   },
 });

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Prng } from "@touchmark/core";
 
 /** LevelDB's current log file and its length. Right after a commit, all of it is on disk. */
-export interface LogEnd {
+interface LogEnd {
   readonly file: string;
   readonly bytes: number;
 }
@@ -15,7 +15,7 @@ export function logEnd(path: string): LogEnd {
 }
 
 /** Simulates a power failure by cutting LevelDB's logs at random points after the synced end. */
-export function tearLog(path: string, synced: LogEnd, prng: Prng): void {
+function tearLog(path: string, synced: LogEnd, prng: Prng): void {
   const logs = readdirSync(path).filter((it) => it.endsWith(".log"));
   for (const file of logs.toSorted()) {
     if (file < synced.file) continue;
