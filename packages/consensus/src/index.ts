@@ -11,6 +11,7 @@ export * from "./protocol/signing.ts";
 export * from "./protocol/snapshot.ts";
 export * from "./protocol/verify.ts";
 export { Replica } from "./replica/replica.ts";
+export { Batching } from "./state/batching.ts";
 export type * from "./state/io.ts";
 export { type ArchiveStore, serveFromArchive } from "./sync/archive.ts";
 export { type EncodedWalRecord, type WalChunk, WalCodec, type WalErrorCode } from "./wal/codec.ts";

@@ -18,6 +18,7 @@ export class Proposer {
   /** This replica's PRE-PREPAREs in the current view, by height. They are restored after a restart (P-7). */
   private readonly proposed = new Map<number, MessageOf<"preprepare">>();
   private lastAt: Nanos | undefined;
+  private wasFull = false;
   /** The transactions whose missing bodies prevented the last attempt to build a cut. */
   private missingBodies:
     | { readonly parent: Digest; readonly records: readonly TransactionRecord[]; readonly until: bigint }
@@ -49,7 +50,9 @@ export class Proposer {
       return;
     }
     const candidate = this.candidate(slot);
-    if (candidate !== undefined) this.propose(candidate.cut, slot.certificate);
+    if (candidate === undefined) return;
+    this.wasFull = candidate.point.full;
+    this.propose(candidate.cut, slot.certificate);
   }
 
   /** The lowest unproposed height, provided all lower heights are certified in this view (P-1). */
@@ -104,10 +107,11 @@ export class Proposer {
     return this.context.state.now < missing.until && missing.records.some(isBodyMissing);
   }
 
-  /** P-9: an overloaded leader pauses between proposals until this time. */
+  /** P-10: under load, the leader pauses between proposals until this time, except after a full block. */
   private get pausedUntil(): bigint {
-    const { lag, now, params } = this.context.state;
-    return this.lastAt === undefined ? 0n : this.lastAt + lag.pause(params.proposalInterval, now);
+    const { batching, lag, now } = this.context.state;
+    if (this.lastAt === undefined || this.wasFull) return 0n;
+    return this.lastAt + batching.blockDelay(now, lag.batchingDelay(now));
   }
 
   /** O-5: waits for `proposalInterval`, unless all lower heights are delivered or the block is full. */

@@ -1,4 +1,5 @@
 import { bytesToKey, type Digest, equalBytes, Height, Nanos } from "@touchmark/core";
+import type { CommitPhase } from "../intake/sightings.ts";
 import type { OrderPoint } from "../order/point.ts";
 import type { Cut, MessageOf, PrepareCertificate, Vote } from "../protocol/messages.ts";
 import type { AgreementRules } from "../protocol/rules.ts";
@@ -18,6 +19,9 @@ export class Voting {
   private readonly rules: AgreementRules;
   /** P-7: cuts and certificates already written to the WAL, with their heights. */
   private readonly persisted = new Map<string, number>();
+  /** The height of the latest PREPARE, and the time of the latest COMMIT. */
+  private preparedHeight = 0;
+  private committedAt: Nanos | undefined;
 
   constructor(context: AgreementContext) {
     this.context = context;
@@ -113,6 +117,19 @@ export class Voting {
     return Nanos.of(proposal.arrivedAt + state.params.inclusionDelay);
   }
 
+  /** S-4: whether this replica has just signed a COMMIT, or expects to sign one because it has sent PREPARE. */
+  get commitPhase(): CommitPhase {
+    const { state, instances } = this.context;
+    if (this.committedAt === state.now) return "sending";
+    const instance = instances.find(this.preparedHeight);
+    const isExpected =
+      state.viewActive &&
+      this.preparedHeight > state.delivered.height &&
+      instance?.preparedIn === state.view &&
+      instance.committedIn !== state.view;
+    return isExpected ? "expected" : "none";
+  }
+
   /** Sends every vote that has become possible, lowest height first. */
   voteReady(): void {
     const { state } = this.context;
@@ -166,6 +183,7 @@ export class Voting {
     if (!this.checkProposal(open, proposal, chosen !== undefined)) return;
     this.persistCut(cut, open.key);
     instance.preparedIn = state.view;
+    this.preparedHeight = instance.height;
     this.sign("prepare", instance, proposal.digest);
   }
 
@@ -233,6 +251,7 @@ export class Voting {
     // P-7: before COMMIT, persist the certificate and cut of every height above the last final one.
     for (const it of [...(chain ?? []), certificate]) this.persistCertified(it);
     instance.committedIn = state.view;
+    this.committedAt = state.now;
     this.sign("commit", instance, certificate.digest);
   }
 

@@ -20,6 +20,9 @@ interface Waiting {
 /** S-4: when to send heartbeats, the empty batches that only advance a lane's head. */
 export type HeartbeatMode = "always" | "forTransactions" | "never";
 
+/** S-4: whether the replica is sending a COMMIT now, or expects to send one soon. */
+export type CommitPhase = "sending" | "expected" | "none";
+
 const WAITING_CODES = { sender: "SENDER", capacity: "CAPACITY", validity: "WINDOW" } as const;
 
 /**
@@ -290,11 +293,11 @@ export class Sightings {
   }
 
   /** S-4: returns the next batch if one is due. */
-  batchDue(epoch: Epoch, mode: HeartbeatMode): LaneBatch | undefined {
+  batchDue(epoch: Epoch, mode: HeartbeatMode, phase: CommitPhase = "none"): LaneBatch | undefined {
     const { state, clocks } = this.context;
     this.dropOverdue();
     if (mode === "never") this.suppressedAt = state.now;
-    if (!this.isTime(mode)) return undefined;
+    if (!this.isTime(mode, phase)) return undefined;
     this.retryAt = state.now + state.params.batchInterval;
     const measured = clocks.ahead(state.committee.f, state.now);
     const ahead = state.rules.lanes.clockAhead(measured, state.now - this.foreignHead());
@@ -308,6 +311,7 @@ export class Sightings {
     const sealed = this.own.seal(epoch, state.now, this.foreignHead());
     if (sealed === undefined) return undefined;
     this.retryAt = 0n;
+    state.batching.record(sealed.sighted.length, state.now);
     if (sealed.sighted.length > 0) this.heartbeats = 0;
     else this.backOff();
     return sealed.batch;
@@ -332,23 +336,28 @@ export class Sightings {
     this.heartbeatGap = Duration.of(minTime(this.heartbeatGap * 2n, params.heartbeatGapMax));
   }
 
-  private isTime(mode: HeartbeatMode): boolean {
+  private isTime(mode: HeartbeatMode, phase: CommitPhase): boolean {
     const { now } = this.context.state;
     const last = this.own.lastSentAt;
     if (last === undefined) return this.own.hasSightings || this.wantsHeartbeat(mode);
     if (this.own.isFull) return true;
-    if (this.own.hasSightings) return now >= last + this.interval;
-    return this.wantsHeartbeat(mode) && now >= this.heartbeatAt(last);
+    if (this.own.hasSightings) return now >= last + this.interval(phase);
+    return this.wantsHeartbeat(mode) && now >= this.heartbeatAt(last, phase);
   }
 
-  /** S-4: the batch interval, extended while the host is overloaded (P-9). */
-  private get interval(): bigint {
-    const { lag, now, params } = this.context.state;
-    return params.batchInterval + lag.pause(params.batchInterval, now);
+  /**
+   * S-4: the batch interval, extended under load (P-10). A batch that is sent with a COMMIT shares its disk
+   * write and its packets, so the lane sends early for a COMMIT and waits for one that is expected.
+   */
+  private interval(phase: CommitPhase): bigint {
+    const { batching, lag, now, params } = this.context.state;
+    const delay = batching.laneDelay(now, lag.batchingDelay(now));
+    if (phase === "sending" && params.batchHoldMax > 0n) return delay;
+    return params.batchInterval + (phase === "expected" ? maxTime(delay, params.batchHoldMax) : delay);
   }
 
-  private heartbeatAt(last: bigint): bigint {
-    const { interval } = this;
+  private heartbeatAt(last: bigint, phase: CommitPhase): bigint {
+    const interval = this.interval(phase);
     return maxTime(last + maxTime(this.heartbeatGap, interval), this.suppressedAt + interval);
   }
 
@@ -361,13 +370,13 @@ export class Sightings {
   }
 
   /** The next time at which a batch may be due or the verification of a transaction times out. */
-  nextBatch(mode: HeartbeatMode): Nanos | undefined {
+  nextBatch(mode: HeartbeatMode, phase: CommitPhase = "none"): Nanos | undefined {
     const last = this.own.lastSentAt ?? this.context.state.now;
     const times: bigint[] = [];
     const overdue = this.own.nextOverdue;
     if (overdue !== undefined) times.push(overdue);
-    if (this.own.hasSightings) times.push(maxTime(this.retryAt, last + this.interval));
-    else if (this.wantsHeartbeat(mode)) times.push(maxTime(this.retryAt, this.heartbeatAt(last)));
+    if (this.own.hasSightings) times.push(maxTime(this.retryAt, last + this.interval(phase)));
+    else if (this.wantsHeartbeat(mode)) times.push(maxTime(this.retryAt, this.heartbeatAt(last, phase)));
     return times.length === 0 ? undefined : Nanos.of(times.reduce(minTime));
   }
 

@@ -3,8 +3,12 @@ import { maxTime } from "./time.ts";
 
 /** Protocol parameters. Those that affect validity must be identical on all validators. */
 export interface Params {
-  /** S-4 (δ): the interval between batches under load. */
+  /** S-4 (δ): the interval between batches under light load. */
   readonly batchInterval: Duration;
+  /** S-4: how much longer a batch may wait in order to be sent together with a COMMIT. Zero turns this off. */
+  readonly batchHoldMax: Duration;
+  /** P-10: the time between proposals under full load. Zero turns adaptive batching off. */
+  readonly batchingDelayMax: Duration;
   /** S-4: the number of consecutive heartbeats (empty batches) before their interval starts doubling. */
   readonly heartbeatsBeforeBackoff: number;
   /** S-4: the maximum interval between heartbeats while work is pending. */
@@ -70,6 +74,8 @@ export const WINDOW_FORMAT_MAX = 16;
 export function defaultParams(n: number): Params {
   const params: Params = {
     batchInterval: Duration.of(maxTime(10n * MILLISECOND, BigInt(n) * MILLISECOND)),
+    batchHoldMax: Duration.of(20n * MILLISECOND),
+    batchingDelayMax: Duration.of(100n * MILLISECOND),
     heartbeatsBeforeBackoff: 10,
     heartbeatGapMax: SECOND,
     batchSightingsMax: 1_024,
@@ -118,6 +124,10 @@ export function checkParams(params: Params): void {
   assert(
     params.viewTimeout >= 4n * params.inclusionDelay,
     "P-5: viewTimeout must be at least 4 × inclusionDelay",
+  );
+  assert(
+    2n * params.batchingDelayMax <= params.inclusionDelay,
+    "P-10: batchingDelayMax must be at most half of inclusionDelay",
   );
   assert(params.viewTimeoutMax >= params.viewTimeout, "P-5: viewTimeoutMax must be at least viewTimeout");
   assert(

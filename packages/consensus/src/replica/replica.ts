@@ -317,7 +317,11 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     const { state } = this;
 
     const batch = state.runsLane
-      ? this.sightings.batchDue(state.committee.epoch, this.heartbeatMode(this.quietUntil))
+      ? this.sightings.batchDue(
+          state.committee.epoch,
+          this.heartbeatMode(this.quietUntil),
+          this.voting.commitPhase,
+        )
       : undefined;
     if (batch !== undefined) {
       state.out.persist({ kind: "batch", batch });
@@ -377,7 +381,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
       this.requests.next,
       this.pacemaker.nextAt,
       this.proposer.nextAt,
-      this.sightings.nextBatch(this.heartbeatMode(quietUntil)),
+      this.sightings.nextBatch(this.heartbeatMode(quietUntil), this.voting.commitPhase),
       quietUntil,
       this.sendsOffers ? this.inclusion.nextOffer : undefined,
       this.resend.nextPing,

@@ -5,8 +5,6 @@ import { maxTime, minTime } from "../protocol/time.ts";
 const LAG_MAX = 250n * MILLISECOND;
 /** Timer jitter up to this is normal. */
 const NORMAL_JITTER = 10n * MILLISECOND;
-/** A pause is at most this multiple of the interval it extends. */
-const PAUSE_FACTOR_MAX = 3n;
 /** Timeouts grow by four times the lag: a request and its response are each delayed at both ends. */
 const GRACE_FACTOR = 4n;
 
@@ -71,9 +69,8 @@ export class LagMonitor {
     return Duration.of(minTime(worst, LAG_MAX));
   }
 
-  /** The time to add to a send interval. Ignores WAL delays, since pausing does not help a slow disk. */
-  pause(interval: Duration, now: Nanos): bigint {
-    const lag = this.wakes.at(now);
-    return lag <= NORMAL_JITTER ? 0n : minTime((lag - NORMAL_JITTER) / 2n, PAUSE_FACTOR_MAX * interval);
+  /** P-10: the batching delay that this host needs. Ignores WAL delays, since pausing does not help a slow disk. */
+  batchingDelay(now: Nanos): bigint {
+    return maxTime(this.wakes.at(now) - NORMAL_JITTER, 0n);
   }
 }

@@ -9,6 +9,7 @@ import type { Params } from "../protocol/params.ts";
 import { RULES, type Rules } from "../protocol/rules.ts";
 import type { Chain, DigestSigner } from "../protocol/signing.ts";
 import type { Checkpoint } from "../wal/records.ts";
+import { Batching } from "./batching.ts";
 import { Outbox, type ReplicaConfig } from "./io.ts";
 import { LagMonitor } from "./lag-monitor.ts";
 
@@ -34,6 +35,7 @@ export class ReplicaState {
   readonly out = new Outbox();
   readonly table = new TransactionTable();
   readonly lag = new LagMonitor();
+  readonly batching: Batching;
 
   now: Nanos;
   /** P-7, S-3: set if the WAL is lost or outdated. The replica then follows the chain but signs nothing. */
@@ -64,6 +66,7 @@ export class ReplicaState {
   constructor(config: ReplicaConfig, rules: Rules = RULES) {
     const { genesis, params } = config;
     this.config = config;
+    this.batching = new Batching(config.params);
     this.params = params;
     this.rules = rules;
     this.chain = config.chain;

@@ -41,7 +41,7 @@ describe("host lag", () => {
     lag.onBatchReturned(8, at(200));
     expect(lag.at(at(200))).toBe(60n * MS);
     // Loopback delay alone does not cause pauses.
-    expect(lag.pause(core.Duration.of(10n * MS), at(200))).toBe(0n);
+    expect(lag.batchingDelay(at(200))).toBe(0n);
   });
 
   test("P-9, P-8 no view change occurs when messages queue but wakes are on time", () => {
@@ -68,15 +68,10 @@ describe("host lag", () => {
 
   test("P-9 lag is capped at 250 ms", () => {
     expect(lateBy(600_000).at(at(600_000))).toBe(250n * MS);
-    // The proposal interval for 31 validators is 62 ms.
-    expect(lateBy(600_000).pause(core.Duration.of(62n * MS), at(600_000))).toBe(120n * MS);
   });
 
-  test("P-9 send intervals grow with lag up to four times, and ignore normal jitter", () => {
-    const pauses = [0, 10, 30, 60, 200].map(
-      (ms) => lateBy(ms).pause(core.Duration.of(10n * MS), at(ms)) / MS,
-    );
-    expect(pauses).toEqual([0n, 0n, 10n, 25n, 30n]);
+  test("P-9 the batching delay grows with lag, and ignores normal jitter", () => {
+    expect([0, 10, 30, 60].map((ms) => lateBy(ms).batchingDelay(at(ms)) / MS)).toEqual([0n, 0n, 20n, 50n]);
   });
 
   test("P-9, O-5 a lagging cluster uses fewer heights for the same load, without a view change", () => {

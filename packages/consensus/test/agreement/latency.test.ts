@@ -49,7 +49,8 @@ describe("a loaded chain", () => {
     (run) => {
       const { n, md } = run;
       // The proposal interval must not be a multiple of this, or simultaneous events would race.
-      const params = { batchInterval: core.Duration.of(7n * MS) };
+      const fixedIntervals = { batchHoldMax: core.Duration.of(0n), batchingDelayMax: core.Duration.of(0n) };
+      const params = { ...fixedIntervals, batchInterval: core.Duration.of(7n * MS) };
       const cluster = new SmallCluster(n, { delay: md, params });
       const { batchInterval, proposalInterval } = cluster.config.params;
       const arrivals: Arrival[] = [];

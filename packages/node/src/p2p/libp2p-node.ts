@@ -80,8 +80,8 @@ export async function createNode(options: Libp2pNodeOptions): Promise<Libp2p> {
   });
 }
 
-// Workarounds for two behaviours of noise and yamux that double the cost of a small frame. Both patch public
-// methods, and do nothing if a later library version removes the method.
+// N-440: workarounds for two behaviours of noise and yamux that each double the cost of a small frame. Both
+// patch a library method. `test/p2p/packets.test.ts` fails if either stops applying.
 
 /** A message as noise passes it to the socket: length, ciphertext and tag. */
 interface MessageParts extends Iterable<Uint8Array> {

@@ -1,0 +1,33 @@
+import { Socket } from "node:net";
+import { must } from "@touchmark/core";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { makeNode } from "./libp2p-nodes.ts";
+import { until } from "./nodes.ts";
+
+const FRAMES = 200;
+/** For libp2p's own messages, such as yamux's pings. */
+const OTHER_WRITES_MAX = 20;
+
+// If this fails after an upgrade of libp2p, a patch in libp2p-node.ts no longer applies. Without `joinParts`, a
+// frame takes two writes. Without `batchWindowUpdates`, the receiver also writes once per frame.
+test("N-440 a small frame costs one socket write, and the receiver writes nothing for it", async () => {
+  const [a, b] = [makeNode(1), makeNode(2)];
+  for (const { transport, node } of [a, b]) {
+    await transport.start(node);
+    onTestFinished(() => transport.close());
+  }
+  b.transport.admit([{ key: a.node.key, addresses: [] }]);
+  a.transport.admit([{ key: b.node.key, addresses: [must(b.transport.addresses[0], "an address")] }]);
+  await until(() => a.node.sees(b.node) && b.node.sees(a.node));
+  const write = vi.spyOn(Socket.prototype, "write");
+  onTestFinished(() => write.mockRestore());
+  for (let i = 0; i < FRAMES; i++) {
+    const received = Promise.withResolvers<unknown>();
+    b.node.onFrame = received.resolve;
+    a.transport.send(b.node.key, "consensus", new Uint8Array(100));
+    await received.promise;
+  }
+  const tcpWrites = write.mock.contexts.filter((it) => it instanceof Socket && it.remotePort !== undefined);
+  expect(tcpWrites.length).toBeGreaterThanOrEqual(FRAMES);
+  expect(tcpWrites.length).toBeLessThanOrEqual(FRAMES + OTHER_WRITES_MAX);
+});
