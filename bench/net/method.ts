@@ -74,7 +74,7 @@ export class Method<Transaction> {
   }
 
   /** Final transfers per second. */
-  async peak(signed = this.signForPeak()): Promise<number> {
+  async peak(signed: readonly (readonly Transaction[])[] = this.signForPeak()): Promise<number> {
     const rates: number[] = [];
     for (const [at, outstanding] of this.sizes.outstanding.entries())
       rates.push(await this.sustain(must(signed[at], "signed transfers"), outstanding));

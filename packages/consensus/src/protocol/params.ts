@@ -9,6 +9,9 @@ export interface Params {
   readonly batchHoldMax: Duration;
   /** P-10: the time between proposals under full load. Zero turns adaptive batching off. */
   readonly batchingDelayMax: Duration;
+  /** P-10: the transactions per second at which the batching delay starts, and at which it is longest. */
+  readonly batchingRateMin: number;
+  readonly batchingRateMax: number;
   /** S-4: the number of consecutive heartbeats (empty batches) before their interval starts doubling. */
   readonly heartbeatsBeforeBackoff: number;
   /** S-4: the maximum interval between heartbeats while work is pending. */
@@ -76,6 +79,8 @@ export function defaultParams(n: number): Params {
     batchInterval: Duration.of(maxTime(10n * MILLISECOND, BigInt(n) * MILLISECOND)),
     batchHoldMax: Duration.of(20n * MILLISECOND),
     batchingDelayMax: Duration.of(100n * MILLISECOND),
+    batchingRateMin: 200,
+    batchingRateMax: 1_500,
     heartbeatsBeforeBackoff: 10,
     heartbeatGapMax: SECOND,
     batchSightingsMax: 1_024,
@@ -128,6 +133,10 @@ export function checkParams(params: Params): void {
   assert(
     2n * params.batchingDelayMax <= params.inclusionDelay,
     "P-10: batchingDelayMax must be at most half of inclusionDelay",
+  );
+  assert(
+    params.batchingRateMin < params.batchingRateMax,
+    "P-10: batchingRateMax must exceed batchingRateMin",
   );
   assert(params.viewTimeoutMax >= params.viewTimeout, "P-5: viewTimeoutMax must be at least viewTimeout");
   assert(

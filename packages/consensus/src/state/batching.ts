@@ -1,13 +1,10 @@
-import { MILLISECOND, type Nanos } from "@touchmark/core";
+import { type Nanos, SECOND } from "@touchmark/core";
 import type { Params } from "../protocol/params.ts";
 import { maxTime, minTime } from "../protocol/time.ts";
 
+const PERIODS_PER_SECOND = 4;
 /** Load is counted in periods of this length. */
-const PERIOD = 250n * MILLISECOND;
-/** Up to this many transactions per period (200 per second), nothing is delayed. */
-const IDLE_COUNT_MAX = 50;
-/** At this many transactions per period (1,500 per second), the delay reaches `batchingDelayMax`. */
-const FULL_COUNT = 375;
+const PERIOD = SECOND / BigInt(PERIODS_PER_SECOND);
 /** A lane sends two batches per block, so that a proposal finds a recent one. */
 const LANE_DIVISOR = 2n;
 /** A bundle waits least, because its delay also shifts the other validators' timestamps (O-1). */
@@ -19,14 +16,14 @@ const BUNDLE_DIVISOR = 16n;
  * cost. Each interval is measured from the previous send, so nothing waits after a quiet period.
  */
 export class Batching {
-  private readonly delayMax: bigint;
+  private readonly params: Params;
   /** The end of the current period. */
   private endsAt = 0n;
   private current = 0;
   private previous = 0;
 
-  constructor({ batchingDelayMax }: Pick<Params, "batchingDelayMax">) {
-    this.delayMax = batchingDelayMax;
+  constructor(params: Params) {
+    this.params = params;
   }
 
   /** Counts transactions that arrived now. */
@@ -38,10 +35,11 @@ export class Batching {
   /** The minimum time between two proposals. `lagDelay` is the delay that an overloaded host needs (P-9). */
   blockDelay(now: Nanos, lagDelay = 0n): bigint {
     this.advance(now);
-    const excess = Math.max(this.current, this.previous) - IDLE_COUNT_MAX;
+    const { batchingDelayMax, batchingRateMin, batchingRateMax } = this.params;
+    const excess = PERIODS_PER_SECOND * Math.max(this.current, this.previous) - batchingRateMin;
     const loadDelay =
-      excess <= 0 ? 0n : (this.delayMax * BigInt(excess)) / BigInt(FULL_COUNT - IDLE_COUNT_MAX);
-    return minTime(maxTime(loadDelay, lagDelay), this.delayMax);
+      excess <= 0 ? 0n : (batchingDelayMax * BigInt(excess)) / BigInt(batchingRateMax - batchingRateMin);
+    return minTime(maxTime(loadDelay, lagDelay), batchingDelayMax);
   }
 
   /** The time added to the interval between lane batches (S-4). */

@@ -61,9 +61,13 @@ test("P-10 the leader does not pause after a full block", () => {
   expect(must([...cluster.at(1).finalAt.values()].at(-1), "finality")).toBeLessThan(T0 + 1_000n * MS);
 });
 
-test("S-4 under light load, a lane sends one batch per block, together with its COMMIT", () => {
-  const { blocks, batches } = run({}, 200, 3n * MS);
-  expect(batches).toBeLessThanOrEqual(4 * (blocks + 2));
-  const separate = run({ batchHoldMax: OFF }, 200, 3n * MS);
-  expect(separate.batches).toBeGreaterThan(4 * (separate.blocks + 2));
+test("S-4 under light load, nearly every batch is sent together with a COMMIT", () => {
+  const [held, separate] = [{}, { batchHoldMax: OFF }].map((params) => {
+    const { sent } = run(params, 100, 6n * MS + 1_000n).cluster.at(1);
+    const timesOf = (kind: string) => sent.filter((it) => it.message.kind === kind).map((it) => it.at);
+    const commits = new Set(timesOf("commit"));
+    return timesOf("batch").filter((it) => commits.has(it)).length / timesOf("batch").length;
+  });
+  expect(held).toBeGreaterThan(0.9);
+  expect(separate).toBeLessThan(0.5);
 });

@@ -137,8 +137,8 @@ describe("transactions that expire unshared", () => {
 });
 
 describe("batch timing", () => {
-  test("S-4 the first sighting is sent immediately, then one batch every δ under load", () => {
-    const rig = new Rig().to(MS);
+  test("S-4 the first sighting is sent immediately, then one batch every δ without P-10", () => {
+    const rig = new Rig({ batchingDelayMax: core.Duration.of(0n) }).to(MS);
     const delta = rig.params.batchInterval;
     for (let i = 0; i < 100; i++) {
       rig.arrive(`t${i}`);

@@ -128,7 +128,10 @@ export function randomPlan(seed: number, options: PlanOptions): Plan {
   const laneParams = isPoisoned ? withShortLanes(prng.fork("lanes"), params) : params;
   return {
     seed,
-    params: withEarlyCheckpoints(prng.fork("checkpoints"), laneParams),
+    params: withEarlyCheckpoints(
+      prng.fork("checkpoints"),
+      withEagerBatching(prng.fork("batching"), laneParams),
+    ),
     validators,
     joiners,
     hosts: hosts.map((it) => (it.key === validators ? { ...it, adversary: sets.joiner } : it)),
@@ -225,6 +228,11 @@ function tightened(prng: Prng, params: Params): Params {
   return keepsFew
     ? { ...limited, retainedHeights: Math.max(2 * params.window, limited.snapshotEvery) }
     : limited;
+}
+
+/** P-10: a run's traffic is too light for the default rates, so some runs lengthen intervals at any rate. */
+function withEagerBatching(prng: Prng, params: Params): Params {
+  return prng.chance(CHANGE_SHARE) ? { ...params, batchingRateMin: 0, batchingRateMax: 8 } : params;
 }
 
 /** S-8: sometimes lowers `snapshotBytes`, so that ordinary traffic causes checkpoints at irregular heights. */
