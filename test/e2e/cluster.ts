@@ -136,8 +136,9 @@ export class Cluster {
     }
   }
 
-  /** Checks that all nodes agree on every final block and on all balances. */
-  async expectOneChain(apis: readonly Api[] = this.apis): Promise<void> {
+  /** Checks that all nodes agree on every final block and on all balances. Returns the chain's txids in hex. */
+  async expectOneChain(apis: readonly Api[] = this.apis): Promise<readonly string[]> {
+    const txids: string[] = [];
     const finalHeights = async () =>
       (await Promise.all(apis.map((it) => it.status()))).map((it) => it.finalHeight);
     await this.until("equal heights", async () => new Set(await finalHeights()).size === 1);
@@ -152,9 +153,11 @@ export class Cluster {
         ].join(),
       );
       expect(new Set(summaries).size).toBe(1);
+      for (const { txid } of blocks[0]?.transactions ?? []) txids.push(bytesToHex(txid));
     }
     const balances = await Promise.all(apis.map((api) => this.balancesOf(api)));
     for (const it of balances) expect(it).toEqual(balances[0]);
     expect(balances[0]?.reduce((sum, it) => sum + it, 0)).toBe(MINTED * PARTIES);
+    return txids;
   }
 }

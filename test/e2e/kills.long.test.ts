@@ -4,5 +4,7 @@ import { killAtRandom } from "./kills.ts";
 
 afterEach(() => Cluster.stopAll());
 
-test("N-3, P-7 200 kills at random times under load lose no acknowledged payment", () =>
-  killAtRandom(2, 200));
+const KILLS = Number(process.env["KILLS"] ?? 200);
+
+test(`N-3, N-31, P-7 ${KILLS} kills under load lose no acknowledged payment and cause no double signature`, () =>
+  killAtRandom(2, KILLS));

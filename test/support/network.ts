@@ -42,6 +42,8 @@ export interface StartOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** A command and its arguments that the node command is appended to. */
   readonly wrapper?: readonly string[];
+  /** A script to run instead of `touchmark-node`. */
+  readonly main?: string;
 }
 
 /** The offset of the P2P port from a node's port base. */
@@ -256,13 +258,17 @@ export class TestNetwork {
   }
 
   /** Starts a node with extra environment variables or a wrapper command. */
-  startWith(i: number, { env = {}, wrapper = [] }: StartOptions, ...flags: readonly string[]): void {
+  startWith(
+    i: number,
+    { env = {}, wrapper = [], main = NODE_MAIN }: StartOptions,
+    ...flags: readonly string[]
+  ): void {
     const node = must(this.nodes[i], "node");
     node.output = "";
     const [program = "", ...args] = [
       ...wrapper,
       process.execPath,
-      NODE_MAIN,
+      main,
       "start",
       "--home",
       node.home,

@@ -20,7 +20,8 @@ import {
 } from "@touchmark/core";
 import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/native";
 import { afterEach, expect, test } from "vitest";
-import { ConsensusLoop } from "../../src/consensus/loop.ts";
+import { ConsensusLoop, type ReplicaFactory } from "../../src/consensus/loop.ts";
+import { checkpointOf, recordOf, voteOf } from "../storage/wal/records.ts";
 import { FakeMempool, HashExecutor, MemoryWal, metadataOf, processClock } from "./fakes.ts";
 
 const N = 4;
@@ -54,8 +55,9 @@ class TestValidator {
     this.loop = this.createLoop();
   }
 
-  private createLoop(): ConsensusLoop {
+  createLoop(createReplica?: ReplicaFactory): ConsensusLoop {
     const loop = new ConsensusLoop(this.config, this.key, {
+      createReplica,
       clock: processClock,
       wal: this.wal,
       executor: this.executor,
@@ -208,6 +210,21 @@ test("N-1, P-7 a crashed loop recovers from its WAL while the others keep runnin
   const common = Math.min(...validators.map((it) => it.executor.height));
   const roots = new Set(validators.map((it) => bytesToHex(must(it.executor.roots[common], "root"))));
   expect(roots.size).toBe(1);
+});
+
+test("N-384 a checkpoint stores the bodies that it retains again, and no others", () => {
+  const validator = must(createValidators()[0], "a validator");
+  const [ordered, pending, record] = [recordOf(1), recordOf(2), checkpointOf(3)];
+  if (ordered.kind !== "body" || pending.kind !== "body" || record.kind !== "checkpoint")
+    throw new Error("expected two bodies and a checkpoint");
+  validator.mempool.stored.set(bytesToKey(ordered.transaction.txid), utf8ToBytes("ordered"));
+  validator.mempool.stored.set(bytesToKey(pending.transaction.txid), utf8ToBytes("pending"));
+  const checkpoint = { ...record.checkpoint, retained: [voteOf(4), pending] };
+  validator.loop = validator.createLoop(() => ({
+    step: () => [{ kind: "persist", record: { kind: "checkpoint", checkpoint } }],
+  }));
+  validator.start();
+  expect(validator.wal.bodies).toEqual([utf8ToBytes("pending")]);
 });
 
 test("N-2, M-2 a frame that does not decode is rejected and penalised before it reaches the replica", () => {
