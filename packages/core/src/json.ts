@@ -57,11 +57,13 @@ function valueToJson(shape: Shape, value: unknown): Json | undefined {
 }
 
 function fieldsToJson(fields: FieldShapes, value: Readonly<Record<string, unknown>>): Record<string, Json> {
-  const entries = Object.entries(fields).flatMap(([name, shape]): (readonly [string, Json])[] => {
-    const json = valueToJson(shape, value[name]);
-    return json === undefined ? [] : [[name, json]];
-  });
-  return Object.fromEntries(entries);
+  const object: Record<string, Json> = {};
+  for (const name of Object.keys(fields)) {
+    const shape = fields[name];
+    const json = shape && valueToJson(shape, value[name]);
+    if (json !== undefined) object[name] = json;
+  }
+  return object;
 }
 
 /** Parses and validates JSON against a schema. A rejection includes the path of the invalid field. */

@@ -17,9 +17,12 @@ export { nameKey } from "./engine/participant-names.ts";
 export {
   EVENTS_MAX,
   encodeReceipts,
+  isTransactionReceipt,
   type Receipt,
+  type ReceiptStatus,
   type RefusalRecord,
   receiptSchema,
+  receiptStatusOf,
 } from "./engine/receipt.ts";
 export * from "./engine/receipt-digest.ts";
 export { recent } from "./engine/recent-transactions.ts";

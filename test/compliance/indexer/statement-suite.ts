@@ -14,6 +14,7 @@ interface Item {
   readonly source?: string;
   readonly version?: string;
   readonly counterparty?: string;
+  readonly height?: number;
 }
 
 /** Amounts by account and currency. */
@@ -84,7 +85,42 @@ export async function expectStatementsAddUp(
 
 const SETTLED = "bracket-void.story";
 
+/** Each block is followed by empty ones, so that a range of 32 heights holds two or three blocks. */
+const SPACING = 15;
+
+async function expectSameAcrossRanges(
+  { genesisWrites, blocks }: History,
+  database: NewDatabase,
+): Promise<void> {
+  const dense = await caughtUp(new MemoryChain(genesisWrites, blocks), await database());
+  const spaced = await caughtUp(new MemoryChain(genesisWrites), await database());
+  for (const block of blocks) {
+    for (let i = 1; i < SPACING; i++) spaced.chain.append({ writes: [], receipts: [] });
+    spaced.chain.append(block);
+    await spaced.catchUp();
+  }
+  const ids = dense.chain.all(participants).map((it) => idToText("acct", it.key));
+  const statements = async (node: IndexedNode, limit: number) =>
+    (await Promise.all(ids.map((id) => movementsOf(node, id, limit)))).flat();
+  const expected = (await statements(dense, 100)).map((it) => ({
+    ...it,
+    height: (it.height ?? 0) * SPACING,
+  }));
+  expect(await statements(spaced, 1)).toEqual(expected);
+  const heights = new Set(expected.map((it) => it.height));
+  expect(heights.size).toBeGreaterThan(1);
+  for (const pruned of [...heights].sort((a, b) => a - b)) {
+    spaced.chain.first = Height.of(pruned + 1);
+    spaced.chain.append({ writes: [], receipts: [] });
+    expect(await statements(spaced, 2)).toEqual(expected.filter((it) => it.height > pruned));
+  }
+}
+
 export function statementSuite(database: NewDatabase): void {
+  test("N-432 statements stay complete across ranges of heights, and when part of a range is pruned", async () => {
+    await expectSameAcrossRanges(new PlayedStory(SETTLED).ledger, database);
+  });
+
   test("N-290 N-291 N-292 after a disputed order, statements and earnings add up to the ledger's balances", async () => {
     await expectStatementsAddUp(new PlayedStory(SETTLED).ledger, database);
   });

@@ -1,11 +1,12 @@
 import { defaultParams, type FinalityCertificate } from "@touchmark/consensus";
-import { byteAt, bytesToKey, type Duration, Height, Nanos, type Txid } from "@touchmark/core";
-import type { Receipt, Transaction } from "@touchmark/state";
+import { byteAt, type Duration, Height, Nanos, type Txid } from "@touchmark/core";
+import type { Transaction } from "@touchmark/state";
 import type { ChainReader } from "../execution/chain-reader.ts";
 import type { BlockRecord } from "../execution/tables.ts";
 import { unlessDamaged } from "../storage/damage-reports.ts";
 import { ActivityLog } from "./activity-log.ts";
 import { ExpiryCheck } from "./expiry-check.ts";
+import { type AwaitedTransaction, OutcomeWaiters, type Watch } from "./outcome-waiters.ts";
 
 /** Tracks the final height for the API and wakes the requests that wait for a transaction or a height. */
 
@@ -73,17 +74,6 @@ export class FinalTxidFilter {
   }
 }
 
-type WaitResult =
-  /** `receipt` is set if it was read with the rest of the block. Otherwise the caller reads it. */
-  | { readonly kind: "final"; readonly height: Height; readonly receipt: Receipt | undefined }
-  | { readonly kind: "expired" }
-  | { readonly kind: "late" };
-
-interface Waiter {
-  readonly validUntil: Nanos;
-  readonly end: (result: WaitResult) => void;
-}
-
 /** Read all receipts of a block in one pass if at least 1 in this many of its transactions is awaited. */
 const BULK_READ_RATIO = 8;
 /** Recent certificates are cached because they may not be on disk yet. */
@@ -97,7 +87,7 @@ const VALIDITY_MAX = defaultParams(1).ttl;
 /** N-71: The final height as seen by the API, and the requests that wait for it to advance. */
 export class FinalityTracker {
   private readonly chain: ChainReader;
-  private readonly waiters = new Map<string, Set<Waiter>>();
+  private readonly waiters = new OutcomeWaiters();
   private readonly certificates = new Map<number, FinalityCertificate>();
   private readonly listeners = new Set<() => void>();
   private readonly txids = new FinalTxidFilter(VALIDITY_MAX);
@@ -105,15 +95,17 @@ export class FinalityTracker {
   readonly activity = new ActivityLog(() => Date.now());
   finalHeight: Height;
   private cachedHorizon: { readonly height: Height; readonly horizon: Nanos | undefined } | undefined;
-  /** The earliest `validUntil` of any waiter. */
-  private firstExpiry: Nanos | undefined;
   halted: string | undefined;
-  waiting = 0;
 
   constructor(chain: ChainReader, finalHeight: Height) {
     this.chain = chain;
     this.expiry = new ExpiryCheck(chain, VALIDITY_MAX, () => performance.now());
     this.finalHeight = finalHeight;
+  }
+
+  /** The number of transactions that requests wait for. */
+  get waiting(): number {
+    return this.waiters.size;
   }
 
   /** The horizon of the final height. Undefined at genesis. */
@@ -185,64 +177,32 @@ export class FinalityTracker {
     const before = this.finalHeight;
     this.finalHeight = height;
     const isSmallStep = height - before <= UNAWAITED_BLOCKS_MAX;
-    for (let at = before + 1; at <= height && (isSmallStep || this.waiting > 0); at++) {
+    for (let at = before + 1; at <= height && (isSmallStep || !this.waiters.isEmpty); at++) {
       const block = unlessDamaged(() => this.chain.block(Height.of(at)));
       if (block === undefined) continue;
+      this.cachedHorizon = { height: block.height, horizon: block.horizon };
       this.txids.add(block);
       this.activity.add(block);
-      if (this.waiting > 0) unlessDamaged(() => this.resolveFinal(block));
+      if (!this.waiters.isEmpty) unlessDamaged(() => this.resolveFinal(block));
     }
-    unlessDamaged(() => this.resolveExpired());
+    const horizon = this.waiters.isEmpty ? undefined : unlessDamaged(() => this.horizon);
+    if (horizon !== undefined) this.waiters.expire(horizon);
     for (const listener of this.listeners) listener();
   }
 
-  /** Resolves when the transaction is final or expired, or after `ms` milliseconds. */
-  wait(txid: Txid, validUntil: Nanos, ms: number): Promise<WaitResult> {
-    const key = bytesToKey(txid);
-    const waiters = this.waiters.get(key) ?? new Set();
-    this.waiters.set(key, waiters);
-    const promise = new Promise<WaitResult>((resolve) => {
-      const timer = setTimeout(() => waiter.end({ kind: "late" }), ms);
-      const waiter: Waiter = {
-        validUntil,
-        end: (result) => {
-          clearTimeout(timer);
-          if (!waiters.delete(waiter)) return;
-          this.waiting--;
-          if (waiters.size === 0) this.waiters.delete(key);
-          resolve(result);
-        },
-      };
-      waiters.add(waiter);
-      this.waiting++;
-    });
-    if (this.firstExpiry === undefined || validUntil < this.firstExpiry) this.firstExpiry = validUntil;
-    return promise;
+  /** Starts to collect the outcomes of transactions that are not final yet. */
+  watch(transactions: readonly AwaitedTransaction[]): Watch {
+    return this.waiters.watch(transactions);
   }
 
   private resolveFinal({ height, transactions }: BlockRecord): void {
     const { chain, waiters } = this;
-    const awaited = transactions.map(({ txid }) => bytesToKey(txid)).filter((key) => waiters.has(key));
-    if (awaited.length * BULK_READ_RATIO < transactions.length) {
-      for (const key of awaited) this.resolveWaiters(key, { kind: "final", height, receipt: undefined });
-    } else if (awaited.length > 0) {
-      for (const receipt of chain.receipts(height))
-        if (receipt.kind === "transaction")
-          this.resolveWaiters(bytesToKey(receipt.txid), { kind: "final", height, receipt });
-    }
-  }
-
-  private resolveWaiters(key: string, result: WaitResult): void {
-    for (const waiter of [...(this.waiters.get(key) ?? [])]) waiter.end(result);
-  }
-
-  private resolveExpired(): void {
-    if (this.firstExpiry === undefined || this.waiting === 0 || !this.isPast(this.firstExpiry)) return;
-    let first: Nanos | undefined;
-    for (const waiter of [...this.waiters.values()].flatMap((it) => [...it])) {
-      if (this.isPast(waiter.validUntil)) waiter.end({ kind: "expired" });
-      else if (first === undefined || waiter.validUntil < first) first = waiter.validUntil;
-    }
-    this.firstExpiry = first;
+    const isAwaited = transactions.map(({ txid }) => waiters.has(txid));
+    const awaited = transactions.filter((_, at) => isAwaited[at]);
+    if (awaited.length === 0) return;
+    const isBulkRead = awaited.length * BULK_READ_RATIO >= transactions.length;
+    const statuses = isBulkRead ? chain.receiptStatuses(height, isAwaited) : [];
+    for (const [at, { txid }] of awaited.entries())
+      waiters.resolve(txid, { kind: "final", height, status: statuses[at] });
   }
 }

@@ -2,7 +2,7 @@ import { type BatchItem, type EncryptionKeyPair, signedEnvelope, statusOfCode } 
 import { bytesToKey, type Hasher, type Height, isRejection, Nanos, type Txid, toTxid } from "@touchmark/core";
 import {
   decodeTransaction,
-  type Receipt,
+  type ReceiptStatus,
   type SaltSource,
   type Transaction,
   validUntilOf,
@@ -21,6 +21,7 @@ import type { EventFeed } from "./event-feed.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
 import type { ApiLimits } from "./limits.ts";
 import type { NodeLink } from "./node-link.ts";
+import type { WaitResult } from "./outcome-waiters.ts";
 import { busy, mayExecuteAfter, PROBLEMS, Problem } from "./problems.ts";
 import { Viewer } from "./viewer.ts";
 
@@ -119,14 +120,10 @@ export class Service {
     const { finality, limits } = this;
     if (finality.halted !== undefined) throw new Problem("NODE_HALTED", finality.halted);
     if (finality.waiting + transactions.length > limits.waiting) throw busy();
-    const checkedHeight = finality.finalHeight;
     const submissions = transactions.map((bytes) => this.parseHeader(bytes));
     const outcomes = submissions.map((it) => this.finalOutcome(it));
     const pending = submissions.filter((_, at) => outcomes[at] === undefined);
-    const admissions = pending.length === 0 ? [] : await this.sendToMempool(pending, address);
-    const results = await Promise.all(
-      pending.map((it, at) => this.resultOf(it, admissions[at], { wait, checkedHeight })),
-    );
+    const results = wait === "final" ? await this.admitAndWait(pending, address) : await this.admit(pending, address);
     let next = 0;
     return outcomes.map((it) => it ?? results[next++] ?? BUSY);
   }
@@ -142,11 +139,7 @@ export class Service {
     return { bytes, txid: toTxid(this.hasher.sha256(bytes)), validUntil: validUntilOf(bytes) };
   }
 
-  private resultOf(
-    { txid, validUntil }: Submission,
-    admission: SubmitResult | undefined,
-    { wait, checkedHeight }: { readonly wait: WaitMode; readonly checkedHeight: Height },
-  ): BatchItem | Promise<BatchItem> {
+  private resultOf({ txid, validUntil }: Submission, admission: SubmitResult | undefined): BatchItem {
     if (admission === undefined || admission.status === "busy") return BUSY;
     if (admission.status === "rejected") {
       // Past `validUntil`, the transaction is either final or expired. Only stored blocks can show which.
@@ -161,24 +154,33 @@ export class Service {
       }
       return rejectionOf(txid, admission.code);
     }
-    return wait === "received" || validUntil === undefined
-      ? { ...EMPTY_ITEM, txid, status: "received" }
-      : this.waitForOutcome(txid, validUntil, checkedHeight);
+    return itemOf("received", txid);
   }
 
-  private async waitForOutcome(txid: Txid, validUntil: Nanos, checkedHeight: Height): Promise<BatchItem> {
-    const { finality, limits } = this;
-    // The transaction may have become final while the mempool call was in flight.
-    const before =
-      finality.finalHeight === checkedHeight ? undefined : this.finalOutcome({ txid, validUntil });
-    if (before !== undefined) return before;
-    const end = await finality.wait(txid, validUntil, limits.waitMs);
-    if (end.kind === "final" && end.receipt !== undefined) return outcomeOf(txid, end.height, end.receipt);
-    const final = this.finalOutcome({ txid, validUntil });
+  private async admit(pending: readonly Submission[], address: string): Promise<readonly BatchItem[]> {
+    const admissions = pending.length === 0 ? [] : await this.sendToMempool(pending, address);
+    return pending.map((it, at) => this.resultOf(it, admissions[at]));
+  }
+
+  private async admitAndWait(pending: readonly Submission[], address: string): Promise<readonly BatchItem[]> {
+    // Under load, the first transactions of a batch are final before the last ones are admitted.
+    const watch = this.finality.watch(pending);
+    const results = await this.admit(pending, address).catch(async (error: unknown) => {
+      await watch.wait([], 0);
+      throw error;
+    });
+    const isReceived = results.map((it) => it.status === "received");
+    const ends = await watch.wait(isReceived, this.limits.waitMs);
+    return pending.map((it, at) => (isReceived[at] ? this.outcomeAfter(it, ends[at]) : (results[at] ?? BUSY)));
+  }
+
+  private outcomeAfter(submission: Submission, end: WaitResult | undefined): BatchItem {
+    const { txid, validUntil } = submission;
+    if (end?.kind === "final" && end.status !== undefined) return outcomeOf(txid, end.height, end.status);
+    const final = this.finalOutcome(submission);
     if (final !== undefined) return final;
-    return end.kind === "expired"
-      ? this.markExpired(txid, validUntil)
-      : { ...EMPTY_ITEM, txid, status: "received" };
+    const isExpired = end?.kind === "expired" && validUntil !== undefined;
+    return isExpired ? this.markExpired(txid, validUntil) : itemOf("received", txid);
   }
 
   /** The outcome of a transaction in a final block, if there is one. */
@@ -196,7 +198,7 @@ export class Service {
     const oldest = this.expired.size < EXPIRED_CACHE_SIZE ? undefined : this.expired.keys().next().value;
     if (oldest !== undefined) this.expired.delete(oldest);
     this.expired.add(bytesToKey(txid));
-    return { ...EMPTY_ITEM, txid, status: "expired", failure: failureOf("EXPIRED") };
+    return itemOf("expired", txid, undefined, "EXPIRED");
   }
 
   isExpired(txid: Txid): boolean {
@@ -208,28 +210,21 @@ export class Service {
   }
 }
 
-const EMPTY_ITEM = { txid: undefined, height: undefined, failure: undefined, mayExecute: undefined } as const;
-const BUSY: BatchItem = { ...EMPTY_ITEM, status: "busy", mayExecute: true };
-
-function rejectionOf(txid: Txid, code: string): BatchItem {
-  return {
-    ...EMPTY_ITEM,
-    txid,
-    status: "rejected",
-    failure: failureOf(code),
-    mayExecute: mayExecuteAfter(code),
-  };
+function itemOf(status: BatchItem["status"], txid?: Txid, height?: Height, code?: string): BatchItem {
+  const failure = code === undefined ? undefined : { code, title: titleOf(code) };
+  return { status, txid, height, failure, mayExecute: undefined };
 }
 
-function outcomeOf(txid: Txid, height: Height, receipt: Receipt): BatchItem {
-  const code = receipt.refusal?.code;
-  return { ...EMPTY_ITEM, txid, height, status: statusOfCode(code), failure: code && failureOf(code) };
+const BUSY: BatchItem = { ...itemOf("busy"), mayExecute: true };
+
+function rejectionOf(txid: Txid, code: string): BatchItem {
+  return { ...itemOf("rejected", txid, undefined, code), mayExecute: mayExecuteAfter(code) };
+}
+
+function outcomeOf(txid: Txid, height: Height, { refusal }: ReceiptStatus): BatchItem {
+  return itemOf(statusOfCode(refusal?.code), txid, height, refusal?.code);
 }
 
 export function titleOf(code: string): string {
   return PROBLEMS.get(code)?.title ?? "";
-}
-
-function failureOf(code: string) {
-  return { code, title: titleOf(code) };
 }

@@ -11,16 +11,20 @@ import {
   Height,
   ID_BYTES,
   type Id,
+  isRejection,
   must,
   type Nanos,
   type Txid,
 } from "@touchmark/core";
 import {
   headOf,
+  isTransactionReceipt,
   type LedgerHead,
   type Named,
   type Reader,
   type Receipt,
+  type ReceiptStatus,
+  receiptStatusOf,
   SINGLETON_KEY,
   type StateHead,
   type StateView,
@@ -188,9 +192,25 @@ export class ChainReader {
 
   /** The receipts of a block's transactions and timers in order, read lazily from index `from`. */
   *receipts(height: Height, from = 0): Iterable<Receipt> {
-    const count = this.outcome(height)?.receipts ?? 0;
-    for (const bytes of readItems(this.source, tables.receipts, height, count, from))
-      yield this.receiptOf(bytes);
+    for (const bytes of this.encodedReceipts(height, from)) yield this.receiptOf(bytes);
+  }
+
+  private encodedReceipts(height: Height, from = 0): Iterable<Uint8Array> {
+    return readItems(this.source, tables.receipts, height, this.outcome(height)?.receipts ?? 0, from);
+  }
+
+  /** The statuses of the block's transactions whose index is selected, in order. No event is decoded. */
+  receiptStatuses(height: Height, isSelected: readonly boolean[]): readonly ReceiptStatus[] {
+    const statuses: ReceiptStatus[] = [];
+    let index = 0;
+    for (const bytes of this.encodedReceipts(height)) {
+      if (!isTransactionReceipt(bytes) || isSelected[index++] !== true) continue;
+      const status = receiptStatusOf(bytes);
+      if (isRejection(status))
+        throw new NodeError("STORE_CORRUPT", { at: this.source.path, detail: `receipt: ${status}` });
+      statuses.push(status);
+    }
+    return statuses;
   }
 
   /** A block's events in order, starting at index `from`. */

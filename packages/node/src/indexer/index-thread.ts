@@ -23,6 +23,8 @@ export interface IndexThreadData extends IndexSettings {
 }
 
 const ORIGIN = { code: "API_FAILED", at: "index" } as const;
+/** N-432: while no query waits, blocks are collected for this long. Larger groups cost less per block. */
+const GROUP_DELAY_MS = 1_000;
 const CALL_TIMEOUT_MS = 15_000;
 /** A database that does not respond must not delay the node's shutdown. */
 const CLOSE_TIMEOUT_MS = 2_000;
@@ -35,6 +37,8 @@ export class IndexThread implements Index {
   private readonly host: IndexHost;
   private thread: { readonly worker: Worker; readonly rpc: WorkerRpc<IndexMethods, IndexHost> };
   private restartTimer: NodeJS.Timeout | undefined;
+  private groupTimer: NodeJS.Timeout | undefined;
+  private finalHeight = 0;
   private isClosed = false;
 
   constructor(settings: IndexSettings, chainPath: string, host: IndexHost) {
@@ -45,7 +49,11 @@ export class IndexThread implements Index {
   }
 
   final(height: number): void {
-    this.thread.rpc.notify("final", [height]);
+    this.finalHeight = height;
+    this.groupTimer ??= setTimeout(() => {
+      this.groupTimer = undefined;
+      this.thread.rpc.notify("final", [this.finalHeight]);
+    }, GROUP_DELAY_MS).unref();
   }
 
   reach(height: number, ms: number): Promise<Readiness> {
@@ -63,6 +71,7 @@ export class IndexThread implements Index {
   async close(): Promise<void> {
     this.isClosed = true;
     clearTimeout(this.restartTimer);
+    clearTimeout(this.groupTimer);
     const { rpc, worker } = this.thread;
     await Promise.race([
       rpc.call("close", []).catch(() => undefined),

@@ -32,8 +32,8 @@ export interface Index extends Sql {
   reach(height: number, ms: number): Promise<Readiness>;
 }
 
-/** While no query waits, blocks are collected for this long. Larger groups cost less per block. */
-const GROUP_DELAY_MS = 250;
+/** Every change wakes the indexer, so this timeout only has to be finite. */
+const IDLE_WAIT_MS = 60_000;
 /** How long a query waits for the first attempt to read new metadata files. */
 const METADATA_WAIT_MS = 2_000;
 const METADATA_POLL_MS = 500;
@@ -67,8 +67,6 @@ export class Indexer implements Index {
   private readonly running: Promise<void>;
   private session: Session | undefined;
   private finalHeight = 0;
-  /** The highest height that a query has waited for. */
-  private wantedHeight = 0;
   private failure: string | undefined;
   private wantsRebuild = false;
   private isClosed = false;
@@ -81,12 +79,11 @@ export class Indexer implements Index {
 
   final(height: number): void {
     this.finalHeight = Math.max(this.finalHeight, height);
+    this.conditions.changed();
   }
 
   async reach(height: number, ms: number): Promise<Readiness> {
     this.final(height);
-    this.wantedHeight = Math.max(this.wantedHeight, height);
-    this.conditions.changed();
     const hasReached = () => this.session?.isOver === false && this.session.writer.hasReached(height);
     await this.conditions.until(() => hasReached() || this.failure !== undefined, ms);
     if (!hasReached()) return this.failure === undefined ? "behind" : "failed";
@@ -197,10 +194,7 @@ export class Indexer implements Index {
         this.failure = undefined;
         this.options.log("info", "the index has recovered", { height: target });
       }
-      await this.conditions.until(
-        () => session.isOver || !writer.hasReached(this.wantedHeight),
-        GROUP_DELAY_MS,
-      );
+      await this.conditions.until(() => session.isOver || !writer.hasReached(this.finalHeight), IDLE_WAIT_MS);
     }
   }
 

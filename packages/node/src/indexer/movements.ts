@@ -252,7 +252,8 @@ const warrantyArbiterFee: PaymentsOf = (it) => {
 function between(reason: MovementReason, { from, to }: { from?: string; to?: string }): PaymentsOf {
   return (it) => [
     {
-      ...it.money(),
+      currency: it.text("currency"),
+      amount: it.number("amount"),
       reason,
       from: from === undefined ? undefined : it.account(from),
       to: to === undefined ? undefined : it.account(to),
@@ -319,16 +320,19 @@ const PAYMENTS_BY_EVENT: ReadonlyMap<string, PaymentsOf> = new Map<string, Payme
 ]);
 
 /** Royalties that a contest withholds leave the payer at once, and reach an author when the contest ends. */
-export function movementsOf(event: Named, state: StateView): readonly AccountMovement[] {
+export function movementsOf(events: readonly Named[], state: StateView): readonly AccountMovement[] {
   const movements: AccountMovement[] = [];
-  for (const payment of PAYMENTS_BY_EVENT.get(event.kind)?.(new Fields(event), state) ?? []) {
-    const { from, to, amount, reason, currency, record, version, isPayerHidden } = payment;
-    if (amount === 0) continue;
-    if (from !== undefined)
-      movements.push({ account: from, amount: -amount, counterparty: to, reason, currency, record });
-    const counterparty = isPayerHidden === true ? undefined : from;
-    if (to !== undefined)
-      movements.push({ account: to, amount, counterparty, reason, currency, record, version });
-  }
+  for (const event of events)
+    for (const payment of PAYMENTS_BY_EVENT.get(event.kind)?.(new Fields(event), state) ?? [])
+      if (payment.amount !== 0) addMovements(movements, payment);
   return movements;
+}
+
+function addMovements(movements: AccountMovement[], payment: Payment): void {
+  const { from, to, amount, reason, currency, record, version, isPayerHidden } = payment;
+  if (from !== undefined)
+    movements.push({ account: from, amount: -amount, counterparty: to, reason, currency, record });
+  const counterparty = isPayerHidden === true ? undefined : from;
+  if (to !== undefined)
+    movements.push({ account: to, amount, counterparty, reason, currency, record, version });
 }

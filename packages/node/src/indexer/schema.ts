@@ -2,7 +2,7 @@
 import type { Dialect, Sql } from "./database.ts";
 
 /** Increase this with any change to the tables or to their contents. Nodes then rebuild their index. */
-export const SCHEMA_VERSION = 3;
+export const SCHEMA_VERSION = 4;
 
 const TABLES = {
   index_state: `chain_id TEXT NOT NULL, schema_version INTEGER NOT NULL, height INTEGER NOT NULL,
@@ -61,7 +61,8 @@ const TABLES = {
     "unit TEXT PRIMARY KEY, label TEXT NOT NULL, worked_by TEXT NOT NULL, worked_at INTEGER NOT NULL",
   warranties: `unit TEXT NOT NULL, number INTEGER NOT NULL, basis TEXT NOT NULL, warrantor TEXT NOT NULL,
     ends_at INTEGER NOT NULL, is_unhonoured INTEGER NOT NULL, PRIMARY KEY (unit, number)`,
-  movement_blocks: "height INTEGER NOT NULL, participant TEXT NOT NULL, PRIMARY KEY (height, participant)",
+  movement_blocks:
+    "height INTEGER NOT NULL, participant TEXT NOT NULL, blocks INTEGER NOT NULL, PRIMARY KEY (height, participant)",
   earnings: `payee TEXT NOT NULL, height INTEGER NOT NULL, time INTEGER NOT NULL, source TEXT NOT NULL,
     version TEXT, currency TEXT NOT NULL, amount INTEGER NOT NULL`,
 } as const;

@@ -1,7 +1,9 @@
 import { DatabaseSync } from "node:sqlite";
 import { type Database, type Sql, toParameter } from "./database.ts";
 
-const CACHE_KIB = 32_768;
+const WRITER_CACHE_KIB = 16_384;
+/** Every commit empties the cache of the reader, so a large one would only hold memory. */
+const READER_CACHE_KIB = 4_096;
 /** About 64 MB. Each checkpoint syncs the disk that the consensus WAL also uses. */
 const CHECKPOINT_PAGES = 16_000;
 
@@ -19,9 +21,9 @@ export function openSqlite(path: string): Database {
   try {
     // A power failure may lose the last transactions, with their cursor. They are then applied again.
     writer.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL");
-    writer.exec(`PRAGMA cache_size = -${CACHE_KIB}; PRAGMA wal_autocheckpoint = ${CHECKPOINT_PAGES}`);
+    writer.exec(`PRAGMA cache_size = -${WRITER_CACHE_KIB}; PRAGMA wal_autocheckpoint = ${CHECKPOINT_PAGES}`);
     const reader = new DatabaseSync(path, { readOnly: true });
-    reader.exec(`PRAGMA cache_size = -${CACHE_KIB}`);
+    reader.exec(`PRAGMA cache_size = -${READER_CACHE_KIB}`);
     return {
       writer: sqlOf(writer),
       reader: sqlOf(reader),

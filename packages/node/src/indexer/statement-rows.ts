@@ -2,6 +2,7 @@
 import { EARNING_SOURCES } from "@touchmark/client";
 import { bytesToKey, type Height, type Id, idToText, type Nanos } from "@touchmark/core";
 import type { Receipt, StateView } from "@touchmark/state";
+import { lastHeightOfSet, withHeight } from "./block-sets.ts";
 import { insert, type Sql } from "./database.ts";
 import { accountText } from "./ids.ts";
 import { movementsOf } from "./movements.ts";
@@ -13,32 +14,54 @@ export function timeOfReceipt(receipt: Receipt): Nanos {
   return receipt.kind === "timer" ? receipt.due : receipt.time;
 }
 
+const ADD_BLOCKS =
+  "ON CONFLICT (height, participant) DO UPDATE SET blocks = movement_blocks.blocks | excluded.blocks";
+
+interface BlockSet {
+  readonly account: Id<"acct">;
+  readonly height: number;
+  blocks: number;
+}
+
 export class StatementRows {
-  private readonly blocks: NewRow[] = [];
+  private readonly blockSets: BlockSet[] = [];
+  /** The latest set of each account. */
+  private readonly byAccount = new Map<string, BlockSet>();
   private readonly earnings: NewRow[] = [];
 
   get size(): number {
-    return this.blocks.length + this.earnings.length;
+    return this.blockSets.length + this.earnings.length;
   }
 
-  /** Transfers can be most of a chain's events, so an account gets one row for each block, not for each movement. */
+  /** Blocks must be added in ascending order. */
   addBlock(height: Height, receipts: readonly Receipt[], state: StateView): void {
-    const accounts = new Map<string, Id<"acct">>();
     for (const receipt of receipts) {
-      for (const movement of receipt.events.flatMap((it) => movementsOf(it, state))) {
-        const { account, reason, currency, amount, version } = movement;
-        accounts.set(bytesToKey(account), account);
+      for (const { account, reason, currency, amount, version } of movementsOf(receipt.events, state)) {
+        this.addHeight(account, height);
         if (amount < 0 || !EARNINGS.has(reason)) continue;
         const origin = { source: reason, version: version && idToText("vers", version) };
         const time = toMilliseconds(timeOfReceipt(receipt));
         this.earnings.push({ payee: accountText(account), height, time, ...origin, currency, amount });
       }
     }
-    for (const it of accounts.values()) this.blocks.push({ participant: accountText(it), height });
+  }
+
+  private addHeight(account: Id<"acct">, height: Height): void {
+    const key = bytesToKey(account);
+    let set = this.byAccount.get(key);
+    if (set === undefined || set.height < height) {
+      set = { account, height: lastHeightOfSet(height), blocks: 0 };
+      this.byAccount.set(key, set);
+      this.blockSets.push(set);
+    }
+    set.blocks = withHeight(set.blocks, height);
   }
 
   async write(sql: Sql): Promise<void> {
-    await insert(sql, "movement_blocks", this.blocks);
+    const rows = this.blockSets.map(({ account, height, blocks }) => {
+      return { participant: accountText(account), height, blocks };
+    });
+    await insert(sql, "movement_blocks", rows, ADD_BLOCKS);
     await insert(sql, "earnings", this.earnings);
   }
 }

@@ -3,7 +3,9 @@ import {
   assert,
   binary,
   boolean,
+  type CodecCode,
   type Digest,
+  decodeFirst,
   digestSchema,
   encodeEach,
   integer,
@@ -11,6 +13,7 @@ import {
   must,
   Nanos,
   optional,
+  type Result,
   refine,
   type Schema,
   text,
@@ -107,6 +110,8 @@ export type Receipt =
       readonly events: readonly Named[];
     };
 
+const TRANSACTION_KIND = 1;
+
 export function receiptSchema(registry: Registry): Schema<Receipt> {
   assert(
     registry.eventSchema.maxBytes <= EVENT_BYTES_MAX,
@@ -117,9 +122,40 @@ export function receiptSchema(registry: Registry): Schema<Receipt> {
     events: list(registry.eventSchema, 0, EVENTS_MAX),
   };
   return variant({
-    transaction: [1, { txid: txidSchema, time: Nanos.schema, ...outcome }],
+    transaction: [TRANSACTION_KIND, { txid: txidSchema, time: Nanos.schema, ...outcome }],
     timer: [2, { id: digestSchema, due: Nanos.schema, timer: registry.timerSchema, ...outcome }],
   });
+}
+
+/** Whether a transaction succeeded. */
+export interface ReceiptStatus {
+  readonly refusal: RefusalRecord | undefined;
+}
+
+const kindReader: Pick<Schema<number>, "read"> = {
+  read(reader) {
+    reader.listLength();
+    return reader.integer();
+  },
+};
+
+const optionalRefusal = optional(refusalSchema);
+const statusReader: Pick<Schema<ReceiptStatus>, "read"> = {
+  read(reader) {
+    kindReader.read(reader);
+    txidSchema.read(reader);
+    Nanos.schema.read(reader);
+    return { refusal: optionalRefusal.read(reader) };
+  },
+};
+
+export function isTransactionReceipt(encoded: Uint8Array): boolean {
+  return decodeFirst(kindReader, encoded) === TRANSACTION_KIND;
+}
+
+/** Reads the start of a transaction's receipt, without its events. */
+export function receiptStatusOf(encoded: Uint8Array): Result<ReceiptStatus, CodecCode> {
+  return decodeFirst(statusReader, encoded);
 }
 
 /** Encodes the receipts into views of one shared buffer. */

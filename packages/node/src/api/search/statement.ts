@@ -10,6 +10,7 @@ import {
 } from "@touchmark/client";
 import { Amount, equalBytes, Height, type Id, must } from "@touchmark/core";
 import type { Receipt, StateView } from "@touchmark/state";
+import { heightsInSet, lastHeightOfSet } from "../../indexer/block-sets.ts";
 import { numberIn, type Row, type Sql, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import type { IndexedChain } from "../../indexer/index-writer.ts";
@@ -48,12 +49,29 @@ function movementsIn(
   of: Id<"acct">,
 ): readonly Omit<Movement, "height">[] {
   const cause = { time: timeOfReceipt(receipt), txid: receipt.kind === "timer" ? undefined : receipt.txid };
-  return receipt.events
-    .flatMap((it) => movementsOf(it, state))
+  return movementsOf(receipt.events, state)
     .filter((it) => equalBytes(it.account, of))
     .map(({ reason, currency, amount, counterparty, record }) => {
       return { ...cause, reason, currency, amount, counterparty, record };
     });
+}
+
+/** In descending order. */
+async function heightsWithMovements(
+  sql: Sql,
+  account: Id<"acct">,
+  { oldest, newest, limit }: { readonly oldest: number; readonly newest: number; readonly limit: number },
+): Promise<readonly Height[]> {
+  // The first row may have only heights above `newest`.
+  const rows = await sql.query(
+    "SELECT height, blocks FROM movement_blocks WHERE participant = ? AND height BETWEEN ? AND ? ORDER BY height DESC LIMIT ?",
+    [accountText(account), oldest, lastHeightOfSet(newest), limit + 1],
+  );
+  return rows
+    .flatMap((it) => heightsInSet(numberIn(it, "height"), numberIn(it, "blocks")))
+    .filter((height) => height >= oldest && height <= newest)
+    .slice(0, limit)
+    .map((height) => Height.of(height));
 }
 
 /** The index names the blocks, and the movements are derived again from their receipts. */
@@ -65,14 +83,11 @@ export async function findMovements(
 ): Promise<MovementsPage> {
   const [newest = chain.height, returned = 0] = after?.split(".").map(Number) ?? [];
   // The block of the cursor may have no movements left, and one more block shows that there is a next page.
-  const rows = await sql.query(
-    "SELECT height FROM movement_blocks WHERE participant = ? AND height BETWEEN ? AND ? ORDER BY height DESC LIMIT ?",
-    [accountText(account), chain.first, newest, limit + 2],
-  );
+  const heights = await heightsWithMovements(sql, account, { oldest: chain.first, newest, limit: limit + 2 });
   const isComplete = chain.first <= 1;
   const items: Movement[] = [];
   let read = 0;
-  for (const height of rows.map((it) => Height.of(numberIn(it, "height")))) {
+  for (const height of heights) {
     if (items.length === limit || read >= RECEIPTS_READ_MAX)
       return { items, next: `${height}.0`, isComplete };
     const receipts = [...chain.receipts(height)];
