@@ -6,6 +6,7 @@ import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 
 const SOURCE_DIRECTORIES = ["src", "native"];
 const OTHER_INPUTS = [
@@ -96,4 +97,8 @@ export function currentBundles(root = join(import.meta.dirname, "..")): string {
     // A user without write access can still run bundles that are up to date.
   }
   return directory;
+}
+
+export function importBundle(path: string) {
+  return import(pathToFileURL(path).href);
 }

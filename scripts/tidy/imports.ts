@@ -189,6 +189,8 @@ function checkPackageImport(tree: Tree, from: Importer, specifier: string): stri
   return `${from.name} must not import ${target}: it may import ${allowed}`;
 }
 
+/** N-430: the location of the bundles depends on the sources. */
+const BUNDLE_LOADER = "scripts/bundle-cache.ts";
 const RELATIVE = /^\.{1,2}(?:\/|$)/;
 
 function checkImport(
@@ -197,6 +199,7 @@ function checkImport(
   from: Importer,
   { specifier, isUrl = false }: Import,
 ): string | undefined {
+  if (specifier === undefined && path === BUNDLE_LOADER) return undefined;
   if (specifier === undefined) return "a computed import cannot be checked: use a string literal";
   if (specifier.startsWith("#")) return `${specifier} is a subpath import: use the package name`;
   if (specifier.split("/").includes("node_modules")) return `${specifier} reaches into node_modules`;

@@ -5,10 +5,14 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Io, run } from "@touchmark/cli";
+import type * as Cli from "@touchmark/cli";
+import { currentBundles, importBundle } from "../../../scripts/bundle-cache.ts";
 import { missingLines, parsePage, type ShellCommand } from "./page.ts";
 import { createSampleFiles } from "./sample-files.ts";
 
+type Io = Cli.Io;
+
+const { run }: typeof Cli = await importBundle(join(currentBundles(), "touchmark.mjs"));
 const [page = ""] = process.argv.slice(2);
 const env = { ...process.env };
 

@@ -58,7 +58,11 @@ export class OutcomeWaiters {
   }
 
   watch(transactions: readonly AwaitedTransaction[]): Watch {
-    const request: Request = { results: transactions.map(() => LATE), remaining: transactions.length, finish: undefined };
+    const request: Request = {
+      results: transactions.map(() => LATE),
+      remaining: transactions.length,
+      finish: undefined,
+    };
     const waiters = transactions.map((it, index) => this.add(it, request, index));
     return {
       wait: (isSelected, ms) => {

@@ -123,7 +123,8 @@ export class Service {
     const submissions = transactions.map((bytes) => this.parseHeader(bytes));
     const outcomes = submissions.map((it) => this.finalOutcome(it));
     const pending = submissions.filter((_, at) => outcomes[at] === undefined);
-    const results = wait === "final" ? await this.admitAndWait(pending, address) : await this.admit(pending, address);
+    const results =
+      wait === "final" ? await this.admitAndWait(pending, address) : await this.admit(pending, address);
     let next = 0;
     return outcomes.map((it) => it ?? results[next++] ?? BUSY);
   }
@@ -171,7 +172,9 @@ export class Service {
     });
     const isReceived = results.map((it) => it.status === "received");
     const ends = await watch.wait(isReceived, this.limits.waitMs);
-    return pending.map((it, at) => (isReceived[at] ? this.outcomeAfter(it, ends[at]) : (results[at] ?? BUSY)));
+    return pending.map((it, at) =>
+      isReceived[at] ? this.outcomeAfter(it, ends[at]) : (results[at] ?? BUSY),
+    );
   }
 
   private outcomeAfter(submission: Submission, end: WaitResult | undefined): BatchItem {

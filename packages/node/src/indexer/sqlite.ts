@@ -1,4 +1,4 @@
-import { DatabaseSync } from "node:sqlite";
+import { DatabaseSync, type StatementSync } from "node:sqlite";
 import { type Database, type Sql, toParameter } from "./database.ts";
 
 const WRITER_CACHE_KIB = 16_384;
@@ -7,11 +7,22 @@ const READER_CACHE_KIB = 4_096;
 /** About 64 MB. Each checkpoint syncs the disk that the consensus WAL also uses. */
 const CHECKPOINT_PAGES = 16_000;
 
+const PREPARED_MAX = 256;
+/** Longer statements are inserts of many rows, which take much memory and rarely repeat. */
+const PREPARED_LENGTH_MAX = 1_024;
+
 function sqlOf(connection: DatabaseSync): Sql {
+  const prepared = new Map<string, StatementSync>();
+  const prepare = (text: string): StatementSync => {
+    const statement = prepared.get(text) ?? connection.prepare(text);
+    if (prepared.size === PREPARED_MAX) prepared.clear();
+    if (text.length <= PREPARED_LENGTH_MAX) prepared.set(text, statement);
+    return statement;
+  };
   return {
     dialect: "sqlite",
     query: (statement, parameters = []) =>
-      new Promise((resolve) => resolve(connection.prepare(statement).all(...parameters.map(toParameter)))),
+      new Promise((resolve) => resolve(prepare(statement).all(...parameters.map(toParameter)))),
   };
 }
 

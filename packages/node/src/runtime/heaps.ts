@@ -13,6 +13,8 @@ export function limitHeapGrowth(): void {
 
 /** Semi-space size of the main thread, in MiB. V8's default of 64 lets its two semi-spaces take 128 MiB. */
 const MAIN_SEMI_SPACE_MIB = 16;
+/** glibc gives each thread its own arena, up to eight per core, and one arena cannot reuse the free memory of another. */
+const MALLOC_DEFAULTS = { MALLOC_ARENA_MAX: "2" };
 const SEMI_SPACE_FLAG = /--max[-_]semi[-_]space[-_]size/;
 const DESCRIPTOR_PATH = /\/(dev|proc\/self)\/fd\//;
 
@@ -27,5 +29,5 @@ export function limitMainHeap(): void {
   const needsDescriptor = argv.some((it) => DESCRIPTOR_PATH.test(it));
   if (isLimited || needsDescriptor || platform === "win32") return;
   const flag = `--max-semi-space-size=${MAIN_SEMI_SPACE_MIB}`;
-  process.execve?.(execPath, [execPath, flag, ...execArgv, ...argv.slice(1)], env);
+  process.execve?.(execPath, [execPath, flag, ...execArgv, ...argv.slice(1)], { ...MALLOC_DEFAULTS, ...env });
 }

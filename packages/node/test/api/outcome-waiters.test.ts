@@ -18,7 +18,10 @@ function newWaiters(): OutcomeWaiters {
 }
 
 function waitForAll(waiters: OutcomeWaiters, transactions: readonly AwaitedTransaction[], ms: number) {
-  return waiters.watch(transactions).wait(transactions.map(() => true), ms);
+  return waiters.watch(transactions).wait(
+    transactions.map(() => true),
+    ms,
+  );
 }
 
 test("N-71 an outcome that arrives before the wait is kept, and a rejected transaction is not awaited", async () => {
