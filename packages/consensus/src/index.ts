@@ -5,6 +5,7 @@ export { TransactionTable } from "./order/transaction-table.ts";
 export * from "./protocol/block.ts";
 export * from "./protocol/committee.ts";
 export * from "./protocol/messages.ts";
+export { PackedChunk } from "./protocol/packed-chunk.ts";
 export * from "./protocol/params.ts";
 export { mayBeSighted, RULES, type Rules, type Validity } from "./protocol/rules.ts";
 export * from "./protocol/signing.ts";

@@ -46,5 +46,6 @@ export type { Scenario } from "./scenario/scenario.ts";
 export { ScenarioError } from "./scenario/tokens.ts";
 export type { Adversary, AdversaryContext, CreateAdversary } from "./world/adversary.ts";
 export { NO_HOST, type RunEvent, type RunListener } from "./world/events.ts";
-export { type CreateReplica, type Host, MemoryArchive } from "./world/host.ts";
+export type { CreateReplica, Host } from "./world/host.ts";
+export { MemoryArchive } from "./world/memory-archive.ts";
 export { RUN_EPOCH, type SimTime, toNanos } from "./world/time.ts";

@@ -1,4 +1,4 @@
-import { type Duration, Nanos, type View } from "@touchmark/core";
+import type { Duration, Nanos, View } from "@touchmark/core";
 import type { TransactionRecord } from "../order/transaction-table.ts";
 import type { ValidatorIndex } from "../protocol/committee.ts";
 import type { MessageOf } from "../protocol/messages.ts";
@@ -10,6 +10,12 @@ import type { ReplicaContext } from "../state/replica-state.ts";
 const SLOW_HEIGHTS = 3;
 const SLOW_WINDOW = 40n;
 
+interface DueGroup {
+  /** When the transactions reached f + 1 lanes, or the start of this view if that is later. */
+  since: bigint;
+  records: readonly TransactionRecord[];
+}
+
 /**
  * P-8: detects a leader that avoids the view timeout but still delays transactions. The "inclusion delay" is
  * the time that a leader has to include a batch in a cut. A height is slow if, at its delivery, a transaction
@@ -18,8 +24,8 @@ const SLOW_WINDOW = 40n;
  */
 export class Complaints {
   private readonly context: ReplicaContext;
-  /** When each pending transaction reached f + 1 lanes, or the start of this view if that is later. */
-  private readonly dueSince = new Map<TransactionRecord, Nanos>();
+  /** The pending transactions that f + 1 lanes carry. */
+  private due: DueGroup[] = [];
   private readonly complainers = new Map<ValidatorIndex, View>();
   /** Delivery times of the most recent slow heights, oldest first. */
   private slowAt: readonly Nanos[] = [];
@@ -36,7 +42,7 @@ export class Complaints {
   }
 
   enterView(): void {
-    this.dueSince.clear();
+    this.due = [];
     this.slowAt = [];
   }
 
@@ -55,13 +61,18 @@ export class Complaints {
   }
 
   private windowOpened(closedFor: bigint): void {
-    for (const [record, since] of this.dueSince) this.dueSince.set(record, Nanos.of(since + closedFor));
+    for (const group of this.due) group.since += closedFor;
     this.lastClosed = this.context.state.now;
   }
 
-  trackDue(records: Iterable<TransactionRecord>): void {
-    for (const record of records)
-      if (!this.dueSince.has(record)) this.dueSince.set(record, this.context.state.now);
+  trackDue(records: readonly TransactionRecord[]): void {
+    if (records.length > 0) this.due.push({ since: this.context.state.now, records: [...records] });
+  }
+
+  /** Drops the transactions that no longer wait for the leader. */
+  forgetResolved(): void {
+    for (const group of this.due) group.records = group.records.filter((it) => !this.isResolved(it));
+    this.due = this.due.filter(({ records }) => records.length > 0);
   }
 
   /**
@@ -76,7 +87,7 @@ export class Complaints {
     if (isLate && countsAgainstLeader(isFull, this.isLateProposal(completedAt, inclusionDelay)))
       this.slowAt = [...this.slowAt, state.now].slice(-SLOW_HEIGHTS);
     else if (!isLate && resetsAfterFastHeight) this.slowAt = [];
-    for (const record of this.dueSince.keys()) if (this.isResolved(record)) this.dueSince.delete(record);
+    this.forgetResolved();
     this.lastDelivery = state.now;
     // Slow heights are forgotten only with age. Otherwise a leader could alternate slow and fast heights.
     const since = state.now - SLOW_WINDOW * inclusionDelay;
@@ -93,11 +104,10 @@ export class Complaints {
     return completedAt !== undefined && completedAt - since > inclusionDelay;
   }
 
-  private oldest(): Nanos | undefined {
-    let oldestDueSince: Nanos | undefined;
-    for (const since of this.dueSince.values())
-      if (oldestDueSince === undefined || since < oldestDueSince) oldestDueSince = since;
-    return oldestDueSince;
+  private oldest(): bigint | undefined {
+    let oldest: bigint | undefined;
+    for (const { since } of this.due) if (oldest === undefined || since < oldest) oldest = since;
+    return oldest;
   }
 
   private complain(): void {

@@ -12,6 +12,8 @@ import { isSameState, SplitDetector, splitDiagnosis } from "./state-split.ts";
 
 /** Y-1: finality certificates are stored this many heights ahead. Of later ones, only the highest is kept. */
 const CERTIFICATES_AHEAD = 64;
+/** The in-memory copy of the WAL is trimmed once per this many final heights. */
+const COMPACT_EVERY = 4;
 
 export interface DeliveryListener {
   delivered(height: Height, point: OrderPoint): void;
@@ -114,7 +116,7 @@ export class Delivery {
     const parentBlockHash = state.delivered.blockHash;
     const hash = blockHash(state.chain, epoch, open.digest, parentBlockHash, point.transactions);
     const { height, horizon } = open.cut;
-    const bytes = this.context.archive.add(open);
+    const bytes = this.context.archive.add(open, point.records);
     this.context.open.settle(open, point);
     state.delivered = { height, digest: open.digest, blockHash: hash, horizon };
     const isCheckpoint = this.context.checkpoints.delivered(state.delivered, this.context.open.engine, bytes);
@@ -319,7 +321,9 @@ export class Delivery {
   /** P-7: trims the in-memory copy of the WAL. No future checkpoint needs records up to this height. */
   private compactJournal(height: Height): void {
     const { state } = this.context;
-    const block = state.out.journal.needsCompaction ? this.blocks.get(height) : undefined;
+    // Compacting costs little unless a long WAL is being replayed.
+    const isDue = state.out.journal.needsCompaction || (!state.isFarBehind && height % COMPACT_EVERY === 0);
+    const block = isDue ? this.blocks.get(height) : undefined;
     if (block === undefined) return;
     const { epoch, cut } = block;
     const roster = state.rosterAt(height);

@@ -355,10 +355,7 @@ export class OpenChain {
   /** Applies a delivered cut and discards all open cuts at or below its height. */
   settle(open: OpenCut, point: OrderPoint): void {
     this.engine.settle(point);
-    for (const { txid } of point.transactions) {
-      const record = this.state.table.find(txid);
-      if (record !== undefined) record.orderedAt = open.cut.height;
-    }
+    for (const record of point.records) record.orderedAt = open.cut.height;
     this.state.rosterAt(open.cut.height).forEach((key, i) => {
       const tip = open.cut.tips[i];
       if (tip !== undefined) this.lanes.settle(key, tip);

@@ -9,6 +9,7 @@ import { mayBeSighted } from "../protocol/rules.ts";
 import { compareTimes, maxTime, minTime } from "../protocol/time.ts";
 import type { CheckedBody } from "../state/io.ts";
 import type { ReplicaContext } from "../state/replica-state.ts";
+import { Carriers } from "./carriers.ts";
 
 /** A verified transaction that cannot be sighted yet. */
 interface Waiting {
@@ -35,9 +36,9 @@ export class Sightings {
   /** S-2 (b): the ledger's check of senders. Rejects everyone until the host supplies it at startup. */
   private admission: Admission = { accepts: () => false };
   /** Transactions in the local lane or queued for it. Each enters the lane once. */
-  private readonly sighted = new Set<TransactionRecord>();
-  /** S-6: local sightings that no delivered cut covers yet, with their timestamps. */
-  private readonly uncovered = new Map<TransactionRecord, bigint>();
+  private sighted: TransactionRecord[] = [];
+  /** S-6: local sightings that no delivered cut covers yet. */
+  private uncovered: TransactionRecord[] = [];
   /** S-6: how many of this lane's sightings in delivered cuts still count towards `liveMax`. */
   coveredLive = 0;
   private readonly waiting = new Map<TransactionRecord, Waiting>();
@@ -54,7 +55,7 @@ export class Sightings {
     const { state } = context;
     this.context = context;
     const { chain, params, signer, config } = state;
-    this.carriers = new Carriers(context);
+    this.carriers = new Carriers(state);
     this.own = new OwnLane(chain, params, signer, config.genesis.time);
     this.heartbeatGap = params.batchInterval;
   }
@@ -71,30 +72,34 @@ export class Sightings {
     for (const ref of refs) this.own.arrived(ref, this.context.state.now);
   }
 
-  /** Stores a verified body and sights it if S-2 allows. */
-  checked({ ref, transaction: metadata }: CheckedBody): void {
+  /** Stores a verified body and sights it if S-2 allows. Returns its record, unless the body is unusable. */
+  checked({ ref, transaction: metadata }: CheckedBody): TransactionRecord | undefined {
     const { state } = this.context;
     const timestamp = this.own.finishVerification(ref);
     // S-1: the body is invalid, or its verification timed out and its timestamp was discarded.
-    if (metadata === undefined || timestamp === undefined) return;
+    if (metadata === undefined || timestamp === undefined) return undefined;
     const record = state.table.use(metadata.txid);
-    if (record.metadata === undefined && record.orderedAt === undefined) {
-      state.table.hold(record, metadata, timestamp);
+    const isNew = record.metadata === undefined;
+    // An ordered body is held too, so that the host is told to release its new copy.
+    if (isNew) state.table.hold(record, metadata, timestamp);
+    if (isNew && record.orderedAt !== undefined) this.decline(record, "ORDERED");
+    else if (isNew) {
       state.out.persist({ kind: "body", transaction: metadata, arrived: timestamp });
       this.consider(record, timestamp);
     }
     state.table.release(record);
+    return record;
   }
 
   /** Sights a body recovered from the WAL with a new timestamp, unless the lane already contains it. */
   sightRecovered(record: TransactionRecord): void {
-    if (!this.sighted.has(record)) this.consider(record, this.own.timestamp(this.context.state.now));
+    if (!record.isSighted) this.consider(record, this.own.timestamp(this.context.state.now));
   }
 
   /** Sights, defers or declines a transaction, by validity (S-2 (a)), sender (S-2 (b)) and capacity (S-6). */
   private consider(record: TransactionRecord, timestamp: Nanos): void {
     const { metadata } = record;
-    if (metadata === undefined || this.sighted.has(record) || record.orderedAt !== undefined) return;
+    if (metadata === undefined || record.isSighted || record.orderedAt !== undefined) return;
     if (!this.context.state.runsLane) return;
     // O-2: an ordered or expired transaction may have been sighted before, in a batch since pruned.
     if (
@@ -104,7 +109,7 @@ export class Sightings {
       this.decline(record, "WINDOW");
       return;
     }
-    const carriers = this.carriers.countOf(record);
+    const carriers = record.carrierCount;
     if (!this.isTimely(metadata, timestamp, carriers)) {
       // S-2 (a): wait, because the required validity drops with each further lane that carries it.
       this.wait(record, "validity");
@@ -121,16 +126,17 @@ export class Sightings {
     return mayBeSighted(validUntil, timestamp, rules.lanes.validity(params), { carriers, f: committee.f });
   }
 
+  /** The owners of the lanes that carry the transaction. They should all have its body. */
   ownersOf(record: TransactionRecord): readonly ValidatorKey[] {
-    return this.carriers.ownersOf(record);
+    return (record.carriers ?? []).map(({ key }) => key);
   }
 
   /** S-6: above half its capacity, the lane accepts only transactions that another lane carries. */
   private hasCapacityFor(record: TransactionRecord): boolean {
     const { liveMax } = this.context.state.params;
-    const live = this.coveredLive + this.uncovered.size;
+    const live = this.coveredLive + this.uncovered.length;
     if (live < this.context.state.rules.lanes.unsharedCapacity(liveMax)) return true;
-    return live < liveMax && this.carriers.countOf(record) > 0;
+    return live < liveMax && record.carrierCount > 0;
   }
 
   private wait(record: TransactionRecord, reason: Waiting["reason"]): void {
@@ -138,7 +144,7 @@ export class Sightings {
     if (this.waiting.has(record)) return;
     // More may wait if another lane carries the transaction. Those lanes' capacity bounds such transactions,
     // and nobody would send a dropped one again.
-    const lanes = this.carriers.countOf(record) > 0 ? state.committee.n : 1;
+    const lanes = record.carrierCount > 0 ? state.committee.n : 1;
     if (this.waiting.size >= lanes * state.params.liveMax) {
       this.decline(record, "BUSY");
       return;
@@ -153,9 +159,8 @@ export class Sightings {
   }
 
   private sight(record: TransactionRecord, timestamp: Nanos): void {
-    this.sighted.add(record);
-    record.refCount++;
-    this.noteUncovered(record, timestamp);
+    this.markSighted(record);
+    this.noteUncovered(record, timestamp, this.settledUntil());
     this.own.sight(record, timestamp);
     this.resetBackoff();
     this.context.state.out.observe({ kind: "sighted", txid: record.txid, timestamp });
@@ -166,18 +171,19 @@ export class Sightings {
     const { f } = this.context.state.committee;
     const newlyShared: TransactionRecord[] = [];
     const isOwn = this.context.state.isSelf(lane.key);
+    const counts = this.carriers.counts(lane);
+    const settledUntil = this.settledUntil();
     batch.records.forEach((record, i) => {
       const timestamp = batch.timestamps[i] ?? Nanos.max;
-      if (isOwn) this.noteUncovered(record, timestamp);
+      if (isOwn) this.noteUncovered(record, timestamp, settledUntil);
       if (this.context.state.isFinished(record)) return;
       if (isOwn) this.markSighted(record);
-      const isShared = this.carriers.add(lane, record, timestamp);
+      const isShared = this.carriers.add(lane, counts, record, timestamp);
       if (isShared === undefined) return;
       if (isShared) newlyShared.push(record);
-      const waiting = this.waiting.get(record);
+      const waiting = this.waiting.size === 0 ? undefined : this.waiting.get(record);
       // Sight it if f + 1 lanes now override the sender check (S-2 (b)), or capacity now allows it (S-6).
-      const isEligible =
-        waiting !== undefined && (waiting.reason !== "sender" || this.carriers.countOf(record) > f);
+      const isEligible = waiting !== undefined && (waiting.reason !== "sender" || record.carrierCount > f);
       if (isEligible && this.hasCapacityFor(record)) this.sightWaiting(record);
     });
     if (newlyShared.length > 0) this.resetBackoff();
@@ -195,17 +201,19 @@ export class Sightings {
     this.heartbeatGap = this.context.state.params.batchInterval;
   }
 
-  /** Prevents a second sighting of transactions in own batches replayed from the WAL. */
+  /** Prevents a second sighting, also of transactions in own batches replayed from the WAL. */
   private markSighted(record: TransactionRecord): void {
-    if (this.sighted.has(record)) return;
-    this.sighted.add(record);
+    if (record.isSighted) return;
+    record.isSighted = true;
+    this.sighted.push(record);
     record.refCount++;
   }
 
-  private noteUncovered(record: TransactionRecord, timestamp: bigint): void {
-    if (this.uncovered.has(record) || record.orderedAt !== undefined || timestamp <= this.settledUntil())
+  private noteUncovered(record: TransactionRecord, timestamp: bigint, settledUntil: bigint): void {
+    if (record.uncoveredAt !== undefined || record.orderedAt !== undefined || timestamp <= settledUntil)
       return;
-    this.uncovered.set(record, timestamp);
+    record.uncoveredAt = timestamp;
+    this.uncovered.push(record);
     record.refCount++;
   }
 
@@ -224,19 +232,21 @@ export class Sightings {
 
   /** Releases transactions that delivered heights have ordered or expired, then retries the waiting ones. */
   onDelivered(): void {
-    const { table } = this.context.state;
+    const { state } = this.context;
     const until = this.settledUntil();
-    for (const [record, timestamp] of this.uncovered) {
-      if (record.orderedAt === undefined && timestamp > until) continue;
-      this.uncovered.delete(record);
-      table.release(record);
-    }
-    for (const record of this.sighted) {
-      if (!this.context.state.isFinished(record)) continue;
-      this.sighted.delete(record);
-      table.release(record);
-    }
-    this.carriers.forget((record) => this.context.state.isFinished(record));
+    this.uncovered = this.uncovered.filter((record) => {
+      if (record.orderedAt === undefined && (record.uncoveredAt ?? until) > until) return true;
+      record.uncoveredAt = undefined;
+      state.table.release(record);
+      return false;
+    });
+    this.sighted = this.sighted.filter((record) => {
+      if (!state.isFinished(record)) return true;
+      record.isSighted = false;
+      state.table.release(record);
+      return false;
+    });
+    this.carriers.forgetFinished();
     this.retryWaiting();
   }
 
@@ -270,26 +280,21 @@ export class Sightings {
     reason: Waiting["reason"],
   ): boolean {
     if (reason === "sender") return this.isAccepted(record, metadata);
-    return (
-      reason === "capacity" || this.isTimely(metadata, this.context.state.now, this.carriers.countOf(record))
-    );
+    return reason === "capacity" || this.isTimely(metadata, this.context.state.now, record.carrierCount);
   }
 
   private isAccepted(record: TransactionRecord, metadata: TransactionMetadata): boolean {
-    return (
-      this.carriers.countOf(record) > this.context.state.committee.f ||
-      this.admission.accepts(metadata.sender)
-    );
+    return record.carrierCount > this.context.state.committee.f || this.admission.accepts(metadata.sender);
   }
 
   /** The earliest time at which this replica or a current validator's lane saw the transaction. */
   private lowestTimestamp(record: TransactionRecord): bigint {
-    return minTime(record.arrived ?? Nanos.max, this.carriers.lowestOf(record));
+    return minTime(record.arrived ?? Nanos.max, record.lowestTimestamp ?? Nanos.max);
   }
 
   /** S-4: whether any transaction sighted locally or by f + 1 lanes is still unordered. */
   get hasUnordered(): boolean {
-    return this.sighted.size > 0 || this.carriers.widelyCarried.size > 0;
+    return this.sighted.length > 0 || this.carriers.widelyCarried.length > 0;
   }
 
   /** S-4: returns the next batch if one is due. */
@@ -393,78 +398,7 @@ export class Sightings {
   }
 
   /** Unordered transactions that f + 1 lanes carry. They can be ordered once the horizon passes them. */
-  get dueSoon(): ReadonlySet<TransactionRecord> {
+  get dueSoon(): readonly TransactionRecord[] {
     return this.carriers.widelyCarried;
-  }
-}
-
-/** The lanes that carry a transaction. */
-interface CarrierEntry {
-  readonly lanes: Set<Lane>;
-  /** How many of the lanes belong to current validators that are not suspended (O-1, E-1). */
-  counting: number;
-  /** S-6: the lowest timestamp from one of those validators. */
-  lowest: bigint;
-}
-
-/** S-2, S-6: tracks which lanes, including the local one, carry each unordered transaction. */
-class Carriers {
-  private readonly context: ReplicaContext;
-  private readonly entries = new Map<TransactionRecord, CarrierEntry>();
-  /** Transactions carried by the lanes of at least f + 1 validators, which is enough to order them. */
-  readonly widelyCarried = new Set<TransactionRecord>();
-
-  constructor(context: ReplicaContext) {
-    this.context = context;
-  }
-
-  /** Returns true if this lane is the (f + 1)-th to carry it, or undefined if the sighting is not counted. */
-  add(lane: Lane, record: TransactionRecord, timestamp: bigint): boolean | undefined {
-    const entry = this.entries.get(record) ?? { lanes: new Set<Lane>(), counting: 0, lowest: Nanos.max };
-    this.entries.set(record, entry);
-    if (entry.lanes.has(lane)) return undefined;
-    entry.lanes.add(lane);
-    if (!this.counts(lane)) return undefined;
-    entry.counting++;
-    if (timestamp < entry.lowest) entry.lowest = timestamp;
-    const isShared = entry.counting === this.context.state.committee.f + 1;
-    if (isShared) this.widelyCarried.add(record);
-    return isShared;
-  }
-
-  /** O-1, E-1: the lanes of future and suspended validators do not count towards the f + 1. */
-  private counts(lane: Lane): boolean {
-    return !lane.dead && this.context.state.committee.indexOf(lane.key) !== undefined;
-  }
-
-  countOf(record: TransactionRecord): number {
-    return this.entries.get(record)?.counting ?? 0;
-  }
-
-  lowestOf(record: TransactionRecord): bigint {
-    return this.entries.get(record)?.lowest ?? Nanos.max;
-  }
-
-  /** The owners of the lanes that carry the transaction. They should all have its body. */
-  ownersOf(record: TransactionRecord): readonly ValidatorKey[] {
-    return [...(this.entries.get(record)?.lanes ?? [])].map((lane) => lane.key);
-  }
-
-  /** E-1: a new committee changes which lanes count, and possibly f. */
-  recount(): void {
-    const { f } = this.context.state.committee;
-    this.widelyCarried.clear();
-    for (const [record, entry] of this.entries) {
-      entry.counting = [...entry.lanes].filter((lane) => this.counts(lane)).length;
-      if (entry.counting > f) this.widelyCarried.add(record);
-    }
-  }
-
-  forget(isFinished: (record: TransactionRecord) => boolean): void {
-    for (const record of this.entries.keys()) {
-      if (!isFinished(record) && record.refCount > 0) continue;
-      this.entries.delete(record);
-      this.widelyCarried.delete(record);
-    }
   }
 }

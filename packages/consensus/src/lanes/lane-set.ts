@@ -86,11 +86,9 @@ export class LaneSet {
       this.fork(lane, { first: batch, second: undefined });
       return { kind: "invalid", reason: "INVALID_TIMESTAMPS" };
     }
-    // S-5: two conflicting batches prove that the lane's validator is faulty, even if the first batch is
-    // already part of a delivered block. That block stays as it is.
-    const other = lane.firstAt(batch.seq)?.batch ?? lane.contradictedBy(batch, info.key);
+    if (batch.seq <= lane.settled.seq) return this.compareWithSettled(lane, batch, info);
+    const other = lane.firstAt(batch.seq)?.batch;
     if (other !== undefined) this.fork(lane, { first: other, second: batch });
-    if (batch.seq <= lane.settled.seq) return { kind: "known" };
     if (lane.dead) return { kind: "invalid", reason: "DEAD_LANE" };
     if (!isOwn && !lane.hasCapacityFor(info)) return { kind: "invalid", reason: "LANE_FULL" };
     const added = this.link(lane, batch, info, now);
@@ -99,6 +97,13 @@ export class LaneSet {
     // the replica validate the cut again, and so request the missing batch.
     else if (added.kind === "unlinked" && lane.isNeeded(info.key)) this.version++;
     return added;
+  }
+
+  /** S-5: a conflict proves the owner faulty even if a delivered block covers the first batch. */
+  private compareWithSettled(lane: Lane, { seq }: LaneBatch, info: BatchInfo): AddResult {
+    const digest = lane.forked ? undefined : lane.settledDigests.at(seq);
+    if (digest === undefined || equalBytes(digest, info.digest)) return { kind: "known" };
+    return { kind: "conflict", lane, settled: { lane: lane.key, seq, digest } };
   }
 
   /** S-3: links the chain of batches that were waiting for this one. */
@@ -154,14 +159,16 @@ export class LaneSet {
   private hold(lane: Lane, batch: LaneBatch, info: BatchInfo, now: Nanos): HeldBatch {
     const timestamps = new BigUint64Array(batch.sightings.length);
     const records: TransactionRecord[] = [];
-    // Batches are stored for a long time and all lanes carry the same txids, so share one copy of each.
+    // All lanes carry the same txids. Sharing one copy lets the decoded copies be collected while young.
     const sightings = batch.sightings.map(({ txid, timestamp }, i) => {
       timestamps[i] = timestamp;
       const record = this.table.use(txid);
       records.push(record);
       return { txid: record.txid, timestamp };
     });
-    const held: HeldBatch = { ...info, batch: { ...batch, sightings }, records, timestamps, heldAt: now };
+    const { digest, key, prevKey, bytes } = info;
+    const shared = { ...batch, sightings };
+    const held: HeldBatch = { digest, key, prevKey, bytes, batch: shared, records, timestamps, heldAt: now };
     lane.hold(held);
     this.version++;
     this.listener.held(lane, held);

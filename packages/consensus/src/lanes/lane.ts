@@ -4,6 +4,7 @@ import type { ValidatorKey } from "../protocol/committee.ts";
 import type { BatchId, LaneBatch, Tip } from "../protocol/messages.ts";
 import type { Params } from "../protocol/params.ts";
 import type { BatchInfo } from "../protocol/signing.ts";
+import { SettledDigests } from "./settled-digests.ts";
 
 /** A verified batch that is linked to its predecessors, with its txids resolved to records. */
 export interface HeldBatch extends BatchInfo, SightedBatch {
@@ -15,8 +16,8 @@ export interface HeldBatch extends BatchInfo, SightedBatch {
 /** The limit per lane on batches waiting for a predecessor. The highest are evicted first. */
 export const UNLINKED_MAX = 1_024;
 
-/** S-5: a lane's already delivered batches may use up to 1/8 of the `retainedBytes` parameter. */
-const SETTLED_BYTES_DIVISOR = 8;
+/** S-5: how many settled batches a lane keeps the digests of: 1 MiB, or 5 minutes at 100 per second. */
+const SETTLED_DIGESTS_MAX = 32_768;
 
 /** Memory limits for one lane, so that its owner cannot exhaust other replicas' memory. */
 export interface LaneCapacity {
@@ -26,9 +27,8 @@ export interface LaneCapacity {
    */
   readonly batches: number;
   readonly bytes: number;
-  /** S-5: limits on the delivered batches that are retained to detect late equivocation. */
-  readonly heights: number;
-  readonly settledBytes: number;
+  /** S-5: the number of delivered batches whose digests are kept to detect late equivocation. */
+  readonly settledDigests: number;
 }
 
 /**
@@ -36,10 +36,10 @@ export interface LaneCapacity {
  * of heights in flight. Own batches, and batches that a cut needs, are exempt (V-1).
  */
 export function laneCapacity(params: Params): LaneCapacity {
-  const { window, laneAheadBatches, laneAheadBytes, retainedHeights, retainedBytes } = params;
+  const { window, laneAheadBatches, laneAheadBytes } = params;
   const heights = window + 1;
   const capacity = { batches: heights * laneAheadBatches, bytes: heights * laneAheadBytes };
-  return { ...capacity, heights: retainedHeights, settledBytes: retainedBytes / SETTLED_BYTES_DIVISOR };
+  return { ...capacity, settledDigests: SETTLED_DIGESTS_MAX };
 }
 
 export interface LanePosition {
@@ -56,6 +56,8 @@ export function positionOf(held: HeldBatch): LanePosition {
 export type AddResult =
   | { readonly kind: "held"; readonly held: HeldBatch }
   | { readonly kind: "known" }
+  /** S-5: a different batch has settled with the same sequence number. */
+  | { readonly kind: "conflict"; readonly lane: Lane; readonly settled: BatchId }
   /** S-3: the batch is waiting for its predecessor. */
   | { readonly kind: "unlinked"; readonly lane: Lane }
   | { readonly kind: "invalid"; readonly reason: string };
@@ -95,7 +97,7 @@ export class Lane {
   private waitingBytes = 0;
   /** An upper bound on the sequence numbers of evictable unlinked batches. Avoids futile searches. */
   private farthestWaiting = 0;
-  private readonly settledBatches: SettledBatches;
+  readonly settledDigests: SettledDigests;
   /** The path from the settled position to the newest batch. Without a fork, it contains every held batch. */
   private mainBranch: HeldBatch[] = [];
 
@@ -103,7 +105,7 @@ export class Lane {
     this.key = key;
     this.settled = settled;
     this.capacity = capacity;
-    this.settledBatches = new SettledBatches(capacity.heights, capacity.settledBytes);
+    this.settledDigests = new SettledDigests(settled.seq + 1, capacity.settledDigests);
   }
 
   /** S-5: whether the owner is proven faulty, locally or on chain. */
@@ -135,11 +137,6 @@ export class Lane {
 
   firstAt(seq: number): HeldBatch | undefined {
     return this.bySeq.get(seq);
-  }
-
-  /** S-5: returns the settled batch with the same sequence number, if it differs. */
-  contradictedBy(batch: LaneBatch, key: string): LaneBatch | undefined {
-    return this.settledBatches.contradictedBy(batch, key);
   }
 
   isNeeded(key: string): boolean {
@@ -314,7 +311,7 @@ export class Lane {
   settle(tip: Tip): readonly HeldBatch[] {
     const covered = this.path(this.settled, tip);
     if (covered === undefined) return [];
-    this.settledBatches.add(covered);
+    for (const { digest } of covered) this.settledDigests.push(digest);
     const last = covered[covered.length - 1];
     if (last !== undefined) this.settled = positionOf(last);
     for (const [key, seq] of this.needed) if (seq <= tip.seq) this.needed.delete(key);
@@ -354,45 +351,5 @@ export class Lane {
   /** The batches after `from` on the main branch. */
   beyond(from: Tip): readonly HeldBatch[] {
     return this.path(from, this.newest) ?? [];
-  }
-}
-
-type SettledBatch = Pick<HeldBatch, "key" | "batch" | "bytes">;
-
-/**
- * S-5: the recently settled batches of one lane, used to detect a conflicting batch that arrives late. The
- * archive retains the same batch objects (Y-1), so this costs little extra memory.
- */
-class SettledBatches {
-  private readonly heightsMax: number;
-  private readonly bytesMax: number;
-  private bytes = 0;
-  /** Consecutive batches in ascending order. */
-  private readonly chain: SettledBatch[] = [];
-  /** The number of batches settled at each retained height. */
-  private readonly counts: number[] = [];
-
-  constructor(heightsMax: number, bytesMax: number) {
-    this.heightsMax = heightsMax;
-    this.bytesMax = bytesMax;
-  }
-
-  /** Appends the batches settled by one height. */
-  add(batches: readonly HeldBatch[]): void {
-    for (const { key, batch, bytes } of batches) {
-      this.chain.push({ key, batch, bytes });
-      this.bytes += bytes;
-    }
-    this.counts.push(batches.length);
-    while (this.counts.length > this.heightsMax || this.bytes > this.bytesMax) {
-      for (const { bytes } of this.chain.splice(0, this.counts.shift())) this.bytes -= bytes;
-    }
-  }
-
-  /** S-5: returns the settled batch with the same sequence number, if it differs. */
-  contradictedBy(batch: LaneBatch, key: string): LaneBatch | undefined {
-    const [first] = this.chain;
-    const settled = first && this.chain[batch.seq - first.batch.seq];
-    return settled === undefined || settled.key === key ? undefined : settled.batch;
   }
 }

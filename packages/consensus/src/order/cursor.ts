@@ -134,8 +134,8 @@ export class Cursor {
     index: number,
     pass: Pass,
   ): void {
+    if (this.isRemembered(record, pass.horizon)) return;
     const entry = this.entries.at(record);
-    if (this.isRemembered(entry, pass.horizon)) return;
     this.sightings.push(entry, step.lane, must(timestamps[index], "timestamp"));
     step.added++;
     if (entry.visitedBy === pass.visit) return;
@@ -144,7 +144,7 @@ export class Cursor {
   }
 
   /** O-2: whether an earlier block contains the transaction and its replay protection is still in force. */
-  isRemembered({ orderedUntil }: Entry, horizon: bigint): boolean {
+  isRemembered({ orderedUntil }: TransactionRecord, horizon: bigint): boolean {
     return orderedUntil !== undefined && horizon < this.rules.rememberedUntil(orderedUntil, this.ttl);
   }
 
@@ -160,16 +160,16 @@ export class Cursor {
   depart(departure: Departure, live: Int32Array, ignoredUpTo: bigint): void {
     const { entry, orderedUntil } = departure;
     departure.newest = entry.newest;
-    departure.orderedBefore = entry.orderedUntil;
+    departure.orderedBefore = entry.record.orderedUntil;
     this.sightings.markDeparted(entry.newest, live, ignoredUpTo);
     entry.newest = NONE;
-    if (orderedUntil !== undefined) entry.orderedUntil = orderedUntil;
+    if (orderedUntil !== undefined) entry.record.orderedUntil = orderedUntil;
   }
 
   undo(step: Step): void {
     for (const { entry, newest, orderedBefore } of step.departures) {
       entry.newest = newest;
-      entry.orderedUntil = orderedBefore;
+      entry.record.orderedUntil = orderedBefore;
       this.sightings.unmarkDeparted(newest);
     }
     for (const { lane, added } of step.lanes.toReversed()) {

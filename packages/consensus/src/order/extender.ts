@@ -172,6 +172,7 @@ export class Extender {
     const { from, advance, step, ranked } = job;
     const departures: Departure[] = [];
     const transactions = this.block(job, chosen.included, departures);
+    const records = departures.map(({ entry }) => entry.record);
     const horizon = asNanos(chosen.horizon);
     const { timestamped, stillDue } = this.leftover(ranked, chosen, departures);
     const live = this.liveCounts(from, step);
@@ -184,6 +185,7 @@ export class Extender {
       parentHorizon: from.horizon,
       full: chosen.full,
       transactions,
+      records,
       lastTime: last ?? from.lastTime,
       timersUntil: last !== undefined && last > horizon ? last : horizon,
       stillDue,

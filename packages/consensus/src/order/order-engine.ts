@@ -12,9 +12,10 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import type { ValidatorKey } from "../protocol/committee.ts";
+import type { PackedChunk } from "../protocol/packed-chunk.ts";
 import { FAIR_ORDER, type OrderRules } from "../protocol/rules.ts";
-import type { LaneState, OrderState, RememberedChunk } from "../protocol/snapshot.ts";
-import { Cursor, type Departure, Step } from "./cursor.ts";
+import type { LaneState, OrderState } from "../protocol/snapshot.ts";
+import { Cursor, Step } from "./cursor.ts";
 import { Extender, type ExtenderLimits, horizonOf } from "./extender.ts";
 import {
   type CutAdvance,
@@ -34,7 +35,7 @@ import {
 import { Ranking } from "./ranking.ts";
 import { Remembered } from "./remembered.ts";
 import { Entries, type Entry, NONE, type OrderLane, SightingPool } from "./sighting-pool.ts";
-import type { TransactionRecord, TransactionTable } from "./transaction-table.ts";
+import type { TransactionTable } from "./transaction-table.ts";
 
 export interface OrderOptions {
   readonly limits: ExtenderLimits;
@@ -52,7 +53,7 @@ export interface OrderOptions {
  * of a cut is proportional to the sightings it adds plus the transactions that have a consensus timestamp.
  *
  * Memory is freed only when a point settles. The settled state holds at most `liveMax` sightings per lane
- * (C-3) and one entry per transaction ordered or expired within the last 2 TTL.
+ * (C-3), an entry per transaction that expired within the last TTL, and the txids ordered within 2 TTL.
  */
 export class OrderEngine {
   private readonly limits: ExtenderLimits;
@@ -70,7 +71,11 @@ export class OrderEngine {
     const entries = new Entries(table);
     this.limits = limits;
     this.rules = rules;
-    this.stores = { sightings, entries, remembered: new Remembered(entries, rules, limits.ttl) };
+    this.stores = {
+      sightings,
+      entries,
+      remembered: new Remembered(entries, table.ordered, rules, limits.ttl),
+    };
     this.settledPoint = initialize(this.stores);
     this.cursor = new Cursor(sightings, entries, rules, limits.ttl, this.settledPoint);
     this.extender = new Extender(limits, rules, this.cursor, new Ranking(sightings, rules, hasher));
@@ -94,7 +99,7 @@ export class OrderEngine {
   }
 
   /** Y-1: the snapshot chunks of recently ordered txids that will not change any more, newest first. */
-  get completeChunks(): Iterable<RememberedChunk> {
+  get completeChunks(): Iterable<PackedChunk> {
     return this.stores.remembered.completeChunks();
   }
 
@@ -186,31 +191,28 @@ export class OrderEngine {
     for (const { records, timestamps } of batches) {
       records.forEach((record, i) => {
         if (must(timestamps[i], "timestamp") <= ignoredUpTo) return;
-        const { entry } = record;
-        if (entry === undefined || !this.cursor.isRemembered(entry, point.horizon)) count++;
+        if (!this.cursor.isRemembered(record, point.horizon)) count++;
       });
     }
     return count;
   }
 
-  /** Settles a delivered cut's point and discards its siblings. Returns the released records. */
-  settle(point: OrderPoint): readonly TransactionRecord[] {
+  /** Settles a delivered cut's point and discards its siblings. */
+  settle(point: OrderPoint): void {
     assert(isPoint(point), "the point must come from an order engine");
     const { parent, step } = must(point.link, "parent link of the point being settled");
     assert(parent === this.settledPoint, "points must settle in order");
     if (!descendsFrom(this.cursor.current, point)) this.cursor.moveTo(point);
     for (const sibling of parent.children) if (sibling !== point) this.release(sibling);
     const { sightings, entries, remembered } = this.stores;
-    remembered.add(step.departures, point.horizon);
+    remembered.advance(step.departures, point.horizon);
     for (const { newest } of step.departures) sightings.freeChain(newest, entries);
     const remaining = new Set(point.lanes.map(({ lane }) => lane));
     const departed = parent.lanes.map(({ lane }) => lane).filter((lane) => !remaining.has(lane));
     this.leaving = [...this.leaving, ...departed];
     this.freeIgnored(point);
-    remembered.forget(point.horizon);
     point.link = undefined;
     this.settledPoint = point;
-    return entries.takeReleased();
   }
 
   /** O-2: frees sightings that all later cuts ignore, and the sightings of lanes that have left. */
@@ -288,6 +290,7 @@ function importState(stores: OrderStores, table: TransactionTable, state: OrderS
     table.release(record);
     return entry;
   };
+  for (const chunk of state.remembered) stores.remembered.restore(chunk);
   const lanes: PointLane[] = [];
   for (const { key, tip, head, live } of state.lanes) {
     const lane = stores.sightings.openLane(
@@ -296,14 +299,6 @@ function importState(stores: OrderStores, table: TransactionTable, state: OrderS
     );
     for (const { txid, timestamp } of live) stores.sightings.push(entryOf(txid), lane, timestamp);
     lanes.push({ lane, tip, head, counts: true, live: live.length });
-  }
-  for (const chunk of state.remembered) {
-    const departures = chunk.map(({ txid, validUntil }): Departure => {
-      const entry = entryOf(txid);
-      entry.orderedUntil = validUntil;
-      return { entry, orderedUntil: validUntil, newest: NONE, orderedBefore: undefined };
-    });
-    stores.remembered.restore(departures, state.horizon);
   }
   return settledPoint(state, lanes);
 }
@@ -319,6 +314,7 @@ function settledPoint(
     parentHorizon: horizon,
     full: false,
     transactions: [],
+    records: [],
     lastTime,
     timersUntil: lastTime > horizon ? lastTime : horizon,
     stillDue: 0,

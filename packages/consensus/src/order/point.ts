@@ -49,6 +49,8 @@ export interface OrderPoint {
   readonly full: boolean;
   /** O-3, O-4: the block's transactions. */
   readonly transactions: readonly OrderedTransaction[];
+  /** The records of those transactions. */
+  readonly records: readonly TransactionRecord[];
   /** O-4: the time of the last transaction in the chain. */
   readonly lastTime: Nanos;
   /** O-4: ledger timers due up to this time run in this block. */

@@ -2,7 +2,7 @@
  * Storage for the sightings that ordering uses. A sighting has "departed" if an undelivered cut has ordered
  * its transaction or made it impossible to order. It stays stored in case that cut is undone.
  */
-import { assert, must, type Nanos } from "@touchmark/core";
+import { assert, must } from "@touchmark/core";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import type { TransactionRecord, TransactionTable } from "./transaction-table.ts";
 
@@ -14,9 +14,7 @@ export class Entry {
   readonly record: TransactionRecord;
   /** The index of its newest sighting, which links to the older ones. */
   newest = NONE;
-  /** O-2: its `validUntil`, if a block contains it. `Cursor.isRemembered` says if that still matters. */
-  orderedUntil: Nanos | undefined;
-  /** References from sightings, undone cuts and replay protection. The entry is removed at zero. */
+  /** References from sightings, undone cuts and `Remembered`. The entry is removed at zero. */
   refCount = 0;
   /** The number of the last traversal that visited it. */
   visitedBy = 0;
@@ -34,7 +32,6 @@ export class Entry {
  */
 export class Entries {
   private readonly table: TransactionTable;
-  private released: TransactionRecord[] = [];
 
   constructor(table: TransactionTable) {
     this.table = table;
@@ -60,14 +57,6 @@ export class Entries {
     const { record } = entry;
     record.entry = undefined;
     this.table.release(record);
-    if (record.refCount === 0) this.released.push(record);
-  }
-
-  /** Returns the records whose last reference was released here since the previous call. */
-  takeReleased(): readonly TransactionRecord[] {
-    const { released } = this;
-    if (released.length > 0) this.released = [];
-    return released;
   }
 }
 

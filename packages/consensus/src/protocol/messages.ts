@@ -14,7 +14,6 @@ import {
   Seq,
   SIGNATURE_BYTES,
   tuple,
-  txidSchema,
   type ValueOf,
   View,
   variant,
@@ -27,6 +26,7 @@ import {
   type ValidatorKey,
 } from "./committee.ts";
 import { BATCH_SIGHTINGS_FORMAT_MAX, VALIDATORS_MAX, WINDOW_FORMAT_MAX } from "./params.ts";
+import { chunkEntry, sighting } from "./timed-txid.ts";
 
 /**
  * The consensus wire messages. Each schema defines the encoding, the bounds and the TypeScript type. See
@@ -50,7 +50,6 @@ const validatorIndex: Schema<ValidatorIndex> = refine(integer(0, VALIDATORS_MAX 
 export const tip = tuple({ seq: Seq.schema, digest: digestSchema });
 export type Tip = ValueOf<typeof tip>;
 
-export const sighting = tuple({ txid: txidSchema, timestamp: Nanos.schema });
 export type Sighting = ValueOf<typeof sighting>;
 
 const laneBatchFields = {
@@ -94,7 +93,7 @@ export const SET_CHANGES_MAX = 128;
 export const RECENT_ENDS_MAX = 64;
 
 /** Y-1: part of a snapshot. `at` is a sighting's timestamp, or an ordered transaction's `validUntil`. */
-export const chunk = list(tuple({ txid: txidSchema, at: Nanos.schema }), 1, CHUNK_ENTRIES_MAX);
+export const chunk = list(chunkEntry, 1, CHUNK_ENTRIES_MAX);
 export type Chunk = ValueOf<typeof chunk>;
 
 /**

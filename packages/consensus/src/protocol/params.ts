@@ -60,10 +60,8 @@ export interface Params {
   readonly snapshotEvery: number;
   /** S-8: they also sign one as soon as cuts have covered this many bytes of batches since the last. */
   readonly snapshotBytes: number;
-  /** Y-1: how many recent heights a replica retains for peers that are behind. */
+  /** Y-1: how many recent heights a host keeps on disk for peers that are behind. */
   readonly retainedHeights: number;
-  /** Y-1: the byte limit for the batches of those heights. */
-  readonly retainedBytes: number;
 }
 
 /** The largest validator set that the wire formats and tests support. */
@@ -112,7 +110,6 @@ export function defaultParams(n: number): Params {
     snapshotEvery: 1_000,
     snapshotBytes: 64 * 1024 * 1024,
     retainedHeights: 2_000,
-    retainedBytes: 128 * 1024 * 1024,
   };
   checkParams(params);
   return params;

@@ -13,6 +13,7 @@ import {
   type Signer as SignerPort,
   u64ToBytes,
   type View,
+  withEncoded,
 } from "@touchmark/core";
 import {
   type Chosen,
@@ -68,10 +69,11 @@ const batchInfos = new WeakMap<UnsignedBatch, { readonly chain: Chain; readonly 
 export function batchInfo(chain: Chain, batch: UnsignedBatch): BatchInfo {
   const known = batchInfos.get(batch);
   if (known?.chain === chain) return known.info;
-  const body = encode(laneBatchBody, batch);
-  const digest = digestOf(chain, "batch", batch.epoch, body);
-  const bytes = body.length + SIGNATURE_BYTES;
-  const info = { digest, key: bytesToKey(digest), prevKey: bytesToKey(batch.prev), bytes };
+  const info = withEncoded(laneBatchBody, batch, (body): BatchInfo => {
+    const digest = digestOf(chain, "batch", batch.epoch, body);
+    const bytes = body.length + SIGNATURE_BYTES;
+    return { digest, key: bytesToKey(digest), prevKey: bytesToKey(batch.prev), bytes };
+  });
   batchInfos.set(batch, { chain, info });
   return info;
 }
@@ -177,8 +179,12 @@ export function validatorsHash(chain: Chain, epoch: Epoch, keys: readonly Uint8A
 const NO_EPOCH = Epoch.of(0);
 
 export function chunkDigest(chain: Chain, entries: Chunk): Digest {
+  return encodedChunkDigest(chain, encode(chunkSchema, entries));
+}
+
+export function encodedChunkDigest(chain: Chain, bytes: Uint8Array): Digest {
   // Chunks are hashed under the tag "piece". Changing it would change the wire format.
-  return digestOf(chain, "piece", NO_EPOCH, encode(chunkSchema, entries));
+  return digestOf(chain, "piece", NO_EPOCH, bytes);
 }
 
 /** Y-1: the digest that FINAL signs at snapshot heights. */

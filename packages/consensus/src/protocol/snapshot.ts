@@ -3,26 +3,23 @@
  * snapshot's large lists are split into "chunks". Its "manifest" holds the other fields and the digest of
  * each chunk. "Remembered" transactions are recently ordered ones, kept for replay protection.
  */
-import { type Digest, type Epoch, type Height, must, type Nanos, type Txid } from "@touchmark/core";
+import { type Digest, type Epoch, type Height, must, type Nanos } from "@touchmark/core";
 import type { ValidatorKey } from "./committee.ts";
 import {
   CHUNK_ENTRIES_MAX,
-  type Chunk,
   type FinalityCertificate,
   type JoinersFrom,
   type LaneEnd,
   type Manifest,
   type Sighting,
 } from "./messages.ts";
-import { type Chain, chunkDigest, manifestDigest } from "./signing.ts";
+import { PackedChunk } from "./packed-chunk.ts";
+import { type Chain, manifestDigest } from "./signing.ts";
 
 /** Y-1: a lane's position and its sightings that are still waiting to be ordered, oldest first. */
 export interface LaneState extends LaneEnd {
   readonly live: readonly Sighting[];
 }
-
-/** O-2: ordered transactions in chain order, from part of a large block or from several small ones. */
-export type RememberedChunk = readonly { readonly txid: Txid; readonly validUntil: Nanos }[];
 
 /** Y-1: the order engine's state after a height. With later cuts, it determines all later blocks. */
 export interface OrderState {
@@ -34,8 +31,11 @@ export interface OrderState {
   /** O-4: the time of the last transaction. */
   readonly lastTime: Nanos;
   readonly lanes: readonly LaneState[];
-  /** O-2: the chunks that contain an ordered transaction that could still be sighted again. */
-  readonly remembered: readonly RememberedChunk[];
+  /**
+   * O-2: ordered transactions with their `validUntil`, in chain order. A chunk is listed while any of its
+   * transactions could still be sighted again.
+   */
+  readonly remembered: readonly PackedChunk[];
 }
 
 /** Y-1: all consensus state that later heights depend on. */
@@ -57,7 +57,7 @@ export interface Snapshot {
   /** The manifest's digest. Validators sign it as the `liveHash` field of their FINAL votes. */
   readonly digest: Digest;
   /** In manifest order. */
-  readonly chunks: readonly Chunk[];
+  readonly chunks: readonly PackedChunk[];
 }
 
 /** A snapshot with the finality certificate of its own height. */
@@ -65,58 +65,44 @@ export interface FinalSnapshot extends Snapshot {
   readonly finality: FinalityCertificate;
 }
 
-/** Chunks hashed per `prepare` call. It runs once per block, and even the largest block adds fewer chunks. */
-const PREPARED_AT_ONCE = 4;
-
 /** Builds snapshots. Each chunk of remembered transactions is hashed once and reused in later snapshots. */
 export class SnapshotMaker {
   private readonly chain: Chain;
-  private readonly remembered = new WeakMap<RememberedChunk, { digest: Digest; chunk: Chunk }>();
 
   constructor(chain: Chain) {
     this.chain = chain;
   }
 
-  /** Hashes a few complete chunks ahead of time, to spread the work over the heights between snapshots. */
-  prepare(completeChunks: Iterable<RememberedChunk>): void {
-    let budget = PREPARED_AT_ONCE;
-    for (const chunk of completeChunks) {
-      if (this.remembered.has(chunk)) continue;
-      this.hashed(chunk);
-      if (--budget === 0) return;
+  /** Hashes the chunks completed since the previous call, to spread the work over the heights. */
+  prepare(newestFirst: Iterable<PackedChunk>): void {
+    for (const chunk of newestFirst) {
+      if (chunk.isHashed) return;
+      chunk.digest(this.chain);
     }
   }
 
   make(data: SnapshotData): Snapshot {
     const { order, validators, epochEnd, joiners, past } = data;
     const { epoch, height, digest, blockHash, horizon, lastTime } = order;
-    const chunks: Chunk[] = [];
+    const chunks: PackedChunk[] = [];
     const lanes = order.lanes.map(({ key, tip, head, dead, live }) => {
       const entries = live.map(({ txid, timestamp }) => ({ txid, at: timestamp }));
-      const laneChunks: Chunk[] = [];
+      const laneChunks: PackedChunk[] = [];
       for (let at = 0; at < entries.length; at += CHUNK_ENTRIES_MAX) {
-        laneChunks.push(entries.slice(at, at + CHUNK_ENTRIES_MAX));
+        laneChunks.push(PackedChunk.of(entries.slice(at, at + CHUNK_ENTRIES_MAX)));
       }
       chunks.push(...laneChunks);
-      return { key, tip, head, dead, chunks: laneChunks.map((it) => chunkDigest(this.chain, it)) };
+      return { key, tip, head, dead, chunks: laneChunks.map((it) => it.digest(this.chain)) };
     });
-    const remembered = order.remembered.map((it) => {
-      const hashed = this.hashed(it);
-      chunks.push(hashed.chunk);
-      return hashed.digest;
-    });
+    const remembered = order.remembered.map((it) => it.digest(this.chain));
     const header = { epoch, height, digest, blockHash, horizon, lastTime };
     const manifest: Manifest = { ...header, epochEnd, validators, joiners, lanes, past, remembered };
-    return { data, manifest, digest: manifestDigest(this.chain, manifest), chunks };
-  }
-
-  private hashed(remembered: RememberedChunk): { readonly digest: Digest; readonly chunk: Chunk } {
-    const known = this.remembered.get(remembered);
-    if (known !== undefined) return known;
-    const chunk = remembered.map(({ txid, validUntil }) => ({ txid, at: validUntil }));
-    const hashed = { digest: chunkDigest(this.chain, chunk), chunk };
-    this.remembered.set(remembered, hashed);
-    return hashed;
+    return {
+      data,
+      manifest,
+      digest: manifestDigest(this.chain, manifest),
+      chunks: chunks.concat(order.remembered),
+    };
   }
 }
 
@@ -126,20 +112,24 @@ export function chunkDigests(manifest: Manifest): readonly Digest[] {
 }
 
 /** Rebuilds a snapshot from its manifest and chunks. The caller must have verified the chunk digests. */
-export function snapshotOf(chain: Chain, manifest: Manifest, chunks: readonly Chunk[]): Snapshot {
+export function snapshotOf(chain: Chain, manifest: Manifest, chunks: readonly PackedChunk[]): Snapshot {
   return { data: dataOf(manifest, chunks), manifest, digest: manifestDigest(chain, manifest), chunks };
 }
 
-function dataOf(manifest: Manifest, chunks: readonly Chunk[]): SnapshotData {
+function dataOf(manifest: Manifest, chunks: readonly PackedChunk[]): SnapshotData {
   const { epoch, height, digest, blockHash, horizon, lastTime, validators, epochEnd, joiners, past } =
     manifest;
   let next = 0;
-  const take = (): Chunk => must(chunks[next++], "chunk");
+  const take = (): PackedChunk => must(chunks[next++], "chunk");
   const lanes = manifest.lanes.map(({ key, tip, head, dead, chunks: digests }) => {
-    const live = digests.flatMap(() => take().map(({ txid, at }) => ({ txid, timestamp: at })));
+    const live = digests.flatMap(() =>
+      take()
+        .entries()
+        .map(({ txid, at }) => ({ txid, timestamp: at })),
+    );
     return { key, tip, head, dead, live };
   });
-  const remembered = manifest.remembered.map(() => take().map(({ txid, at }) => ({ txid, validUntil: at })));
+  const remembered = manifest.remembered.map(take);
   const order = { epoch, height, digest, blockHash, horizon, lastTime, lanes, remembered };
   return { order, validators, epochEnd, joiners, past };
 }

@@ -1,16 +1,10 @@
 import { bytesToKey, equalBytes, type Nanos, Seq } from "@touchmark/core";
-import type {
-  BatchId,
-  FinalityCertificate,
-  LaneBatch,
-  Message,
-  MessageOf,
-  Verified,
-} from "../protocol/messages.ts";
+import type { FinalityCertificate, LaneBatch, Message, MessageOf, Verified } from "../protocol/messages.ts";
 import { pongDigest } from "../protocol/signing.ts";
 import type { PeerKey } from "../state/io.ts";
 import type { ReplicaState } from "../state/replica-state.ts";
 import { BLOCKS_AHEAD } from "../sync/catch-up.ts";
+import { LateConflicts } from "../sync/late-conflicts.ts";
 import { estimateBytes, PeerQuota } from "../sync/server.ts";
 import type { Incarnation } from "./replica.ts";
 
@@ -26,21 +20,25 @@ const PONGS_PER_SECOND = 4;
 /** Exceeds `BLOCKS_AHEAD`, because a peer may respond with a later block than was requested. */
 const BLOCKS_ACCEPTED_AHEAD = 2 * BLOCKS_AHEAD;
 
+type WantedBatch = MessageOf<"getBatches">["batches"][number];
+
 /** Routes each verified message to the component that handles it, and responds to peers that are behind. */
 export class Inbox {
   private readonly parts: Incarnation;
   private readonly state: ReplicaState;
   private readonly pongs = new PeerQuota(PONGS_PER_SECOND);
+  private readonly lateConflicts: LateConflicts;
 
   constructor(parts: Incarnation) {
     this.parts = parts;
     this.state = parts.state;
+    this.lateConflicts = new LateConflicts(parts);
   }
 
   /** Returns false if the message enables no further work, such as a vote that completes no quorum. */
   receive(from: PeerKey, message: Verified): boolean {
     // P-6: the replica's own messages arrive once they are durable, and are then tracked for retransmission.
-    if (this.state.isSelf(from)) this.parts.resend.track(message);
+    if (this.state.isSelf(from)) this.onOwnMessage(message);
     switch (message.kind) {
       case "prepare":
         if (!this.checkSenderProgress(from, message.epoch, message.height, message.view)) return false;
@@ -62,6 +60,18 @@ export class Inbox {
         this.receiveOther(from, message);
         return true;
     }
+  }
+
+  private onOwnMessage(message: Message): void {
+    const { state, lanes, resend } = this.parts;
+    if (message.kind === "batch") {
+      const { lane, seq } = message.batch;
+      // S-5: the host also returns settled batches that it has read from the archive.
+      if (!state.isSelf(lane) || seq < (lanes.get(lane)?.settled.seq ?? 0)) return;
+      // P-9: the time that the replica's own batch takes to come back shows how overloaded the host is.
+      state.lag.onBatchReturned(seq, state.now);
+    }
+    resend.track(message);
   }
 
   private receiveOther(from: PeerKey, message: Verified): void {
@@ -175,9 +185,9 @@ export class Inbox {
   private onBatch(from: PeerKey, batch: LaneBatch): boolean {
     const { state, lanes, requests } = this.parts;
     const { version } = lanes;
-    // P-9: the time that the replica's own batch takes to come back shows how overloaded the host is.
-    if (state.isSelf(from)) state.lag.onBatchReturned(batch.seq, state.now);
     const added = lanes.add(batch, state.committee.epoch, state.now, state.isSelf(batch.lane));
+    if (added.kind === "conflict") this.lateConflicts.onConflict(added.lane, batch, added.settled);
+    if (added.kind === "known") this.lateConflicts.onKnownBatch(batch);
     if (added.kind === "invalid")
       state.out.observe({ kind: "ignored", message: "batch", reason: added.reason });
     // S-3: request the missing predecessor from the sender, unless it arrives shortly.
@@ -201,31 +211,35 @@ export class Inbox {
     let budget = SERVED_BATCHES_MAX;
     // Requests within one gap share ancestors. Send each batch once.
     const served = new Set<string>();
-    const pruned = request.batches.filter(({ id }) => this.isPruned(id));
-    if (pruned.length > 0) this.parts.server.forwardToArchive(from, { kind: "getBatches", batches: pruned });
-    for (const { above, id } of request.batches) {
-      const run: LaneBatch[] = [];
-      let key = bytesToKey(id.digest);
-      for (let seq = id.seq; seq > above && run.length < SERVED_WALK_MAX; seq = Seq.of(seq - 1)) {
-        const batch = this.parts.lanes.get(id.lane)?.find(key)?.batch ?? this.parts.archive.findBatch(key);
-        if (batch === undefined || served.has(key)) break;
-        served.add(key);
-        run.push(batch);
-        key = bytesToKey(batch.prev);
-      }
-      // S-5: send a faulty owner's batches newest first. A receiver at capacity accepts only batches that a
-      // cut needs, and each accepted batch tells it that the previous one is needed too.
-      const isForked = this.parts.lanes.get(id.lane)?.forked === true;
-      for (const batch of isForked ? run : run.reverse()) {
-        if (budget <= 0 || !this.parts.server.sendBatch(from, batch)) return;
-        budget -= 1 + Math.floor(batch.sightings.length / SERVED_SIGHTINGS);
-      }
+    const onDisk: WantedBatch[] = [];
+    const runs = request.batches.map((wanted) => this.runInMemory(wanted, served, onDisk));
+    if (onDisk.length > 0) this.parts.server.forwardToArchive(from, { kind: "getBatches", batches: onDisk });
+    for (const batch of runs.flat()) {
+      if (budget <= 0 || !this.parts.server.sendBatch(from, batch)) return;
+      budget -= 1 + Math.floor(batch.sightings.length / SERVED_SIGHTINGS);
     }
   }
 
-  private isPruned({ lane: key, seq, digest }: BatchId): boolean {
-    const lane = this.parts.lanes.get(key);
-    return lane !== undefined && seq <= lane.settled.seq && !this.parts.archive.holds(digest);
+  /** Returns the wanted batches that are in memory and not yet `served`. Adds older ones to `onDisk`. */
+  private runInMemory({ above, id }: WantedBatch, served: Set<string>, onDisk: WantedBatch[]): LaneBatch[] {
+    const lane = this.parts.lanes.get(id.lane);
+    const run: LaneBatch[] = [];
+    let { digest } = id;
+    for (let seq = id.seq; seq > above && run.length < SERVED_WALK_MAX; seq = Seq.of(seq - 1)) {
+      const key = bytesToKey(digest);
+      if (served.has(key)) break;
+      served.add(key);
+      const batch = lane?.find(key)?.batch ?? this.parts.archive.findBatch(key);
+      if (batch === undefined) {
+        if (seq <= (lane?.settled.seq ?? 0)) onDisk.push({ above, id: { lane: id.lane, seq, digest } });
+        break;
+      }
+      run.push(batch);
+      digest = batch.prev;
+    }
+    // S-5: send a faulty owner's batches newest first. A receiver at capacity accepts only batches that a
+    // cut needs, and each accepted batch tells it that the previous one is needed too.
+    return lane?.forked === true ? run : run.reverse();
   }
 
   private serveCut(from: PeerKey, request: MessageOf<"getCut">): void {

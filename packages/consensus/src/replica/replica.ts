@@ -1,4 +1,4 @@
-import { assertNever, type Height, Nanos, View } from "@touchmark/core";
+import { assertNever, type Height, must, Nanos, View } from "@touchmark/core";
 import { Complaints } from "../agreement/complaints.ts";
 import type { AgreementContext } from "../agreement/context.ts";
 import { Delivery } from "../agreement/delivery.ts";
@@ -51,7 +51,7 @@ export class Replica implements StateMachine<Input, Effect> {
   constructor(config: ReplicaConfig, rules: Rules = RULES) {
     this.config = config;
     this.rules = rules;
-    this.incarnation = new Incarnation(config, rules, { checkpoint: undefined, records: [] });
+    this.incarnation = new Incarnation(config, rules, { checkpoint: undefined, records: [] }, 0);
   }
 
   step(input: Input): readonly Effect[] {
@@ -59,7 +59,7 @@ export class Replica implements StateMachine<Input, Effect> {
     if (input.kind === "start") {
       this.isObserver = input.recovered.observeOnly;
       this.admission = input.recovered.admission;
-      this.startIncarnation(input.recovered);
+      this.startIncarnation(input.recovered, input.now);
     }
     const effects = this.incarnation.step(input);
     const { successor } = this.incarnation;
@@ -70,19 +70,21 @@ export class Replica implements StateMachine<Input, Effect> {
       admission: this.admission,
       observeOnly: this.isObserver,
     };
-    this.startIncarnation(recovered);
+    this.startIncarnation(recovered, input.now);
     return [...effects, ...this.incarnation.step({ kind: "start", now: input.now, recovered })];
   }
 
-  private startIncarnation(recovered: RecoveredState): void {
-    this.incarnation = new Incarnation(this.config, this.rules, startingPoint(recovered));
+  private startIncarnation(recovered: RecoveredState, now: Nanos): void {
+    // The replica has no source of randomness, but no client knows the nanosecond at which it started.
+    const hashSeed = Number(BigInt.asIntN(32, now));
+    this.incarnation = new Incarnation(this.config, this.rules, startingPoint(recovered), hashSeed);
   }
 }
 
 /** The delay before an overdue deadline is checked again. */
 const OVERDUE_RETRY = 2_000_000n;
-/** Y-1: a replica that is far behind cleans up its sightings only once per this many heights. */
-const CLEANUP_EVERY = 16;
+/** Y-1: a replica that is far behind cleans up after delivering a quarter of the transactions it holds. */
+const CLEANUP_DIVISOR = 4;
 
 /**
  * One run of a replica, from genesis or a checkpoint (Y-1) until it adopts a snapshot or stops. It creates
@@ -113,13 +115,16 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
   readonly server: SyncServer;
   private readonly recovery: WalRecovery;
   private readonly inbox: Inbox;
-  private readonly start: StartingPoint;
+  /** Cleared once replayed, so that the recovered records can be freed. */
+  private start: StartingPoint | undefined;
+  /** The number of transactions delivered since pending transactions were last cleaned up. */
+  private deliveredSinceCleanup = 0;
   private wakeAt: Nanos | undefined;
   /** Y-1: set when a snapshot has been fetched. The next incarnation starts from this checkpoint. */
   successor: Checkpoint | undefined;
 
-  constructor(config: ReplicaConfig, rules: Rules, start: StartingPoint) {
-    const state = new ReplicaState(config, rules);
+  constructor(config: ReplicaConfig, rules: Rules, start: StartingPoint, hashSeed: number) {
+    const state = new ReplicaState(config, rules, hashSeed);
     this.state = state;
     this.start = start;
     this.lanes = new LaneSet(state.chain, state.table, laneCapacity(state.params), {
@@ -180,13 +185,14 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
       case "start":
         this.state.observing = input.recovered.observeOnly;
         this.sightings.setAdmission(input.recovered.admission);
-        this.recovery.start(this.start);
+        this.recovery.start(must(this.start, "starting point"));
+        this.start = undefined;
         break;
       case "arrived":
         this.sightings.arrived(input.refs);
         break;
       case "checked":
-        for (const it of input.bodies) this.sightings.checked(it);
+        for (const it of input.bodies) this.requests.onBody(this.sightings.checked(it));
         break;
       case "tick":
         break;
@@ -244,9 +250,18 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     this.pacemaker.onDelivered();
     const own = state.rosterAt(height).findIndex((key) => state.isSelf(key));
     this.sightings.coveredLive = point.liveAfter[own] ?? 0;
-    if (!state.isFarBehind || height % CLEANUP_EVERY === 0) this.sightings.onDelivered();
+    // Y-1: a cleanup visits every pending transaction, and a replayed WAL makes very many of them pending.
+    this.deliveredSinceCleanup += point.transactions.length + 1;
+    const cleansUp = !state.isFarBehind || this.deliveredSinceCleanup >= state.table.size / CLEANUP_DIVISOR;
+    if (cleansUp) {
+      this.deliveredSinceCleanup = 0;
+      this.sightings.onDelivered();
+    }
     // P-8: heights delivered during catch-up do not reflect on the leader.
-    if (state.highestFinalHeight > height) return;
+    if (state.highestFinalHeight > height) {
+      if (cleansUp) this.complaints.forgetResolved();
+      return;
+    }
     const completedAt = proposal?.incompleteAt ?? proposal?.arrivedAt;
     this.complaints.onDelivered(point.full, completedAt, this.inclusion.inclusionDelay);
   }
@@ -291,7 +306,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     this.catchUp.tick();
     this.sendDue();
     this.runTimers();
-    const released = this.archive.release(state.table.takeForgotten());
+    const released = this.archive.release();
     if (released.length > 0) state.out.push({ kind: "release", txids: released });
   }
 
@@ -348,7 +363,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
 
   /** S-4: when the current pause in heartbeats ends, or undefined if there is none. */
   private get quietUntil(): Nanos | undefined {
-    const until = this.voting.heartbeatsPausedUntil(this.sightings.dueSoon.size);
+    const until = this.voting.heartbeatsPausedUntil(this.sightings.dueSoon.length);
     return until !== undefined && until > this.state.now ? until : undefined;
   }
 

@@ -80,18 +80,12 @@ export class WalRecovery {
     lanes.version++;
   }
 
-  /** Y-1: marks the checkpoint's transactions as ordered and has the host adopt its state. */
+  /** Y-1: serves the checkpoint to peers and has the host adopt its state. */
   private adoptCheckpoint(checkpoint: Checkpoint): void {
     const { state, epochs, checkpoints } = this.parts;
     const { finality, data, epochEnds } = checkpoint;
-    const { height, remembered } = data.order;
     epochs.restore(epochEnds);
     checkpoints.serveRestored(checkpoint);
-    for (const { txid } of remembered.flat()) {
-      const record = state.table.find(txid);
-      // O-2: the exact height does not matter, only that the transaction is ordered.
-      if (record !== undefined) record.orderedAt = height;
-    }
     state.out.push({ kind: "adopt", finality, validators: data.validators });
   }
 

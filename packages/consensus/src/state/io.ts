@@ -25,7 +25,7 @@ export interface ReplicaConfig {
   readonly genesis: Genesis;
   /** This replica's key. A replica that is neither a validator nor a joiner signs nothing. */
   readonly signer: DigestSigner;
-  /** Y-1: pass every final block to the host, and never skip blocks by adopting a snapshot. */
+  /** Y-1: the host keeps every block, so the replica never skips blocks by adopting a snapshot. */
   readonly archives?: true;
 }
 
@@ -71,7 +71,10 @@ export type Effect =
   | { readonly kind: "wake"; readonly at: Nanos }
   /** Fetch transaction bodies from these peers, in order. Results come back as `arrived` inputs. */
   | { readonly kind: "fetch"; readonly txids: readonly Txid[]; readonly from: readonly PeerKey[] }
-  /** The replica no longer needs these transaction bodies. */
+  /**
+   * The replica no longer needs these transaction bodies. A restart can deliver a block again, so its bodies
+   * must stay on disk until the state that includes them is durable.
+   */
   | { readonly kind: "release"; readonly txids: readonly Txid[] }
   /** S-1: verification of these bodies timed out, so their timestamps were discarded. */
   | { readonly kind: "dropped"; readonly refs: readonly number[] }
@@ -91,11 +94,14 @@ export type Effect =
   /** The height is final, by its own certificate or by that of a descendant. */
   | { readonly kind: "final"; readonly height: Height; readonly finality: FinalityCertificate }
   /**
-   * Y-1: store this block permanently, with the bodies that its batches refer to. Emitted only if `archives`
-   * is set. Records before a checkpoint must not be deleted until the blocks up to its height are durable.
+   * Y-1: store this block and its bodies for at least `retainedHeights` heights. A restart can repeat it.
+   * Records before a checkpoint must not be deleted until the blocks up to its height are durable.
    */
   | { readonly kind: "archive"; readonly block: ArchivedBlock }
-  /** Y-1: the replica no longer has the requested data. Respond from the archive with `serveFromArchive`. */
+  /**
+   * Y-1: the requested data is no longer in memory. Respond with `serveFromArchive`, after earlier `archive`
+   * effects. If `to` is this replica (S-5), the response returns to it as a message.
+   */
   | { readonly kind: "serve"; readonly to: PeerKey; readonly request: ArchiveRequest }
   | { readonly kind: "evidence"; readonly against: ValidatorKey; readonly evidence: MessageOf<"evidence"> }
   | { readonly kind: "observe"; readonly event: ReplicaEvent }

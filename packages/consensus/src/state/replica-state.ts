@@ -1,9 +1,9 @@
-import { bytesToKey, type Digest, Epoch, equalBytes, Height, type Nanos, View } from "@touchmark/core";
+import { assert, type Digest, Epoch, equalBytes, Height, type Nanos, View } from "@touchmark/core";
 import type { LaneSet } from "../lanes/lane-set.ts";
 import type { PeerClocks } from "../lanes/peer-clocks.ts";
 import { type TransactionRecord, TransactionTable } from "../order/transaction-table.ts";
 import type { ExecutionResult } from "../protocol/block.ts";
-import { Committee, type ValidatorIndex, type ValidatorKey } from "../protocol/committee.ts";
+import { Committee, isValidatorKey, type ValidatorIndex, type ValidatorKey } from "../protocol/committee.ts";
 import type { FinalityCertificate, JoinersFrom } from "../protocol/messages.ts";
 import type { Params } from "../protocol/params.ts";
 import { RULES, type Rules } from "../protocol/rules.ts";
@@ -32,8 +32,9 @@ export class ReplicaState {
   readonly rules: Rules;
   readonly chain: Chain;
   readonly signer: DigestSigner;
+  readonly ownKey: ValidatorKey;
   readonly out = new Outbox();
-  readonly table = new TransactionTable();
+  readonly table: TransactionTable;
   readonly lag = new LagMonitor();
   readonly batching: Batching;
 
@@ -44,7 +45,6 @@ export class ReplicaState {
 
   private members: Committee;
   private selfIndex: ValidatorIndex | undefined;
-  private readonly selfKey: string;
   /** E-1: lanes that are part of the cuts but do not count until their owners become validators. */
   private joiners: readonly JoinersFrom[] = [];
   /** E-1: the last height of this epoch, as currently known. */
@@ -63,7 +63,7 @@ export class ReplicaState {
   /** False from leaving a view until the next NEW-VIEW is accepted. */
   viewActive = true;
 
-  constructor(config: ReplicaConfig, rules: Rules = RULES) {
+  constructor(config: ReplicaConfig, rules: Rules = RULES, hashSeed = 0) {
     const { genesis, params } = config;
     this.config = config;
     this.batching = new Batching(config.params);
@@ -71,8 +71,11 @@ export class ReplicaState {
     this.rules = rules;
     this.chain = config.chain;
     this.signer = config.signer;
+    this.table = new TransactionTable(hashSeed);
     this.now = genesis.time;
-    this.selfKey = bytesToKey(config.signer.publicKey);
+    const { publicKey } = config.signer;
+    assert(isValidatorKey(publicKey), "a replica's key must be 32 bytes");
+    this.ownKey = publicKey;
     this.members = new Committee(Epoch.of(0), genesis.validators);
     this.selfIndex = this.members.indexOf(config.signer.publicKey);
     this.epochEnd = Height.of(params.epochHeights);
@@ -216,7 +219,7 @@ export class ReplicaState {
   }
 
   isSelf(key: Uint8Array): boolean {
-    return key === this.signer.publicKey || bytesToKey(key) === this.selfKey;
+    return key === this.ownKey || equalBytes(key, this.ownKey);
   }
 }
 

@@ -1,7 +1,16 @@
-import { bytesToKey, type Digest, type Epoch, equalBytes, type Height, type Txid } from "@touchmark/core";
+import {
+  bytesToKey,
+  type Digest,
+  type Epoch,
+  equalBytes,
+  type Height,
+  Seq,
+  type Txid,
+} from "@touchmark/core";
 import type { TransactionRecord } from "../order/transaction-table.ts";
 import type { ArchivedBlock } from "../protocol/block.ts";
 import {
+  type BatchId,
   BLOCK_BATCHES_MAX,
   type Cut,
   type FinalityCertificate,
@@ -18,21 +27,28 @@ interface RetainedHeight {
   readonly digest: Digest;
   readonly epoch: Epoch;
   readonly batches: ReadonlyMap<string, LaneBatch>;
-  readonly bytes: number;
+  /** The block's transactions. Holding their records keeps their bodies in the host's memory. */
+  readonly records: readonly TransactionRecord[];
   finality: FinalityCertificate | undefined;
 }
 
-/** Y-1: retains recently delivered cuts and their batches in memory, for peers that are behind. */
+/** Final heights stay in memory for this many windows, which covers peers that are only slightly behind. */
+const WINDOWS_IN_MEMORY = 2;
+/** The number of recent heights whose sizes are known, for the quota of peers that request them. */
+const SIZES_MAX = 4_096;
+
+/**
+ * Y-1: holds the most recent delivered cuts, their batches and their transactions in memory. Every final
+ * height is passed to the host, which serves older heights from disk.
+ */
 export class Archive {
   private readonly context: ReplicaContext;
   private readonly byHeight = new Map<number, RetainedHeight>();
   private readonly batchByKey = new Map<string, LaneBatch>();
-  /** Never-ordered transactions whose bodies peers may need. Each list is freed when its height is pruned. */
+  /** Never-ordered transactions whose bodies peers may need, by the height at which they were released. */
   private readonly expired = new Map<number, readonly Txid[]>();
-  private releasable: Txid[] = [];
-  /** The lowest height not yet pruned. */
-  private oldest: number | undefined;
-  private bytes = 0;
+  /** A ring buffer of the batch bytes per height, plus 1. It is 0 for heights before the replica started. */
+  private readonly sizes = new Uint32Array(SIZES_MAX);
 
   constructor(context: ReplicaContext) {
     this.context = context;
@@ -40,9 +56,12 @@ export class Archive {
 
   /**
    * Retains a delivered cut, and returns the size in bytes of the batches that it covers. Must be called
-   * before the lanes drop those batches.
+   * before the lanes drop those batches and the order engine drops `records`.
    */
-  add(open: { readonly cut: Cut; readonly digest: Digest; readonly from: readonly Tip[] }): number {
+  add(
+    open: { readonly cut: Cut; readonly digest: Digest; readonly from: readonly Tip[] },
+    records: readonly TransactionRecord[],
+  ): number {
     const { state, lanes } = this.context;
     const batches = new Map<string, LaneBatch>();
     let bytes = 0;
@@ -58,49 +77,50 @@ export class Archive {
     });
     const { cut, digest } = open;
     const { epoch } = state.committee;
-    this.byHeight.set(cut.height, { cut, digest, epoch, batches, bytes, finality: undefined });
-    this.bytes += bytes;
-    this.prune(cut.height);
+    for (const record of records) record.refCount++;
+    this.byHeight.set(cut.height, { cut, digest, epoch, batches, records, finality: undefined });
+    this.sizes[cut.height % SIZES_MAX] = bytes + 1;
     return bytes;
   }
 
-  /** Drops the oldest heights beyond `retainedHeights` or `retainedBytes`, but keeps 2 × `window` heights. */
-  private prune(height: number): void {
-    const { retainedHeights, retainedBytes, window } = this.context.state.params;
-    this.oldest ??= height - 1;
-    while (
-      this.oldest <= height - retainedHeights ||
-      (this.bytes > retainedBytes && this.oldest <= height - 2 * window)
-    ) {
-      this.forget(this.oldest);
-      this.oldest++;
+  /** The size in bytes of the batches that a delivered height covers, if known. */
+  sizeAt(height: number): number | undefined {
+    const age = this.context.state.delivered.height - height;
+    const stored = age >= 0 && age < SIZES_MAX ? (this.sizes[height % SIZES_MAX] ?? 0) : 0;
+    return stored === 0 ? undefined : stored - 1;
+  }
+
+  private prune(): void {
+    const { finalHeight, params, table } = this.context.state;
+    // Heights are inserted in ascending order.
+    for (const [height, { batches, records }] of this.byHeight) {
+      if (height > finalHeight - WINDOWS_IN_MEMORY * params.window) return;
+      for (const key of batches.keys()) this.batchByKey.delete(key);
+      for (const record of records) table.release(record);
+      this.byHeight.delete(height);
     }
   }
 
-  private forget(height: number): void {
-    this.releasable = this.releasable.concat(this.expired.get(height) ?? []);
-    this.expired.delete(height);
-    const retained = this.byHeight.get(height);
-    if (retained === undefined) return;
-    for (const key of retained.batches.keys()) this.batchByKey.delete(key);
-    this.byHeight.delete(height);
-    this.bytes -= retained.bytes;
-  }
-
   /**
-   * Returns the txids whose bodies the host can now drop. An ordered body is already stored with its block. A
-   * body that a cut covers but no block contains is retained until the current height is pruned, because a
-   * peer that is catching up needs its `validUntil` to see that it does not belong in a block (O-2).
+   * Frees old final heights, and returns the txids whose bodies the host can now drop. An ordered body is
+   * stored with its block. A body that a cut covers but no block contains is kept for `retainedHeights`,
+   * because a peer that is catching up needs its `validUntil` to see that it does not belong in a block (O-2).
    */
-  release(forgotten: readonly TransactionRecord[]): readonly Txid[] {
-    const { releasable } = this;
-    this.releasable = [];
-    if (forgotten.length === 0) return releasable;
-    const isNeeded = (it: TransactionRecord): boolean => it.isCovered && it.orderedAt === undefined;
-    const { height } = this.context.state.delivered;
-    const needed = forgotten.filter(isNeeded).map((it) => it.txid);
-    if (needed.length > 0) this.expired.set(height, [...(this.expired.get(height) ?? []), ...needed]);
-    return [...releasable, ...forgotten.filter((it) => !isNeeded(it)).map((it) => it.txid)];
+  release(): readonly Txid[] {
+    const { delivered, params, table } = this.context.state;
+    this.prune();
+    let released: Txid[] = [];
+    for (const [height, txids] of this.expired) {
+      if (height > delivered.height - params.retainedHeights) break;
+      released = released.concat(txids.filter((txid) => table.find(txid)?.metadata === undefined));
+      this.expired.delete(height);
+    }
+    const needed: Txid[] = [];
+    for (const { txid, isCovered, orderedAt } of table.takeForgotten())
+      (isCovered && orderedAt === undefined ? needed : released).push(txid);
+    if (needed.length > 0)
+      this.expired.set(delivered.height, needed.concat(this.expired.get(delivered.height) ?? []));
+    return released;
   }
 
   /** Records the certificate that makes a height final, which may be that of a later height. */
@@ -108,18 +128,12 @@ export class Archive {
     const retained = this.byHeight.get(height);
     if (retained === undefined) return;
     retained.finality = finality;
-    const { config, out } = this.context.state;
-    if (config.archives !== true) return;
     const batches = [...retained.batches.values()];
-    out.push({ kind: "archive", block: { cut: retained.cut, finality, batches } });
+    this.context.state.out.push({ kind: "archive", block: { cut: retained.cut, finality, batches } });
   }
 
   findBatch(key: string): LaneBatch | undefined {
     return this.batchByKey.get(key);
-  }
-
-  holds(digest: Digest): boolean {
-    return this.batchByKey.has(bytesToKey(digest));
   }
 
   /** Also finds cuts of earlier epochs, for peers that are still in them. */
@@ -146,13 +160,14 @@ export class Archive {
 /** The host's store of archived blocks. */
 export interface ArchiveStore {
   block(height: Height): ArchivedBlock | undefined;
-  batch(digest: Digest): LaneBatch | undefined;
+  batch(id: BatchId): LaneBatch | undefined;
 }
 
-/** The maximum number of batches in one response. */
+/** Limits on the batches read for one request. The peer requests the rest again. */
 const RESPONSE_BATCHES_MAX = 512;
+const RESPONSE_SIGHTINGS_MAX = 16_384;
 
-/** Y-1: builds an archive node's response to a request for data that its replica has pruned. */
+/** Y-1: builds a host's response to a request for data that its replica no longer has in memory. */
 export function serveFromArchive(store: ArchiveStore, request: ArchiveRequest): readonly Message[] {
   switch (request.kind) {
     case "getBlock": {
@@ -172,9 +187,28 @@ export function serveFromArchive(store: ArchiveStore, request: ArchiveRequest): 
       return isOther ? [] : [{ kind: "cut", epoch: finality.epoch, cut }];
     }
     case "getBatches":
-      return request.batches.slice(0, RESPONSE_BATCHES_MAX).flatMap(({ id }): readonly Message[] => {
-        const batch = store.batch(id.digest);
-        return batch === undefined ? [] : [{ kind: "batch", batch }];
-      });
+      return readBatches(store, request).map((batch) => ({ kind: "batch", batch }));
   }
+}
+
+/** S-3: reads each requested batch with its ancestors, oldest first, and each batch only once. */
+function readBatches(store: ArchiveStore, request: MessageOf<"getBatches">): readonly LaneBatch[] {
+  const batches: LaneBatch[] = [];
+  const visited = new Set<string>();
+  let sightings = 0;
+  for (const { above, id } of request.batches) {
+    const run: LaneBatch[] = [];
+    let next = id;
+    while (next.seq > above && visited.size < RESPONSE_BATCHES_MAX && sightings < RESPONSE_SIGHTINGS_MAX) {
+      const key = bytesToKey(next.digest);
+      const batch = visited.has(key) ? undefined : store.batch(next);
+      visited.add(key);
+      if (batch === undefined) break;
+      run.push(batch);
+      sightings += batch.sightings.length;
+      next = { lane: id.lane, seq: Seq.of(next.seq - 1), digest: batch.prev };
+    }
+    batches.push(...run.reverse());
+  }
+  return batches;
 }

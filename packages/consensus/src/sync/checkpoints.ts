@@ -8,6 +8,7 @@ import {
   type SetChange,
 } from "../protocol/messages.ts";
 import { type FinalSnapshot, type OrderState, type Snapshot, SnapshotMaker } from "../protocol/snapshot.ts";
+import { compareTimes } from "../protocol/time.ts";
 import type { Delivered, ReplicaContext } from "../state/replica-state.ts";
 import type { Checkpoint, JournalPoint, WalEntry } from "../wal/records.ts";
 
@@ -121,19 +122,24 @@ export class Checkpoints {
   record(snapshot: FinalSnapshot, epochEnds: readonly SetChange[]): Checkpoint {
     const { epoch, height, lanes } = snapshot.data.order;
     const retained = this.compactJournal({ epoch, height, lanes: [...lanes, ...snapshot.data.past] });
-    return { ...snapshot, epochEnds, retained };
+    return { ...snapshot, epochEnds, retained: this.bodiesAfter(height).concat(retained) };
+  }
+
+  /** O-2: the records of the bodies that a later height may still need, in order of arrival. */
+  private bodiesAfter(height: number): readonly WalEntry[] {
+    const bodies: Extract<WalEntry, { readonly kind: "body" }>[] = [];
+    for (const { metadata, arrived, orderedAt } of this.context.state.table.all) {
+      if (metadata === undefined || arrived === undefined) continue;
+      if (orderedAt === undefined || orderedAt > height)
+        bodies.push({ kind: "body", transaction: metadata, arrived });
+    }
+    return bodies.sort((a, b) => compareTimes(a.arrived, b.arrived));
   }
 
   /** Trims the in-memory copy of the WAL, and returns the records still needed after this height. */
   compactJournal(at: JournalPoint): readonly WalEntry[] {
     const { state } = this.context;
-    return state.out.journal.compact(at, {
-      isSelf: (key) => state.isSelf(key),
-      needsBody: (txid) => {
-        const record = state.table.find(txid);
-        return record?.metadata !== undefined && (record.orderedAt ?? at.height + 1) > at.height;
-      },
-    });
+    return state.out.journal.compact(at, { isSelf: (key) => state.isSelf(key) });
   }
 
   get newest(): FinalSnapshot | undefined {

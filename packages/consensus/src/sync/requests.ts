@@ -32,6 +32,9 @@ type RequestTarget =
   /** `lane` is the lane whose sighting prompted the request, or undefined if a cut needs the body. */
   | { readonly kind: "body"; readonly record: TransactionRecord; readonly lane: ValidatorKey | undefined };
 
+/** A body request is identified by its record, which saves building a string per transaction. */
+type RequestKey = string | TransactionRecord;
+
 interface PendingRequest {
   readonly target: RequestTarget;
   /** Likely sources, best first. */
@@ -111,7 +114,7 @@ function splitInto<T>(items: readonly T[], maxSize: number): readonly (readonly 
  */
 export class Requests {
   private readonly context: ReplicaContext;
-  private readonly pending = new Map<string, PendingRequest>();
+  private readonly pending = new Map<RequestKey, PendingRequest>();
   /** The number of pending requests per budget. */
   private readonly counts = new Map<string, number>();
   private readonly syncPeers: SyncPeers;
@@ -191,15 +194,20 @@ export class Requests {
 
   /** S-2 (d): requests a sighted transaction's body after a delay, since it is usually in transit. */
   sightedBody(record: TransactionRecord, lane: ValidatorKey): void {
-    if (record.metadata !== undefined) return;
+    if (record.metadata !== undefined || record.orderedAt !== undefined) return;
     const target = { kind: "body" as const, record, lane };
-    this.add(`t${record.key}`, target, [lane], this.context.state.params.fetchAfter);
+    this.add(record, target, [lane], this.context.state.params.fetchAfter);
+  }
+
+  /** Y-1: frees the request's share of the limits at once, or they would throttle catch-up. */
+  onBody(record: TransactionRecord | undefined): void {
+    if (record !== undefined && this.pending.size > 0) this.close(record);
   }
 
   /** Y-1: requests these bodies immediately. Bodies of final blocks are no longer gossiped. */
   expedite(records: readonly TransactionRecord[]): void {
-    for (const { key } of records) {
-      const known = this.pending.get(`t${key}`);
+    for (const record of records) {
+      const known = this.pending.get(record);
       if (known?.attempts === 0) this.schedule(known, this.context.state.now);
     }
   }
@@ -207,10 +215,9 @@ export class Requests {
   /** V-1: requests a body that a cut needs, replacing any earlier request that has backed off. */
   body(record: TransactionRecord, from: readonly ValidatorKey[], delay: bigint, isFinalData = false): void {
     if (record.metadata !== undefined) return;
-    const key = `t${record.key}`;
-    const known = this.pending.get(key)?.target;
-    if (known?.kind === "body" && known.lane !== undefined) this.close(key);
-    this.add(key, { kind: "body", record, lane: undefined }, from, delay, isFinalData);
+    const known = this.pending.get(record)?.target;
+    if (known?.kind === "body" && known.lane !== undefined) this.close(record);
+    this.add(record, { kind: "body", record, lane: undefined }, from, delay, isFinalData);
   }
 
   /**
@@ -231,7 +238,7 @@ export class Requests {
   }
 
   private add(
-    key: string,
+    key: RequestKey,
     target: RequestTarget,
     from: readonly ValidatorKey[],
     delay: bigint,
@@ -258,8 +265,10 @@ export class Requests {
 
   /** Removes duplicates and this replica's own key. */
   private othersIn(peers: readonly ValidatorKey[]): readonly ValidatorKey[] {
-    const isFirst = (peer: ValidatorKey, i: number) => peers.findIndex((it) => equalBytes(it, peer)) === i;
-    return peers.filter((peer, i) => !this.context.state.isSelf(peer) && isFirst(peer, i));
+    const others: ValidatorKey[] = [];
+    for (const peer of peers)
+      if (!this.context.state.isSelf(peer) && !includesKey(others, peer)) others.push(peer);
+    return others;
   }
 
   private schedule(request: PendingRequest, sendAt: bigint): void {
@@ -286,7 +295,7 @@ export class Requests {
     }
   }
 
-  private close(key: string): void {
+  private close(key: RequestKey): void {
     const target = this.pending.get(key)?.target;
     if (target === undefined) return;
     this.pending.delete(key);

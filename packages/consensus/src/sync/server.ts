@@ -13,8 +13,10 @@ const CUT_BYTES = 2_048;
 const DIGEST_BYTES = 34;
 const SIGHTING_BYTES = 43;
 const MESSAGE_BYTES = 4_096;
-/** A flat charge, because the size of the host's response is not known here. */
+/** The charge for a response from the host's archive whose size is not known here. */
 const ARCHIVED_BYTES = 256 * 1_024;
+/** Added to a response of known size, to limit a peer to about 1,000 disk reads per second. */
+const DISK_READ_BYTES = 16 * 1_024;
 
 type ServerContext = ReplicaContext & { archive: Archive; checkpoints: Checkpoints; epochs: Epochs };
 
@@ -40,11 +42,12 @@ export class SyncServer {
     else if (height <= state.finalHeight) this.forwardToArchive(from, { kind: "getBlock", height });
   }
 
-  /** Y-1: passes a request for pruned data to the host's archive, if there is one. */
+  /** Y-1: passes a request for data that is no longer in memory to the host's archive. */
   forwardToArchive(from: PeerKey, request: ArchiveRequest): void {
-    const { state } = this.context;
-    if (state.config.archives !== true || !this.quota.trySpend(from, state.now, ARCHIVED_BYTES)) return;
-    state.out.push({ kind: "serve", to: from, request });
+    const { state, archive } = this.context;
+    const size = request.kind === "getBatches" ? undefined : archive.sizeAt(request.height);
+    const bytes = size === undefined ? ARCHIVED_BYTES : size + DISK_READ_BYTES;
+    if (this.quota.trySpend(from, state.now, bytes)) state.out.push({ kind: "serve", to: from, request });
   }
 
   sendCut(to: PeerKey, cut: MessageOf<"cut">): void {
@@ -85,10 +88,13 @@ export class SyncServer {
   onGetChunks(from: PeerKey, { height, indexes }: MessageOf<"getChunks">): void {
     const snapshot = this.context.checkpoints.fetch(height);
     for (const index of indexes) {
-      const entries = snapshot?.chunks[index];
-      if (entries === undefined) return;
-      if (!this.send(from, { kind: "chunk", height, index, entries }, SIGHTING_BYTES * entries.length))
-        return;
+      const chunk = snapshot?.chunks[index];
+      if (chunk === undefined || !this.quota.allows(from, this.context.state.now)) return;
+      this.send(
+        from,
+        { kind: "chunk", height, index, entries: chunk.entries() },
+        SIGHTING_BYTES * chunk.length,
+      );
     }
   }
 }

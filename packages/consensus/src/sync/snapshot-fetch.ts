@@ -1,6 +1,6 @@
 import { bytesToKey, type Digest, equalBytes, must } from "@touchmark/core";
-import { CHUNKS_PER_REQUEST_MAX, type Chunk, type MessageOf, type SetChange } from "../protocol/messages.ts";
-import { chunkDigest } from "../protocol/signing.ts";
+import { CHUNKS_PER_REQUEST_MAX, type MessageOf, type SetChange } from "../protocol/messages.ts";
+import { PackedChunk } from "../protocol/packed-chunk.ts";
 import { chunkDigests, type FinalSnapshot, snapshotOf } from "../protocol/snapshot.ts";
 import { maxTime, minTime } from "../protocol/time.ts";
 import type { PeerKey } from "../state/io.ts";
@@ -23,7 +23,7 @@ interface Download {
   readonly response: MessageOf<"snapshot">;
   readonly digests: readonly Digest[];
   /** Received chunks by digest, including those reused from an abandoned download. */
-  readonly chunks: Map<string, Chunk>;
+  readonly chunks: Map<string, PackedChunk>;
   /** The indexes of the missing chunks, in ascending order. */
   readonly missing: Set<number>;
   peer: PeerKey;
@@ -53,7 +53,7 @@ export class SnapshotFetch {
   private turn = 0;
   private download: Download | undefined;
   /** Chunks from an abandoned download. The next snapshot usually shares most of them. */
-  private leftover: ReadonlyMap<string, Chunk> = new Map();
+  private leftover: ReadonlyMap<string, PackedChunk> = new Map();
 
   constructor(context: ReplicaContext, done: (fetched: FetchedSnapshot) => void) {
     this.context = context;
@@ -140,7 +140,7 @@ export class SnapshotFetch {
     // Prefer block sync while it is making progress.
     if (!this.isTooFar(height) && state.now < this.progressAt + STALL_TIMEOUT) return;
     const digests = chunkDigests(message.manifest);
-    const chunks = new Map<string, Chunk>();
+    const chunks = new Map<string, PackedChunk>();
     const missing = new Set<number>();
     digests.forEach((digest, index) => {
       const key = bytesToKey(digest);
@@ -193,12 +193,13 @@ export class SnapshotFetch {
       return;
     if (bytesToKey(from) !== bytesToKey(download.peer)) return;
     const digest = download.digests[index];
-    if (digest === undefined || !equalBytes(digest, chunkDigest(state.chain, entries))) {
+    const chunk = PackedChunk.of(entries);
+    if (digest === undefined || !equalBytes(digest, chunk.digest(state.chain))) {
       state.out.observe({ kind: "ignored", message: "chunk", reason: "Y-1 DIGEST" });
       this.switchPeer(download);
       return;
     }
-    download.chunks.set(bytesToKey(digest), entries);
+    download.chunks.set(bytesToKey(digest), chunk);
     download.missing.delete(index);
     download.requested.delete(index);
     download.failures = 0;

@@ -5,7 +5,6 @@ import {
   decode,
   Epoch,
   encode,
-  equalBytes,
   integer,
   isRejection,
   list,
@@ -22,8 +21,6 @@ import {
   withEncoded,
 } from "@touchmark/core";
 import {
-  type Chunk,
-  chunk,
   cut,
   finalityCertificate,
   laneBatch,
@@ -37,7 +34,8 @@ import {
   SET_CHANGES_MAX,
   setChange,
 } from "../protocol/messages.ts";
-import { type Chain, chunkDigest } from "../protocol/signing.ts";
+import { PackedChunk } from "../protocol/packed-chunk.ts";
+import type { Chain } from "../protocol/signing.ts";
 import { chunkDigests, type Snapshot, snapshotOf } from "../protocol/snapshot.ts";
 import type { SignedOnce, WalEntry, WalRecord } from "./records.ts";
 
@@ -114,7 +112,6 @@ export interface EncodedWalRecord {
 
 export interface WalChunk {
   readonly digest: Digest;
-  /** Encodes the chunk lazily, since most chunks are already stored. */
   bytes(): Uint8Array;
 }
 
@@ -140,7 +137,7 @@ export class WalCodec {
     const digests = chunkDigests(header.manifest);
     const chunks = entries.map((it, i) => ({
       digest: must(digests[i], "chunk digest"),
-      bytes: () => encode(chunk, it),
+      bytes: () => it.bytes,
     }));
     return { records: [header, ...retained].map((it) => encode(storedRecord, it)), chunks };
   }
@@ -187,15 +184,13 @@ export class WalCodec {
     checkpointManifest: Manifest,
     chunkBytes: (digest: Digest) => Uint8Array | undefined,
   ): Result<Snapshot, WalErrorCode> {
-    const chunks: Chunk[] = [];
+    const chunks: PackedChunk[] = [];
     for (const digest of chunkDigests(checkpointManifest)) {
       const found = chunkBytes(digest);
       if (found === undefined) return reject("WAL_CHUNK_MISSING", { digest: bytesToHex(digest) });
-      const decoded = decode(chunk, found);
-      if (isRejection(decoded) || !equalBytes(chunkDigest(this.chain, decoded), digest)) {
-        return reject("WAL_CHUNK_INVALID", { digest: bytesToHex(digest) });
-      }
-      chunks.push(decoded);
+      const chunk = PackedChunk.verify(this.chain, found, digest);
+      if (chunk === undefined) return reject("WAL_CHUNK_INVALID", { digest: bytesToHex(digest) });
+      chunks.push(chunk);
     }
     return snapshotOf(this.chain, checkpointManifest, chunks);
   }

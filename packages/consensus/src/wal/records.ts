@@ -1,4 +1,4 @@
-import { bytesToKey, type Epoch, type Height, type Nanos, type Txid } from "@touchmark/core";
+import { bytesToKey, type Epoch, type Height, type Nanos } from "@touchmark/core";
 import type { Admission, TransactionMetadata } from "../protocol/block.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import type {
@@ -77,8 +77,6 @@ export function startingPoint({
 }
 
 export interface JournalContext {
-  /** O-2: whether a later height may still need this transaction body. */
-  needsBody(txid: Txid): boolean;
   isSelf(key: ValidatorKey): boolean;
 }
 
@@ -89,15 +87,18 @@ export interface JournalPoint {
   readonly lanes: readonly { readonly key: ValidatorKey; readonly tip: Tip; readonly dead: boolean }[];
 }
 
+type JournalEntry = Exclude<WalEntry, { readonly kind: "body" }>;
+
 /** The journal is compacted when it exceeds twice its last compacted size by this many records. */
 const GROWTH_MAX = 256;
 
 /**
  * An in-memory copy of the WAL records that may still be needed. A checkpoint takes its retained records from
- * here, so it also includes messages that are signed but not yet durable.
+ * here, so it also includes messages that are signed but not yet durable. Body records are left out, because
+ * the transaction table has the same data.
  */
 export class Journal {
-  private records: WalEntry[] = [];
+  private records: JournalEntry[] = [];
   private compactedSize = 0;
 
   get needsCompaction(): boolean {
@@ -106,7 +107,7 @@ export class Journal {
 
   /** Adds a record that is being persisted, or that was read during recovery. */
   append(record: WalRecord): void {
-    if (record.kind !== "checkpoint") this.records.push(record);
+    if (record.kind !== "checkpoint" && record.kind !== "body") this.records.push(record);
   }
 
   /**
@@ -114,22 +115,15 @@ export class Journal {
    *
    * - messages, cuts and certificates above the height, and the view messages of the highest view
    * - batches beyond the lane tips, and the newest own batch, so that no sequence number is signed twice
-   * - bodies that may still be ordered, and evidence that is not yet on chain
+   * - evidence that is not yet on chain
    */
   compact({ epoch, height, lanes }: JournalPoint, context: JournalContext): readonly WalEntry[] {
     const tips = new Map(lanes.map(({ key, tip }) => [bytesToKey(key), tip.seq]));
     const dead = new Set(lanes.filter((it) => it.dead).map(({ key }) => bytesToKey(key)));
     const newest = this.newestOwn(context);
     const views = this.highestViews(epoch);
-    const bodies = new Set<string>();
-    const isNeeded = (record: WalEntry): boolean => {
+    const isNeeded = (record: JournalEntry): boolean => {
       switch (record.kind) {
-        case "body": {
-          const key = bytesToKey(record.transaction.txid);
-          if (bodies.has(key) || !context.needsBody(record.transaction.txid)) return false;
-          bodies.add(key);
-          return true;
-        }
         case "batch":
           return (
             record.batch === newest || record.batch.seq > (tips.get(bytesToKey(record.batch.lane)) ?? -1)

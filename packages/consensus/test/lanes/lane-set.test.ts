@@ -172,13 +172,8 @@ describe("evidence", () => {
     }
   });
 
-  test.each([
-    { by: "height", heights: 2, settledBytes: 100_000 },
-    // Each batch is about 200 bytes.
-    { by: "bytes", heights: 100, settledBytes: 500 },
-  ])("S-5 a late conflicting batch is evidence while the settled one is retained ($by)", (retention) => {
-    const { heights, settledBytes } = retention;
-    const world = laneWorld({ batches: 100, bytes: 100_000, heights, settledBytes });
+  test("S-5 a late batch is a conflict while the digest of the settled one is retained", () => {
+    const world = laneWorld({ batches: 100, bytes: 100_000, settledDigests: 2 });
     const chain = chainOf(world.signer, 6);
     for (const batch of chain) {
       world.add(batch);
@@ -187,14 +182,13 @@ describe("evidence", () => {
     const late = (i: number) => batchOf(world.signer, tipOf(nth(chain, i - 1)), i * 10 + 7);
     for (const batch of chain) expect(world.add(batch).kind).toBe("known");
     expect(world.add(late(3)).kind).toBe("known");
-    expect(world.evidence).toEqual([]);
-    expect(world.add(late(4)).kind).toBe("known");
-    expect(world.evidence).toEqual([{ first: nth(chain, 4), second: late(4) }]);
+    for (const i of [4, 5])
+      expect(world.add(late(i))).toMatchObject({ kind: "conflict", settled: tipOf(nth(chain, i)) });
     expect(world.lane.settled).toMatchObject(tipOf(nth(chain, 5)));
   });
 
   test("S-5 a Byzantine lane's branches are bounded, but batches that a cut needs are still accepted", () => {
-    const world = laneWorld({ batches: 20, bytes: 1_000_000, heights: 10, settledBytes: 1_000_000 });
+    const world = laneWorld({ batches: 20, bytes: 1_000_000, settledDigests: 10 });
     const chain = chainOf(world.signer, 30);
     for (const batch of chain.slice(0, 10)) world.add(batch);
     for (let i = 0; i < 50; i++) world.add(batchOf(world.signer, LANE_START, 1_000 + i));
@@ -215,7 +209,7 @@ describe("evidence", () => {
   });
 
   test("S-5 held and unlinked bytes are bounded, except for the replica's own batches", () => {
-    const world = laneWorld({ batches: 1_000, bytes: 2_000, heights: 10, settledBytes: 1_000_000 });
+    const world = laneWorld({ batches: 1_000, bytes: 2_000, settledDigests: 10 });
     const chain = chainOf(world.signer, 40);
     for (const batch of chain) world.add(batch);
     const held = world.held.length;
@@ -223,7 +217,7 @@ describe("evidence", () => {
     expect(world.held.reduce((sum, it) => sum + it.bytes, 0)).toBeLessThanOrEqual(2_000);
     for (const batch of chain) world.lanes.add(batch, core.Epoch.of(0), T0, true);
     expect(world.held.length).toBe(40);
-    const waiting = laneWorld({ batches: 1_000, bytes: 2_000, heights: 10, settledBytes: 1_000_000 });
+    const waiting = laneWorld({ batches: 1_000, bytes: 2_000, settledDigests: 10 });
     for (const batch of chain.slice(1)) waiting.add(batch);
     waiting.add(nth(chain, 0));
     expect(waiting.held.length).toBeGreaterThan(2);
@@ -261,7 +255,7 @@ describe("evidence", () => {
   });
 
   test("S-5 a forked lane shrinks to its capacity when the cuts that needed it are discarded", () => {
-    const world = laneWorld({ batches: 8, bytes: 1_000_000, heights: 10, settledBytes: 1_000_000 });
+    const world = laneWorld({ batches: 8, bytes: 1_000_000, settledDigests: 10 });
     const [mainBranch, branch] = [chainOf(world.signer, 6), chainOf(world.signer, 12, LANE_START, "b")];
     for (const batch of mainBranch) world.add(batch);
     const needAll = (batches: readonly LaneBatch[]) => {

@@ -322,12 +322,11 @@ test("O-2 a dead transaction's body is retained until all its timely sightings a
   expect(chain.refCountOf("A")).toBe(before);
 });
 
-test("S-3 the engine holds one reference while a record is live, remembered or in an open cut", () => {
+test("S-3 the engine holds one reference while a record is live or in an open cut, and none once it is ordered", () => {
   const chain = new HandChain(1, { ttl: 100n });
   const refCounts = (): readonly number[] => ["A", "B"].map((name) => chain.refCountOf(name));
   chain.addBody("A", 90n);
   chain.addBody("B", 90n);
-  const [a, b] = ["A", "B"].map((name) => must(chain.table.find(chain.idOf(name)), "record"));
   const before = refCounts();
   const left = chain.extend(
     chain.engine.settled,
@@ -340,9 +339,5 @@ test("S-3 the engine holds one reference while a record is live, remembered or i
   // Each gains one reference from its batch and one from the engine.
   expect(refCounts()).toEqual(before.map((it) => it + 2));
   chain.engine.settle(left);
-  expect(refCounts()).toEqual([(before[0] ?? 0) + 2, (before[1] ?? 0) + 1]);
-  for (const record of [a, b]) if (record !== undefined) record.refCount = record === a ? 1 : 0;
-  expect(chain.engine.settle(chain.extend(chain.engine.settled, allLanes(1, 189n)))).toEqual([]);
-  const released = chain.engine.settle(chain.extend(chain.engine.settled, allLanes(1, 190n)));
-  expect(released.map(({ txid }) => bytesToHex(txid))).toEqual([chain.txid("A")]);
+  expect(refCounts()).toEqual(before.map((it) => it + 1));
 });

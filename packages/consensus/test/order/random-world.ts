@@ -460,9 +460,9 @@ export class RandomWorld {
     );
     // Y-1: a chunk is retained whole until its last transaction is forgotten.
     const remembered = state.remembered
-      .flat()
-      .filter(({ validUntil }) => state.horizon < validUntil + this.limits.ttl)
-      .map(({ txid, validUntil }) => ({ txid: bytesToHex(txid), validUntil }));
+      .flatMap((chunk) => chunk.entries())
+      .filter(({ at }) => state.horizon < at + this.limits.ttl)
+      .map(({ txid, at }) => ({ txid: bytesToHex(txid), validUntil: at }));
     check("exported live sightings", live, result.live);
     check("exported remembered transactions", remembered, result.remembered);
     check("exported horizon", [state.horizon, state.lastTime], [result.horizon, result.lastTime]);

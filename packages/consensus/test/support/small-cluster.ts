@@ -96,7 +96,10 @@ export interface SmallNode {
 
 function createNode(index: number, key: consensus.ValidatorKey, config: consensus.ReplicaConfig): SmallNode {
   const { signer } = config;
-  const archive = new MemoryArchive(config.chain);
+  const archive = new MemoryArchive(
+    config.chain,
+    config.archives === true ? undefined : config.params.retainedHeights,
+  );
   const replica = new consensus.Replica(config);
   const history = { records: [], blocks: new Map(), deliveredAt: new Map(), finalAt: new Map() };
   const execution = { executed: new Map<number, consensus.ExecutionResult>(), adopted: [] };
@@ -332,7 +335,7 @@ export class SmallCluster {
         break;
       case "serve":
         for (const message of consensus.serveFromArchive(node.archive, effect.request))
-          this.reply(node, effect.to, message);
+          this.performOne(node, { kind: "send", to: effect.to, message });
         break;
       case "release":
       case "dropped":

@@ -120,7 +120,9 @@ describe("chunks", () => {
         dead: false,
         live: i === 0 ? [{ txid: core.toTxid(world.digestOf("live")), timestamp: world.at(41) }] : [],
       })),
-      remembered: [[{ txid: core.toTxid(world.digestOf("old")), validUntil: world.at(99) }]],
+      remembered: [
+        consensus.PackedChunk.of([{ txid: core.toTxid(world.digestOf("old")), at: world.at(99) }]),
+      ],
     },
     validators: KEYS,
     epochEnd: core.Height.of(10_000),
@@ -170,7 +172,7 @@ describe("chunks", () => {
     return { advance, sendManifest, sendChunk, sent, done, state: context.state };
   }
 
-  const good = snapshot.chunks;
+  const good = snapshot.chunks.map((it) => it.entries());
   const chunkRequests = (sent: ReturnType<typeof setUp>["sent"]) =>
     sent.filter(([, it]) => it.kind === "getChunks");
 

@@ -1,4 +1,4 @@
-import { bytesToKey, Epoch, Height, must, Nanos, SECOND, Seq, View } from "@touchmark/core";
+import { Epoch, Height, must, Nanos, SECOND, Seq, View } from "@touchmark/core";
 import { expect, test } from "vitest";
 import type { LaneBatch } from "../../src/index.ts";
 import { batchDigest } from "../../src/protocol/signing.ts";
@@ -22,27 +22,29 @@ test("P-6 a cut from a past epoch is served with that epoch's number", () => {
   expect(request(must(server.blocks.get(4), "another block").digest)).toEqual([]);
 });
 
-test("Y-1 blocks are retained up to the byte limit, and the most recent ones always", () => {
-  const servedWith = (retainedBytes: number): readonly string[] => {
-    const cluster = new SmallCluster(4, { params: { retainedBytes } });
-    const [server, requester] = [cluster.at(0), cluster.at(1)];
-    submitMany(cluster, 60, T0 + 10n * MS, 10n * MS);
-    cluster.run(T0 + 2_000n * MS);
-    const heights = [...server.blocks.keys()];
-    const newest = must(heights.at(-1), "the newest height");
-    expect(newest).toBeGreaterThan(15);
+test("Y-1 recent blocks are served from memory, and older ones from the host's archive", () => {
+  const cluster = new SmallCluster(4);
+  const [server, requester] = [cluster.at(0), cluster.at(1)];
+  submitMany(cluster, 60, T0 + 10n * MS, 10n * MS);
+  cluster.run(T0 + 2_000n * MS);
+  const newest = server.blocks.size;
+  expect(newest).toBeGreaterThan(15);
+  const served = (heights: readonly number[]): readonly number[] => {
     const before = server.sent.length;
-    for (const height of [1, newest - 2]) {
+    for (const height of heights)
       cluster.inject(requester, server, { kind: "getBlock", height: Height.of(height) });
-    }
     cluster.run(cluster.now + 2n * MS);
-    return server.sent.slice(before).flatMap(({ message }) => {
-      if (message.kind !== "block") return [];
-      return message.cut.height < 10 ? ["first"] : ["last"];
-    });
+    return server.sent
+      .slice(before)
+      .flatMap(({ message }) => (message.kind === "block" ? message.cut.height : []));
   };
-  expect(servedWith(1)).toEqual(["last"]);
-  expect(servedWith(1_000_000)).toEqual(["first", "last"]);
+  expect(served([1, newest - 8, newest - 7])).toEqual([1, newest - 8, newest - 7]);
+  // The quota must not limit a peer that is catching up to about the rate at which the chain grows.
+  expect(served(Array.from({ length: 500 }, () => 1))).toHaveLength(500);
+  expect(served(Array.from({ length: 1_000 }, () => 1)).length).toBeLessThan(500);
+  cluster.run(cluster.now + SECOND);
+  server.archive.rollBack(0);
+  expect(served([1, newest - 8, newest - 7])).toEqual([newest - 7]);
 });
 
 test("S-3 a request for every batch of a gap returns each once, in lane order", () => {
@@ -60,14 +62,16 @@ test("S-3 a request for every batch of a gap returns each once, in lane order", 
     above: Seq.of(0),
     id: { lane: owner.key, seq: batch.seq, digest: batchDigest(CHAIN, batch) },
   }));
-  const before = owner.sent.length;
-  cluster.inject(requester, owner, { kind: "getBatches", batches });
-  cluster.run(cluster.now + 2n * MS);
-  const served = owner.sent
-    .slice(before)
-    .flatMap(({ message }) => (message.kind === "batch" ? [message.batch] : []));
-  expect(served.map((it) => it.seq)).toEqual([...lane.keys()]);
-  expect(new Set(served.map((it) => bytesToKey(batchDigest(CHAIN, it)))).size).toBe(lane.size);
+  // The oldest batches are on disk and the newest are in memory. The last id alone implies all of them.
+  for (const wanted of [batches, batches.slice(-1)]) {
+    const before = owner.sent.length;
+    cluster.inject(requester, owner, { kind: "getBatches", batches: wanted });
+    cluster.run(cluster.now + 2n * MS);
+    const served = owner.sent
+      .slice(before)
+      .flatMap(({ message }) => (message.kind === "batch" ? [message.batch] : []));
+    expect(served.map((it) => it.seq)).toEqual([...lane.keys()]);
+  }
 });
 
 const FLOOD = Nanos.of(1n);

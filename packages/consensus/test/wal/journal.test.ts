@@ -48,16 +48,10 @@ const final = (h: number): WalEntry => {
   return sent({ kind: "final", ...world.finalBody(h), validator: world.indexAt(0), signature });
 };
 
-function retainedOf(
-  records: readonly WalEntry[],
-  needed: readonly string[] = [],
-  snapshotData: SnapshotData = data,
-): readonly WalEntry[] {
+function retainedOf(records: readonly WalEntry[], snapshotData: SnapshotData = data): readonly WalEntry[] {
   const journal = new Journal();
   for (const record of records) journal.append(record);
-  const wanted = new Set(needed.map((name) => core.bytesToHex(world.digestOf(name))));
   const context = {
-    needsBody: (txid: core.Txid) => wanted.has(core.bytesToHex(txid)),
     isSelf: (key: Uint8Array) => core.equalBytes(key, OWN),
   };
   const at = { epoch: EPOCH, height: H, lanes: [...snapshotData.order.lanes, ...snapshotData.past] };
@@ -76,7 +70,7 @@ describe("records that a checkpoint retains", () => {
     const records = [against(1), against(2)];
     expect(retainedOf(records)).toEqual(records);
     const lanes = data.order.lanes.map((lane, i) => ({ ...lane, dead: i === 1 }));
-    expect(retainedOf(records, [], { ...data, order: { ...data.order, lanes } })).toEqual([against(2)]);
+    expect(retainedOf(records, { ...data, order: { ...data.order, lanes } })).toEqual([against(2)]);
   });
 
   test.each<readonly [string, (h: number) => WalEntry]>([
@@ -130,14 +124,13 @@ describe("records that a checkpoint retains", () => {
     expect(retainedOf(records)).toEqual([batch(0, 4)]);
   });
 
-  test("O-2, S-2 retains one copy of each body that may still be needed", () => {
-    const records = [body("old"), body("live"), body("live"), body("other")];
-    expect(retainedOf(records, ["live"])).toEqual([body("live")]);
+  test("P-7 does not copy body records, which a checkpoint takes from the transaction table", () => {
+    expect(retainedOf([body("live")])).toEqual([]);
   });
 });
 
 describe("journal compaction", () => {
-  const needsNothing = { needsBody: () => false, isSelf: () => false };
+  const needsNothing = { isSelf: () => false };
 
   test("P-7 is needed once the journal has grown, and not again immediately", () => {
     const journal = new Journal();

@@ -31,7 +31,7 @@ const order = {
   horizon: at(1_010),
   lastTime: at(1_000),
   lanes: [{ ...lane, live: LIVE }],
-  remembered: [[{ txid: TXID, validUntil: at(9_000) }]],
+  remembered: [consensus.PackedChunk.of([{ txid: TXID, at: at(9_000) }])],
 };
 const data = { order, validators: [lane.key], epochEnd: core.Height.of(99), joiners: [], past: [] };
 const snapshot = new consensus.SnapshotMaker(CHAIN).make(data);

@@ -18,16 +18,14 @@ import { dirname } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import {
   type Checkpoint,
-  type Chunk,
   Committee,
-  chunkDigest,
   chunkDigests,
-  chunk as consensusChunk,
   type Manifest,
   type Message,
   MessageVerifier,
   message,
   type SetChange,
+  PackedChunk,
   snapshotOf,
 } from "@touchmark/consensus";
 import {
@@ -249,8 +247,7 @@ async function writeSnapshotFile(start: ChainGenesis, to: string, contents: Snap
     writeSync(file, bytes);
   };
   try {
-    for (const bytes of [FORMAT, encode(message, header), ...chunks.map((it) => encode(consensusChunk, it))])
-      writeEntry(bytes);
+    for (const bytes of [FORMAT, encode(message, header), ...chunks.map((it) => it.bytes)]) writeEntry(bytes);
     await importChunks(start.chain, new ListIndexStore(), state, { at: to, onChunk: writeEntry });
     fsyncSync(file);
     renameSync(tempPath, to);
@@ -314,10 +311,10 @@ export class SnapshotFile implements StateChunks {
     closeSync(this.file);
   }
 
-  private chunks({ chain }: ChainGenesis, manifest: Manifest): readonly Chunk[] {
+  private chunks({ chain }: ChainGenesis, manifest: Manifest): readonly PackedChunk[] {
     return chunkDigests(manifest).map((digest) => {
-      const found = decode(consensusChunk, this.readEntry());
-      if (!isRejection(found) && equalBytes(chunkDigest(chain, found), digest)) return found;
+      const found = PackedChunk.verify(chain, this.readEntry(), digest);
+      if (found !== undefined) return found;
       throw invalidSnapshot(this.path, "the consensus state does not match its signed digest");
     });
   }

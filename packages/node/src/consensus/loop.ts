@@ -28,6 +28,7 @@ import {
   decode,
   type Epoch,
   encode,
+  equalBytes,
   type Height,
   isRejection,
   MILLISECOND,
@@ -244,7 +245,7 @@ export class ConsensusLoop {
         wal.whenDurable(() => executor.archive(effect.block));
         break;
       case "serve":
-        void this.serve(effect);
+        wal.whenDurable(() => void this.serve(effect));
         break;
       case "evidence":
         listener.evidence(effect.against, effect.evidence);
@@ -315,8 +316,11 @@ export class ConsensusLoop {
 
   private async serve(effect: Extract<Effect, { readonly kind: "serve" }>): Promise<void> {
     const { executor, peers } = this.options;
-    for (const bytes of await executor.readArchive(effect.request))
-      if (this.running) peers.send(effect.to, bytes);
+    for (const bytes of await executor.readArchive(effect.request)) {
+      // S-5: the replica requests a settled batch for itself to prove that a later one conflicts with it.
+      if (equalBytes(effect.to, this.ownKey)) this.receive(this.ownKey, bytes);
+      else if (this.running) peers.send(effect.to, bytes);
+    }
   }
 
   private broadcast(message: Message): void {

@@ -188,7 +188,7 @@ export class ChainStore implements ArchiveStore {
       readRecord(this.store, tables.finalities, record.finality),
       `the finality certificate of height ${record.finality}`,
     );
-    const batchOf = (digest: Digest) => this.require(this.batch(digest), `a batch of height ${height}`);
+    const batchOf = (digest: Digest) => this.require(this.batch({ digest }), `a batch of height ${height}`);
     // Lazy, so that a request for the cut alone does not read the batches.
     return {
       cut,
@@ -199,7 +199,7 @@ export class ChainStore implements ArchiveStore {
     };
   }
 
-  batch(digest: Digest): LaneBatch | undefined {
+  batch({ digest }: { readonly digest: Digest }): LaneBatch | undefined {
     return readRecord(this.store, tables.batches, digest);
   }
 

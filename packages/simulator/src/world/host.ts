@@ -1,13 +1,8 @@
 import {
-  type ArchivedBlock,
-  type ArchiveStore,
-  batchDigest,
-  type Chain,
   type Committee,
   type Effect,
   type FinalityCertificate,
   type Input,
-  type LaneBatch,
   type Message,
   mayBeSighted,
   ownMessage,
@@ -20,17 +15,7 @@ import {
   startingPoint,
   type ValidatorKey,
 } from "@touchmark/consensus";
-import {
-  assertNever,
-  bytesToKey,
-  type Digest,
-  Epoch,
-  equalBytes,
-  type Height,
-  isRejection,
-  type Nanos,
-  type Prng,
-} from "@touchmark/core";
+import { assertNever, Epoch, equalBytes, isRejection, type Nanos, type Prng } from "@touchmark/core";
 import { CORRECT_HOST, type HostBehaviour, type PlantedFault } from "../planted-faults/planted-faults.ts";
 import type { Adversary, AdversaryContext, CreateAdversary } from "./adversary.ts";
 import {
@@ -42,6 +27,7 @@ import {
 } from "./body-store.ts";
 import { Disk, type DiskSpeed, WalTruncator } from "./disk.ts";
 import { type ExecutionSpeed, Executor } from "./executor.ts";
+import { MemoryArchive } from "./memory-archive.ts";
 import type { ModelState } from "./model-state.ts";
 import { Clock, type SimTime, toNanos, toSimTime, WakeTimer } from "./time.ts";
 import { acceptsSender, type SimTransaction } from "./transactions.ts";
@@ -129,7 +115,10 @@ export class Host implements Endpoint {
       readerLimits(world.params),
       behaviour.timestampsArrival,
     );
-    this.archive = new MemoryArchive(world.chain);
+    this.archive = new MemoryArchive(
+      world.chain,
+      traits.archives === true ? undefined : world.params.retainedHeights,
+    );
     this.truncation = new WalTruncator(this.disk, this.executor, this.prng, (delay, run) =>
       this.after(delay, run),
     );
@@ -174,7 +163,7 @@ export class Host implements Endpoint {
     this.step({ kind: "start", now: this.time, recovered });
   }
 
-  /** Loses all memory and a random suffix of the unsynced WAL records. */
+  /** Loses all memory, and random suffixes of the unsynced WAL records and of the executed heights. */
   crash(): void {
     if (this.status !== "up") return;
     this.stop("down");
@@ -183,6 +172,7 @@ export class Host implements Endpoint {
     this.disk.crash();
     this.bodies.crash();
     this.executor.crash();
+    this.archive.rollBack(this.executor.newest.height);
   }
 
   /** Replaces the disk of a stopped host with an empty one or an old copy. */
@@ -279,7 +269,7 @@ export class Host implements Endpoint {
         disk.whenDurable(() => this.archive.keep(effect.block));
         break;
       case "serve":
-        for (const message of serveFromArchive(this.archive, effect.request)) this.send(effect.to, message);
+        disk.whenDurable(() => this.serve(effect));
         break;
       case "evidence":
         this.after(0, () => this.accuse(effect.against));
@@ -293,6 +283,10 @@ export class Host implements Endpoint {
       default:
         assertNever(effect);
     }
+  }
+
+  private serve({ to, request }: Extract<Effect, { readonly kind: "serve" }>): void {
+    for (const message of serveFromArchive(this.archive, request)) this.send(to, message);
   }
 
   private adopt(finality: FinalityCertificate): void {
@@ -480,30 +474,5 @@ export class CommitteeHistory {
     const committee = this.world.committee(epoch, keys);
     this.committees.set(epoch, committee);
     return committee;
-  }
-}
-
-/** Y-1: an archive node's block store. It survives crashes. */
-export class MemoryArchive implements ArchiveStore {
-  private readonly chain: Chain;
-  private readonly blocks = new Map<number, ArchivedBlock>();
-  private readonly batches = new Map<string, LaneBatch>();
-
-  constructor(chain: Chain) {
-    this.chain = chain;
-  }
-
-  keep(block: ArchivedBlock): void {
-    if (this.blocks.has(block.cut.height)) return;
-    this.blocks.set(block.cut.height, block);
-    for (const batch of block.batches) this.batches.set(bytesToKey(batchDigest(this.chain, batch)), batch);
-  }
-
-  block(height: Height): ArchivedBlock | undefined {
-    return this.blocks.get(height);
-  }
-
-  batch(digest: Digest): LaneBatch | undefined {
-    return this.batches.get(bytesToKey(digest));
   }
 }

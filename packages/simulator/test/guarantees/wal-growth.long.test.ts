@@ -6,6 +6,6 @@ import { range, runChecked } from "./plans.ts";
 test.each(range(200))("S-8 seed %i stays safe and live with a flooding lane and random faults", (seed) => {
   const plan = randomPlan(seed, { epochs: true, adversary: FLOOD, validators: 4 });
   // The production ratio, so that hosts that fall behind need the snapshots of early checkpoints.
-  const params = { ...plan.params, snapshotBytes: 32 * 1_024, retainedBytes: 64 * 1_024 };
+  const params = { ...plan.params, snapshotBytes: 32 * 1_024 };
   expect(runChecked({ ...plan, params }, { adversaries }).violations).toEqual([]);
 });

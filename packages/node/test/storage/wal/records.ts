@@ -2,7 +2,7 @@ import {
   type Chain,
   Committee,
   isValidatorKey,
-  type RememberedChunk,
+  PackedChunk,
   SnapshotMaker,
   type WalEntry,
   type WalRecord,
@@ -48,8 +48,8 @@ export function voteOf(number: number): WalEntry {
   return { kind: "sent", message: { kind: "prepare", ...at, validator: INDEX, signature: SIGNATURE } };
 }
 
-function rememberedOf(number: number): RememberedChunk {
-  return [{ txid: txidOf(number), validUntil: Nanos.of(BigInt(number)) }];
+function rememberedOf(number: number): PackedChunk {
+  return PackedChunk.of([{ txid: txidOf(number), at: Nanos.of(BigInt(number)) }]);
 }
 
 /** Shares one chunk with the checkpoint `interval` heights earlier, and carries over `retainedCount` records. */
