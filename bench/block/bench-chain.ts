@@ -27,13 +27,13 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import { blockWrites, LevelStore, type VerificationResult, VerifierPool } from "@touchmark/node";
+import { ChainStore, indexWrites, outcomeOf, type VerificationResult, VerifierPool } from "@touchmark/node";
 import {
   Engine,
   envelopeSchema,
   OPS_MAX,
   registry,
-  StateStore,
+  type StateStore,
   signTransaction,
   type Write,
   ZERO_SECRET,
@@ -93,7 +93,7 @@ type Verified = Awaited<ReturnType<BenchChain["verify"]>>;
 
 interface Resources {
   readonly directory: string;
-  readonly store: LevelStore;
+  readonly store: ChainStore;
   readonly pool: VerifierPool;
   readonly state: StateStore;
   /** All account ids, concatenated. */
@@ -110,8 +110,7 @@ function write(state: StateStore, entries: readonly Write[]): void {
 }
 
 /** Creates the accounts, with the senders spread evenly among them. */
-async function createAccounts(prng: Prng, store: LevelStore, { accounts }: ChainSizes, senders: Senders) {
-  const state = StateStore.create(chain, store, []);
+async function createAccounts(prng: Prng, { state }: ChainStore, { accounts }: ChainSizes, senders: Senders) {
   const ids = new Uint8Array(ID_BYTES * accounts);
   const stride = Math.floor(accounts / senders.length);
   const signerOf = (account: number) => (account % stride === 0 ? senders.at(account / stride) : undefined);
@@ -145,8 +144,7 @@ export class BenchChain {
 
   private constructor(prng: Prng, resources: Resources, cacheSize: number | undefined) {
     this.resources = resources;
-    const { store, state } = resources;
-    const { commitment, recentList } = state;
+    const { store, commitment, recentList } = resources.state;
     this.engine = new Engine({
       registry,
       chain,
@@ -170,7 +168,9 @@ export class BenchChain {
   static async open(prng: Prng, sizes: ChainSizes, threads: number): Promise<BenchChain> {
     const senders = new Senders(prng, sizes.senders);
     const directory = makeDirectory();
-    const store = await LevelStore.open({ path: join(directory, "chain"), cacheEntries: true });
+    const genesis = { digest: ZERO_DIGEST, time: Nanos.of(GENESIS), stateRoot: ZERO_DIGEST, validators: [] };
+    const options = { path: join(directory, "chain"), sync: true };
+    const store = await ChainStore.open(options, { chain, genesis, writes: [] });
     const onFailure = (error: unknown) => assert(false, `${error}`);
     const pool = new VerifierPool({ chainId: CHAIN_ID, threads, onFailure });
     const resources = {
@@ -252,8 +252,8 @@ export class BenchChain {
     return results.map(({ metadata }) => must(metadata, "the metadata of a valid transaction"));
   }
 
-  /** Orders, executes and stores a block. Returns the writes. */
-  run(bodies: Bodies, metadata: Verified): readonly Write[] {
+  /** Orders, executes and stores a block. Returns a function that lists its writes to LevelDB. */
+  run(bodies: Bodies, metadata: Verified): () => readonly Write[] {
     const { transactions, horizon, timersUntil } = this.timed("order", () => this.order(metadata));
     const byTxid = new Map(
       metadata.map(({ txid }, i) => [bytesToKey(txid), must(bodies[i], "a transaction body")]),
@@ -273,16 +273,13 @@ export class BenchChain {
       "every payment succeeds",
     );
     const record = { ...block, digest: ZERO_DIGEST, parentBlockHash: ZERO_DIGEST, horizon, transactions };
-    const records = this.timed("durable", () => {
-      const recordWrites = blockWrites(
-        record,
-        inOrder.map((it) => it.body),
-        applied,
-      );
-      this.resources.state.write(applied, recordWrites);
-      return recordWrites;
+    this.timed("durable", () => {
+      const { store } = this.resources;
+      const outcome = outcomeOf(record, applied);
+      store.append({ block: record, bodies: inOrder.map((it) => it.body), applied, outcome });
+      store.flush();
     });
-    return [...applied.writes, ...records];
+    return () => [...applied.writes, ...indexWrites(record, applied.receipts)];
   }
 
   /** Orders the transactions as if every lane had sighted all of them. */

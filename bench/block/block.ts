@@ -70,7 +70,7 @@ async function runSequentially(
     const startedAt = performance.now();
     const written = chain.run(bodies, await chain.verify(bodies));
     const ms = performance.now() - startedAt;
-    const rawMs = await raw.write(written);
+    const rawMs = await raw.write(written());
     // The first block is warm-up.
     if (i > 0) runs.push({ ms, parts: partsOf(chain, startedAt - decodedAt), rawMs });
   }

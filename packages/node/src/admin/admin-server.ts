@@ -160,8 +160,11 @@ export async function startAdminServer(options: AdminServerOptions): Promise<Adm
     if (request.kind === "apiKeyIssue" || request.kind === "apiKeyList" || request.kind === "apiKeyRevoke")
       return await manageApiKeys(request);
     if (isFileAdminRequest(request)) return await api.manageFiles(request);
-    if (request.kind === "backup" || request.kind === "snapshot")
+    if (request.kind === "backup" || request.kind === "snapshot") {
+      // A backup copies only what is flushed, and must include every block that clients have seen.
+      await new Promise<void>((done) => executor.whenDurable(done));
       return await runInWorker(request.kind, request.to);
+    }
     if (request.kind === "reindex")
       return (await api.reindex())
         ? success("The index is being rebuilt. Searches fail until it has caught up.")

@@ -11,9 +11,11 @@ import { writeSecretFile } from "../config/secret-file.ts";
 import { DirectoryStore, storeDirectoryOf } from "../files/directory-store.ts";
 import { syncDirectoryOf, syncTree } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
+import { checkAllFiles } from "../storage/level-files/check-files.ts";
 import { LevelStore, openState } from "../storage/level-store.ts";
 import { directorySize } from "../storage/open-level.ts";
 import { readWalRecords } from "../storage/wal/offline-wal.ts";
+import { copyClosedSegments, copyRemainingSegments } from "./copy-history.ts";
 import { createCheckpointWal, DatabaseSnapshot, readHomeGenesis } from "./databases.ts";
 
 export interface BackupResult {
@@ -71,10 +73,12 @@ export async function createBackup(
         at: to,
         detail: `${megabytes(required)} required, ${megabytes(free)} free`,
       });
+    checkAllFiles(paths.chain);
+    copyClosedSegments(paths.chain, copy.chain);
     // The WAL is read first, so that the chain copy has the state of the checkpoint at which the WAL starts.
     const records = await readWalRecords(paths.wal, chain);
     await (await DatabaseSnapshot.open(paths.chain)).copyTo(copy.chain);
-    const height = await verifiedHeight(copy.chain, chain);
+    const height = await completeChain(paths.chain, copy.chain, chain);
     const { checkpoint } = startingPoint({ records, stateHeight: height });
     await createCheckpointWal(copy.wal, chain, checkpoint);
     await copyFiles(paths, copy);
@@ -110,10 +114,15 @@ function megabytes(bytes: number): string {
   return `${Math.ceil(bytes / 1e6)} MB`;
 }
 
-/** L-23: Returns the database's height. Opening the state throws if its entries do not match its root. */
-async function verifiedHeight(path: string, chain: Parameters<typeof openState>[0]): Promise<Height> {
+/** L-23: Returns the copy's height. Opening the state throws if its entries do not match its root. */
+async function completeChain(
+  from: string,
+  path: string,
+  chain: Parameters<typeof openState>[0],
+): Promise<Height> {
   const store = await LevelStore.open({ path });
   try {
+    copyRemainingSegments(from, store);
     return openState(chain, store).head.height;
   } finally {
     await store.close();

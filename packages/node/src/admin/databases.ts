@@ -7,6 +7,7 @@ import { chainSpace, SINGLETON_KEY, viewOf } from "@touchmark/state";
 import { ClassicLevel } from "classic-level";
 import { type HomePaths, homePaths, readGenesis } from "../config/home.ts";
 import { readSecretFile } from "../config/secret-file.ts";
+import { BlockHistory } from "../execution/block-history.ts";
 import { type ChainGenesis, readChainGenesis } from "../execution/chain-genesis.ts";
 import { installImport } from "../execution/state-import.ts";
 import { NodeError } from "../runtime/errors.ts";
@@ -70,6 +71,7 @@ export interface StoppedChain {
   readonly start: ChainGenesis;
   /** The chain database. */
   readonly source: LevelStore;
+  readonly blocks: BlockHistory;
   close(): Promise<void>;
 }
 
@@ -82,8 +84,14 @@ export async function openStoppedChain(home: string): Promise<StoppedChain> {
   if (!existsSync(paths.chain)) throw new NodeError("STORE_EMPTY", { at: paths.chain });
   const source = await LevelStore.open({ path: paths.chain });
   const origin = viewOf(source).get(chainSpace, SINGLETON_KEY);
-  if (origin !== undefined && equalBytes(origin.genesis, start.genesis.digest))
-    return { paths, start, source, close: () => source.close() };
+  if (origin !== undefined && equalBytes(origin.genesis, start.genesis.digest)) {
+    const blocks = new BlockHistory(source);
+    const close = (): Promise<void> => {
+      blocks.close();
+      return source.close();
+    };
+    return { paths, start, source, blocks, close };
+  }
   await source.close();
   throw new NodeError(origin === undefined ? "STORE_EMPTY" : "GENESIS_MISMATCH", { at: paths.chain });
 }

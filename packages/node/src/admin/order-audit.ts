@@ -41,7 +41,8 @@ import {
 import { homePaths } from "../config/home.ts";
 import { equalKeyLists } from "../consensus/committees.ts";
 import type { ChainGenesis } from "../execution/chain-genesis.ts";
-import { type ArchivedHeight, ChainReader } from "../execution/chain-reader.ts";
+import { ChainReader } from "../execution/chain-reader.ts";
+import type { ArchivedHeight } from "../execution/lane-history.ts";
 import type { BlockRecord, OutcomeRecord } from "../execution/tables.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { readHomeGenesis } from "./databases.ts";
@@ -227,7 +228,8 @@ class OrderAudit {
     const outcome = this.reader.outcome(height);
     if (archived === undefined) this.report("the height is not archived");
     else if (block === undefined || outcome === undefined) this.report("the block is missing");
-    else return { archived, block, outcome };
+    // The copy reads the batches once.
+    else return { archived: { ...archived }, block, outcome };
     return undefined;
   }
 
@@ -307,8 +309,8 @@ class OrderAudit {
   }
 
   private checkSignatures({ archived: { batches, finality } }: StoredHeight): void {
-    for (const { batch } of batches) {
-      const isSigned = batch === undefined || !isRejection(this.verifier.verify({ kind: "batch", batch }));
+    for (const batch of batches) {
+      const isSigned = !isRejection(this.verifier.verify({ kind: "batch", batch }));
       if (!isSigned)
         this.report(`batch ${batch.seq} of lane ${bytesToHex(batch.lane)} has an invalid signature`);
     }
@@ -372,13 +374,10 @@ class LanePaths {
   follow(lanes: readonly RosterLane[], { cut, batches }: ArchivedHeight): FollowResult {
     const errors: string[] = [];
     const byLane = new Map<string, LaneBatch[]>(lanes.map(({ key }) => [bytesToKey(key), []]));
-    for (const { digest, batch } of batches) {
-      const name = bytesToHex(digest);
-      const lane = batch && byLane.get(bytesToKey(batch.lane));
-      if (batch === undefined) errors.push(`batch ${name} is missing`);
-      else if (!equalBytes(batchDigest(this.chain, batch), digest))
-        errors.push(`batch ${name} does not match its digest`);
-      else if (lane === undefined) errors.push(`batch ${name} belongs to no lane of this height`);
+    for (const batch of batches) {
+      const lane = byLane.get(bytesToKey(batch.lane));
+      if (lane === undefined)
+        errors.push(`batch ${bytesToHex(batchDigest(this.chain, batch))} belongs to no lane of this height`);
       else lane.push(batch);
     }
     if (cut.tips.length !== lanes.length)

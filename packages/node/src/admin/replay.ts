@@ -26,7 +26,6 @@ import {
   decodeTableKey,
   firstStoredHeight,
   type RecordSource,
-  readItems,
   readRecord,
   tableKey,
   tables,
@@ -106,11 +105,11 @@ async function destroyStore(store: LevelStore): Promise<void> {
 }
 
 /** Reads a stored block and its transaction bodies. */
-export function storedBlock(source: RecordSource, height: Height) {
-  const block = readRecord(source, tables.blocks, height);
+export function storedBlock({ source, blocks }: Pick<StoppedChain, "source" | "blocks">, height: Height) {
+  const block = blocks.block(height);
   if (block === undefined)
     throw new NodeError("STORE_CORRUPT", { at: source.path, detail: `block ${height} is missing` });
-  return { block, bodies: [...readItems(source, tables.bodies, height, block.transactions.length)] };
+  return { block, bodies: [...blocks.bodies(height)] };
 }
 
 export interface ReplayOptions {
@@ -235,13 +234,13 @@ async function checkTarget({ paths, start, source }: StoppedChain, to: Height): 
   if (to < first - 1) throw tooFar(`the stored blocks start at height ${first}`);
 }
 
-function replayNextBlock({ source }: StoppedChain, replay: Replay): void {
-  const { block, bodies } = storedBlock(source, Height.of(replay.height + 1));
+function replayNextBlock(chain: StoppedChain, replay: Replay): void {
+  const { block, bodies } = storedBlock(chain, Height.of(replay.height + 1));
   const { stateRoot } = replay.apply(block, bodies);
-  const stored = readRecord(source, tables.outcomes, block.height)?.stateRoot;
+  const stored = chain.blocks.outcome(block.height)?.stateRoot;
   if (stored !== undefined && equalBytes(stored, stateRoot)) return;
   const detail = `replaying height ${block.height} gives a different state root than the stored one; roll back below that height`;
-  throw new NodeError("STATE_DIVERGED", { at: source.path, detail });
+  throw new NodeError("STATE_DIVERGED", { at: chain.source.path, detail });
 }
 
 /** N-115: Deletes the past state values recorded above `to`. If none remain, recording starts afresh. */
@@ -258,10 +257,10 @@ function historyDeletions(source: StoppedChain["source"], to: Height): readonly 
 }
 
 /** Deletes the execution results above `to`. Certificates and archived batches are kept. */
-function executionDeletions({ source }: StoppedChain, to: Height, from: Height): readonly Write[] {
+function executionDeletions({ source, blocks }: StoppedChain, to: Height, from: Height): readonly Write[] {
   const writes: Write[] = [];
   for (let height = to + 1; height <= from; height++)
-    writes.push(...rollbackWrites(source, Height.of(height)));
+    writes.push(...rollbackWrites(blocks, Height.of(height)));
   // A validator set change at height h is recorded by block h + 1, so the change at `to` is deleted too.
   const { number, name, value } = tables.setChanges;
   for (const entry of source.entries(number)) {

@@ -7,7 +7,7 @@ import { bytesToHex, equalBytes, Height, isRejection, must } from "@touchmark/co
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import type { AppliedBlock } from "@touchmark/state";
 import { type ChainGenesis, toValidatorKeys } from "../execution/chain-genesis.ts";
-import { type BlockRecord, readItems, readRecord, tables } from "../execution/tables.ts";
+import { type BlockRecord, readRecord, tables } from "../execution/tables.ts";
 import { openState } from "../storage/level-store.ts";
 import { VerifierPool } from "../verify/verifier-pool.ts";
 import { openStoppedChain, type StoppedChain } from "./databases.ts";
@@ -79,15 +79,21 @@ export async function verifyChain(
 class ChainVerifier {
   private readonly start: ChainGenesis;
   private readonly source: StoppedChain["source"];
+  private readonly blocks: StoppedChain["blocks"];
   private readonly replay: Replay;
   private readonly senders: SignatureChecker | undefined;
   private transactions = 0;
   private certificates = 0;
   private certifiedTo: Height;
 
-  constructor({ start, source }: StoppedChain, replay: Replay, senders: SignatureChecker | undefined) {
+  constructor(
+    { start, source, blocks }: StoppedChain,
+    replay: Replay,
+    senders: SignatureChecker | undefined,
+  ) {
     this.start = start;
     this.source = source;
+    this.blocks = blocks;
     this.replay = replay;
     this.senders = senders;
     this.certifiedTo = replay.height;
@@ -101,7 +107,7 @@ class ChainVerifier {
     let height = from;
     while (detail === undefined && this.senders?.first === undefined && height < to) {
       height = Height.of(height + 1);
-      const { block, bodies } = storedBlock(this.source, height);
+      const { block, bodies } = storedBlock({ source: this.source, blocks: this.blocks }, height);
       detail = this.check(block, bodies);
       if (detail === undefined) await this.senders?.add(height, bodies);
       const now = performance.now();
@@ -128,21 +134,20 @@ class ChainVerifier {
 
   /** The base state of the replay must match the stored root at that height. */
   private checkState(height: Height): string | undefined {
-    const outcome =
-      readRecord(this.source, tables.outcomes, height) ?? readRecord(this.source, tables.adopted, height);
+    const outcome = this.blocks.outcome(height) ?? readRecord(this.source, tables.adopted, height);
     if (outcome === undefined) return undefined;
     return compareDigests("the state root", outcome.stateRoot, this.replay.state.head.root);
   }
 
   private check(block: BlockRecord, bodies: readonly Uint8Array[]): string | undefined {
     const { height } = block;
-    const outcome = readRecord(this.source, tables.outcomes, height);
+    const outcome = this.blocks.outcome(height);
     if (outcome === undefined) return "the execution outcome is missing";
     const mismatch = this.checkOrder(block, bodies);
     if (mismatch !== undefined) return mismatch;
     const applied = this.replay.apply(block, bodies);
     this.transactions += bodies.length;
-    const stored = [...readItems(this.source, tables.receipts, height, outcome.receipts)];
+    const stored = [...this.blocks.encodedReceipts(height)];
     const receipt = applied.encodedReceipts.findIndex(
       (it, i) => !equalBytes(it, stored[i] ?? new Uint8Array()),
     );
@@ -164,9 +169,7 @@ class ChainVerifier {
     });
     if (badIndex >= 0) return `the body of transaction ${badIndex} does not match its txid`;
     const previousHash =
-      height === 1
-        ? this.start.genesis.digest
-        : readRecord(this.source, tables.blocks, Height.of(height - 1))?.blockHash;
+      height === 1 ? this.start.genesis.digest : this.blocks.block(Height.of(height - 1))?.blockHash;
     return (
       (previousHash && compareDigests("the parent hash", parentBlockHash, previousHash)) ??
       compareDigests(

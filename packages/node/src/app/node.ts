@@ -23,7 +23,7 @@ import type { ConsensusLoop, LoopStart, ReplicaFactory } from "../consensus/loop
 import type { LoopListener } from "../consensus/ports.ts";
 import { ExecutorThread } from "../execution/executor-thread.ts";
 import { FinalHeights } from "../execution/final-heights.ts";
-import { retentionOf } from "../execution/pruner.ts";
+import { pruningOf } from "../execution/pruner.ts";
 import { interruptedImport } from "../execution/state-import.ts";
 import { fileSettingsOf } from "../files/file-settings.ts";
 import { MEMBER_REQUESTS, Membership, type MembershipOptions } from "../membership/membership.ts";
@@ -131,7 +131,7 @@ export class TouchmarkNode {
           secret,
           sync: config["storage.sync"],
           keepsHistory: config["storage.history"],
-          ...retentionOf(config["storage.retention-days"]),
+          ...pruningOf(config["storage.retention-days"], config["storage.archive"]),
         }),
       );
       const node = new TouchmarkNode(executor, key, log, resources);

@@ -41,7 +41,7 @@ export type ExecutedReport = Omit<ExecutionResult, "admission"> & {
   readonly writeMs: number;
 };
 
-/** N-41: executes blocks in order, each as one durable write. A repeated block returns its stored result. */
+/** N-41: executes blocks in order, and flushes them later (N-392). A repeated block returns its stored result. */
 export interface ExecutorPort {
   execute(block: Block, bodies: readonly Uint8Array[]): void;
   /** Y-1: skips ahead to the state at this final height, starting state sync if the node does not have it. */

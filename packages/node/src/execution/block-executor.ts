@@ -13,8 +13,8 @@ import { NodeError } from "../runtime/errors.ts";
 import { SharedVerifier } from "../verify/shared-checks.ts";
 import { consensusFieldsOf } from "./block-records.ts";
 import { type ChainGenesis, readChainGenesis } from "./chain-genesis.ts";
-import { ChainStore, type ChainStoreOptions } from "./chain-store.ts";
-import { Pruner, type Retention } from "./pruner.ts";
+import { type ChainStorage, ChainStore, type ChainStoreOptions } from "./chain-store.ts";
+import { Pruner, type PruningOptions } from "./pruner.ts";
 import { SnapshotServer } from "./snapshot-server.ts";
 import { requireSupportedVersion } from "./supported-version.ts";
 import type { BlockRecord, OutcomeRecord } from "./tables.ts";
@@ -22,37 +22,34 @@ import type { BlockRecord, OutcomeRecord } from "./tables.ts";
 /** The random seed of the engine's in-memory hash tables consists of 32-bit words. */
 const SECRET_WORD_RANGE = 2 ** 32;
 
-export interface ExecutorOptions extends ChainStoreOptions {
+export interface ExecutorOptions extends ChainStoreOptions, PruningOptions {
   readonly genesis: Uint8Array;
   /** L-30: a public chain needs none. */
   readonly secret?: LedgerSecret;
-  /** N-49: by default, every block is kept. */
-  readonly retention?: Retention;
 }
 
 export interface BlockResult {
   readonly outcome: OutcomeRecord;
   /** The keys of changed state entries that can affect which senders may send transactions. */
   readonly admissionChanges: readonly Uint8Array[];
-  /** Duration of the disk write. */
+  /** Duration of the write to the block log and the write buffer. */
   readonly writeMs: number;
 }
 
-/** N-41: runs the state engine on the chain database. A result is durable by the time it is returned. */
+/** N-41: runs the state engine on the chain database. A result is durable after the next flush. */
 export class BlockExecutor {
   readonly start: ChainGenesis;
   readonly store: ChainStore;
   readonly snapshots: SnapshotServer;
   readonly verifier = new SharedVerifier();
-  /** N-49: undefined if every block is kept. */
-  readonly pruner: Pruner | undefined;
+  readonly pruner: Pruner;
   private readonly engine: Engine;
 
   private constructor(start: ChainGenesis, store: ChainStore, options: ExecutorOptions) {
     this.start = start;
     this.store = store;
     this.snapshots = new SnapshotServer(start.chain, store.state.store, `${options.path}.copies`);
-    this.pruner = options.retention && new Pruner(store, this.snapshots, options.retention);
+    this.pruner = new Pruner(store, options);
     const { store: reader, commitment, recentList } = store.state;
     this.engine = new Engine({
       registry,
@@ -65,15 +62,28 @@ export class BlockExecutor {
     });
   }
 
-  static async open(options: ExecutorOptions): Promise<BlockExecutor> {
+  static async open(options: ExecutorOptions, storage?: ChainStorage): Promise<BlockExecutor> {
     const start = readChainGenesis(options.genesis, options.secret);
-    const executor = new BlockExecutor(start, await ChainStore.open(options, start), options);
-    await executor.snapshots.restore();
-    return executor;
+    const executor = new BlockExecutor(start, await ChainStore.open(options, start, storage), options);
+    const { store, snapshots } = executor;
+    try {
+      for (const { block, bodies } of store.unflushed.splice(0)) executor.execute(block, bodies);
+      store.flush();
+      await snapshots.restore();
+      return executor;
+    } catch (error) {
+      await store.close();
+      throw error;
+    }
   }
 
   /** Executes the next block. For a height that is already executed, returns the stored outcome. */
-  execute(block: BlockRecord, bodies: readonly Uint8Array[], isCheckpoint = false): BlockResult {
+  execute(
+    block: BlockRecord,
+    bodies: readonly Uint8Array[],
+    isCheckpoint = false,
+    encodedBlock?: Uint8Array,
+  ): BlockResult {
     const { height, blockHash } = block;
     if (height <= this.store.height) {
       const outcome = this.store.outcome(height);
@@ -96,7 +106,7 @@ export class BlockExecutor {
     const changes = admissionChanges(this.store.state.store, applied.writes);
     const outcome = outcomeOf(block, applied);
     const executedAt = performance.now();
-    this.store.append({ block, bodies, applied, outcome });
+    this.store.append({ block, encodedBlock, bodies, applied, outcome });
     const writeMs = performance.now() - executedAt;
     if (isCheckpoint) this.snapshots.pin(height);
     return { outcome, admissionChanges: changes, writeMs };
@@ -136,7 +146,7 @@ export class BlockExecutor {
   }
 }
 
-function outcomeOf({ height, epoch, blockHash }: BlockRecord, applied: AppliedBlock): OutcomeRecord {
+export function outcomeOf({ height, epoch, blockHash }: BlockRecord, applied: AppliedBlock): OutcomeRecord {
   const { stateRoot, receiptsRoot, receipts } = applied;
   const events = receipts.reduce((sum, it) => sum + it.events.length, 0);
   const counts = { receipts: receipts.length, events };

@@ -1,52 +1,30 @@
-/** N-40: the records and indexes that are written with each block, and deleted with it. */
-import type { LaneBatch } from "@touchmark/consensus";
-import { bytesToKey, type Height, must, type Shape, type Txid, toId } from "@touchmark/core";
+/** N-40: the index entries that are written with each block, and deleted with it. */
+import { bytesToKey, type Height, must, type Shape, toId } from "@touchmark/core";
 import {
-  type AppliedBlock,
   ENTITIES,
   type Engine,
   isLinked,
   type Named,
   type Receipt,
-  receiptSchema,
   registry,
   type Write,
 } from "@touchmark/state";
+import type { BlockHistory } from "./block-history.ts";
 import { toValidatorKeys } from "./chain-genesis.ts";
 import {
   type BlockRecord,
-  chunkKeys,
-  chunkWrites,
-  decodeRecord,
-  type LaneTimestamp,
   type LinkAudience,
   type RecordSource,
-  readItems,
   readRecord,
   recordWrite,
   tableKey,
   tables,
 } from "./tables.ts";
+import { locationKey, locationWrites } from "./transaction-index.ts";
 
-export const receiptRecord = { name: "receipt", value: receiptSchema(registry) };
-
-/** The writes for an executed block and its indexes. */
-export function blockWrites(
-  block: BlockRecord,
-  bodies: readonly Uint8Array[],
-  { receipts, encodedReceipts, receiptDigests, head }: AppliedBlock,
-): readonly Write[] {
-  const { height } = block;
-  return [
-    recordWrite(tables.blocks, height, block),
-    recordWrite(tables.heads, height, head),
-    recordWrite(tables.receiptDigests, height, receiptDigests),
-    ...chunkWrites(tables.bodies, height, bodies),
-    ...chunkWrites(tables.receipts, height, encodedReceipts),
-    ...locationWrites(block, receipts),
-    ...threadWrites(height, receipts),
-    ...linkWrites(receipts),
-  ];
+/** The index entries of a block's transactions and events. */
+export function indexWrites(block: BlockRecord, receipts: readonly Receipt[]): readonly Write[] {
+  return locationWrites(block, receipts).concat(threadWrites(block.height, receipts), linkWrites(receipts));
 }
 
 /** The fields of an outcome record that consensus needs: the next timer and the validator sets. */
@@ -61,88 +39,39 @@ export function consensusFieldsOf(state: ReturnType<Engine["consensusState"]>) {
   };
 }
 
-function locationWrites(
-  { height, transactions }: BlockRecord,
-  receipts: readonly Receipt[],
-): readonly Write[] {
-  let index = 0;
-  return receipts.flatMap((receipt, at) => {
-    if (receipt.kind !== "transaction") return [];
-    const { txid, time } = must(transactions[index], "the transaction of a receipt");
-    return [recordWrite(tables.locations, txid, { height, index: index++, receipt: at, time })];
-  });
-}
-
 /** U-1: an event with a `unit` field belongs to that unit's digital thread. */
 function threadWrites(height: Height, receipts: readonly Receipt[]): readonly Write[] {
+  const writes: Write[] = [];
   let index = 0;
-  return receipts.flatMap(({ events }, receipt) =>
-    events.flatMap(({ unit }, at) => {
-      const eventIndex = index++;
-      if (!(unit instanceof Uint8Array)) return [];
-      return [
-        recordWrite(tables.threads, { unit: toId("unit", unit), height, index: eventIndex }, { receipt, at }),
-      ];
-    }),
-  );
-}
-
-/** Indexes each lane's timestamp for each transaction. If a lane gave two, the earlier counts (O-1). */
-export function timestampWrites(height: Height, batches: readonly LaneBatch[]): readonly Write[] {
-  const byTxid = new Map<string, { readonly txid: Txid; readonly byLane: Map<string, LaneTimestamp> }>();
-  for (const { lane, sightings } of batches) {
-    const laneKey = bytesToKey(lane);
-    for (const { txid, timestamp } of sightings) {
-      const key = bytesToKey(txid);
-      const known = byTxid.get(key) ?? { txid, byLane: new Map() };
-      byTxid.set(key, known);
-      const before = known.byLane.get(laneKey);
-      if (before === undefined || timestamp < before.timestamp)
-        known.byLane.set(laneKey, { lane, timestamp });
+  receipts.forEach(({ events }, receipt) => {
+    for (let at = 0; at < events.length; at++, index++) {
+      const unit = events[at]?.["unit"];
+      if (unit instanceof Uint8Array)
+        writes.push(
+          recordWrite(tables.threads, { unit: toId("unit", unit), height, index }, { receipt, at }),
+        );
     }
-  }
-  return [...byTxid.values()].map(({ txid, byLane }) =>
-    recordWrite(tables.timestamps, { txid, height }, [...byLane.values()]),
-  );
+  });
+  return writes;
 }
 
-/** N-49: deletes a height, except for a certificate that proves a validator set change (N-86). */
-export function pruneWrites(source: RecordSource, height: Height): readonly Write[] {
-  const epoch = readRecord(source, tables.outcomes, height)?.epoch;
+/** N-49: deletes a block, and its certificate unless that proves a validator set change (N-86). */
+export function pruneWrites(source: RecordSource, blocks: BlockHistory, height: Height): readonly Write[] {
+  const epoch = blocks.outcome(height)?.epoch;
   const endsSet = epoch !== undefined && readRecord(source, tables.setChanges, epoch)?.height === height;
-  const agreed = [...(endsSet ? [] : [tableKey(tables.finalities, height)]), ...archivedKeys(source, height)];
-  return [...rollbackWrites(source, height), ...agreed.map((key) => ({ key, value: undefined }))];
+  const certificate = endsSet ? [] : [{ key: tableKey(tables.finalities, height), value: undefined }];
+  return [...rollbackWrites(blocks, height), ...certificate];
 }
 
-/** N-111: deletes a height's block, receipts and indexes, but keeps its certificate and archived batches. */
-export function rollbackWrites(source: RecordSource, height: Height): readonly Write[] {
-  const block = readRecord(source, tables.blocks, height);
-  const outcome = readRecord(source, tables.outcomes, height);
-  if (block === undefined || outcome === undefined) return [];
-  const receipts = [...readItems(source, tables.receipts, height, outcome.receipts)].map((bytes) =>
-    decodeRecord(receiptRecord, bytes, source.path),
-  );
+/** N-111: deletes a block's index entries. Its records stay in their segment, where nothing refers to them. */
+export function rollbackWrites(blocks: BlockHistory, height: Height): readonly Write[] {
+  const block = blocks.block(height);
+  if (block === undefined) return [];
   return [
-    tableKey(tables.blocks, height),
-    tableKey(tables.outcomes, height),
-    tableKey(tables.heads, height),
-    tableKey(tables.receiptDigests, height),
-    ...chunkKeys(tables.bodies, height, block.transactions.length),
-    ...chunkKeys(tables.receipts, height, receipts.length),
-    ...[...locationWrites(block, receipts), ...threadWrites(height, receipts)].map(({ key }) => key),
+    tableKey(tables.blockIndex, height),
+    ...block.transactions.map(({ txid }) => locationKey(txid)),
+    ...threadWrites(height, [...blocks.receipts(height)]).map(({ key }) => key),
   ].map((key) => ({ key, value: undefined }));
-}
-
-/** Each batch is covered by exactly one cut, so it is deleted with that cut's height. */
-function archivedKeys(source: RecordSource, height: Height): readonly Uint8Array[] {
-  const digests = readRecord(source, tables.archived, height)?.batches;
-  if (digests === undefined) return [];
-  const batches = digests.flatMap((digest) => readRecord(source, tables.batches, digest) ?? []);
-  return [
-    tableKey(tables.archived, height),
-    ...digests.map((digest) => tableKey(tables.batches, digest)),
-    ...timestampWrites(height, batches).map(({ key }) => key),
-  ];
 }
 
 // N-48: a secondary index built from events. An event that mentions an entity and another id links the two.
@@ -182,6 +111,21 @@ export function* idsIn(shape: Shape, value: unknown): Iterable<FoundId> {
 
 const EVENTS = new Map(registry.events.map((it) => [it.name, it]));
 
+/** Whether a value of this shape can contain the id of a linked entity. */
+function mayLink(shape: Shape): boolean {
+  if (shape.kind === "id") return LINK_INDEXES.has(shape.of);
+  if (shape.kind === "optional" || shape.kind === "list") return mayLink(shape.of);
+  if (shape.kind === "tuple") return Object.values(shape.fields).some(mayLink);
+  return shape.kind === "variant" && Object.values(shape.kinds).some((it) => Object.values(it).some(mayLink));
+}
+
+/** Other events, such as those of transfers, are skipped without a look at their fields. */
+const LINKING_EVENTS = new Set<string>(
+  registry.events
+    .filter((it) => Object.values(it.fields).some(({ shape }) => mayLink(shape)))
+    .map((it) => it.name),
+);
+
 /** Links each entity in a top-level field of an event to every other id in that event. */
 function linksOf(events: Iterable<Named>): readonly Link[] {
   const links = new Map<string, Link>();
@@ -209,5 +153,8 @@ function linksOf(events: Iterable<Named>): readonly Link[] {
 }
 
 export function linkWrites(receipts: readonly Receipt[]): readonly Write[] {
-  return linksOf(receipts.flatMap((it) => it.events)).map((it) => recordWrite(tables.links, it, it.entity));
+  const linking: Named[] = [];
+  for (const { events } of receipts)
+    for (const it of events) if (LINKING_EVENTS.has(it.kind)) linking.push(it);
+  return linksOf(linking).map((it) => recordWrite(tables.links, it, it.entity));
 }

@@ -1,13 +1,12 @@
 /** Queries on the chain database, which holds the ledger state, the executed blocks and their indexes. */
 import { resolve } from "node:path";
-import type { Cut, FinalityCertificate, LaneBatch, SetChange } from "@touchmark/consensus";
+import type { FinalityCertificate, SetChange } from "@touchmark/consensus";
 import {
   AssertionFailed,
   bytesToKey,
   compareBytes,
-  type Digest,
+  concatBytes,
   Epoch,
-  equalBytes,
   Height,
   ID_BYTES,
   type Id,
@@ -17,6 +16,7 @@ import {
   type Txid,
 } from "@touchmark/core";
 import {
+  ENTRY_KEY_BYTES_MAX,
   headOf,
   isTransactionReceipt,
   type LedgerHead,
@@ -34,24 +34,24 @@ import {
   versions,
   viewOf,
 } from "@touchmark/state";
-import { isBlocksPruned, NodeError } from "../runtime/errors.ts";
-import { LevelReader, type LevelReaderOptions } from "../storage/level-reader.ts";
-import { type Link, receiptRecord } from "./block-records.ts";
+import { NodeError } from "../runtime/errors.ts";
+import type { LevelReaderOptions } from "../storage/level-reader.ts";
+import { LiveDatabase, type ScanOptions } from "../storage/live-database.ts";
+import { BlockHistory } from "./block-history.ts";
+import type { Link } from "./block-records.ts";
+import { type ArchivedHeight, LaneHistory, type LaneTimestamp } from "./lane-history.ts";
 import {
   type BlockRecord,
   decodeRecord,
   decodeTableKey,
   firstStoredHeight,
-  type LaneTimestamp,
   type OutcomeRecord,
-  type RecordSource,
-  readItem,
-  readItems,
   readRecord,
   type Table,
   tableKey,
   tables,
 } from "./tables.ts";
+import { readLocation } from "./transaction-index.ts";
 
 /** A transaction that is in a block. */
 export interface FoundTransaction {
@@ -61,7 +61,7 @@ export interface FoundTransaction {
   readonly time: Nanos;
   readonly body: Uint8Array;
   readonly receipt: Receipt;
-  /** The timestamp that each lane gave the transaction, ascending. Empty except on archive nodes. */
+  /** The timestamp that each lane gave the transaction, ascending. Empty once the lanes are pruned. */
   readonly timestamps: readonly LaneTimestamp[];
 }
 
@@ -77,14 +77,6 @@ export interface IndexedEvent {
   readonly event: Named;
   /** The receipt of the transaction or timer that emitted it. */
   readonly receipt: Receipt;
-}
-
-/** The archived data of a height. Missing records are undefined. */
-export interface ArchivedHeight {
-  readonly cut: Cut;
-  readonly finality: FinalityCertificate | undefined;
-  /** Each batch with the digest under which it is stored. */
-  readonly batches: readonly { readonly digest: Digest; readonly batch: LaneBatch | undefined }[];
 }
 
 /** A consistent view of the state, unaffected by later blocks. */
@@ -104,8 +96,6 @@ interface EntryRange extends PageRange {
 }
 
 const INDEX_MAX = 0xffff_ffff;
-/** Maximum number of heights whose timestamp records are read for one transaction. */
-const TIMESTAMP_RECORDS_MAX = 64;
 
 /**
  * N-43: read-only access to the chain database from any thread. Each block is written atomically, so it is
@@ -114,19 +104,20 @@ const TIMESTAMP_RECORDS_MAX = 64;
 export class ChainReader {
   /** The latest state. Two reads may see different heights. Use `withSnapshot` for consistent reads. */
   readonly view: StateView;
-  private readonly db: LevelReader;
-  private readonly source: RecordSource;
+  private readonly source: LiveDatabase;
+  private readonly blocks: BlockHistory;
+  private readonly lanes: LaneHistory;
 
-  private constructor(db: LevelReader, path: string) {
-    this.db = db;
-    this.source = { path, get: (key) => this.db.get(key) };
-    this.view = viewOf(readerOf((key) => this.db.get(key)));
+  private constructor(source: LiveDatabase) {
+    this.source = source;
+    this.blocks = new BlockHistory(source);
+    this.lanes = new LaneHistory(source);
+    this.view = viewOf(readerOf((key) => source.get(key)));
   }
 
-  /** Another thread of this process must already have the database open. */
+  /** A running node's executor must have been started before this thread (N-391). */
   static async open(directory: string, options?: LevelReaderOptions): Promise<ChainReader> {
-    const path = resolve(directory);
-    return new ChainReader(await LevelReader.attach(path, options), path);
+    return new ChainReader(await LiveDatabase.open(resolve(directory), options));
   }
 
   get path(): string {
@@ -134,7 +125,7 @@ export class ChainReader {
   }
 
   get height(): Height {
-    return headIn((key) => this.db.get(key), this.source.path).height;
+    return headIn((key) => this.source.get(key), this.source.path).height;
   }
 
   /** L-18: the ledger version of the latest executed block, and the versions that follow it. */
@@ -157,53 +148,45 @@ export class ChainReader {
   /** N-115: the value of an entry after the given height, which must be within the kept history. */
   async entryAt(key: Uint8Array, height: Height): Promise<Uint8Array | undefined> {
     // Read the current value first. If a block changes it in between, the history then has the old value.
-    const current = this.db.get(key);
+    const current = this.source.get(key);
     const next = { key, height: Height.of(height + 1) };
     const changes = await this.scan(tables.history, next, { key, height: Height.max }, { limit: 1 });
     return changes.length === 0 ? current : changes[0];
   }
 
-  /** Runs `use` on a consistent view of the latest state. */
+  /** Runs `use` on a consistent view of the latest state. It may run again, so it must have no side effects. */
   withSnapshot<T>(use: (state: StateSnapshot) => T): T {
-    const snapshot = this.db.snapshot();
-    try {
-      const entry = (key: Uint8Array) => this.db.get(key, snapshot);
-      return use({ head: headIn(entry, this.source.path), view: viewOf(readerOf(entry)), entry });
-    } finally {
-      void snapshot.close();
-    }
+    return this.source.withSnapshot((entry) =>
+      use({ head: headIn(entry, this.source.path), view: viewOf(readerOf(entry)), entry }),
+    );
   }
 
   block(height: Height): BlockRecord | undefined {
-    return readRecord(this.source, tables.blocks, height);
+    return this.blocks.block(height);
   }
 
   outcome(height: Height): OutcomeRecord | undefined {
-    return readRecord(this.source, tables.outcomes, height);
+    return this.blocks.outcome(height);
   }
 
   ledgerHead(height: Height): LedgerHead | undefined {
-    return readRecord(this.source, tables.heads, height);
+    return this.blocks.ledgerHead(height);
   }
 
   receiptDigests(height: Height): Uint8Array | undefined {
-    return readRecord(this.source, tables.receiptDigests, height);
+    return this.blocks.receiptDigests(height);
   }
 
   /** The receipts of a block's transactions and timers in order, read lazily from index `from`. */
-  *receipts(height: Height, from = 0): Iterable<Receipt> {
-    for (const bytes of this.encodedReceipts(height, from)) yield this.receiptOf(bytes);
-  }
-
-  private encodedReceipts(height: Height, from = 0): Iterable<Uint8Array> {
-    return readItems(this.source, tables.receipts, height, this.outcome(height)?.receipts ?? 0, from);
+  receipts(height: Height, from = 0): Iterable<Receipt> {
+    return this.blocks.receipts(height, from);
   }
 
   /** The statuses of the block's transactions whose index is selected, in order. No event is decoded. */
   receiptStatuses(height: Height, isSelected: readonly boolean[]): readonly ReceiptStatus[] {
     const statuses: ReceiptStatus[] = [];
     let index = 0;
-    for (const bytes of this.encodedReceipts(height)) {
+    for (const bytes of this.blocks.encodedReceipts(height)) {
       if (!isTransactionReceipt(bytes) || isSelected[index++] !== true) continue;
       const status = receiptStatusOf(bytes);
       if (isRejection(status))
@@ -232,65 +215,48 @@ export class ChainReader {
   ): Promise<readonly IndexedEvent[]> {
     const { threads } = tables;
     const { path } = this.source;
-    const firstKey = tableKey(threads, { unit, height: Height.min, index: 0 });
-    const lte = tableKey(threads, { unit, height: Height.max, index: INDEX_MAX });
-    const from = after === undefined ? { gte: firstKey } : { gt: tableKey(threads, { unit, ...after }) };
-    const found = await this.db.range({ ...from, lte, limit });
-    return found.flatMap(({ key, value }) => {
+    const first =
+      after === undefined
+        ? tableKey(threads, { unit, height: Height.min, index: 0 })
+        : keyAfter(tableKey(threads, { unit, ...after }));
+    const last = tableKey(threads, { unit, height: Height.max, index: INDEX_MAX });
+    return (await this.source.scan({ first, last }, { limit })).flatMap(({ key, value }) => {
       const { height, index } = decodeTableKey(threads, key, path);
       const { receipt: receiptIndex, at } = decodeRecord(threads, value, path);
-      const receipt = unlessPruned(() =>
-        this.receiptOf(readItem(this.source, tables.receipts, height, receiptIndex)),
-      );
+      const receipt = this.blocks.receipt(height, receiptIndex);
       if (receipt === undefined) return [];
       return [{ height, index, event: must(receipt.events[at], "the event in a unit's index"), receipt }];
     });
   }
 
-  async transaction(txid: Txid): Promise<FoundTransaction | undefined> {
-    const location = readRecord(this.source, tables.locations, txid);
+  transaction(txid: Txid): FoundTransaction | undefined {
+    const location = readLocation(this.source, txid);
     if (location === undefined) return undefined;
     const { height, index, time } = location;
-    const found = unlessPruned(() => ({
-      body: readItem(this.source, tables.bodies, height, index),
-      receipt: this.receiptOf(readItem(this.source, tables.receipts, height, location.receipt)),
-    }));
-    return found && { height, index, time, ...found, timestamps: await this.timestamps(txid) };
+    const [body, receipt] = [this.blocks.body(height, index), this.blocks.receipt(height, location.receipt)];
+    return (
+      body &&
+      receipt && { height, index, time, body, receipt, timestamps: this.lanes.timestamps(txid, height) }
+    );
   }
 
-  /** Finds a transaction's receipt. Much faster than `transaction`, which also reads the timestamps. */
+  /** Finds a transaction's receipt. Much faster than `transaction`, which also searches for the timestamps. */
   receipt(txid: Txid): FoundReceipt | undefined {
-    const location = readRecord(this.source, tables.locations, txid);
+    const location = readLocation(this.source, txid);
     if (location === undefined) return undefined;
-    const bytes = unlessPruned(() =>
-      readItem(this.source, tables.receipts, location.height, location.receipt),
-    );
-    return (
-      bytes && { height: location.height, receiptIndex: location.receipt, receipt: this.receiptOf(bytes) }
-    );
+    const receipt = this.blocks.receipt(location.height, location.receipt);
+    return receipt && { height: location.height, receiptIndex: location.receipt, receipt };
   }
 
   /** The body of a transaction that is in a block. */
   body(txid: Txid): Uint8Array | undefined {
-    const location = readRecord(this.source, tables.locations, txid);
-    return (
-      location && unlessPruned(() => readItem(this.source, tables.bodies, location.height, location.index))
-    );
+    const location = readLocation(this.source, txid);
+    return location && this.blocks.body(location.height, location.index);
   }
 
-  /** Each lane's timestamp for a transaction, ascending, even if it is in no block. Archive nodes only. */
-  async timestamps(txid: Txid): Promise<readonly LaneTimestamp[]> {
-    const [first, last] = [
-      { txid, height: Height.min },
-      { txid, height: Height.max },
-    ];
-    const found = await this.scan(tables.timestamps, first, last, { limit: TIMESTAMP_RECORDS_MAX });
-    const byLane = new Map<string, LaneTimestamp>();
-    for (const it of found.flat()) {
-      const before = byLane.get(bytesToKey(it.lane));
-      if (before === undefined || it.timestamp < before.timestamp) byLane.set(bytesToKey(it.lane), it);
-    }
-    return [...byLane.values()].sort((a, b) => (a.timestamp < b.timestamp ? -1 : 1));
+  /** N-394: the timestamps that the latest heights have for a transaction that is in no block, ascending. */
+  timestamps(txid: Txid): readonly LaneTimestamp[] {
+    return this.lanes.timestamps(txid, this.height);
   }
 
   /** The certificate of this height, or of the nearest later height. Either proves this height final. */
@@ -329,57 +295,43 @@ export class ChainReader {
   }
 
   archived(height: Height): ArchivedHeight | undefined {
-    const record = readRecord(this.source, tables.archived, height);
-    if (record === undefined) return undefined;
-    const finality = readRecord(this.source, tables.finalities, record.finality);
-    const batches = record.batches.map((digest) => {
-      return { digest, batch: readRecord(this.source, tables.batches, digest) };
-    });
-    return { cut: record.cut, finality, batches };
+    return this.lanes.archived(height);
   }
 
-  /** The highest archived height. Undefined unless this is an archive node. */
+  /** The highest archived height. */
   async latestArchived(): Promise<Height | undefined> {
-    const [latest] = await this.scan(tables.archived, Height.min, Height.max, { limit: 1, reverse: true });
-    return latest?.cut.height;
+    const { laneIndex } = tables;
+    const range = { first: tableKey(laneIndex, Height.min), last: tableKey(laneIndex, Height.max) };
+    const [latest] = await this.source.scan(range, { limit: 1, reverse: true });
+    return latest && decodeTableKey(laneIndex, latest.key, this.source.path);
   }
 
   /** Up to `limit` state entries whose store keys have the prefix, ascending, starting after `after`. */
-  async entries({ prefix, after, limit }: EntryRange): Promise<readonly StoredEntry[]> {
-    const range = after === undefined ? { gte: prefix, limit } : { gt: after, limit };
-    const found = await this.db.range(range);
-    return found.filter(({ key }) => equalBytes(key.subarray(0, prefix.length), prefix));
+  entries({ prefix, after, limit }: EntryRange): Promise<readonly StoredEntry[]> {
+    const first = after === undefined || compareBytes(after, prefix) < 0 ? prefix : keyAfter(after);
+    const last = concatBytes(prefix, new Uint8Array(ENTRY_KEY_BYTES_MAX).fill(0xff));
+    return this.source.scan({ first, last }, { limit });
   }
 
   close(): Promise<void> {
-    return this.db.close();
-  }
-
-  private receiptOf(bytes: Uint8Array): Receipt {
-    return decodeRecord(receiptRecord, bytes, this.source.path);
+    this.blocks.close();
+    this.lanes.close();
+    return this.source.close();
   }
 
   /** The records with keys from `first` to `last`, inclusive. */
-  private async scan<K, V>(
-    table: Table<K, V>,
-    first: K,
-    last: K,
-    options: { limit: number; reverse?: true },
-  ) {
-    const range = { gte: tableKey(table, first), lte: tableKey(table, last), ...options };
-    const found = await this.db.range(range);
+  private async scan<K, V>(table: Table<K, V>, first: K, last: K, options: ScanOptions) {
+    const found = await this.source.scan(
+      { first: tableKey(table, first), last: tableKey(table, last) },
+      options,
+    );
     return found.map(({ value }) => decodeRecord(table, value, this.source.path));
   }
 }
 
-/** N-49: treats a record that is pruned during the read as absent. */
-function unlessPruned<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (isBlocksPruned(error)) return undefined;
-    throw error;
-  }
+/** The smallest key that is greater than `key`. */
+function keyAfter(key: Uint8Array): Uint8Array {
+  return concatBytes(key, Uint8Array.of(0));
 }
 
 /** A `Reader` for point lookups only. */

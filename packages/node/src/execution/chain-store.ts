@@ -1,14 +1,16 @@
 import {
   type ArchivedBlock,
   type ArchiveStore,
+  type BatchId,
   batchDigest,
   type FinalityCertificate,
   type LaneBatch,
 } from "@touchmark/consensus";
-import { type Digest, equalBytes, Height, must, type Nanos } from "@touchmark/core";
+import { encode, equalBytes, Height } from "@touchmark/core";
 import {
   type AppliedBlock,
   chainSpace,
+  ledgerHead,
   SINGLETON_KEY,
   StateStore,
   viewOf,
@@ -16,60 +18,103 @@ import {
 } from "@touchmark/state";
 import { equalKeyLists } from "../consensus/committees.ts";
 import { NodeError } from "../runtime/errors.ts";
+import { BufferedStore, type DurableStore } from "../storage/buffered-store.ts";
+import { type Disk, localDisk } from "../storage/disk.ts";
 import { firstKeyOf, LevelStore, openState } from "../storage/level-store.ts";
-import { blockWrites, pruneWrites, timestampWrites } from "./block-records.ts";
+import { WriteBuffer } from "../storage/write-buffer.ts";
+import { BlockHistory, blockLogRecords, type DeliveredBlock } from "./block-history.ts";
+import { indexWrites, pruneWrites } from "./block-records.ts";
 import type { ChainGenesis } from "./chain-genesis.ts";
+import { batchIndexWrites, type LaneHeader, LaneHistory, laneHeader } from "./lane-history.ts";
+import { SegmentWriter } from "./segment-writer.ts";
 import { requireSupportedVersion } from "./supported-version.ts";
 import {
   type BlockRecord,
+  blockRecord,
   firstStoredHeight,
+  type LogName,
   type OutcomeRecord,
+  outcomeRecord,
   type RecordSource,
   readRecord,
   recordWrite,
   tableKey,
   tables,
 } from "./tables.ts";
+import { readUnflushedBlocks } from "./unflushed-blocks.ts";
 
 export interface ChainStoreOptions {
   readonly path: string;
   readonly sync: boolean;
   /** N-115: keep the previous values of state entries (the "history"), so that past states can be read. */
   readonly keepsHistory?: boolean;
+  /** The size at which a segment file is closed. */
+  readonly segmentBytes?: number;
+}
+
+/** Where a chain is stored. Tests replace both parts with ones that can crash. */
+export interface ChainStorage {
+  readonly database: DurableStore;
+  readonly disk: Disk;
 }
 
 export interface ExecutedBlock {
   readonly block: BlockRecord;
+  /** Saves encoding `block` again. */
+  readonly encodedBlock?: Uint8Array | undefined;
   readonly bodies: readonly Uint8Array[];
   readonly applied: AppliedBlock;
   readonly outcome: OutcomeRecord;
 }
 
+type Logs = Readonly<Record<LogName, SegmentWriter>>;
+
 /**
- * N-40: the writable chain database, owned by the executor thread. Each block is one atomic write of its
- * state changes, transactions, receipts and execution result (its "outcome").
+ * N-40: the writable chain database, owned by the executor thread. Each change is atomic and at once visible
+ * to readers (N-391). It becomes durable with the next flush (N-392).
  */
 export class ChainStore implements ArchiveStore {
   readonly state: StateStore;
-  private readonly store: LevelStore;
+  readonly blocks: BlockHistory;
+  readonly lanes: LaneHistory;
+  readonly logs: Logs;
+  /** N-49: the lowest stored height. If no block is stored yet, the height of the next block. */
+  first: Height;
+  /** N-393: the lowest height whose cut and batches may be stored. Undefined until a height is archived. */
+  firstLanes: Height | undefined;
+  /** N-395: the blocks that the previous run executed but did not flush. The executor removes and repeats them. */
+  readonly unflushed: DeliveredBlock[] = [];
+  private readonly database: DurableStore;
+  private readonly store: BufferedStore;
   private readonly start: ChainGenesis;
   private readonly keepsHistory: boolean;
-  /** Writes that wait for the next block or `flush`. */
-  private pending: Write[] = [];
-  private firstHeight: Height | undefined;
+  private latestOutcome: OutcomeRecord | undefined;
   /**
    * N-115: if history was switched off, marks it as ended. This is written only with the next block, so an
    * operator who switches it back on before then loses nothing.
    */
   private endOfHistory: readonly Write[] = [];
 
-  private constructor(store: LevelStore, start: ChainGenesis, keepsHistory: boolean) {
+  private constructor(
+    { database, disk }: ChainStorage,
+    logs: Logs,
+    start: ChainGenesis,
+    keepsHistory: boolean,
+  ) {
+    const buffer = WriteBuffer.sharedFor(database.path) ?? WriteBuffer.create();
+    const store = new BufferedStore(database, buffer, [logs.blocks, logs.lanes]);
+    this.database = database;
     this.store = store;
+    this.logs = logs;
+    this.blocks = new BlockHistory(store, disk);
+    this.lanes = new LaneHistory(store, disk);
     this.state = openChainState(store, start);
     this.start = start;
     this.keepsHistory = keepsHistory;
+    this.first = firstStoredHeight(store);
+    this.firstLanes = readRecord(store, tables.firstLanes, SINGLETON_KEY);
     if (keepsHistory && !hasHistory(store))
-      this.pending.push(recordWrite(tables.earliestState, SINGLETON_KEY, this.height));
+      store.write([recordWrite(tables.earliestState, SINGLETON_KEY, this.height)]);
     // A block executed without recording history would leave a gap, which makes the older history useless.
     if (!keepsHistory && hasHistory(store))
       this.endOfHistory = [{ key: tableKey(tables.earliestState, SINGLETON_KEY), value: undefined }];
@@ -77,17 +122,22 @@ export class ChainStore implements ArchiveStore {
   }
 
   static async open(
-    { path, sync, keepsHistory = false }: ChainStoreOptions,
+    options: ChainStoreOptions,
     start: ChainGenesis,
+    storage?: ChainStorage,
   ): Promise<ChainStore> {
-    const store = await LevelStore.open({ path, sync, cacheEntries: true, scrubs: true });
+    const { path, sync, segmentBytes, keepsHistory = false } = options;
+    const { database, disk } = storage ?? { database: await openDatabase(options), disk: localDisk };
     try {
-      await deleteEndedHistory(store);
-      const opened = new ChainStore(store, start, keepsHistory);
-      requireSupportedVersion(store, opened.height, path);
+      const unflushed = readUnflushedBlocks(database, disk);
+      const blocks = await SegmentWriter.open("blocks", database, { disk, sync, segmentBytes });
+      const lanes = await SegmentWriter.open("lanes", database, { disk, sync, segmentBytes });
+      const opened = new ChainStore({ database, disk }, { blocks, lanes }, start, keepsHistory);
+      requireSupportedVersion(database, opened.height, path);
+      for (const it of unflushed) opened.unflushed.push(it);
       return opened;
     } catch (error) {
-      await store.close();
+      await database.close();
       throw error;
     }
   }
@@ -100,17 +150,6 @@ export class ChainStore implements ArchiveStore {
     return this.state.head.height;
   }
 
-  /** N-49: the lowest stored height. If no block is stored yet, the height of the next block. */
-  get first(): Height {
-    this.firstHeight ??= firstStoredHeight(this.store);
-    return this.firstHeight;
-  }
-
-  /** The consensus time up to which this height orders transactions. */
-  horizon(height: Height): Nanos | undefined {
-    return readRecord(this.store, tables.blocks, height)?.horizon;
-  }
-
   /** Whether the outcome of an executed height is stored. After state sync, earlier heights are not. */
   hasOutcome(height: Height): boolean {
     return height >= this.first || readRecord(this.store, tables.adopted, height) !== undefined;
@@ -118,21 +157,28 @@ export class ChainStore implements ArchiveStore {
 
   /** The outcome of an executed height. Throws if it is not stored. */
   outcome(height: Height): OutcomeRecord {
-    const outcome =
-      readRecord(this.store, tables.outcomes, height) ?? readRecord(this.store, tables.adopted, height);
+    if (this.latestOutcome?.height === height) return this.latestOutcome;
+    const outcome = this.blocks.outcome(height) ?? readRecord(this.store, tables.adopted, height);
     return this.require(outcome, `the outcome of height ${height}`);
   }
 
-  append({ block, bodies, applied, outcome }: ExecutedBlock): void {
+  append({ block, encodedBlock, bodies, applied, outcome }: ExecutedBlock): void {
     const { height } = block;
-    this.state.write(applied, [
-      ...this.pending,
-      ...(this.keepsHistory ? historyWrites(this.store, height, applied.writes) : this.endOfHistory),
-      ...this.setChange(outcome),
-      recordWrite(tables.outcomes, height, outcome),
-      ...blockWrites(block, bodies, applied),
-    ]);
-    this.pending = [];
+    const records = blockLogRecords({
+      outcome: encode(outcomeRecord, outcome),
+      head: encode(ledgerHead.value, applied.head),
+      block: encodedBlock ?? encode(blockRecord, block),
+      receiptDigests: applied.receiptDigests,
+      bodies,
+      receipts: applied.encodedReceipts,
+    });
+    const writes = indexWrites(block, applied.receipts).concat(
+      this.keepsHistory ? historyWrites(this.store, height, applied.writes) : this.endOfHistory,
+      this.setChange(outcome),
+      this.logs.blocks.append(height, records),
+    );
+    this.state.write(applied, writes);
+    this.latestOutcome = outcome;
     this.endOfHistory = [];
   }
 
@@ -146,70 +192,77 @@ export class ChainStore implements ArchiveStore {
 
   /** Stores a certificate under the height that it signs. Storing the same one again is harmless. */
   storeFinality(finality: FinalityCertificate): void {
-    this.pending.push(recordWrite(tables.finalities, finality.height, finality));
+    this.store.write([recordWrite(tables.finalities, finality.height, finality)]);
   }
 
-  /** N-44: stores the cut, certificate and batches of a final height. */
-  archive({ cut, finality, batches }: ArchivedBlock): void {
-    const { height } = cut;
-    const digests = batches.map((batch) => batchDigest(this.start.chain, batch));
-    const record = { cut, finality: finality.height, batches: digests };
-    this.storeFinality(finality);
-    this.pending.push(recordWrite(tables.archived, height, record), ...timestampWrites(height, batches));
-    for (const [i, batch] of batches.entries())
-      this.pending.push(recordWrite(tables.batches, must(digests[i], "the digest of a batch"), batch));
+  /** N-44: stores the cut and the encoded batches of a final height. Store its certificate first. */
+  archive(header: LaneHeader, batches: readonly Uint8Array[]): void {
+    const { height } = header.cut;
+    const { firstLanes } = this;
+    // After a restart, the replica archives every height since its checkpoint again.
+    if (height < (firstLanes ?? height) || this.lanes.segments.locate(height) !== undefined) return;
+    const records = [encode(laneHeader, header), ...batches].map((it) => [it]);
+    this.store.write([
+      ...(firstLanes === undefined ? [recordWrite(tables.firstLanes, SINGLETON_KEY, height)] : []),
+      ...batchIndexWrites(this.store, header),
+      this.logs.lanes.append(height, records),
+    ]);
+    this.firstLanes ??= height;
   }
 
-  /** N-49: deletes the lowest stored height and its indexes with the next write. */
+  /** N-49: deletes the lowest stored block and its index entries. */
   removeFirst(): void {
-    const first = this.first;
-    this.pending.push(
-      ...pruneWrites(this.store, first),
-      recordWrite(tables.first, SINGLETON_KEY, Height.of(first + 1)),
-    );
-    this.firstHeight = Height.of(first + 1);
+    const next = Height.of(this.first + 1);
+    const writes = pruneWrites(this.store, this.blocks, this.first);
+    this.store.write([...writes, recordWrite(tables.first, SINGLETON_KEY, next)]);
+    this.first = next;
+    this.logs.blocks.firstHeight = next;
   }
 
-  get hasPendingWrites(): boolean {
-    return this.pending.length > 0;
+  /** N-393: deletes the cut and the batches of the lowest archived height. */
+  removeFirstLanes(): void {
+    if (this.firstLanes === undefined) return;
+    const next = Height.of(this.firstLanes + 1);
+    const writes = this.lanes.pruneWrites(this.firstLanes);
+    this.store.write([...writes, recordWrite(tables.firstLanes, SINGLETON_KEY, next)]);
+    this.firstLanes = next;
+    this.logs.lanes.firstHeight = next;
   }
 
+  get hasUnflushedWrites(): boolean {
+    return this.store.hasUnflushedWrites;
+  }
+
+  /** N-392: makes every earlier change durable. */
   flush(): void {
-    if (this.pending.length === 0) return;
-    this.store.write(this.pending);
-    this.pending = [];
+    this.store.flush();
   }
 
   block(height: Height): ArchivedBlock | undefined {
-    const record = readRecord(this.store, tables.archived, height);
-    if (record === undefined) return undefined;
-    const { cut, batches } = record;
-    const finality = this.require(
-      readRecord(this.store, tables.finalities, record.finality),
-      `the finality certificate of height ${record.finality}`,
-    );
-    const batchOf = (digest: Digest) => this.require(this.batch({ digest }), `a batch of height ${height}`);
-    // Lazy, so that a request for the cut alone does not read the batches.
+    const found = this.lanes.archived(height);
+    if (found === undefined) return undefined;
     return {
-      cut,
-      finality,
+      cut: found.cut,
+      finality: this.require(found.finality, `the finality certificate of height ${height}`),
       get batches() {
-        return batches.map(batchOf);
+        return found.batches;
       },
     };
   }
 
-  batch({ digest }: { readonly digest: Digest }): LaneBatch | undefined {
-    return readRecord(this.store, tables.batches, digest);
+  batch(id: BatchId): LaneBatch | undefined {
+    const batch = this.lanes.batch(id);
+    return batch && equalBytes(batchDigest(this.start.chain, batch), id.digest) ? batch : undefined;
   }
 
-  /** Reclaims the disk space of deleted records, which LevelDB otherwise keeps until its next compaction. */
-  compact(from: Uint8Array, before: Uint8Array): Promise<void> {
-    return this.store.compact(from, before);
-  }
-
-  close(): Promise<void> {
-    return this.store.close();
+  /** Flushes first, unless an earlier flush has failed. */
+  async close(): Promise<void> {
+    try {
+      if (this.hasUnflushedWrites) this.flush();
+    } finally {
+      const { blocks, lanes, logs, database } = this;
+      for (const it of [blocks, lanes, logs.blocks, logs.lanes, database]) await it.close();
+    }
   }
 
   private require<T>(record: T | undefined, description: string): T {
@@ -219,8 +272,19 @@ export class ChainStore implements ArchiveStore {
   }
 }
 
+async function openDatabase({ path, sync }: ChainStoreOptions): Promise<LevelStore> {
+  const database = await LevelStore.open({ path, sync, cacheEntries: true, scrubs: true });
+  try {
+    await deleteEndedHistory(database);
+    return database;
+  } catch (error) {
+    await database.close();
+    throw error;
+  }
+}
+
 /** L-20, L-23: opens the stored state, or creates the genesis state in an empty database. */
-function openChainState(store: LevelStore, start: ChainGenesis): StateStore {
+function openChainState(store: BufferedStore, start: ChainGenesis): StateStore {
   const { path } = store;
   const origin = viewOf(store).get(chainSpace, SINGLETON_KEY);
   if (origin !== undefined && !equalBytes(origin.genesis, start.genesis.digest))
@@ -239,7 +303,7 @@ function openChainState(store: LevelStore, start: ChainGenesis): StateStore {
   return state;
 }
 
-function openOrCreateState(store: LevelStore, { chain, writes }: ChainGenesis): StateStore {
+function openOrCreateState(store: BufferedStore, { chain, writes }: ChainGenesis): StateStore {
   try {
     return openState(chain, store);
   } catch (error) {

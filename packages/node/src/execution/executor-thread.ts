@@ -5,7 +5,6 @@ import {
   type ArchivedBlock,
   type ArchiveRequest,
   type Block,
-  cut,
   type FinalityCertificate,
   finalityCertificate,
   type Genesis,
@@ -25,6 +24,7 @@ import {
 } from "../runtime/worker-rpc.ts";
 import { openSharedDatabase } from "../storage/level-store.ts";
 import type { Database } from "../storage/open-level.ts";
+import { WriteBuffer } from "../storage/write-buffer.ts";
 import {
   type ImportChunk,
   type ImportNeeds,
@@ -41,11 +41,15 @@ import type {
   ImportProgress,
   Startup,
 } from "./executor-worker.ts";
+import { laneHeader, laneHeaderOf } from "./lane-history.ts";
 import { SenderCache } from "./sender-cache.ts";
 import { installImport } from "./state-import.ts";
 import { blockRecord, outcomeRecord } from "./tables.ts";
 
 const ORIGIN = { code: "EXECUTOR_FAILED", at: "executor" } as const;
+
+/** Certificates and archived heights go with the next block, which saves waking the thread, or after this delay. */
+const FINALS_DELAY_MS = 40;
 
 /** LevelDB's lock only excludes other processes, so this set rejects a second executor in the same process. */
 const openPaths = new Set<string>();
@@ -70,6 +74,8 @@ export class ExecutorThread implements ExecutorPort {
   /** For occasional reads on the main thread. Heavy readers open their own on another thread. */
   readonly reader: ChainReader;
   onExecuted: (report: ExecutedReport) => void = ignore;
+  /** N-392: called about once a second with the latest height whose state is durable. */
+  onFlushed: (height: Height) => void = ignore;
   /**
    * N-47: called when `adopt` names a height whose state this node does not have. The listener then downloads
    * that state from peers (state sync).
@@ -86,6 +92,9 @@ export class ExecutorThread implements ExecutorPort {
   private closing: Promise<void> | undefined;
   private hasExited = false;
   private knownVersion = 1;
+  private readonly finals: Uint8Array[] = [];
+  private queuedFinality: FinalityCertificate | undefined;
+  private finalsTimer: NodeJS.Timeout | undefined;
 
   private constructor(worker: Worker, info: ExecutorInfo, reader: ChainReader, database: Database) {
     this.worker = worker;
@@ -99,6 +108,7 @@ export class ExecutorThread implements ExecutorPort {
       origin: ORIGIN,
       handlers: {
         executed: (outcome, changedKeys, writeMs) => this.handleExecuted(outcome, changedKeys, writeMs),
+        flushed: (height) => this.onFlushed(height),
         stateMissing: (height, needs) => this.onStateMissing(height, needs),
         failed: (error) => this.fail(deserializeError(error)),
       },
@@ -117,6 +127,7 @@ export class ExecutorThread implements ExecutorPort {
     let worker: Worker | undefined;
     try {
       database = await openChainDatabase(path);
+      WriteBuffer.share(path);
       worker = startWorker(new URL("./executor-worker.ts", import.meta.url), "executor", {
         ...options,
         path,
@@ -133,6 +144,7 @@ export class ExecutorThread implements ExecutorPort {
     } catch (error) {
       await worker?.terminate();
       await database?.close();
+      WriteBuffer.unshare(path);
       openPaths.delete(path);
       throw error;
     }
@@ -144,22 +156,28 @@ export class ExecutorThread implements ExecutorPort {
   }
 
   execute(block: Block, bodies: readonly Uint8Array[]): void {
-    this.send("execute", [encode(blockRecord, block), packList(bodies), block.isCheckpoint]);
+    this.send("execute", [
+      encode(blockRecord, block),
+      packList(bodies),
+      block.isCheckpoint,
+      this.takeFinals(),
+    ]);
   }
 
   /** Y-1: skips ahead to the state at the certificate's height, without executing the blocks in between. */
   adopt(finality: FinalityCertificate): void {
+    this.sendFinals();
     this.send("adopt", [encode(finalityCertificate, finality)]);
   }
 
   /** Stores the certificate that proves a height final. */
   final(_height: Height, finality: FinalityCertificate): void {
-    this.send("storeFinality", [encode(finalityCertificate, finality)]);
+    if (finality !== this.queuedFinality) this.queueFinal(finality, []);
   }
 
   archive(block: ArchivedBlock): void {
-    const batches = packList(encodeEach(block.batches, (writer, batch) => laneBatch.write(writer, batch)));
-    this.send("archive", [encode(cut, block.cut), encode(finalityCertificate, block.finality), batches]);
+    const batches = encodeEach(block.batches, (writer, batch) => laneBatch.write(writer, batch));
+    this.queueFinal(block.finality, [encode(laneHeader, laneHeaderOf(block)), ...batches]);
   }
 
   allowPruning(below: Height): void {
@@ -209,6 +227,7 @@ export class ExecutorThread implements ExecutorPort {
   }
 
   private async shutDown(): Promise<void> {
+    this.sendFinals();
     this.stopReason ??= new NodeError(ORIGIN.code, { at: ORIGIN.at, detail: "the executor is closed" });
     if (!this.hasExited) {
       // Not `events.once`, which rejects on an error event: the database must be closed however the thread ends.
@@ -218,7 +237,24 @@ export class ExecutorThread implements ExecutorPort {
     }
     await this.reader.close();
     await this.database.close();
+    WriteBuffer.unshare(this.database.location);
     openPaths.delete(this.database.location);
+  }
+
+  private queueFinal(finality: FinalityCertificate, archived: readonly Uint8Array[]): void {
+    this.queuedFinality = finality;
+    this.finals.push(packList([encode(finalityCertificate, finality), ...archived]));
+    this.finalsTimer ??= setTimeout(() => this.sendFinals(), FINALS_DELAY_MS);
+  }
+
+  private takeFinals(): Uint8Array {
+    clearTimeout(this.finalsTimer);
+    this.finalsTimer = undefined;
+    return packList(this.finals.splice(0));
+  }
+
+  private sendFinals(): void {
+    if (this.finals.length > 0) this.send("storeFinals", [this.takeFinals()]);
   }
 
   /** Sends a one-way call. Byte arrays are transferred to the thread, so each must own its whole buffer. */
@@ -229,6 +265,7 @@ export class ExecutorThread implements ExecutorPort {
   }
 
   private call<Name extends keyof ExecutorApi>(method: Name, args: Parameters<ExecutorApi[Name]>) {
+    this.sendFinals();
     return this.stopReason === undefined ? this.rpc.call(method, args) : Promise.reject(this.stopReason);
   }
 

@@ -2,11 +2,9 @@
 import { type MessagePort, workerData } from "node:worker_threads";
 import {
   type ArchiveRequest,
-  cut,
   type FinalityCertificate,
   finalityCertificate,
   type Genesis,
-  laneBatch,
   message,
   serveFromArchive,
 } from "@touchmark/consensus";
@@ -32,16 +30,20 @@ import {
 } from "../sync/snapshot-protocol.ts";
 import { BlockExecutor, type BlockResult } from "./block-executor.ts";
 import type { EntryProof } from "./executor-thread.ts";
+import { laneHeader } from "./lane-history.ts";
 import { StateImport } from "./state-import.ts";
 import { blockRecord, outcomeRecord } from "./tables.ts";
 
 /** The methods that the main thread calls. Arguments are encoded as bytes, to be moved without copying. */
 export interface ExecutorApi {
   useVerifiers(ports: readonly MessagePort[]): void;
-  execute(block: Uint8Array, bodies: Uint8Array, isCheckpoint: boolean): void;
+  execute(block: Uint8Array, bodies: Uint8Array, isCheckpoint: boolean, finals: Uint8Array): void;
   adopt(finality: Uint8Array): void;
-  storeFinality(finality: Uint8Array): void;
-  archive(cut: Uint8Array, finality: Uint8Array, batches: Uint8Array): void;
+  /**
+   * A packed list with one packed list per final height: its certificate, and then its lane header and batches
+   * if the height is to be archived.
+   */
+  storeFinals(finals: Uint8Array): void;
   allowPruning(below: Height): void;
   flush(): void;
   readArchive(request: ArchiveRequest): readonly Uint8Array[];
@@ -54,6 +56,7 @@ export interface ExecutorApi {
 export interface ExecutorEvents {
   /** `changedKeys` lists the changed state entries that can affect whether a sender is accepted (N-42). */
   executed(outcome: Uint8Array, changedKeys: Uint8Array, writeMs: number): void;
+  flushed(height: Height): void;
   stateMissing(height: Height, needs: ImportNeeds): void;
   failed(error: SerializedError): void;
 }
@@ -75,8 +78,8 @@ export interface ExecutorInfo {
 export type Startup = ExecutorInfo | { readonly error: SerializedError };
 
 const ORIGIN = { code: "EXECUTOR_FAILED", at: "executor" } as const;
-/** Certificates and archived blocks are written with the next block, or after this delay. */
-const FLUSH_AFTER_MS = 20;
+/** N-392: the longest time for which a change stays in the write buffer. */
+const FLUSH_AFTER_MS = 1_000;
 
 const port = workerPort();
 
@@ -87,23 +90,28 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
   private flushTimer: NodeJS.Timeout | undefined;
   private pruneTimer: NodeJS.Timeout | undefined;
   private isStopped = false;
+  private flushedHeight: Height;
   private stateImport: StateImport | undefined;
   /** N-47: set during state sync. New blocks are ignored, since consensus resends them after the restart. */
   private isStateMissing = false;
 
   constructor(executor: BlockExecutor) {
     this.executor = executor;
+    this.flushedHeight = executor.store.height;
   }
 
   useVerifiers(ports: readonly MessagePort[]): void {
     this.attempt(() => this.executor.verifier.useVerifiers(ports));
   }
 
-  execute(block: Uint8Array, packedBodies: Uint8Array, isCheckpoint: boolean): void {
+  execute(block: Uint8Array, packedBodies: Uint8Array, isCheckpoint: boolean, finals: Uint8Array): void {
     this.updateChain(() => {
       const bodies = must(unpackList(packedBodies), "the packed list of transaction bodies");
-      this.reportExecuted(this.executor.execute(decodeTrusted(blockRecord, block), bodies, isCheckpoint));
+      this.reportExecuted(
+        this.executor.execute(decodeTrusted(blockRecord, block), bodies, isCheckpoint, block),
+      );
     });
+    this.storeFinals(finals);
   }
 
   adopt(encoded: Uint8Array): void {
@@ -115,26 +123,19 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
     });
   }
 
-  storeFinality(finality: Uint8Array): void {
-    this.updateChain(() => this.executor.store.storeFinality(decodeTrusted(finalityCertificate, finality)));
-  }
-
-  archive(encodedCut: Uint8Array, finality: Uint8Array, packedBatches: Uint8Array): void {
+  storeFinals(finals: Uint8Array): void {
     this.updateChain(() => {
-      const batches = must(unpackList(packedBatches), "the packed list of batches");
-      this.executor.store.archive({
-        cut: decodeTrusted(cut, encodedCut),
-        finality: decodeTrusted(finalityCertificate, finality),
-        batches: batches.map((it) => decodeTrusted(laneBatch, it)),
-      });
+      const { store } = this.executor;
+      for (const packed of must(unpackList(finals), "the packed list of final heights")) {
+        const [finality, header, ...batches] = must(unpackList(packed), "a packed final height");
+        store.storeFinality(decodeTrusted(finalityCertificate, must(finality, "a certificate")));
+        if (header !== undefined) store.archive(decodeTrusted(laneHeader, header), batches);
+      }
     });
   }
 
   allowPruning(below: Height): void {
-    this.updateChain(() => {
-      this.executor.pruner?.allowPruning(below);
-      this.executor.pruner?.reclaimSpace().catch(this.fail);
-    });
+    this.updateChain(() => this.executor.pruner.allowPruning(below));
   }
 
   flush(): void {
@@ -142,10 +143,8 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
   }
 
   readArchive(request: ArchiveRequest) {
-    this.flush();
     return this.read(() => {
-      const { store } = this.executor;
-      const messages = serveFromArchive(store, request).map((it) => encode(message, it));
+      const messages = serveFromArchive(this.executor.store, request).map((it) => encode(message, it));
       return new Transfer(messages, buffersOf(messages));
     });
   }
@@ -186,8 +185,6 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
   async close(): Promise<void> {
     clearTimeout(this.flushTimer);
     clearTimeout(this.pruneTimer);
-    this.executor.pruner?.stop();
-    this.attempt(() => this.executor.store.flush());
     this.isStopped = true;
     await this.stateImport?.close().catch(this.fail);
     await this.executor.snapshots.close();
@@ -253,18 +250,24 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
     this.rpc.notify("failed", [serializeError(error, ORIGIN)]);
   };
 
+  /** Also reports a flush that has just happened, whatever caused it. */
   private scheduleFlush(): void {
-    if (this.flushTimer !== undefined || !this.executor.store.hasPendingWrites) return;
+    const { hasUnflushedWrites, height } = this.executor.store;
+    if (!hasUnflushedWrites && height > this.flushedHeight) {
+      this.flushedHeight = height;
+      this.rpc.notify("flushed", [height]);
+    }
+    if (this.flushTimer !== undefined || !hasUnflushedWrites) return;
     this.flushTimer = setTimeout(() => {
       this.flushTimer = undefined;
       this.attempt(() => this.executor.store.flush());
     }, FLUSH_AFTER_MS);
   }
 
-  /** N-49: prunes one height at a time, with pauses that leave most of the time to block execution. */
+  /** N-49: prunes in small steps, with pauses that leave most of the time to block execution. */
   private schedulePruning(): void {
     const { pruner } = this.executor;
-    if (this.pruneTimer !== undefined || pruner?.hasWork !== true) return;
+    if (this.pruneTimer !== undefined || !pruner.hasWork) return;
     this.pruneTimer = setTimeout(() => {
       this.pruneTimer = undefined;
       this.attempt(() => pruner.step());

@@ -3,7 +3,7 @@ import { Height } from "@touchmark/core";
 import type { ExecutorThread } from "./executor-thread.ts";
 
 /**
- * N-71: announces a height as final only once it is also executed and durable on this node, so that a client
+ * N-71: announces a height as final only once it is also executed on this node, so that a client
  * can read it immediately.
  */
 export class FinalHeights {
@@ -42,7 +42,8 @@ export class FinalHeights {
     let next = this.waiting[0];
     while (next !== undefined && next.height <= this.executedHeight) {
       this.waiting.shift();
-      this.latest = next.height;
+      // After a restart, the replica reports every height since its checkpoint again.
+      if (next.height > this.latest) this.latest = next.height;
       this.announce(next.height, next.finality);
       next = this.waiting[0];
     }

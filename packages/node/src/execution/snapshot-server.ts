@@ -79,12 +79,6 @@ export class SnapshotServer {
     void this.removeOutdated();
   }
 
-  /** The oldest pinned height. LevelDB cannot free data that was overwritten or deleted after it. */
-  get oldestPinned(): Height | undefined {
-    const heights = [...this.pinned.keys(), ...(this.preparing === undefined ? [] : [this.preparing])];
-    return heights.length === 0 ? undefined : Height.of(Math.min(...heights));
-  }
-
   serve(request: SnapshotRequest): SnapshotResponse {
     const copy = this.copies.get(request.height);
     if (copy !== undefined) {

@@ -1,20 +1,9 @@
-/**
- * The tables in which the chain database stores blocks and their indexes, apart from the ledger state. A
- * "body" is a transaction's signed bytes, and an "outcome" is the result of executing a block.
- */
-import {
-  cut,
-  finalityCertificate,
-  LANES_MAX,
-  laneBatch,
-  VALIDATORS_MAX,
-  validatorKey,
-} from "@touchmark/consensus";
+/** The tables of the chain database, apart from the ledger state, and the records of a block. */
+import { finalityCertificate, LANES_MAX, VALIDATORS_MAX, validatorKey } from "@touchmark/consensus";
 import {
   assert,
   binary,
   boolean,
-  DIGEST_BYTES,
   decode,
   digestSchema,
   Epoch,
@@ -25,24 +14,19 @@ import {
   integer,
   isRejection,
   list,
-  must,
   Nanos,
   optional,
-  packList,
   type Schema,
   tuple,
   txidSchema,
-  unpackList,
   type ValueOf,
 } from "@touchmark/core";
 import {
-  BLOCK_TIMERS_MAX,
   chainSpace,
   choice,
   ENTRY_KEY_BYTES_MAX,
   ENTRY_VALUE_BYTES_MAX,
   KEYSPACE_NUMBERS,
-  ledgerHead,
   SINGLETON_KEY,
   storeKey,
   type Write,
@@ -57,23 +41,15 @@ export interface Table<K, V> {
   readonly value: Schema<V>;
 }
 
-/** Stores a block's bodies or receipts in groups, so that reading one does not load them all. */
-type ChunkTable = Omit<Table<ValueOf<typeof chunkKey>, never>, "value">;
-
 export interface RecordSource {
   readonly path: string;
   get(key: Uint8Array): Uint8Array | undefined;
 }
 
-const CHUNK_ITEMS = 32;
 const COUNT_MAX = 0xffff_ffff;
 const BLOCK_TRANSACTIONS_MAX = 100_000;
-/** Each transaction and each timer of a block has one receipt. */
-const RECEIPT_DIGESTS_BYTES_MAX = (BLOCK_TRANSACTIONS_MAX + BLOCK_TIMERS_MAX) * DIGEST_BYTES;
-const BLOCK_BATCHES_MAX = 100_000;
 /** Large enough for the validator set, the joiners and those waiting to join. */
 const keyList = list(validatorKey, 0, 2 * LANES_MAX + VALIDATORS_MAX);
-const chunkKey = tuple({ height: Height.schema, chunk: integer(0, COUNT_MAX) });
 
 /** A block as consensus delivered it. */
 export const blockRecord = tuple({
@@ -110,26 +86,19 @@ export const outcomeRecord = tuple({
 });
 export type OutcomeRecord = ValueOf<typeof outcomeRecord>;
 
-/** A transaction's index in its block, and the index of its receipt. */
-const locationRecord = tuple({
-  height: Height.schema,
-  index: integer(0, COUNT_MAX),
-  receipt: integer(0, COUNT_MAX),
-  time: Nanos.schema,
-});
-
 /** The index of an event's receipt in the block, and of the event in that receipt. */
 const eventLocation = tuple({ receipt: integer(0, COUNT_MAX), at: integer(0, COUNT_MAX) });
 
-/** Y-1: an archived height. Refers to its batches by digest, and to its certificate by height. */
-const archivedRecord = tuple({
-  cut,
-  finality: Height.schema,
-  batches: list(digestSchema, 0, BLOCK_BATCHES_MAX),
-});
+/** N-390: the history logs. Each is a directory of segment files inside the database's directory. */
+export const LOG_NAMES = ["blocks", "lanes"] as const;
+export type LogName = (typeof LOG_NAMES)[number];
 
-const laneTimestamp = tuple({ lane: validatorKey, timestamp: Nanos.schema });
-export type LaneTimestamp = ValueOf<typeof laneTimestamp>;
+const logIndexEntry = binary(0, 1024 * 1024);
+/** The number of consecutive batches of a lane that share one index entry. */
+export const BATCH_GROUP_SIZE = 32;
+export const HEIGHT_BYTES = 8;
+/** The number of the table in `transaction-index.ts`. */
+export const LOCATIONS_TABLE = 0x8036;
 
 /** N-174: who may read the event that a link comes from. */
 export const LINK_AUDIENCES = ["public", "members", "private"] as const;
@@ -137,24 +106,42 @@ export type LinkAudience = (typeof LINK_AUDIENCES)[number];
 
 /**
  * N-40: table numbers are higher than all keyspace numbers, so these records are in neither the Merkle tree
- * nor snapshots. Never reuse a number. Keys are encoded canonically, which preserves numeric order.
+ * nor snapshots. Keys are encoded canonically, which preserves numeric order. Never reuse a number: those of
+ * the previous format are in `admin/convert-chain.ts`.
  */
 export const tables = {
-  blocks: { name: "block", number: 0x8001, key: Height.schema, value: blockRecord },
-  bodies: { name: "transaction bodies", number: 0x8002, key: chunkKey },
-  receipts: { name: "receipts", number: 0x8003, key: chunkKey },
-  outcomes: { name: "outcome", number: 0x8004, key: Height.schema, value: outcomeRecord },
-  locations: { name: "transaction", number: 0x8005, key: txidSchema, value: locationRecord },
-  finalities: { name: "finality", number: 0x8006, key: Height.schema, value: finalityCertificate },
-  archived: { name: "archived block", number: 0x8007, key: Height.schema, value: archivedRecord },
-  batches: { name: "batch", number: 0x8008, key: digestSchema, value: laneBatch },
-  /** The lanes' timestamps for a transaction, from the batches of one height. Later heights may add more. */
-  timestamps: {
-    name: "timestamps",
-    number: 0x8009,
-    key: tuple({ txid: txidSchema, height: Height.schema }),
-    value: list(laneTimestamp, 1, LANES_MAX),
+  /** N-390: where the records of each height are in the block log, and in the lane log. */
+  blockIndex: { name: "block index", number: 0x8030, key: Height.schema, value: logIndexEntry },
+  laneIndex: { name: "lane index", number: 0x8031, key: Height.schema, value: logIndexEntry },
+  /** N-392: the durable part of a log: its segments, and the size and highest height of the newest one. */
+  logBounds: {
+    name: "log bounds",
+    number: 0x8032,
+    key: choice(LOG_NAMES),
+    value: tuple({
+      oldest: integer(0, COUNT_MAX),
+      newest: integer(0, COUNT_MAX),
+      end: integer(0, COUNT_MAX),
+      highest: Height.schema,
+    }),
   },
+  /** The highest height in each segment but the newest. */
+  closedSegments: {
+    name: "closed segment",
+    number: 0x8033,
+    key: tuple({ log: choice(LOG_NAMES), segment: integer(0, COUNT_MAX) }),
+    value: Height.schema,
+  },
+  /** N-44: the height that covers each batch of a group, or zero. */
+  batchHeights: {
+    name: "batch heights",
+    number: 0x8034,
+    key: tuple({ lane: validatorKey, group: integer(0, Number.MAX_SAFE_INTEGER) }),
+    value: binary(BATCH_GROUP_SIZE * HEIGHT_BYTES),
+  },
+  /** N-393: the lowest height in the lane log. Absent until a height is archived. */
+  firstLanes: { name: "first lanes", number: 0x8035, key: chainSpace.key, value: Height.schema },
+  finalities: { name: "finality", number: 0x8006, key: Height.schema, value: finalityCertificate },
   /** N-48: the entities linked to an id, by kind. */
   links: {
     name: "link",
@@ -183,15 +170,6 @@ export const tables = {
     key: tuple({ unit: idSchema("unit"), height: Height.schema, index: integer(0, COUNT_MAX) }),
     value: eventLocation,
   },
-  /** N-151: the ledger head as it was after each height. */
-  heads: { name: "ledger head", number: 0x8020, key: Height.schema, value: ledgerHead.value },
-  /** N-151: the concatenated digests of each block's receipts, so that a proof need not recompute them. */
-  receiptDigests: {
-    name: "receipt digests",
-    number: 0x8021,
-    key: Height.schema,
-    value: binary(0, RECEIPT_DIGESTS_BYTES_MAX),
-  },
   /** N-49: the lowest stored height. Absent if blocks are stored from height 1. */
   first: { name: "first block", number: 0x800d, key: chainSpace.key, value: Height.schema },
   /** N-115: the value that a state entry had before this height changed it. Undefined if it did not exist. */
@@ -206,7 +184,7 @@ export const tables = {
 } as const;
 
 assert(
-  KEYSPACE_NUMBERS.every((number) => number < tables.blocks.number),
+  KEYSPACE_NUMBERS.every((number) => number < tables.finalities.number),
   "keyspace numbers must be lower than table numbers",
 );
 
@@ -248,53 +226,4 @@ export function recordWrite<K, V>(table: Table<K, V>, key: K, value: V): Write {
 /** The lowest stored height. If no block is stored yet, the height of the next block. */
 export function firstStoredHeight(source: RecordSource): Height {
   return readRecord(source, tables.first, SINGLETON_KEY) ?? Height.of(1);
-}
-
-/** The keys of the records that hold `items` items of a height. */
-export function chunkKeys(table: ChunkTable, height: Height, items: number): readonly Uint8Array[] {
-  return Array.from({ length: Math.ceil(items / CHUNK_ITEMS) }, (_, chunk) =>
-    tableKey(table, { height, chunk }),
-  );
-}
-
-export function chunkWrites(
-  table: ChunkTable,
-  height: Height,
-  items: readonly Uint8Array[],
-): readonly Write[] {
-  return chunkKeys(table, height, items.length).map((key, chunk) => {
-    return { key, value: packList(items.slice(chunk * CHUNK_ITEMS, (chunk + 1) * CHUNK_ITEMS)) };
-  });
-}
-
-function readChunk(source: RecordSource, table: ChunkTable, height: Height, chunk: number, minItems: number) {
-  const packed = source.get(tableKey(table, { height, chunk }));
-  const items = packed && unpackList(packed);
-  if (items !== undefined && items.length >= minItems) return items;
-  // N-49: the height may have been pruned during the read.
-  const code = items === undefined && height < firstStoredHeight(source) ? "BLOCKS_PRUNED" : "STORE_CORRUPT";
-  throw new NodeError(code, { at: source.path, detail: `${table.name} of height ${height}` });
-}
-
-/** Reads one item, which must exist. */
-export function readItem(source: RecordSource, table: ChunkTable, height: Height, index: number): Uint8Array {
-  const at = index % CHUNK_ITEMS;
-  return must(
-    readChunk(source, table, height, Math.floor(index / CHUNK_ITEMS), at + 1)[at],
-    "an item of a block",
-  );
-}
-
-/** Reads the items from index `from` up to `count` lazily. */
-export function* readItems(
-  source: RecordSource,
-  table: ChunkTable,
-  height: Height,
-  count: number,
-  from = 0,
-): Iterable<Uint8Array> {
-  for (let at = from - (from % CHUNK_ITEMS); at < count; at += CHUNK_ITEMS) {
-    const items = readChunk(source, table, height, at / CHUNK_ITEMS, Math.min(CHUNK_ITEMS, count - at));
-    yield* items.slice(Math.max(0, from - at));
-  }
 }

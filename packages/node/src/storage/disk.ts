@@ -4,6 +4,7 @@ import {
   constants,
   existsSync,
   fdatasync,
+  fdatasyncSync,
   fstatSync,
   ftruncateSync,
   mkdirSync,
@@ -15,6 +16,7 @@ import {
   writeSync,
 } from "node:fs";
 import { open, unlink } from "node:fs/promises";
+import { syncPath } from "../runtime/durable-file.ts";
 
 /** A disk writes a sector completely or not at all. A power loss can keep any subset of a write's sectors. */
 export const SECTOR_BYTES = 512;
@@ -37,6 +39,7 @@ export interface DiskFile {
   truncate(size: number): void;
   /** Makes earlier writes and the size durable, but not the file's directory entry. */
   sync(): Promise<void>;
+  syncBlocking(): void;
   close(): void;
 }
 
@@ -51,6 +54,7 @@ export interface Disk {
   rename(from: string, to: string): void;
   remove(path: string): Promise<void>;
   syncDirectory(path: string): Promise<void>;
+  syncDirectoryBlocking(path: string): void;
 }
 
 const OPEN_FLAGS: Readonly<Record<OpenMode, number>> = {
@@ -105,6 +109,10 @@ class LocalFile implements DiskFile {
     });
   }
 
+  syncBlocking(): void {
+    fdatasyncSync(this.descriptor);
+  }
+
   close(): void {
     closeSync(this.descriptor);
   }
@@ -118,6 +126,7 @@ export const localDisk: Disk = {
   open: (path, mode) => new LocalFile(path, mode),
   rename: renameSync,
   remove: unlink,
+  syncDirectoryBlocking: syncPath,
   async syncDirectory(path) {
     const handle = await open(path, "r");
     try {

@@ -224,7 +224,7 @@ const CODES = {
  * L-23: opens the stored state and checks its integrity. A caller that has a finality certificate for the
  * height should also compare the root with it.
  */
-export function openState(chain: SaltSource, store: LevelStore): StateStore {
+export function openState(chain: SaltSource, store: SnapshotStore & { readonly path: string }): StateStore {
   const state = StateStore.open(chain, store);
   if (!isRejection(state)) return state;
   throw new NodeError(CODES[state.code], { at: store.path, detail: state.toString() });

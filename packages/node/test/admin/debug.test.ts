@@ -4,8 +4,8 @@ import { Height, must, toDigest } from "@touchmark/core";
 import { balances } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
-import { readRecord, recordWrite, tables } from "../../src/execution/tables.ts";
 import { run } from "../config/run.ts";
+import { alterBlock } from "../execution/altered-history.ts";
 import { genesisOf, history } from "../execution/test-chain.ts";
 import { temporaryDirectory } from "../execution/threads.ts";
 import { alter, homeWith } from "./signed-home.ts";
@@ -31,13 +31,11 @@ test("N-114 debug diff compares two homes by height and by state entry", async (
     out: "heights 1 to 20 are the same\n0 state entries differ\n",
     err: "",
   });
-  await alter(b, (store) => {
+  await alter(b, async (store) => {
     const [entry] = store.entries(balances.number);
     store.write([{ key: must(entry, "a balance").key, value: undefined }]);
-    for (const height of [Height.of(7), Height.of(9)]) {
-      const outcome = must(readRecord(store, tables.outcomes, height), "an outcome");
-      store.write([recordWrite(tables.outcomes, height, { ...outcome, stateRoot: OTHER })]);
-    }
+    for (const height of [Height.of(7), Height.of(9)])
+      await alterBlock(store, height, ({ outcome }) => ({ outcome: { ...outcome, stateRoot: OTHER } }));
   });
   const { code, out } = await run("debug", "diff", a, b, "--json");
   expect([code, JSON.parse(out)]).toEqual([

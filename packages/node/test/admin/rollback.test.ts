@@ -1,9 +1,12 @@
 import { join } from "node:path";
 import { type Digest, must } from "@touchmark/core";
-import { balances } from "@touchmark/state";
+import { balances, KEYSPACE_NUMBERS } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { homePaths } from "../../src/config/home.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
+import { SegmentReader } from "../../src/execution/segment-reader.ts";
+import { LOCATIONS_TABLE, tables } from "../../src/execution/tables.ts";
+import { localDisk } from "../../src/storage/disk.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
 import { run } from "../config/run.ts";
 import { type FullBlock, finalityOf, genesisOf, history } from "../execution/test-chain.ts";
@@ -19,11 +22,18 @@ async function entriesIn(path: string): Promise<ReadonlyMap<string, string>> {
   const store = await LevelStore.open({ path });
   const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
   const found = new Map<string, string>();
-  for (let number = 1; number <= 0x8010; number++) {
-    // Skip the unused numbers between the keyspaces and the tables.
-    if (number === 256) number = 0x8001;
+  const { finalities, links, threads, history: past, earliestState, setChanges } = tables;
+  const tableNumbers = [finalities, links, threads, past, earliestState, setChanges].map((it) => it.number);
+  for (const number of [...KEYSPACE_NUMBERS, ...tableNumbers, LOCATIONS_TABLE])
     for (const { key, value } of store.entries(number)) found.set(hex(key), hex(value));
+  // A block that is executed again has the same records, at another offset.
+  const segments = new SegmentReader("blocks", store, localDisk);
+  for (const { block } of blocks) {
+    const extent = segments.locate(block.height);
+    if (extent !== undefined)
+      found.set(`block ${block.height}`, segments.readAll(extent).flat().map(hex).join());
   }
+  segments.close();
   await store.close();
   return found;
 }

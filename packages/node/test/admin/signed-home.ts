@@ -104,8 +104,8 @@ async function waitUntilCertified(validator: TestValidator): Promise<void> {
 }
 
 /** Modifies the chain database of a home directory. */
-export async function alter(home: string, change: (store: LevelStore) => void): Promise<void> {
+export async function alter(home: string, change: (store: LevelStore) => unknown): Promise<void> {
   const store = await LevelStore.open({ path: homePaths(home).chain, sync: false });
-  change(store);
+  await change(store);
   await store.close();
 }

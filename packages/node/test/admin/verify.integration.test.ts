@@ -8,6 +8,7 @@ import { readRecord, recordWrite, tableKey, tables } from "../../src/execution/t
 import type { LevelStore } from "../../src/storage/level-store.ts";
 import { run } from "../config/run.ts";
 import { processClock } from "../consensus/fakes.ts";
+import { alterBlock, storedBlockAt } from "../execution/altered-history.ts";
 import { temporaryDirectory } from "../execution/threads.ts";
 import { alter, signedHome } from "./signed-home.ts";
 
@@ -22,42 +23,34 @@ function firstHeightWhere(store: LevelStore, predicate: (height: Height) => bool
 }
 
 function transactionsAt(store: LevelStore, height: Height): number {
-  return readRecord(store, tables.blocks, height)?.transactions.length ?? 0;
+  return storedBlockAt(store, height).bodies.length;
 }
 
-/** Flips one bit of a stored record. */
-function corrupt(store: LevelStore, key: Uint8Array): void {
-  const value = new Uint8Array(must(store.get(key), "a record"));
-  value.set([(value.at(-1) ?? 0) ^ 1], value.length - 1);
-  store.write([{ key, value }]);
-}
-
-const CORRUPTIONS: readonly [string, RegExp, (store: LevelStore) => Height][] = [
+const CORRUPTIONS: readonly [string, RegExp, (store: LevelStore) => Height | Promise<Height>][] = [
   [
     "a transaction body",
     /the body of transaction 0/,
-    (store) => {
+    async (store) => {
       const height = firstHeightWhere(store, (it) => transactionsAt(store, it) === 1);
-      corrupt(store, tableKey(tables.bodies, { height, chunk: 0 }));
+      await alterBlock(store, height, ({ bodies }) => ({ bodies: bodies.map(forged) }));
       return height;
     },
   ],
   [
     "a receipt",
     /receipt 0 differs/,
-    (store) => {
+    async (store) => {
       const height = firstHeightWhere(store, (it) => transactionsAt(store, it) === 1);
-      corrupt(store, tableKey(tables.receipts, { height, chunk: 0 }));
+      await alterBlock(store, height, ({ receipts }) => ({ receipts: receipts.map(forged) }));
       return height;
     },
   ],
   [
     "a state root",
     /the state root is stored as 0707/,
-    (store) => {
+    async (store) => {
       const height = firstHeightWhere(store, (it) => it > 1);
-      const outcome = must(readRecord(store, tables.outcomes, height), "an outcome");
-      store.write([recordWrite(tables.outcomes, height, { ...outcome, stateRoot: OTHER })]);
+      await alterBlock(store, height, ({ outcome }) => ({ outcome: { ...outcome, stateRoot: OTHER } }));
       return height;
     },
   ],
@@ -75,11 +68,13 @@ const CORRUPTIONS: readonly [string, RegExp, (store: LevelStore) => Height][] = 
   [
     "a transaction timestamp",
     /the block hash is stored as/,
-    (store) => {
+    async (store) => {
       const height = firstHeightWhere(store, (it) => transactionsAt(store, it) > 0);
-      const block = must(readRecord(store, tables.blocks, height), "a block");
-      const transactions = block.transactions.map((it) => ({ ...it, time: block.horizon }));
-      store.write([recordWrite(tables.blocks, height, { ...block, transactions })]);
+      await alterBlock(store, height, ({ block }) => {
+        return {
+          block: { ...block, transactions: block.transactions.map((it) => ({ ...it, time: block.horizon })) },
+        };
+      });
       return height;
     },
   ],
@@ -141,8 +136,8 @@ test("N-110 verify accepts an honest chain and reports each kind of corruption a
     const copy = join(temporaryDirectory(), "home");
     cpSync(home, copy, { recursive: true });
     let height = Height.of(0);
-    await alter(copy, (store) => {
-      height = applyCorruption(store);
+    await alter(copy, async (store) => {
+      height = await applyCorruption(store);
     });
     const { code, out } = await run("verify", "--home", copy, "--json");
     expect([name, code], out).toEqual([name, 1]);

@@ -1,14 +1,15 @@
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ArchiveRequest, batchDigest, message } from "@touchmark/consensus";
-import { addNanos, bytesToHex, Duration, decode, equalBytes, Height, must } from "@touchmark/core";
+import { addNanos, bytesToHex, Duration, decode, encode, equalBytes, Height, must } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { balances, currencies, participants, storeKey } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
 import { readChainGenesis } from "../../src/execution/chain-genesis.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
 import { ChainStore } from "../../src/execution/chain-store.ts";
-import { tableKey, tables } from "../../src/execution/tables.ts";
-import { LevelStore } from "../../src/storage/level-store.ts";
+import { segmentPath } from "../../src/execution/segment-reader.ts";
+import { outcomeRecord } from "../../src/execution/tables.ts";
 import {
   archivedOf,
   batchOf,
@@ -63,7 +64,7 @@ test("N-43 a reader returns each block with its bodies and receipts, and its eve
     for (const [index, { txid, time }] of block.transactions.entries()) {
       transactions++;
       const location = { height, index, time, body: bodies[index], receipt: matching[index] };
-      expect(await reader.transaction(txid)).toEqual({ ...location, timestamps: [] });
+      expect(reader.transaction(txid)).toEqual({ ...location, timestamps: [] });
       expect(reader.body(txid)).toEqual(bodies[index]);
     }
     const events = [...reader.events(height)];
@@ -78,7 +79,7 @@ test("N-43 a reader returns each block with its bodies and receipts, and its eve
   const beyond = Height.of(blocks.length + 1);
   expect(reader.block(beyond)).toBe(undefined);
   expect([...reader.receipts(beyond), ...reader.events(beyond)]).toEqual([]);
-  expect(await reader.transaction(txidOf("nobody's"))).toBe(undefined);
+  expect(reader.transaction(txidOf("nobody's"))).toBe(undefined);
 });
 
 test("N-43 a snapshot read during execution sees the state of exactly one block", async () => {
@@ -171,7 +172,7 @@ test("N-40 a database whose state root contradicts its certificate is rejected a
   await expect(opening).rejects.toMatchObject({ name: "NodeError", code: "STORE_CORRUPT" });
 });
 
-test("N-44, Y-1 archived blocks are served by height and by digest, with every lane's timestamps", async () => {
+test("N-44, N-394, Y-1 archived blocks are served by height and by digest, with every lane's timestamps", async () => {
   const path = join(temporaryDirectory(), "chain");
   const driver = await start(path);
   await driver.run(blocks.slice(0, 2));
@@ -187,7 +188,8 @@ test("N-44, Y-1 archived blocks are served by height and by digest, with every l
   ];
   const late = batchOf(2, 7, [seen(30)]);
   const finalRoot = must(driver.reports[1], "a report").stateRoot;
-  const [first, second] = [archivedOf(at(1), batches, finalRoot), archivedOf(at(2), [late], finalRoot)];
+  const [single, second] = [archivedOf(at(1), batches, finalRoot), archivedOf(at(2), [late], finalRoot)];
+  const first = { ...single, cut: { ...single.cut, tips: [0, 1, 2].flatMap(() => single.cut.tips) } };
   // Height 1 has no certificate of its own.
   driver.thread.archive({ ...first, finality: second.finality });
   driver.thread.archive(second);
@@ -211,40 +213,42 @@ test("N-44, Y-1 archived blocks are served by height and by digest, with every l
   );
   const { reader } = driver.thread;
   const lanes = [1, 2, 0].map((index) => bytesToHex(keyOf(validatorName(index))));
-  const timestamps = (await reader.transaction(txid))?.timestamps ?? [];
+  const timestamps = reader.transaction(txid)?.timestamps ?? [];
   expect(timestamps.map((it) => bytesToHex(it.lane))).toEqual(lanes);
   expect(timestamps.map((it) => it.timestamp)).toEqual([10, 30, 40].map(timestampOf));
-  expect((await reader.timestamps(alone.txid)).map((it) => it.timestamp)).toEqual([timestampOf(9)]);
-  expect(await reader.timestamps(txidOf("nobody's"))).toEqual([]);
+  expect(reader.timestamps(alone.txid).map((it) => it.timestamp)).toEqual([timestampOf(9)]);
+  expect(reader.timestamps(txidOf("nobody's"))).toEqual([]);
 });
 
-test("N-43 a missing or damaged record raises an error that names it", async () => {
+test("N-390 a damaged record raises an error that names its file and height, and other records stay readable", async () => {
   const path = join(temporaryDirectory(), "chain");
   const first = await start(path);
-  await first.run(blocks.slice(0, 4));
+  await first.run(blocks.slice(0, 8));
+  const { block, bodies } = must(
+    blocks.slice(1, 7).find((it) => it.bodies.length > 32),
+    "a block with two chunks",
+  );
+  const outcome = encode(outcomeRecord, must(first.thread.reader.outcome(block.height), "an outcome"));
   await first.thread.close();
-  const store = await LevelStore.open({ path, sync: false });
-  const height = Height.of(2);
-  const key = tableKey(tables.receipts, { height, chunk: 0 });
-  const original = must(store.get(key), "receipts");
-  store.write([
-    { key, value: original.subarray(0, original.length - 1) },
-    { key: tableKey(tables.bodies, { height, chunk: 0 }), value: undefined },
-    { key: tableKey(tables.outcomes, Height.of(3)), value: Uint8Array.of(1) },
-  ]);
-  await store.close();
+  const file = segmentPath(path, "blocks", 0);
+  const content = readFileSync(file);
+  for (const part of [must(bodies[0], "a body"), outcome]) {
+    const offset = content.indexOf(part) + 5;
+    content.writeUint8(content.readUint8(offset) ^ 1, offset);
+  }
+  writeFileSync(file, content);
   const driver = await start(path);
   const { reader } = driver.thread;
-  const { txid } = must(at(2).block.transactions[0], "a transaction");
-  const damage = expect.objectContaining({ name: "NodeError", code: "STORE_CORRUPT" });
-  expect(() => [...reader.receipts(height)]).toThrow(damage);
-  expect(() => [...reader.events(height)]).toThrow(damage);
-  expect(() => reader.body(txid)).toThrow(damage);
-  expect(() => reader.outcome(Height.of(3))).toThrow(damage);
-  await expect(reader.transaction(txid)).rejects.toThrow(damage);
-  driver.thread.execute(at(3).block, at(3).bodies);
-  expect(await driver.failed()).toMatchObject({
+  const txidAt = (index: number) => must(block.transactions[index], "a transaction").txid;
+  const damage = {
     code: "STORE_CORRUPT",
-    detail: expect.stringContaining("outcome"),
-  });
+    at: file,
+    detail: expect.stringContaining(`height ${block.height} `),
+  };
+  expect(() => reader.body(txidAt(0))).toThrow(expect.objectContaining(damage));
+  expect(() => reader.transaction(txidAt(31))).toThrow(expect.objectContaining(damage));
+  expect(() => reader.outcome(block.height)).toThrow(expect.objectContaining(damage));
+  expect(reader.body(txidAt(32))).toEqual(bodies[32]);
+  driver.thread.execute(block, bodies);
+  expect(await driver.failed()).toMatchObject(damage);
 });

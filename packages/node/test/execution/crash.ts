@@ -63,7 +63,7 @@ export async function heightOf(path: string, roots: readonly string[], archived 
     expect(store.outcome(height).stateRoot).toEqual(root);
     // N-49: each height is pruned completely or not at all.
     for (let at = 1; at < store.first; at++) expect(store.block(Height.of(at))).toBeUndefined();
-    for (let at = store.first; at <= archived; at++)
+    for (let at = Math.max(store.first, store.firstLanes ?? 1); at <= archived; at++)
       expect(store.block(Height.of(at))?.batches.length).toBe(1);
     return height;
   } finally {

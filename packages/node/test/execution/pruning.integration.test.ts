@@ -1,11 +1,27 @@
 import { join } from "node:path";
-import { bytesToHex, decode, Height, isRejection, must, Prng, type Schema, SECOND } from "@touchmark/core";
+import { laneBatch } from "@touchmark/consensus";
+import {
+  binary,
+  bytesToHex,
+  decode,
+  encode,
+  Height,
+  isRejection,
+  must,
+  Prng,
+  type Schema,
+  SECOND,
+  txidSchema,
+} from "@touchmark/core";
 import { headerDigest, isInRange, ledgerHead, rangeOfHead, SINGLETON_KEY, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { BlockProver } from "../../src/api/block-prover.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
-import { tables } from "../../src/execution/tables.ts";
+import { laneHeaderOf } from "../../src/execution/lane-history.ts";
+import { listSegments } from "../../src/execution/segment-reader.ts";
+import { LOCATIONS_TABLE, tables } from "../../src/execution/tables.ts";
+import { localDisk } from "../../src/storage/disk.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
 import { killRepeatedly } from "./crash.ts";
 import { archivedOf, batchOf, finalityOf, genesisOf, history, START } from "./test-chain.ts";
@@ -19,23 +35,37 @@ interface Run {
   /** No restart needs the heights below this one. */
   readonly pruneBelow: number;
   readonly retention?: { readonly heights: number; readonly time: bigint };
+  readonly laneHeights?: number;
 }
 
 /** Executes and archives every block, and then prunes as much as allowed. */
-async function run(path: string, { pruneBelow, retention = { heights: 5, time: 10n * SECOND } }: Run) {
-  const executor = await BlockExecutor.open({ path, genesis: GENESIS, sync: false, retention });
-  const { store } = executor;
-  const pruner = must(executor.pruner, "a pruner");
+async function run(
+  path: string,
+  { pruneBelow, retention = { heights: 5, time: 10n * SECOND }, ...lanes }: Run,
+) {
+  const executor = await BlockExecutor.open({
+    path,
+    genesis: GENESIS,
+    sync: false,
+    segmentBytes: 4_096,
+    retention,
+    ...lanes,
+  });
+  const { store, pruner } = executor;
   for (const [i, full] of blocks.entries()) {
     const { stateRoot } = executor.execute(full.block, full.bodies).outcome;
     const sightings = full.block.transactions.map(({ txid }) => ({ txid, timestamp: START }));
-    store.archive(archivedOf(full, [batchOf(0, i + 1, sightings)], stateRoot));
+    const archived = archivedOf(full, [batchOf(0, i + 1, sightings)], stateRoot);
+    store.storeFinality(archived.finality);
+    store.archive(
+      laneHeaderOf(archived),
+      archived.batches.map((it) => encode(laneBatch, it)),
+    );
     store.flush();
   }
   pruner.allowPruning(Height.of(pruneBelow));
   while (pruner.hasWork) pruner.step();
   store.flush();
-  await pruner.reclaimSpace();
   return executor;
 }
 
@@ -49,29 +79,23 @@ function heightsIn<K>(
   heightOf: (key: K, value: Uint8Array) => number | undefined,
 ) {
   const heightOfRecord = (key: Uint8Array, value: Uint8Array): number => {
-    const decoded = decode(schema, key.subarray(2));
+    const decoded = decode(
+      schema,
+      number === LOCATIONS_TABLE ? encode(binary(32), key.subarray(2)) : key.subarray(2),
+    );
     return must(isRejection(decoded) ? undefined : heightOf(decoded, value), name);
   };
   return { name, number, heightOfRecord };
 }
 
 const TABLES = [
-  ...[
-    tables.blocks,
-    tables.outcomes,
-    tables.finalities,
-    tables.archived,
-    tables.heads,
-    tables.receiptDigests,
-  ].map((it) => heightsIn(it, (key) => key)),
-  ...[tables.bodies, tables.receipts].map((it) => heightsIn(it, ({ height }) => height)),
-  heightsIn(tables.locations, (txid) => heightOfTxid.get(bytesToHex(txid))),
-  heightsIn(tables.timestamps, ({ height }) => height),
+  ...[tables.blockIndex, tables.laneIndex, tables.finalities].map((it) => heightsIn(it, (key) => key)),
+  heightsIn({ name: "transaction", number: LOCATIONS_TABLE, key: txidSchema }, (txid) =>
+    heightOfTxid.get(bytesToHex(txid)),
+  ),
   heightsIn(tables.threads, ({ height }) => height),
-  heightsIn(tables.batches, (_, value) => {
-    const batch = decode(tables.batches.value, value);
-    return isRejection(batch) ? undefined : batch.seq;
-  }),
+  // Each batch has the number of its height.
+  heightsIn(tables.batchHeights, ({ group }) => 32 * group + 31),
 ];
 
 /** All per-height records, with their heights. */
@@ -98,12 +122,30 @@ test("N-49 pruned heights leave no records behind, and the remaining heights are
   ).block;
   const txid = must(gone.transactions[0], "a transaction").txid;
   expect([reader.first, reader.block(gone.height), reader.body(txid)]).toEqual([40, undefined, undefined]);
-  expect(await reader.transaction(txid)).toBeUndefined();
+  expect(reader.transaction(txid)).toBeUndefined();
   expect([...reader.receipts(Height.of(40))].length).toBe(reader.outcome(Height.of(40))?.receipts);
   await reader.close();
   const all = await recordsIn(unpruned);
   expect(await recordsIn(pruned)).toEqual(new Map([...all].filter(([, height]) => height >= 40)));
-  expect(new Set([...all.keys()].map((it) => it.split(":")[0])).size).toBeGreaterThan(8);
+  expect(new Set([...all.keys()].map((it) => it.split(":")[0])).size).toBe(5);
+  for (const log of ["blocks", "lanes"] as const) {
+    const [before, after] = [listSegments(localDisk, unpruned, log), listSegments(localDisk, pruned, log)];
+    expect(after.length).toBeLessThan(before.length / 2);
+    expect(after).toEqual(before.slice(-after.length));
+  }
+});
+
+test("N-393 a node that is not an archive keeps every block, but only the lanes of the latest heights", async () => {
+  const retention = { heights: HEIGHTS, time: 0n };
+  const { store } = await run(join(temporaryDirectory(), "chain"), {
+    pruneBelow: 55,
+    retention,
+    laneHeights: 10,
+  });
+  const heights = blocks.map((it) => it.block.height);
+  expect(heights.filter((it) => store.blocks.block(it) !== undefined)).toEqual(heights);
+  expect(heights.filter((it) => store.block(it)?.batches.length === 1)).toEqual(heights.slice(49));
+  await store.close();
 });
 
 test("N-49 pruning keeps recent blocks, blocks that peers may request, and blocks that a restart needs", async () => {

@@ -16,7 +16,7 @@ async function diskAfter(transactions: number, prunes: boolean) {
   const genesis = genesisOf();
   const path = join(temporaryDirectory(), "chain");
   const retention = prunes ? { retention: { heights: KEPT_HEIGHTS, time: 0n } } : {};
-  const driver = await Driver.start({ path, genesis, ...retention });
+  const driver = await Driver.start({ path, genesis, segmentBytes: MIB, ...retention });
   const { thread } = driver;
   const startedAt = performance.now();
   let executed = 0;

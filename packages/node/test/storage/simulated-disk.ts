@@ -168,6 +168,7 @@ export class SimulatedDisk implements Disk {
         await nextTurn();
         persist("file", unsynced);
       },
+      syncBlocking: () => persist("file", inode.unsynced),
       close: () => undefined,
     };
   }
@@ -188,6 +189,17 @@ export class SimulatedDisk implements Disk {
   async syncDirectory(path: string): Promise<void> {
     const changes = this.unsynced.filter((it) => it.directory === path);
     await nextTurn();
+    this.persistEntries(path, changes);
+  }
+
+  syncDirectoryBlocking(path: string): void {
+    this.persistEntries(
+      path,
+      this.unsynced.filter((it) => it.directory === path),
+    );
+  }
+
+  private persistEntries(path: string, changes: readonly DirectoryChange[]): void {
     this.perform("sync directory", path, () => {
       if (this.skipsSync("directory", path)) return;
       for (const it of this.unsynced) if (changes.includes(it)) applyEntries(this.durableEntries, it);

@@ -186,7 +186,7 @@ async function pendingResponse(service: Service, txid: Txid): Promise<Transactio
     transaction === undefined ? service.isExpired(txid) : service.finality.isPast(transaction.validUntil);
   if (transaction === undefined && !isExpired) throw new Problem("TRANSACTION_NOT_FOUND");
   if (transaction !== undefined && isExpired && !service.finality.confirmsExpiry(transaction)) throw busy();
-  const timestamps = await service.chain.timestamps(txid);
+  const timestamps = service.chain.timestamps(txid);
   return {
     txid,
     status: isExpired ? "expired" : "received",
@@ -245,7 +245,7 @@ export const TRANSACTION_ROUTES: readonly Route[] = [
     responses: { 200: json("The transaction.", transactionResponse) },
     problems: ["TRANSACTION_NOT_FOUND", "NODE_BUSY", "NODE_UNRESPONSIVE"],
     async handle(service, { path: { txid }, viewer }) {
-      const found = await service.chain.transaction(txid);
+      const found = service.chain.transaction(txid);
       const response =
         found === undefined
           ? await pendingResponse(service, txid)

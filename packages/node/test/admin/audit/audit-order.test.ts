@@ -6,10 +6,12 @@ import { expect, test } from "vitest";
 import { auditOrder } from "../../../src/admin/order-audit.ts";
 import { readChainGenesis } from "../../../src/execution/chain-genesis.ts";
 import { ChainReader } from "../../../src/execution/chain-reader.ts";
-import { type RecordSource, readRecord, recordWrite, tables } from "../../../src/execution/tables.ts";
+import { LaneHistory } from "../../../src/execution/lane-history.ts";
+import { recordWrite, tables } from "../../../src/execution/tables.ts";
 import { LevelStore } from "../../../src/storage/level-store.ts";
 import { run } from "../../config/run.ts";
 import { processClock } from "../../consensus/fakes.ts";
+import { alterBatches, alterBlock } from "../../execution/altered-history.ts";
 import { genesisOf, history } from "../../execution/test-chain.ts";
 import { Driver, temporaryDirectory } from "../../execution/threads.ts";
 import { hasAll, pay, startAll, submitToAll, until } from "../../execution/validators.ts";
@@ -46,14 +48,11 @@ async function runAudit(path: string, genesis: Uint8Array, range: { from?: Heigh
 }
 
 /** Returns the path of a modified copy of the chain database. */
-async function alteredCopy(
-  path: string,
-  alter: (store: LevelStore, source: RecordSource) => void,
-): Promise<string> {
+async function alteredCopy(path: string, alter: (store: LevelStore) => unknown): Promise<string> {
   const copy = join(temporaryDirectory(), "chain");
   cpSync(path, copy, { recursive: true });
   const store = await LevelStore.open({ path: copy, sync: false });
-  alter(store, store);
+  await alter(store);
   await store.close();
   return copy;
 }
@@ -86,7 +85,7 @@ async function heightsOf(path: string) {
     transactions += inBlock;
     if (inBlock > 0) withTransaction = height;
     const { batches } = must(reader.archived(height), "an archived height");
-    if (batches.some(({ batch }) => (batch?.sightings.length ?? 0) > 0)) withSighting = height;
+    if (batches.some((it) => it.sightings.length > 0)) withSighting = height;
   }
   await reader.close();
   return { withTransaction, withSighting, latest: latest, transactions };
@@ -117,13 +116,13 @@ test("N-45 the audit accepts an honest chain and detects each kind of tampering"
     err: "",
   });
 
-  const otherTime = await alteredCopy(path, (store, source) => {
-    const block = must(readRecord(source, tables.blocks, withTransaction), "a block");
-    const [first, ...others] = block.transactions;
-    const { time, ...rest } = must(first, "a transaction");
-    const moved = { ...block, transactions: [{ ...rest, time: addNanos(time, NANO) }, ...others] };
-    store.write([recordWrite(tables.blocks, withTransaction, moved)]);
-  });
+  const otherTime = await alteredCopy(path, (store) =>
+    alterBlock(store, withTransaction, ({ block }) => {
+      const { time, ...rest } = must(block.transactions[0], "a transaction");
+      const transactions = block.transactions.with(0, { ...rest, time: addNanos(time, NANO) });
+      return { block: { ...block, transactions } };
+    }),
+  );
   const timeAudit = await runAudit(otherTime, genesis);
   expect(timeAudit.computed).toBe(latest);
   expect(timeAudit.found).toEqual([[withTransaction, expect.stringContaining("time of transaction")]]);
@@ -136,40 +135,39 @@ test("N-45 the audit accepts an honest chain and detects each kind of tampering"
     { to: latest, mismatches: 1 },
   ]);
 
-  const missingTransaction = await alteredCopy(path, (store, source) => {
-    const block = must(readRecord(source, tables.blocks, withTransaction), "a block");
-    const fewer = { ...block, transactions: block.transactions.slice(0, -1) };
-    store.write([recordWrite(tables.blocks, withTransaction, fewer)]);
-  });
+  const missingTransaction = await alteredCopy(path, (store) =>
+    alterBlock(store, withTransaction, ({ block }) => {
+      return { block: { ...block, transactions: block.transactions.slice(0, -1) } };
+    }),
+  );
   expect((await runAudit(missingTransaction, genesis)).found).toEqual([
     [withTransaction, expect.stringContaining("transactions are stored, but the lanes give")],
   ]);
 
-  const otherTimestamp = await alteredCopy(path, (store, source) => {
-    const { batches } = must(readRecord(source, tables.archived, withSighting), "an archived height");
-    const digest = must(
-      batches.find((it) => (readRecord(source, tables.batches, it)?.sightings.length ?? 0) > 0),
-      "a batch with sightings",
-    );
-    const batch = must(readRecord(source, tables.batches, digest), "a batch");
-    const sightings = batch.sightings.map((it) => ({ ...it, timestamp: addNanos(it.timestamp, NANO) }));
-    store.write([recordWrite(tables.batches, digest, { ...batch, sightings })]);
-  });
+  const otherTimestamp = await alteredCopy(path, (store) =>
+    alterBatches(store, withSighting, (batches) => {
+      const index = batches.findIndex((it) => it.sightings.length > 0);
+      const batch = must(batches[index], "a batch with sightings");
+      const sightings = batch.sightings.map((it) => ({ ...it, timestamp: addNanos(it.timestamp, NANO) }));
+      return batches.with(index, { ...batch, sightings });
+    }),
+  );
   const timestampAudit = await runAudit(otherTimestamp, genesis);
   expect(timestampAudit.computed).toBe(withSighting - 1);
   expect(timestampAudit.found.map(([height]) => height)).toEqual([withSighting, withSighting]);
   expect(timestampAudit.found.map(([, detail]) => detail)).toEqual([
     expect.stringContaining("has an invalid signature"),
-    expect.stringContaining("does not match its digest"),
+    expect.stringMatching(/does not extend batch|do not end at the cut's tip/),
   ]);
 
-  const otherSigner = await alteredCopy(path, (store, source) => {
-    const { finality } = must(readRecord(source, tables.archived, latest), "an archived height");
-    const certificate = must(readRecord(source, tables.finalities, finality), "a certificate");
+  const otherSigner = await alteredCopy(path, (store) => {
+    const lanes = new LaneHistory(store);
+    const certificate = must(lanes.archived(latest)?.finality, "a certificate");
+    lanes.close();
     const stateRoot = new Uint8Array(certificate.stateRoot);
     stateRoot[0] = (stateRoot[0] ?? 0) ^ 1;
     const body = { ...certificate, stateRoot: toDigest(stateRoot) };
-    store.write([recordWrite(tables.finalities, finality, body)]);
+    store.write([recordWrite(tables.finalities, certificate.height, body)]);
   });
   const certificateAudit = await runAudit(otherSigner, genesis);
   expect(certificateAudit.found.map(([, detail]) => detail)).toContainEqual(

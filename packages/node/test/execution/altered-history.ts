@@ -1,0 +1,63 @@
+/** Replaces stored history with other content that has valid checksums, as a dishonest operator could. */
+import { type LaneBatch, laneBatch } from "@touchmark/consensus";
+import { encode, type Height, must } from "@touchmark/core";
+import { BlockHistory, blockLogRecords, type EncodedBlock } from "../../src/execution/block-history.ts";
+import { LaneHistory } from "../../src/execution/lane-history.ts";
+import type { SegmentRecord } from "../../src/execution/segment-reader.ts";
+import { SegmentWriter } from "../../src/execution/segment-writer.ts";
+import {
+  type BlockRecord,
+  blockRecord,
+  type LogName,
+  type OutcomeRecord,
+  outcomeRecord,
+} from "../../src/execution/tables.ts";
+import { localDisk } from "../../src/storage/disk.ts";
+import type { LevelStore } from "../../src/storage/level-store.ts";
+
+interface StoredBlock extends Pick<EncodedBlock, "bodies" | "receipts"> {
+  readonly block: BlockRecord;
+  readonly outcome: OutcomeRecord;
+}
+
+export function storedBlockAt(store: LevelStore, height: Height): StoredBlock {
+  const blocks = new BlockHistory(store);
+  const stored = {
+    block: must(blocks.block(height), "a block"),
+    outcome: must(blocks.outcome(height), "an outcome"),
+    bodies: [...blocks.bodies(height)],
+    receipts: [...blocks.encodedReceipts(height)],
+  };
+  blocks.close();
+  return stored;
+}
+
+async function replace(store: LevelStore, log: LogName, height: Height, records: readonly SegmentRecord[]) {
+  const writer = await SegmentWriter.open(log, store, { disk: localDisk, sync: false });
+  store.write([writer.append(height, records), ...writer.prepareFlush()]);
+  await writer.close();
+}
+
+export function alterBlock(
+  store: LevelStore,
+  height: Height,
+  change: (stored: StoredBlock) => Partial<StoredBlock>,
+): Promise<void> {
+  const stored = storedBlockAt(store, height);
+  const { block, outcome, ...items } = { ...stored, ...change(stored) };
+  const encoded = { block: encode(blockRecord, block), outcome: encode(outcomeRecord, outcome) };
+  const records = blockLogRecords({ ...encoded, ...items, head: undefined, receiptDigests: undefined });
+  return replace(store, "blocks", height, records);
+}
+
+export function alterBatches(
+  store: LevelStore,
+  height: Height,
+  change: (batches: readonly LaneBatch[]) => readonly LaneBatch[],
+): Promise<void> {
+  const lanes = new LaneHistory(store);
+  const header = lanes.segments.read(must(lanes.segments.locate(height), "an archived height"), 0);
+  const batches = change(must(lanes.archived(height), "an archived height").batches);
+  lanes.close();
+  return replace(store, "lanes", height, [header, ...batches.map((it) => [encode(laneBatch, it)])]);
+}
