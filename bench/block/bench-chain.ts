@@ -27,7 +27,7 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import { ChainStore, indexWrites, outcomeOf, type VerificationResult, VerifierPool } from "@touchmark/node";
+import { ChainStore, indexWrites, outcomeOf, VerifierPool } from "@touchmark/node";
 import {
   Engine,
   envelopeSchema,
@@ -242,12 +242,7 @@ export class BenchChain {
   /** Decodes and verifies the transactions on the verifier threads. */
   async verify(bodies: Bodies) {
     const startedAt = performance.now();
-    const results = await Promise.all(
-      bodies.map(
-        (bytes) =>
-          new Promise<VerificationResult>((done) => this.resources.pool.verifyTransaction(bytes, done)),
-      ),
-    );
+    const results = await this.resources.pool.verifyTransactions(bodies);
     this.add("verify", performance.now() - startedAt);
     return results.map(({ metadata }) => must(metadata, "the metadata of a valid transaction"));
   }

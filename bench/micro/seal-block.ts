@@ -216,10 +216,7 @@ async function run({ prng, plan, inputs }: Context) {
   verifier.useVerifiers(pool.executorPorts);
   const other = new Worker(new URL("./baseline-verifier.ts", import.meta.url), { execArgv: [] });
   // Wait for both threads, because a thread cannot start while this one is computing.
-  await Promise.all([
-    once(other, "message"),
-    new Promise((done) => pool.verifyTransaction(ZERO_DIGEST, done)),
-  ]);
+  await Promise.all([once(other, "message"), pool.verifyTransactions([ZERO_DIGEST])]);
   const ledger = new SealedLedger(prng, drawOwners(prng, count), verifier);
   const [ours, baselines]: [number[], number[]] = [[], []];
   // The first run is warm-up.

@@ -1,4 +1,6 @@
-export * from "./intake/fair-reader.ts";
+export { BUNDLE_MAX } from "./mempool/bundler.ts";
+export { Mempool } from "./mempool/mempool.ts";
+export type * from "./mempool/ports.ts";
 export { OrderEngine } from "./order/order-engine.ts";
 export type { LaneAdvance, OrderPoint, SightedBatch } from "./order/point.ts";
 export { TransactionTable } from "./order/transaction-table.ts";

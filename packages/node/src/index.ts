@@ -17,4 +17,4 @@ export { LevelStore, type LevelStoreOptions, openState } from "./storage/level-s
 export { directorySize } from "./storage/open-level.ts";
 export { Wal, type WalOptions } from "./storage/wal/wal.ts";
 export { SharedVerifier } from "./verify/shared-checks.ts";
-export { type VerificationResult, VerifierPool } from "./verify/verifier-pool.ts";
+export { VerifierPool } from "./verify/verifier-pool.ts";

@@ -1,7 +1,6 @@
 /** `touchmark-node verify`: checks a stopped node's data by replaying its blocks. */
 
 import { availableParallelism } from "node:os";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { blockHash, Committee, type FinalityCertificate, MessageVerifier } from "@touchmark/consensus";
 import { bytesToHex, equalBytes, Height, isRejection, must } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
@@ -230,6 +229,7 @@ class SignatureChecker {
   private readonly pool: VerifierPool;
   private readonly failed: Promise<never>;
   private currentGroup: Promise<void>[] = [];
+  private groupSize = 0;
   private previousGroup: Promise<unknown> = Promise.resolve();
   /** Stays short, because the replay stops at the first known failure. */
   private readonly failures: SignatureFailure[] = [];
@@ -253,14 +253,14 @@ class SignatureChecker {
   }
 
   async add(height: Height, bodies: readonly Uint8Array[]): Promise<void> {
-    for (const [index, bytes] of bodies.entries()) this.currentGroup.push(this.verify(height, index, bytes));
-    if (this.currentGroup.length < GROUP_SIZE) return;
+    if (bodies.length > 0) this.currentGroup.push(this.verify(height, bodies));
+    this.groupSize += bodies.length;
+    if (this.groupSize < GROUP_SIZE) return;
+    this.groupSize = 0;
     const { previousGroup, currentGroup } = this;
     // Drop the results, or the race against `failed` would keep them in memory.
     this.previousGroup = Promise.all(currentGroup).then(() => undefined);
     this.currentGroup = [];
-    // Yield, because the pool sends queued work to its threads only at the end of an event loop iteration.
-    await nextTurn();
     await Promise.race([previousGroup, this.failed]);
   }
 
@@ -273,14 +273,11 @@ class SignatureChecker {
     return this.pool.close();
   }
 
-  private verify(height: Height, index: number, bytes: Uint8Array): Promise<void> {
-    return new Promise((done) => {
-      this.pool.verifyTransaction(bytes, ({ code }) => {
-        this.verifiedCount++;
-        if (code !== undefined) this.failures.push({ height, index, code });
-        done();
-      });
-    });
+  private async verify(height: Height, bodies: readonly Uint8Array[]): Promise<void> {
+    const results = await this.pool.verifyTransactions(bodies);
+    this.verifiedCount += results.length;
+    for (const [index, { code }] of results.entries())
+      if (code !== undefined) this.failures.push({ height, index, code });
   }
 }
 

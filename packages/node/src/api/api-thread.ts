@@ -1,9 +1,8 @@
 import type { Worker } from "node:worker_threads";
 import { type FinalityCertificate, finalityCertificate, type PeerKey } from "@touchmark/consensus";
-import { encode, type Height, must, unpackList } from "@touchmark/core";
+import { encode, type Height } from "@touchmark/core";
 import type { FileAdminRequest } from "../files/file-admin.ts";
 import type { IndexSettings } from "../indexer/indexer.ts";
-import type { SubmitResult } from "../mempool/ports.ts";
 import type { NodeError } from "../runtime/errors.ts";
 import { onWorkerFailure, serializeError, startWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
 import { isDamage } from "../storage/damage-reports.ts";
@@ -16,12 +15,7 @@ import {
   type NodeMethods,
 } from "./node-link.ts";
 import type { ApiSettings } from "./server.ts";
-
-/** The functions that the consensus thread provides to the API. */
-export interface ApiHost extends Omit<NodeLink, "submit"> {
-  /** N-61: Submits one transaction to the mempool. */
-  submit(bytes: Uint8Array): Promise<SubmitResult>;
-}
+import { packResults, unpackTransactions } from "./submit-batch.ts";
 
 export interface ApiConfig extends ApiSettings {
   /** The directory of the chain database. */
@@ -35,7 +29,7 @@ export interface ApiConfig extends ApiSettings {
 }
 
 export interface ApiThreadOptions extends ApiConfig {
-  readonly host: ApiHost;
+  readonly host: NodeLink;
   /** Called with the stack trace of an unexpected error in a request. */
   readonly onInternalError: (stack: string) => void;
   /** Called if the thread dies after it has started. */
@@ -54,11 +48,7 @@ export class ApiThread {
     this.worker = startWorker(new URL("./api-worker.ts", import.meta.url), "api", config);
     const handlers: NodeMethods = {
       ...host,
-      submit(packed) {
-        const transactions = must(unpackList(packed), "packed transactions");
-        // Copy each transaction, so that retaining one does not keep the whole batch in memory.
-        return Promise.all(transactions.map((it) => host.submit(new Uint8Array(it))));
-      },
+      submit: (packed, client) => host.submit(unpackTransactions(packed), client).then(packResults),
       internalError: onInternalError,
     };
     const onHandlerError = (error: unknown): void => {

@@ -20,8 +20,6 @@ export interface ApiLimits {
   readonly linkMs: number;
   readonly batchTransactions: number;
   readonly batchBytes: number;
-  /** N-68: Under overload, an address cannot submit a new batch while an earlier one has waited this long. */
-  readonly batchShedMs: number;
   /** Total size of the request bodies above `smallBodyBytes` that are being read or processed. */
   readonly bodyBytes: number;
   readonly bodyBytesPerClient: number;
@@ -50,7 +48,6 @@ export const API_LIMITS: ApiLimits = {
   linkMs: 5_000,
   batchTransactions: BATCH_MAX,
   batchBytes: 2 * MIB,
-  batchShedMs: 750,
   bodyBytes: 32 * MIB,
   bodyBytesPerClient: 8 * MIB,
   smallBodyBytes: 16 * 1024,

@@ -2,18 +2,19 @@
 
 import type { MessagePort } from "node:worker_threads";
 import type { ValidatorVersion } from "@touchmark/client";
-import type { PeerKey } from "@touchmark/consensus";
-import { copyBytes, type Epoch, type Height, packList, type Txid } from "@touchmark/core";
+import type { PeerKey, SubmitResult } from "@touchmark/consensus";
+import { copyBytes, type Epoch, type Height, type Txid } from "@touchmark/core";
 import type { ClockReport, LaneClock } from "../clock/clock-monitor.ts";
 import type { EntryProof } from "../execution/executor-thread.ts";
 import type { FileAdminRequest } from "../files/file-admin.ts";
-import type { SubmitResult } from "../mempool/ports.ts";
+import type { HashedTransaction } from "../mempool/ports.ts";
 import type { PeerReport } from "../p2p/peer-manager.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { type RpcHandlers, WorkerRpc } from "../runtime/worker-rpc.ts";
 import { isDamage } from "../storage/damage-reports.ts";
 import type { LogFields } from "../telemetry/log.ts";
 import { Problem, RETRY_AFTER } from "./problems.ts";
+import { type PackedResults, packTransactions, unpackResults } from "./submit-batch.ts";
 
 export interface NodeStatus {
   readonly key: Uint8Array;
@@ -39,8 +40,8 @@ export interface ValidatorClocks extends ClockReport {
 
 /** The calls that the API makes to the consensus thread. */
 export interface NodeLink {
-  /** N-61: Returns one result per transaction, in the same order. */
-  submit(transactions: readonly Uint8Array[]): Promise<readonly SubmitResult[]>;
+  /** N-61: Returns one result per transaction, in the same order. `client` is the client's address. */
+  submit(transactions: readonly HashedTransaction[], client: string): Promise<readonly SubmitResult[]>;
   /** The bytes of a transaction that this node has received but that is in no block yet. */
   pendingTransaction(txid: Txid): Promise<Uint8Array | undefined>;
   status(): Promise<NodeStatus>;
@@ -75,7 +76,7 @@ export const API_ORIGIN = { code: "API_FAILED", at: "api" } as const;
 
 /** Served by the consensus thread. */
 export interface NodeMethods extends Omit<NodeLink, "submit"> {
-  submit(packedTransactions: Uint8Array): Promise<readonly SubmitResult[]>;
+  submit(packedTransactions: Uint8Array, client: string): Promise<PackedResults>;
   internalError(stack: string): void;
 }
 
@@ -110,9 +111,9 @@ export function connectToNode(
     });
   return {
     // N-68: One call per request, so that no client waits for another client's transactions to be admitted.
-    submit(transactions) {
-      const packed = packList(transactions);
-      return call("submit", [packed], [packed.buffer]);
+    async submit(transactions, client) {
+      const packed = packTransactions(transactions);
+      return unpackResults(await call("submit", [packed, client], [packed.buffer]), transactions);
     },
     pendingTransaction: (txid) => call("pendingTransaction", [txid]),
     status: () => call("status", []),

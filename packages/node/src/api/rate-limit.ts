@@ -1,16 +1,20 @@
 /** Request rates per client address. The size and concurrency limits are in limits.ts. */
-import rateLimit from "@fastify/rate-limit";
-import type { FastifyInstance, FastifyRequest } from "fastify";
 import { Problem } from "./problems.ts";
 import type { Route } from "./router.ts";
 
 /** N-100: Each class has its own counter, so a client that reads heavily can still submit. */
 type RouteClass = "read" | "search" | "submit";
 
-/** The rate of each class, as a multiple of `api.reads-per-second`. */
-const RATE_FACTORS: Readonly<Record<RouteClass, number>> = { read: 1, search: 0.1, submit: 4 };
-const WINDOW_SECONDS = 2;
-/** Counters per class. The least recently used one is dropped first. */
+/** The rates for each client address. 0 disables a limit. */
+export interface RateSettings {
+  readonly readsPerSecond?: number;
+  readonly transactionsPerSecond?: number;
+}
+
+/** The rate of searches, as a multiple of `api.reads-per-second`. */
+const SEARCH_FACTOR = 0.1;
+const WINDOW_MS = 2_000;
+/** Counters per class. The one with the oldest window is dropped first. */
 const ADDRESSES_MAX = 32_768;
 
 /** Lists and proofs count as searches because they read hundreds of state entries. */
@@ -25,36 +29,54 @@ export function routeClassOf({ method, path, query }: Pick<Route, "method" | "pa
   return "limit" in query || path.startsWith("/v1/proofs/") ? "search" : "read";
 }
 
-/**
- * Counts `cost` requests, or throws RATE_LIMITED if the client has none left in the current window. A cost
- * above the remainder uses up the window, so a bulk submission larger than the limit is still possible.
- */
-export type RateLimiter = (request: FastifyRequest, kind: RouteClass, cost: number) => Promise<void>;
+interface Counter {
+  readonly windowEnd: number;
+  used: number;
+}
 
-/** N-100: One counter per client address and route class. Returns undefined if the rate is 0 (no limit). */
-export async function createRateLimiter(
-  app: FastifyInstance,
-  readsPerSecond: number,
-): Promise<RateLimiter | undefined> {
-  if (readsPerSecond === 0) return undefined;
-  await app.register(rateLimit, {
-    global: false,
-    timeWindow: WINDOW_SECONDS * 1_000,
-    keyGenerator: (request) => request.origin.source,
-  });
-  const counterOf = (kind: RouteClass) => {
-    const perSecond = Math.max(1, readsPerSecond * RATE_FACTORS[kind]);
-    const options = { max: perSecond * WINDOW_SECONDS, cache: ADDRESSES_MAX };
-    return app.createRateLimit(options);
+/** N-100: One counter per client address and route class. */
+export class RateLimiter {
+  private readonly perSecond: Readonly<Record<RouteClass, number>>;
+  private readonly counters = {
+    read: new Map<string, Counter>(),
+    search: new Map<string, Counter>(),
+    submit: new Map<string, Counter>(),
   };
-  const counters = { read: counterOf("read"), search: counterOf("search"), submit: counterOf("submit") };
-  return async (request, kind, cost) => {
-    // The plugin can only add one to a counter.
-    for (let counted = 0; counted < cost; counted++) {
-      const result = await counters[kind](request);
-      if (result.isAllowed || !result.isExceeded) continue;
-      if (counted > 0) return;
-      throw new Problem("RATE_LIMITED", kind, { "retry-after": `${result.ttlInSeconds}` });
-    }
-  };
+
+  constructor({ readsPerSecond: read = 0, transactionsPerSecond: submit = 0 }: RateSettings) {
+    this.perSecond = { read, search: Math.ceil(read * SEARCH_FACTOR), submit };
+  }
+
+  /** Counts one request, or throws RATE_LIMITED if the address has none left in the current window. */
+  admit(address: string, kind: RouteClass): void {
+    if (this.perSecond[kind] === 0) return;
+    const now = performance.now();
+    const counter = this.counterOf(address, kind, now);
+    if (counter.used >= (this.perSecond[kind] * WINDOW_MS) / 1_000)
+      throw new Problem("RATE_LIMITED", kind, {
+        "retry-after": `${Math.ceil((counter.windowEnd - now) / 1_000)}`,
+      });
+    counter.used++;
+  }
+
+  /**
+   * Counts the further items of an admitted request, or throws RATE_LIMITED if concurrent requests have used
+   * up the window. The items may exceed the remainder, so a bulk submission above the limit is still possible.
+   */
+  admitMore(address: string, kind: RouteClass, count: number): void {
+    if (count <= 0 || this.perSecond[kind] === 0) return;
+    this.admit(address, kind);
+    this.counterOf(address, kind, performance.now()).used += count - 1;
+  }
+
+  private counterOf(address: string, kind: RouteClass, now: number): Counter {
+    const counters = this.counters[kind];
+    const current = counters.get(address);
+    if (current !== undefined && now < current.windowEnd) return current;
+    counters.delete(address);
+    if (counters.size >= ADDRESSES_MAX) counters.delete(counters.keys().next().value ?? address);
+    const counter = { windowEnd: now + WINDOW_MS, used: 0 };
+    counters.set(address, counter);
+    return counter;
+  }
 }

@@ -17,14 +17,14 @@ import { HttpServer, type HttpSettings, SECURITY_HEADERS, sendText } from "./htt
 import { API_LIMITS, type ApiLimits } from "./limits.ts";
 import type { ListenAddress, NodeLink } from "./node-link.ts";
 import { allowUnlistedOrigin } from "./passport-cors.ts";
-import { createRateLimiter, type RateLimiter, routeClassOf } from "./rate-limit.ts";
+import { RateLimiter, type RateSettings, routeClassOf } from "./rate-limit.ts";
 import { RequestSlots } from "./request-slots.ts";
 import { parameterTexts, type Route } from "./router.ts";
 import { ROUTES } from "./routes/table.ts";
 import { Service } from "./service.ts";
 import { WebApp, type WebSettings, webFileOf } from "./web-app.ts";
 
-export interface ApiSettings extends HttpSettings {
+export interface ApiSettings extends HttpSettings, RateSettings {
   /** The final height at startup. */
   readonly finalHeight: Height;
   readonly access: AccessMode;
@@ -36,8 +36,6 @@ export interface ApiSettings extends HttpSettings {
   /** N-246: Undefined serves no web app. */
   readonly web?: WebSettings | undefined;
   readonly limits?: ApiLimits;
-  /** N-100: Reads per second for each client address. 0 disables rate limiting. */
-  readonly readsPerSecond?: number;
 }
 
 export interface ApiServerOptions extends ApiSettings {
@@ -72,15 +70,15 @@ export class ApiServer {
   readonly service: Service;
   private readonly http: HttpServer;
   private readonly slots: RequestSlots;
-  private readonly rateLimiter: RateLimiter | undefined;
+  private readonly rateLimiter: RateLimiter;
   private readonly web: WebApp | undefined;
   private readonly responses;
   private readonly duration;
 
-  private constructor(options: ApiServerOptions, http: HttpServer, rateLimiter: RateLimiter | undefined) {
+  private constructor(options: ApiServerOptions, http: HttpServer) {
     const { access, chain, link, index, finalHeight, hasher, limits = API_LIMITS, onFailure } = options;
     this.http = http;
-    this.rateLimiter = rateLimiter;
+    this.rateLimiter = new RateLimiter(options);
     this.web = options.web && new WebApp(options.web);
     this.slots = new RequestSlots(limits);
     this.finality = new FinalityTracker(chain, finalHeight);
@@ -128,8 +126,7 @@ export class ApiServer {
       limits: options.limits ?? API_LIMITS,
       fallback: (request, reply) => server.serveWebApp(request, reply),
     });
-    const rateLimiter = await createRateLimiter(http.app, options.readsPerSecond ?? 0);
-    const server: ApiServer = new ApiServer(options, http, rateLimiter);
+    const server: ApiServer = new ApiServer(options, http);
     server.addRoutes();
     await http.listen(options.listen);
     return server;
@@ -177,19 +174,16 @@ export class ApiServer {
     const { web, rateLimiter } = this;
     const path = webFileOf(request);
     if (web === undefined || path === undefined) return undefined;
-    const admitted = request.origin.isLocal ? undefined : rateLimiter?.(request, "read", 1);
-    return Promise.resolve(admitted).then(() => web.send(path, request, reply));
+    if (!request.origin.isLocal) rateLimiter.admit(request.origin.source, "read");
+    return web.send(path, request, reply);
   }
 
   /** Runs before the body is read. It is not async, because the promises would slow down every request. */
   private admit(route: Route, request: FastifyRequest, done: HookHandlerDoneFunction): void {
     const { source, isLocal } = request.origin;
-    const proceed = (): void => {
-      this.acquireSlot(route, request, source);
-      done();
-    };
-    if (isLocal || this.rateLimiter === undefined) proceed();
-    else this.rateLimiter(request, routeClassOf(route), 1).then(proceed).catch(done);
+    if (!isLocal) this.rateLimiter.admit(source, routeClassOf(route));
+    this.acquireSlot(route, request, source);
+    done();
   }
 
   private acquireSlot(route: Route, request: FastifyRequest, source: string): void {
@@ -212,7 +206,7 @@ export class ApiServer {
     const body = decodeBody(request.body, route.body);
     // N-100: Each transaction of a bulk submission counts as one request.
     if (!isLocal && Array.isArray(body))
-      await this.rateLimiter?.(request, routeClassOf(route), body.length - 1);
+      this.rateLimiter.admitMore(source, routeClassOf(route), body.length - 1);
     const client = {
       address: source,
       host,

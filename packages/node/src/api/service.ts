@@ -1,4 +1,5 @@
 import { type BatchItem, type EncryptionKeyPair, signedEnvelope, statusOfCode } from "@touchmark/client";
+import type { SubmitResult } from "@touchmark/consensus";
 import { bytesToKey, type Hasher, type Height, isRejection, Nanos, type Txid, toTxid } from "@touchmark/core";
 import {
   decodeTransaction,
@@ -11,9 +12,7 @@ import type { ShareRelay } from "../custody/share-relay.ts";
 import type { ChainReader, FoundTransaction } from "../execution/chain-reader.ts";
 import type { FileService } from "../files/file-service.ts";
 import type { Index } from "../indexer/indexer.ts";
-import type { SubmitResult } from "../mempool/ports.ts";
 import { Authenticator } from "./authenticator.ts";
-import { BatchShedder } from "./batch-shedder.ts";
 import type { AccessMode, Caller } from "./caller.ts";
 import { createShareRelay } from "./custody.ts";
 import { DownloadSlots } from "./download-slots.ts";
@@ -67,7 +66,6 @@ export class Service {
   readonly salts: SaltSource;
   readonly shares: ShareRelay;
   private readonly hasher: Hasher;
-  private readonly shedder: BatchShedder;
   private readonly expired = new Set<string>();
 
   constructor({
@@ -96,7 +94,6 @@ export class Service {
     this.salts = salts;
     this.limits = limits;
     this.shares = createShareRelay({ chain, finality, link, chainId: salts.chainId, keys: encryptionKeys });
-    this.shedder = new BatchShedder(limits.batchShedMs, () => performance.now());
   }
 
   viewerOf(caller: Caller): Viewer {
@@ -129,12 +126,6 @@ export class Service {
     return outcomes.map((it) => it ?? results[next++] ?? BUSY);
   }
 
-  /** N-68: Under overload, a batch may be rejected whole. A single transaction always reaches the mempool. */
-  private sendToMempool(pending: readonly Submission[], address: string): Promise<readonly SubmitResult[]> {
-    const send = () => this.link.submit(pending.map((it) => it.bytes));
-    return pending.length === 1 ? send() : this.shedder.submit(address, send);
-  }
-
   /** N-68: Reads only the header. Full decoding is wasted on transactions rejected under overload. */
   private parseHeader(bytes: Uint8Array): Submission {
     return { bytes, txid: toTxid(this.hasher.sha256(bytes)), validUntil: validUntilOf(bytes) };
@@ -159,7 +150,7 @@ export class Service {
   }
 
   private async admit(pending: readonly Submission[], address: string): Promise<readonly BatchItem[]> {
-    const admissions = pending.length === 0 ? [] : await this.sendToMempool(pending, address);
+    const admissions = pending.length === 0 ? [] : await this.link.submit(pending, address);
     return pending.map((it, at) => this.resultOf(it, admissions[at]));
   }
 

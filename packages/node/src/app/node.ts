@@ -252,7 +252,7 @@ export class TouchmarkNode {
       isCaughtUp: () =>
         this.finalHeights.latest >=
         (loop.peerHeights.networkHeight(loop.committees.current) ?? Number.POSITIVE_INFINITY),
-      submit: (bytes) => void mempool.submit(bytes),
+      submit: (bytes) => void mempool.submit([bytes]),
       log: (message) => this.log.info(message),
     });
   }
@@ -376,6 +376,7 @@ export class TouchmarkNode {
       files: fileSettingsOf({ paths, config, genesis }, process.env),
       web: webSettingsOf({ config, genesis }),
       readsPerSecond: config["api.reads-per-second"],
+      transactionsPerSecond: config["api.transactions-per-second"],
       tls,
       hosts: splitList(config["api.hosts"]),
       proxies: splitList(config["api.trusted-proxies"]),

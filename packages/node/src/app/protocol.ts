@@ -1,5 +1,5 @@
 /** Connects the consensus loop and the mempool to each other, to the WAL and to the network. */
-import type { PeerKey, ReplicaConfig } from "@touchmark/consensus";
+import type { PeerKey, ReplicaConfig, SubmitResult } from "@touchmark/consensus";
 import { decode, isRejection } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import type { Clock } from "../clock/clock.ts";
@@ -8,8 +8,8 @@ import { ConsensusLoop, type ReplicaFactory } from "../consensus/loop.ts";
 import type { LoopListener, WalPort } from "../consensus/ports.ts";
 import type { ExecutorThread } from "../execution/executor-thread.ts";
 import { Forwarder, SUBMIT_REQUEST, serveSubmit } from "../mempool/forwarder.ts";
-import { Mempool } from "../mempool/mempool.ts";
-import type { StageTracker, SubmitResult } from "../mempool/ports.ts";
+import { NodeMempool } from "../mempool/node-mempool.ts";
+import type { HashedTransaction, StageTracker } from "../mempool/ports.ts";
 import { PeerRateLimiter } from "../p2p/peer-rate-limit.ts";
 import type { Transport, TransportHandlers } from "../p2p/transport.ts";
 import { unlessDamaged } from "../storage/damage-reports.ts";
@@ -43,10 +43,10 @@ export interface ProtocolOptions {
 
 export interface Protocol {
   readonly loop: ConsensusLoop;
-  readonly mempool: Mempool;
+  readonly mempool: NodeMempool;
   readonly rateLimiter: PeerRateLimiter;
-  /** Submits a transaction from one of this node's clients. */
-  submit(bytes: Uint8Array): Promise<SubmitResult>;
+  /** Submits transactions from the client with this address. */
+  submit(transactions: readonly HashedTransaction[], client: string): Promise<readonly SubmitResult[]>;
 }
 
 /** N-3: creates the consensus loop, the mempool and the peer rate limiter, and wires them together. */
@@ -54,7 +54,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
   const { replica, key, clock, guardedWal, bodies, executor, pool, transport, listener } = options;
   const fallback = new FallbackPeers(transport);
   const route = (peer: PeerKey): PeerKey => (loop.committees.hasLane ? peer : fallback.choose(peer));
-  const mempool: Mempool = createMempool(options, () => loop, route);
+  const mempool: NodeMempool = createMempool(options, () => loop, route);
   const loop: ConsensusLoop = new ConsensusLoop(replica, key, {
     createReplica: options.createReplica,
     clock,
@@ -67,9 +67,9 @@ export function createProtocol(options: ProtocolOptions): Protocol {
         return missing;
       },
       bodyOf: (txid) => mempool.bodyOf(txid),
-      fetch: (txids, from) => mempool.fetch(txids, from),
-      release: (txids) => mempool.release(txids),
-      dropped: (refs) => mempool.dropped(refs),
+      fetch: (txids, from) => mempool.core.fetch(txids, from),
+      release: (txids) => mempool.core.release(txids),
+      dropped: (refs) => mempool.core.dropped(refs),
     },
     peers: { send: (to, bytes) => void transport.send(route(to), "consensus", bytes) },
     verifier: nativeVerifier,
@@ -77,15 +77,15 @@ export function createProtocol(options: ProtocolOptions): Protocol {
     listener: {
       ...listener,
       event(event) {
-        if (event.kind === "declined") mempool.declined(event.txid, event.reason);
+        if (event.kind === "declined") mempool.core.declined(event.txid, event.reason);
         listener.event(event);
       },
       delivered(block) {
-        mempool.ordered(block);
+        mempool.core.ordered(block.height, block.transactions);
         listener.delivered(block);
       },
       executed(report) {
-        mempool.executed(report.height);
+        mempool.core.executed(report.height);
         listener.executed(report);
       },
       final(height, finality) {
@@ -112,10 +112,11 @@ export function createProtocol(options: ProtocolOptions): Protocol {
       transport.peers.map((it) => it.key).filter((it) => loop.committees.current.indexOf(it) !== undefined),
     request: (to, name, body, timeoutMs) => transport.request(to, name, body, timeoutMs),
   });
-  const submit = (bytes: Uint8Array): Promise<SubmitResult> => {
+  const submit: Protocol["submit"] = (transactions, client) => {
     // N-64: until the replica runs, an accepted transaction would never enter a lane.
-    if (!loop.isRunning) return Promise.resolve({ status: "busy" });
-    return loop.committees.hasLane ? mempool.submit(bytes) : forwarder.submit(bytes);
+    if (!loop.isRunning) return Promise.resolve(transactions.map(() => ({ status: "busy" })));
+    if (loop.committees.hasLane) return mempool.submitHashed(transactions, client);
+    return Promise.all(transactions.map(({ bytes }) => forwarder.submit(bytes)));
   };
   return { loop, mempool, rateLimiter, submit };
 }
@@ -125,10 +126,10 @@ function createMempool(
   options: ProtocolOptions,
   loop: () => ConsensusLoop,
   route: (peer: PeerKey) => PeerKey,
-): Mempool {
+): NodeMempool {
   const { replica, clock, wal, executor, pool, transport, listener, stages } = options;
   const { chain, params } = replica;
-  return new Mempool({
+  return new NodeMempool({
     chainId: chain.chainId,
     params,
     hasher: chain.hasher,
@@ -149,6 +150,7 @@ function createMempool(
     },
     accepts: (sender) => executor.accepts(sender),
     step: (input) => loop().step(input),
+    bundleDelay: () => 0n,
   });
 }
 
@@ -157,7 +159,7 @@ export interface Receivers {
   readonly loop: Pick<ConsensusLoop, "receive" | "isRunning"> & {
     readonly committees: Pick<ConsensusLoop["committees"], "hasLane">;
   };
-  readonly mempool: Pick<Mempool, "receiveBundle" | "submit" | "serveBodies">;
+  readonly mempool: Pick<NodeMempool, "receiveBundle" | "submit" | "serveBodies">;
   readonly rateLimiter: Pick<PeerRateLimiter, "consume">;
 }
 
@@ -184,7 +186,7 @@ export function createPeerHandlers(
         // N-67: a node without a lane rejects forwarded transactions. The follower tries another validator.
         if (!loop.isRunning || !loop.committees.hasLane)
           return Promise.reject(new Error("this node is not an active validator"));
-        return serveSubmit(body, (bytes) => mempool.submit(bytes, from));
+        return serveSubmit(body, (transactions) => mempool.submit(transactions, from));
       }
       if (name === STATE_REQUEST) {
         const request = decode(snapshotRequest, body);

@@ -98,7 +98,14 @@ export const SETTINGS = {
     min: 0,
     max: 1_000_000,
     description:
-      "Reads per second for each client address (lists and proofs: a tenth of this; transactions: four times). 0 disables the limit",
+      "Reads per second for each client address (lists and proofs: a tenth of this). 0 disables the limit",
+  },
+  "api.transactions-per-second": {
+    kind: "integer",
+    defaultValue: 10_000,
+    min: 0,
+    max: 1_000_000,
+    description: "Submitted transactions per second for each client address. 0 disables the limit",
   },
   "api.trusted-proxies": {
     kind: "text",

@@ -222,7 +222,7 @@ export class ConsensusLoop {
         break;
       case "release":
         // This frees only memory. The WAL keeps the bodies until a checkpoint's state is durable (N-384).
-        wal.whenDurable(() => mempool.release(effect.txids));
+        mempool.release(effect.txids);
         break;
       case "dropped":
         mempool.dropped(effect.refs);

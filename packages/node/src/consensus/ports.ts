@@ -64,6 +64,7 @@ export interface MempoolPort {
   restore(records: readonly WalEntry[]): ReadonlySet<string>;
   bodyOf(txid: Txid): Uint8Array | undefined;
   fetch(txids: readonly Txid[], from: readonly PeerKey[]): void;
+  /** Takes effect once the earlier records are durable. */
   release(txids: readonly Txid[]): void;
   dropped(refs: readonly number[]): void;
 }

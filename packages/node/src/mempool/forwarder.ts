@@ -1,6 +1,6 @@
-import type { PeerKey } from "@touchmark/consensus";
+import { BUNDLE_MAX, type PeerKey, type SubmitResult } from "@touchmark/consensus";
 import { decode, encode, isRejection, list, must, text, txidSchema, variant } from "@touchmark/core";
-import { BUNDLE_MAX, bundle, type SubmitResult } from "./ports.ts";
+import { bundle } from "./ports.ts";
 
 /** N-67: the request by which a follower forwards client transactions to a validator. */
 export const SUBMIT_REQUEST = "submit";
@@ -10,8 +10,6 @@ const BYTES_MAX = 240 * 1024;
 const IN_FLIGHT_MAX = 8;
 const QUEUE_MAX = 10_000;
 const REQUEST_TIMEOUT_MS = 3_000;
-/** The validator responds within this time, with "busy" for any transaction that still has no result. */
-const RESPONSE_DEADLINE_MS = 2_500;
 const CODE_CHARS_MAX = 64;
 
 /** N-67: one result per forwarded transaction. */
@@ -111,17 +109,11 @@ function decodeResults(bytes: Uint8Array, count: number): readonly SubmitResult[
 /** Runs on the validator: submits each forwarded transaction like one from a local client. */
 export async function serveSubmit(
   body: Uint8Array,
-  submit: (bytes: Uint8Array) => Promise<SubmitResult>,
+  submit: (transactions: readonly Uint8Array[]) => Promise<readonly SubmitResult[]>,
 ): Promise<Uint8Array> {
   const transactions = decode(bundle, body);
   if (isRejection(transactions)) throw new Error(transactions.code);
-  let timer: NodeJS.Timeout | undefined;
-  const deadline = new Promise<SubmitResult>((resolve) => {
-    timer = setTimeout(() => resolve({ status: "busy" }), RESPONSE_DEADLINE_MS);
-  });
-  // Apply the deadline to each transaction, so that a slow one does not hold back the others' results.
-  const results = await Promise.all(transactions.map((bytes) => Promise.race([submit(bytes), deadline])));
-  clearTimeout(timer);
+  const results = await submit(transactions);
   const items = results.map((it) => {
     if (it.status === "received") return { kind: it.status, txid: it.txid };
     return it.status === "busy" ? { kind: it.status } : { kind: it.status, code: it.code };

@@ -1,10 +1,11 @@
 import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
-import type { Committee, TransactionMetadata } from "@touchmark/consensus";
-import { assert, concatBytes, copyBytes, DIGEST_BYTES, must, Nanos, toTxid } from "@touchmark/core";
+import type { Committee, VerificationResult } from "@touchmark/consensus";
+import { assert, packList } from "@touchmark/core";
 import { SUPPORTED_VERSION } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
 import { startWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
-import type { VerifiedBatch, VerifierApi, VerifierThreadData } from "./verifier-worker.ts";
+import { unpackVerified } from "./verified-batch.ts";
+import type { VerifierApi, VerifierThreadData } from "./verifier-worker.ts";
 
 export interface VerifierOptions {
   readonly chainId: string;
@@ -13,16 +14,6 @@ export interface VerifierOptions {
   readonly activeVersion?: () => number;
   /** Called when a thread fails. Its pending verifications never complete. */
   readonly onFailure: (error: NodeError) => void;
-}
-
-/** The metadata of a valid transaction, or the rejection code of an invalid one. */
-export type VerificationResult =
-  | { readonly metadata: TransactionMetadata; readonly code: undefined }
-  | { readonly metadata: undefined; readonly code: string };
-
-interface QueuedTransaction {
-  readonly bytes: Uint8Array;
-  readonly onResult: (result: VerificationResult) => void;
 }
 
 interface VerifierThread {
@@ -37,15 +28,11 @@ interface VerifierThread {
 const BATCH_MAX = 256;
 const ORIGIN = { code: "VERIFIER_FAILED", at: "verifier" } as const;
 
-/**
- * N-60: verifies signatures on worker threads. Transactions that arrive in the same event loop iteration are
- * sent as a batch, because a round trip to a thread takes about a quarter as long as verifying one signature.
- */
+/** N-60: verifies signatures on worker threads. Transactions and their results travel as packed buffers. */
 export class VerifierPool {
   private readonly threads: readonly VerifierThread[];
   private readonly onFailure: VerifierOptions["onFailure"];
   private readonly activeVersion: () => number;
-  private queue: QueuedTransaction[] = [];
   private isClosed = false;
 
   constructor({ chainId, threads, onFailure, activeVersion = () => SUPPORTED_VERSION }: VerifierOptions) {
@@ -60,9 +47,19 @@ export class VerifierPool {
     return this.threads.map((it) => it.executorPort);
   }
 
-  /** The caller must not modify `bytes` until `onResult` is called. */
-  verifyTransaction(bytes: Uint8Array, onResult: (result: VerificationResult) => void): void {
-    if (this.queue.push({ bytes, onResult }) === 1) setImmediate(() => this.dispatch());
+  /** The number of threads. */
+  get size(): number {
+    return this.threads.length;
+  }
+
+  /** Resolves to one result per transaction. The caller must not modify the transactions until then. */
+  async verifyTransactions(bodies: readonly Uint8Array[]): Promise<readonly VerificationResult[]> {
+    const size = Math.min(BATCH_MAX, Math.ceil(bodies.length / this.threads.length));
+    if (size === bodies.length && size > 0) return await this.verifyBatch(bodies);
+    const batches: Promise<readonly VerificationResult[]>[] = [];
+    for (let at = 0; at < bodies.length; at += size)
+      batches.push(this.verifyBatch(bodies.slice(at, at + size)));
+    return (await Promise.all(batches)).flat();
   }
 
   /** M-2: resolves to the rejection code of a consensus message, or to undefined if it is valid. */
@@ -103,32 +100,14 @@ export class VerifierPool {
     }, this.fail);
   }
 
-  private dispatch(): void {
-    const { queue } = this;
-    this.queue = [];
-    if (this.isClosed) return;
-    const size = Math.min(BATCH_MAX, Math.ceil(queue.length / this.threads.length));
-    for (let start = 0; start < queue.length; start += size) this.send(queue.slice(start, start + size));
-  }
-
-  private send(batch: readonly QueuedTransaction[]): void {
-    const lengths = Uint32Array.from(batch, (it) => it.bytes.length);
-    const bytes = concatBytes(...batch.map((it) => it.bytes));
-    this.run(
-      batch.length,
-      (rpc) => rpc.call("verifyTransactions", [bytes, lengths, this.activeVersion()]),
-      (verified) => {
-        for (const [i, it] of batch.entries()) it.onResult(resultAt(verified, i, it.bytes.length));
-      },
+  private verifyBatch(bodies: readonly Uint8Array[]): Promise<readonly VerificationResult[]> {
+    const packed = packList(bodies);
+    return new Promise((resolve) =>
+      this.run(
+        bodies.length,
+        (rpc) => rpc.call("verifyTransactions", [packed, this.activeVersion()], [packed.buffer]),
+        (verified) => resolve(unpackVerified(verified, bodies)),
+      ),
     );
   }
-}
-
-function resultAt(batch: VerifiedBatch, index: number, bytes: number): VerificationResult {
-  const code = batch.codes[index];
-  if (code !== undefined) return { metadata: undefined, code };
-  const idIn = (ids: Uint8Array) => copyBytes(ids, DIGEST_BYTES * index, DIGEST_BYTES * (index + 1));
-  const validUntil = Nanos.of(must(batch.validUntil[index], "the expiry time of a verified transaction"));
-  const metadata = { txid: toTxid(idIn(batch.txids)), sender: idIn(batch.senders), validUntil, bytes };
-  return { metadata, code: undefined };
 }

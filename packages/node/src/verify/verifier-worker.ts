@@ -6,7 +6,7 @@ import {
   message as messageSchema,
   type ValidatorKey,
 } from "@touchmark/consensus";
-import { DIGEST_BYTES, Epoch, isRejection } from "@touchmark/core";
+import { Epoch, isRejection, must, unpackList } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import {
   decodeTransaction,
@@ -19,20 +19,12 @@ import {
 } from "@touchmark/state";
 import { decodeTrusted, type NoMethods, WorkerRpc, workerPort } from "../runtime/worker-rpc.ts";
 import { serveSharedChecks } from "./shared-checks.ts";
+import { packVerified, type VerifiedBatch } from "./verified-batch.ts";
 
 export interface VerifierThreadData {
   readonly chainId: string;
   /** N-62: the port on which the executor shares signatures to verify. */
   readonly executorPort: MessagePort;
-}
-
-/** Parallel arrays with one element per transaction. The other elements are meaningless where `codes` has an error. */
-export interface VerifiedBatch {
-  readonly codes: readonly (string | undefined)[];
-  /** 32 bytes per transaction, as is `senders`. */
-  readonly txids: Uint8Array;
-  readonly senders: Uint8Array;
-  readonly validUntil: BigUint64Array;
 }
 
 export interface VerifierApi {
@@ -50,33 +42,18 @@ function isActive({ ops }: Transaction, activeVersion: number): boolean {
   );
 }
 
-/** L-2: checks the encoding, chain id and signature of each transaction. `bytes` holds them back to back. */
-function verifyTransactions(bytes: Uint8Array, lengths: Uint32Array, activeVersion: number): VerifiedBatch {
-  const codes = new Array<string | undefined>(lengths.length);
-  const txids = new Uint8Array(DIGEST_BYTES * lengths.length);
-  const senders = new Uint8Array(DIGEST_BYTES * lengths.length);
-  const validUntil = new BigUint64Array(lengths.length);
-  const decoded: { index: number; transaction: Transaction; body: Uint8Array }[] = [];
-  let offset = 0;
-  for (const [index, length] of lengths.entries()) {
-    const body = bytes.subarray(offset, offset + length);
-    offset += length;
-    const transaction = decodeTransaction(envelope, nativeHasher, body);
-    if (isRejection(transaction)) codes[index] = transaction.code;
-    else if (transaction.chainId !== chainId) codes[index] = "WRONG_CHAIN";
-    else if (!isActive(transaction, activeVersion)) codes[index] = "VERSION_NOT_ACTIVE";
-    else decoded.push({ index, transaction, body });
-  }
-  const results = nativeVerifier.verifyBatch(
-    decoded.map((it) => signedItemOf(nativeHasher, it.transaction, it.body)),
-  );
-  for (const [i, { index, transaction }] of decoded.entries()) {
-    if (results[i] !== 1) codes[index] = "BAD_SIGNATURE";
-    txids.set(transaction.txid, DIGEST_BYTES * index);
-    senders.set(transaction.sender, DIGEST_BYTES * index);
-    validUntil[index] = transaction.validUntil;
-  }
-  return { codes, txids, senders, validUntil };
+/** L-2: checks a transaction's encoding, chain id and signature. Returns a rejection code if it is invalid. */
+function verifyTransaction(body: Uint8Array, activeVersion: number): Transaction | string {
+  const transaction = decodeTransaction(envelope, nativeHasher, body);
+  if (isRejection(transaction)) return transaction.code;
+  if (transaction.chainId !== chainId) return "WRONG_CHAIN";
+  if (!isActive(transaction, activeVersion)) return "VERSION_NOT_ACTIVE";
+  return nativeVerifier.verify(signedItemOf(nativeHasher, transaction, body)) ? transaction : "BAD_SIGNATURE";
+}
+
+function verifyTransactions(packed: Uint8Array, activeVersion: number): VerifiedBatch {
+  const bodies = must(unpackList(packed), "packed transactions");
+  return packVerified(bodies, (body) => verifyTransaction(body, activeVersion));
 }
 
 /** M-2: returns the rejection code of a consensus message, or undefined if all its signatures are valid. */

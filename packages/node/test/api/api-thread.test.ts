@@ -2,8 +2,9 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { Height, must, packList } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
-import { type ApiHost, ApiThread } from "../../src/api/api-thread.ts";
+import { ApiThread } from "../../src/api/api-thread.ts";
 import { API_LIMITS } from "../../src/api/limits.ts";
+import type { NodeLink } from "../../src/api/node-link.ts";
 import { finalityOf } from "../execution/test-chain.ts";
 import { Driver, temporaryDirectory } from "../execution/threads.ts";
 import { testFileSettings } from "../files/settings.ts";
@@ -19,9 +20,9 @@ interface Started {
   readonly errors: string[];
 }
 
-function hostOf(loop: TestLoop): ApiHost {
+function hostOf(loop: TestLoop): NodeLink {
   return {
-    submit: async (bytes) => must((await loop.submit([bytes]))[0], "a result"),
+    submit: (transactions) => loop.submit(transactions),
     pendingTransaction: (txid) => loop.pendingTransaction(txid),
     status: () => loop.status(),
     peers: () => loop.peers(),
@@ -39,7 +40,7 @@ function ledgerOf({ builder }: TestLoop) {
   return { chainId, secret };
 }
 
-async function start(overrides: Partial<ApiHost> = {}): Promise<Started> {
+async function start(overrides: Partial<NodeLink> = {}): Promise<Started> {
   const path = join(temporaryDirectory(), "chain");
   const loop = new TestLoop(await Driver.start({ path, genesis: GENESIS }));
   const errors: string[] = [];
@@ -97,16 +98,16 @@ test("N-70 the API thread serves submissions, waits, reads, proofs and events", 
 });
 
 test("N-70 a slow submission does not delay the response to another client", async () => {
-  const slow = Promise.withResolvers<{ readonly status: "busy" }>();
+  const slow = Promise.withResolvers<[{ readonly status: "busy" }]>();
   let submissions = 0;
   const { loop, url } = await start({
     submit: () =>
-      ++submissions === 1 ? slow.promise : Promise.resolve({ status: "rejected", code: "NO_TRANSACTION" }),
+      ++submissions === 1 ? slow.promise : Promise.resolve([{ status: "rejected", code: "NO_TRANSACTION" }]),
   });
   const first = post(url, "/v1/transactions", payment(loop));
   await expect.poll(() => submissions).toBe(1);
   expect(await problem(post(url, "/v1/transactions", payment(loop)))).toBe("422 NO_TRANSACTION");
-  slow.resolve({ status: "busy" });
+  slow.resolve([{ status: "busy" }]);
   expect(await problem(first)).toBe("503 NODE_BUSY");
 });
 

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import type { SubmitResult } from "@touchmark/consensus";
 import {
   addNanos,
   bytesToHex,
@@ -25,7 +26,7 @@ import type { WebSettings } from "../../src/api/web-app.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
 import type { EntryProof } from "../../src/execution/executor-thread.ts";
 import type { FileSettings } from "../../src/files/file-settings.ts";
-import type { SubmitResult } from "../../src/mempool/ports.ts";
+import type { HashedTransaction } from "../../src/mempool/ports.ts";
 import type { PeerReport } from "../../src/p2p/peer-manager.ts";
 import {
   ChainBuilder,
@@ -61,9 +62,9 @@ export class TestLoop implements NodeLink {
     this.driver = driver;
   }
 
-  submit(transactions: readonly Uint8Array[]): Promise<readonly SubmitResult[]> {
+  submit(transactions: readonly HashedTransaction[]): Promise<readonly SubmitResult[]> {
     this.submissions += transactions.length;
-    return this.respond(transactions.map((bytes) => this.admit(bytes)));
+    return this.respond(transactions.map(({ bytes }) => this.admit(bytes)));
   }
 
   private admit(bytes: Uint8Array): SubmitResult {
@@ -184,6 +185,7 @@ export interface TestNodeOptions extends HttpSettings {
   readonly files?: FileSettings;
   readonly web?: WebSettings;
   readonly readsPerSecond?: number;
+  readonly transactionsPerSecond?: number;
   readonly limits?: Partial<ApiLimits>;
   readonly link?: (loop: TestLoop, limits: ApiLimits) => NodeLink;
   readonly keepsHistory?: boolean;

@@ -1,10 +1,8 @@
 import { packList } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { BatchShedder } from "../../src/api/batch-shedder.ts";
 import { routeClassOf } from "../../src/api/rate-limit.ts";
 import { ROUTES } from "../../src/api/routes/table.ts";
-import type { SubmitResult } from "../../src/mempool/ports.ts";
-import { call, payment, post, startNode, txidOf } from "./node.ts";
+import { call, payment, startNode } from "./node.ts";
 
 test("N-100 routes are classified as read, search or submit", () => {
   const classes = new Map(ROUTES.map((it) => [`${it.method} ${it.path}`, routeClassOf(it)]));
@@ -16,8 +14,13 @@ test("N-100 routes are classified as read, search or submit", () => {
 
 /** Starts a node behind a proxy, with a clock that stands still. Each address gets 4 reads and 16 submissions per window. */
 async function limitedNode(proxies = ["127.0.0.1", "10.0.0.2"]) {
-  const node = await startNode({ readsPerSecond: 2, proxies, hosts: ["127.0.0.1"] });
-  vi.useFakeTimers({ toFake: ["Date"] });
+  const node = await startNode({
+    readsPerSecond: 2,
+    transactionsPerSecond: 8,
+    proxies,
+    hosts: ["127.0.0.1"],
+  });
+  vi.useFakeTimers({ toFake: ["performance"] });
   onTestFinished(() => void vi.useRealTimers());
   const read = (forwardedFor: string, path = "/v1/status") =>
     call(node.url, path, { headers: { "x-forwarded-for": forwardedFor } });
@@ -69,60 +72,4 @@ test("N-142 a client behind a trusted proxy cannot change its address with X-For
 test("N-142 X-Forwarded-For from an address that is not a trusted proxy does not change the client address", async () => {
   const { served } = await limitedNode(["10.0.0.2"]);
   expect(await served(...six((i) => `192.0.2.${i}`))).toBe(4);
-});
-
-const BATCH = "/v1/transactions/batch";
-const BUSY: SubmitResult = { status: "busy" };
-const RECEIVED: SubmitResult = { status: "received", txid: txidOf(new Uint8Array()) };
-
-/** A shedder in which a batch from address "a" has been in flight since time 0. */
-function shedderWithBatchInFlight() {
-  const clock = { now: 0 };
-  const shedder = new BatchShedder(750, () => clock.now);
-  const first = Promise.withResolvers<readonly SubmitResult[]>();
-  const ended = shedder.submit("a", () => first.promise);
-  const send = (address: string, ...results: SubmitResult[]) =>
-    shedder.submit(address, () => Promise.resolve(results));
-  return { clock, first, ended, send };
-}
-
-test("N-68 batches from an overloading address are shed while an earlier one is still waiting", async () => {
-  const { clock, first, ended, send } = shedderWithBatchInFlight();
-  await send("a", BUSY, BUSY, RECEIVED);
-  clock.now = 749;
-  expect(await send("a", RECEIVED)).toEqual([RECEIVED]);
-  clock.now = 750;
-  await expect(send("a", RECEIVED)).rejects.toMatchObject({ code: "NODE_BUSY" });
-  expect(await send("b", RECEIVED)).toEqual([RECEIVED]);
-  first.reject(new Error("silent"));
-  await expect(ended).rejects.toThrow("silent");
-  expect(await send("a", RECEIVED)).toEqual([RECEIVED]);
-});
-
-test("N-68 one delayed or rejected transaction in a batch does not trigger shedding", async () => {
-  const { clock, send } = shedderWithBatchInFlight();
-  clock.now = 4_000;
-  await send("a", BUSY, RECEIVED);
-  expect(await send("a", RECEIVED)).toEqual([RECEIVED]);
-});
-
-test("N-68 a shed batch gets 503 without reaching the mempool; single and final transactions are still served", async () => {
-  const { loop, url } = await startNode({ limits: { batchShedMs: 0 } });
-  const final = [payment(loop, 4), payment(loop, 5)];
-  await loop.commit(final);
-  const two = () => packList([payment(loop, 1), payment(loop, 2)]);
-  loop.isStalled = true;
-  // This request stays open until the node closes.
-  post(url, BATCH, two()).catch(() => undefined);
-  await expect.poll(() => loop.submissions).toBe(2);
-  loop.isStalled = false;
-  loop.submitOverride = () => BUSY;
-  expect(await post(url, BATCH, two())).toMatchObject({ status: 200, body: { transactions: [BUSY, BUSY] } });
-  loop.submitOverride = undefined;
-  const rejected = await post(url, BATCH, two());
-  expect(rejected).toMatchObject({ status: 503, body: { code: "NODE_BUSY" } });
-  expect(rejected.headers.get("retry-after")).toBe("1");
-  expect(loop.submissions).toBe(4);
-  expect(await post(url, "/v1/transactions", payment(loop, 3))).toMatchObject({ status: 202 });
-  expect(await post(url, BATCH, packList(final))).toMatchObject({ status: 200 });
 });

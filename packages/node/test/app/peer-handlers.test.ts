@@ -15,7 +15,7 @@ test("N-56, N-67 a follower is not penalised for forwarding to a node that is no
         mempool: {
           receiveBundle: () => true,
           serveBodies: () => undefined,
-          submit: () => Promise.resolve({ status: "busy" }),
+          submit: () => Promise.resolve([]),
         },
         rateLimiter: { consume: () => undefined },
       },

@@ -1,5 +1,5 @@
 import { Height, Nanos, toTxid, View } from "@touchmark/core";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { NodeMetrics } from "../../src/telemetry/node-metrics.ts";
 
 const STAGES = ["arrive", "verify", "sight", "cut", "agree", "execute", "durable", "announce"];
@@ -64,6 +64,26 @@ test("N-77 each transaction is measured once per stage", async () => {
     expect(await countsOf(metrics)).toEqual([2, 2, 1, 2, 3, 3, 3, 3]);
   }
   expect(await metrics.toText()).toContain('touchmark_stage_seconds_sum{stage="durable"} 0.006\n');
+});
+
+test("N-77 under load only a sample of transactions is measured, and all of them again afterwards", async () => {
+  vi.useFakeTimers({ toFake: ["performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const metrics = new NodeMetrics();
+  const measuredOf = async (perSecond: number): Promise<number> => {
+    const [before = 0] = await countsOf(metrics);
+    for (let i = 0; i < perSecond; i++) {
+      vi.advanceTimersByTime(1_000 / perSecond);
+      metrics.stages.begin(txidOf(1, 0));
+      metrics.stages.passed(txidOf(1, 0), "arrive");
+      metrics.stages.forget(txidOf(1, 0));
+    }
+    const [after = 0] = await countsOf(metrics);
+    return after - before;
+  };
+  const measured: number[] = [];
+  for (const perSecond of [1_000, 1_000, 10, 10]) measured.push(await measuredOf(perSecond));
+  expect(measured).toEqual([1_000, 200, 2, 10]);
 });
 
 test("N-77 a dropped transaction is no longer measured", async () => {

@@ -4,6 +4,7 @@ import {
   message as messageSchema,
   type ValidatorKey,
   voteDigest,
+  type VerificationResult,
 } from "@touchmark/consensus";
 import {
   compareBytes,
@@ -21,7 +22,7 @@ import {
 import { nativeHasher, nativeSigner } from "@touchmark/core/native";
 import { decodeTransaction, envelopeSchema, registry, signTransaction } from "@touchmark/state";
 import { afterEach, expect, test } from "vitest";
-import { type VerificationResult, VerifierPool } from "../../src/verify/verifier-pool.ts";
+import { VerifierPool } from "../../src/verify/verifier-pool.ts";
 
 const CHAIN_ID = "pool-0011223344556677";
 const AT = 1_790_000_000_000_000_000n;
@@ -57,9 +58,7 @@ function transactionOf(seed: number, at: number, chainId = CHAIN_ID): Uint8Array
 }
 
 function verifyAll(all: readonly Uint8Array[]): Promise<readonly VerificationResult[]> {
-  return Promise.all(
-    all.map((bytes) => new Promise<VerificationResult>((resolve) => pool?.verifyTransaction(bytes, resolve))),
-  );
+  return must(pool, "an open pool").verifyTransactions(all);
 }
 
 test("N-370 L-8 a transaction that needs version 2 is invalid until that version is active", async () => {
@@ -140,7 +139,7 @@ test("N-60, M-2 a message is verified against the committees that are passed in"
 test("N-60 a closed pool delivers no results and reports no failure", async () => {
   const verifiers = open(2);
   let resultCount = 0;
-  verifiers.verifyTransaction(transactionOf(1, 1), () => {
+  void verifiers.verifyTransactions([transactionOf(1, 1)]).then(() => {
     resultCount += 1;
   });
   await verifiers.close();

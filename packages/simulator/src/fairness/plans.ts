@@ -34,7 +34,7 @@ function planOf({ seed, validators, spread, submissions }: PlanBase): Plan {
       ...traits,
       disk: instant,
       execution: { ...instant, perTransaction: 0 },
-      bodyTiming: { checkMin: 0, checkSpread: 0, forwardTo: 0 },
+      bodyTiming: { checkMin: 0, checkSpread: 0 },
     })),
     links: {
       ...quiet.links,

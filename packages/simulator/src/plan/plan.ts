@@ -123,7 +123,7 @@ export function quietPlan(options: QuietPlanOptions): Plan {
       clock: { offset: 0, driftPpm: 0 },
       disk: { min: 100 * MICROS, spread: 100 * MICROS },
       execution: { min: 100 * MICROS, spread: 100 * MICROS, perTransaction: 0 },
-      bodyTiming: { checkMin: 100 * MICROS, checkSpread: 100 * MICROS, forwardTo: 0 },
+      bodyTiming: { checkMin: 100 * MICROS, checkSpread: 100 * MICROS },
     })),
     links: {
       minDelay: numbers.map(() => numbers.map(() => MILLIS)),

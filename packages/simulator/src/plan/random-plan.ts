@@ -160,13 +160,12 @@ function planHosts(prng: Prng, roles: readonly Role[]): readonly HostTraits[] {
   const diskSpread = prng.pick([MILLIS, 5 * MILLIS, 40 * MILLIS]);
   const executionMin = prng.pick([50 * MICROS, 500 * MICROS, 500 * MICROS, 30 * MILLIS]);
   const checkSpread = prng.pick([MILLIS, 3 * MILLIS, 20 * MILLIS, 110 * MILLIS]);
-  const forwardTo = prng.pick([0, 1, 2]);
   return roles.map((role) => ({
     ...role,
     clock: { offset: prng.between(-offsetMax, offsetMax), driftPpm: prng.between(-80, 80) },
     disk: { min: diskMin, spread: diskSpread },
     execution: { min: executionMin, spread: 2 * executionMin, perTransaction: 20 * MICROS },
-    bodyTiming: { checkMin: 100 * MICROS, checkSpread, forwardTo },
+    bodyTiming: { checkMin: 100 * MICROS, checkSpread },
   }));
 }
 

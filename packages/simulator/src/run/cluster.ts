@@ -119,9 +119,7 @@ export class Cluster {
     const { reliable } = this;
     const now = toNanos(this.now);
     return [...this.outstanding.values()].filter(
-      (it) =>
-        it.metadata.validUntil >= now &&
-        reliable.some(({ bodies }) => bodies.holds(it) || bodies.isVerifying(it)),
+      (it) => it.metadata.validUntil >= now && reliable.some(({ bodies }) => bodies.expects(it)),
     );
   }
 
@@ -249,7 +247,7 @@ export class Cluster {
     const counts =
       !submission.isInvalid && submission.sender !== "unknown" && hosts.some((it) => it.isCorrect);
     if (counts) this.outstanding.set(transaction.key, transaction);
-    for (const host of hosts) host.receiveBody(transaction, "client");
+    for (const host of hosts) host.submit(transaction);
     return transaction;
   }
 

@@ -47,7 +47,7 @@ function planOfScenario(scenario: Scenario): Plan {
       clock: { offset: 0, driftPpm: 0 },
       disk: { min: disk, spread: 0 },
       execution: { min: execution, spread: 0, perTransaction: 0 },
-      bodyTiming: { checkMin: 1, checkSpread: 0, forwardTo: 0 },
+      bodyTiming: { checkMin: 1, checkSpread: 0 },
     };
   });
   const minDelay = hosts.map(() => hosts.map(() => links));

@@ -4,12 +4,10 @@ import {
   type FinalityCertificate,
   type Input,
   type Message,
-  mayBeSighted,
   ownMessage,
   type ReplicaConfig,
   RULES,
   type Rules,
-  readerLimits,
   type StateMachine,
   serveFromArchive,
   startingPoint,
@@ -18,18 +16,12 @@ import {
 import { assertNever, Epoch, equalBytes, isRejection, type Nanos, type Prng } from "@touchmark/core";
 import { CORRECT_HOST, type HostBehaviour, type PlantedFault } from "../planted-faults/planted-faults.ts";
 import type { Adversary, AdversaryContext, CreateAdversary } from "./adversary.ts";
-import {
-  type BodyOrigin,
-  type BodySource,
-  BodyStore,
-  type BodyStorePorts,
-  type BodyTiming,
-} from "./body-store.ts";
+import { type BodyOrigin, BodyStore, type BodyStorePorts, type BodyTiming } from "./body-store.ts";
 import { Disk, type DiskSpeed, WalTruncator } from "./disk.ts";
 import { type ExecutionSpeed, Executor } from "./executor.ts";
 import { MemoryArchive } from "./memory-archive.ts";
 import type { ModelState } from "./model-state.ts";
-import { Clock, type SimTime, toNanos, toSimTime, WakeTimer } from "./time.ts";
+import { Clock, type SimTime, toSimTime, WakeTimer } from "./time.ts";
 import { acceptsSender, type SimTransaction } from "./transactions.ts";
 import type { Endpoint, World } from "./world.ts";
 
@@ -110,9 +102,9 @@ export class Host implements Endpoint {
       onInvalidBlock: (diagnosis) => this.fail("delivery", diagnosis),
     });
     this.bodies = new BodyStore(
+      world.params,
       this.bodyStorePorts(),
       traits.bodyTiming,
-      readerLimits(world.params),
       behaviour.timestampsArrival,
     );
     this.archive = new MemoryArchive(
@@ -153,7 +145,7 @@ export class Host implements Endpoint {
     const records = this.recoverWal(this.disk.read());
     const { height: stateHeight, executed } = this.executor.newest;
     const recovered = { records, stateHeight, admission: executed.admission, observeOnly: this.lostWal };
-    this.bodies.restore(startingPoint(recovered).records);
+    this.bodies.restore(startingPoint(recovered).records, stateHeight);
     const own = { chain, params, genesis, signer: this.world.signerOf(this.key) };
     const config: ReplicaConfig = this.setup.traits.archives === true ? { ...own, archives: true } : own;
     this.replica = this.setup.createReplica(config, this.setup.plantedFault?.rules ?? RULES);
@@ -180,7 +172,6 @@ export class Host implements Endpoint {
     if (this.status !== "down") return;
     this.lostWal = true;
     this.disk.wipe(keptRecords);
-    this.bodies.wipe();
     this.executor.wipe();
   }
 
@@ -203,8 +194,13 @@ export class Host implements Endpoint {
       this.step({ kind: "message", now: this.time, from: from.key, message: verified });
   }
 
-  receiveBody(transaction: SimTransaction, origin: BodyOrigin, source?: BodySource): void {
-    if (this.isUp) this.bodies.arrive(transaction, origin, source);
+  /** Receives a transaction from a client. */
+  submit(transaction: SimTransaction): void {
+    if (this.isUp) this.bodies.submit(transaction);
+  }
+
+  receiveBody(from: Endpoint, transaction: SimTransaction, origin: BodyOrigin): void {
+    if (this.isUp) this.bodies.receive(from.key, transaction, origin);
   }
 
   onBodyRequest(by: Endpoint, transaction: SimTransaction): void {
@@ -245,21 +241,17 @@ export class Host implements Endpoint {
         this.wake.set(effect.at);
         break;
       case "fetch":
-        this.bodies.fetch(effect.txids, effect.from);
+        this.bodies.mempool.fetch(effect.txids, effect.from);
         break;
       case "release":
-        // Free the bodies only once the WAL is durable, or a restart could still need them.
-        disk.whenDurable(() => this.bodies.release(effect.txids));
+        this.bodies.mempool.release(effect.txids);
         break;
       case "dropped":
-        for (const { metadata } of this.bodies.drop(effect.refs))
-          this.observe({
-            kind: "observe",
-            event: { kind: "declined", txid: metadata.txid, reason: "OVERDUE" },
-          });
+        for (const txid of this.bodies.mempool.dropped(effect.refs))
+          this.observe({ kind: "observe", event: { kind: "declined", txid, reason: "OVERDUE" } });
         break;
       case "deliver":
-        this.bodies.delivered(effect.block.transactions.map(({ txid }) => txid));
+        this.bodies.delivered(effect.block.height, effect.block.transactions);
         disk.whenDurable(() => this.deliver(effect));
         break;
       case "final":
@@ -275,6 +267,8 @@ export class Host implements Endpoint {
         this.after(0, () => this.accuse(effect.against));
         break;
       case "observe":
+        if (effect.event.kind === "declined")
+          this.bodies.mempool.declined(effect.event.txid, effect.event.reason);
         this.observe(effect);
         break;
       case "halt":
@@ -344,6 +338,7 @@ export class Host implements Endpoint {
     const { events } = this.world;
     const { executed } = state;
     this.committees.learn(state);
+    this.bodies.mempool.executed(executed.height);
     events.emit({ at: events.at, host: this.number, kind: "executed", executed });
     this.step({ kind: "executed", now: this.time, executed });
   }
@@ -381,25 +376,22 @@ export class Host implements Endpoint {
       pool: world.pool,
       prng: this.prng.fork("content"),
       after: (delay, run) => this.after(delay, run),
-      input: (input) => this.step({ ...input, now: this.time }),
-      arrived: ({ metadata }) => {
-        const clock = this.time;
-        events.emit({ at: events.at, host: this.number, kind: "arrived", txid: metadata.txid, clock });
+      step: (input) => this.step({ ...input, now: this.time }),
+      now: () => this.time,
+      elapsed: () => world.scheduler.now,
+      accepts: (sender) => acceptsSender(sender, this.executor.newest.height),
+      whenDurable: (run) => this.disk.whenDurable(run),
+      arrived: (txid) =>
+        events.emit({ at: events.at, host: this.number, kind: "arrived", txid, clock: this.time }),
+      gossip: (transaction) => {
+        for (const to of this.otherEndpoints)
+          if (this.adversary?.sendsBody?.(transaction, to.key) !== false)
+            world.sendBody(this, to, transaction, "bundle");
       },
-      peers: () => this.otherEndpoints.map((it) => it.number),
-      hostsOf: (key) => world.endpointsOf(key).map((it) => it.number),
-      now: () => toNanos(world.scheduler.now),
-      isKnown: ({ metadata }) => acceptsSender(metadata.sender, this.executor.newest.height),
-      isTimely: ({ metadata }) => mayBeSighted(metadata.validUntil, this.time, world.params),
-      send: (to, transaction, introducer) =>
-        this.introduce(world.endpoint(to), transaction, introducer < 0 ? this.number : introducer),
-      request: (of, transaction) => world.requestBody(this, world.endpoint(of), transaction),
+      request: (peer, transaction) => {
+        for (const endpoint of world.endpointsOf(peer)) world.requestBody(this, endpoint, transaction);
+      },
     };
-  }
-
-  private introduce(to: Endpoint, transaction: SimTransaction, introducer: number): void {
-    if (this.adversary?.sendsBody?.(transaction, to.key) === false) return;
-    this.world.sendBody(this, to, transaction, "bundle", introducer);
   }
 
   private adversaryContext(): AdversaryContext {

@@ -27,7 +27,7 @@ import {
   type Txid,
   toDigest,
 } from "@touchmark/core";
-import type { BodyOrigin, BodySource } from "./body-store.ts";
+import type { BodyOrigin } from "./body-store.ts";
 import { SimSignatures, simHasher } from "./crypto.ts";
 import { EventBus, NO_HOST } from "./events.ts";
 import { ModelLedger } from "./model-state.ts";
@@ -96,7 +96,7 @@ export interface Endpoint {
   readonly number: number;
   readonly key: ValidatorKey;
   receive(from: Endpoint, message: Message): void;
-  receiveBody(transaction: SimTransaction, origin: BodyOrigin, source?: BodySource): void;
+  receiveBody(from: Endpoint, transaction: SimTransaction, origin: BodyOrigin): void;
   onBodyRequest(by: Endpoint, transaction: SimTransaction): void;
 }
 
@@ -261,15 +261,8 @@ export class World {
     return transaction;
   }
 
-  sendBody(
-    from: Endpoint,
-    to: Endpoint,
-    transaction: SimTransaction,
-    origin: BodyOrigin,
-    introducer: number = from.number,
-  ): void {
-    const source = { peer: from.number, introducer };
-    this.network.send(from.number, to.number, "body", () => to.receiveBody(transaction, origin, source));
+  sendBody(from: Endpoint, to: Endpoint, transaction: SimTransaction, origin: BodyOrigin): void {
+    this.network.send(from.number, to.number, "body", () => to.receiveBody(from, transaction, origin));
   }
 
   requestBody(from: Endpoint, peer: Endpoint, transaction: SimTransaction): void {

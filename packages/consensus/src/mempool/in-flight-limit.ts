@@ -1,0 +1,63 @@
+import { type Height, MILLISECOND } from "@touchmark/core";
+
+/** The limit of an idle validator. It also lets a validator whose clients start late claim its share. */
+export const IN_FLIGHT_MIN = 256;
+/** Blocks arrive in bursts, so throughput is averaged over this period. */
+const THROUGHPUT_WINDOW = 1_500n * MILLISECOND;
+/** The target latency from admission to execution, as a fraction of `THROUGHPUT_WINDOW`. */
+const TARGET_FRACTION = 0.5;
+/** A transaction that is not in a block after this time no longer counts as in flight. */
+const STALE_AFTER = 4_000n * MILLISECOND;
+
+/**
+ * N-68: limits the client transactions between admission and execution to recent throughput times the target
+ * latency (Little's law). If a node admits more than the network can execute, validators fall behind in
+ * verifying bodies, and honest leaders appear to be leaving transactions out (V-2).
+ */
+export class InFlightLimit<T> {
+  /** The admission times of the transactions that are not in a block yet, oldest first. */
+  private readonly unordered = new Map<T, bigint>();
+  /** The blocks that are ordered but not executed, lowest first. */
+  private readonly unexecuted: { readonly height: Height; readonly count: number }[] = [];
+  /** Recent executions, oldest first. */
+  private readonly executions: { readonly at: bigint; readonly count: number }[] = [];
+
+  /** How many more transactions may be admitted. */
+  available(now: bigint): number {
+    const { unordered, executions } = this;
+    for (const [transaction, since] of unordered) {
+      if (now - since <= STALE_AFTER) break;
+      unordered.delete(transaction);
+    }
+    while (now - (executions[0]?.at ?? now) > THROUGHPUT_WINDOW) executions.shift();
+    const limit = IN_FLIGHT_MIN + Math.floor(total(executions) * TARGET_FRACTION);
+    return limit - unordered.size - total(this.unexecuted);
+  }
+
+  add(transaction: T, now: bigint): void {
+    this.unordered.set(transaction, now);
+  }
+
+  /** Stops counting a transaction as unordered. Returns false if it was not counted. */
+  remove(transaction: T): boolean {
+    return this.unordered.delete(transaction);
+  }
+
+  /** Counts `count` removed transactions until their block is executed. */
+  ordered(height: Height, count: number): void {
+    if (count > 0) this.unexecuted.push({ height, count });
+  }
+
+  executed(height: Height, now: bigint): void {
+    const count = total(
+      this.unexecuted.splice(0, this.unexecuted.findLastIndex((it) => it.height <= height) + 1),
+    );
+    if (count > 0) this.executions.push({ at: now, count });
+  }
+}
+
+function total(items: readonly { readonly count: number }[]): number {
+  let sum = 0;
+  for (const { count } of items) sum += count;
+  return sum;
+}

@@ -1,0 +1,178 @@
+import { Height } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { IN_FLIGHT_MIN } from "../../src/mempool/in-flight-limit.ts";
+import { BOB, EVE, Rig, UNKNOWN } from "./rig.ts";
+
+/** A rig that has reached its in-flight limit. */
+function fullRig(): Rig {
+  const rig = new Rig();
+  rig.submit(rig.createMany(IN_FLIGHT_MIN, () => 0));
+  rig.run(50);
+  rig.timestamped.length = 0;
+  return rig;
+}
+
+test("N-412 a new or repeated submission is acknowledged only after the WAL has synced", () => {
+  const rig = new Rig();
+  const transaction = rig.create(1);
+  const first = rig.submit([transaction]);
+  rig.run(1);
+  expect(rig.mempool.bodyOf(transaction.txid)).toBe(transaction.body);
+  const again = rig.submit([transaction], "b");
+  expect([first, again]).toEqual([[], []]);
+  rig.run(5);
+  expect([first, again]).toEqual([["received"], ["received"]]);
+  expect(rig.timestamped).toHaveLength(1);
+});
+
+test("N-68 a queued transaction gets busy after 1.5 s and is forgotten, and its sender is rejected at once after 1 s", () => {
+  const rig = fullRig();
+  const transaction = rig.create(1);
+  const waiting = rig.submit([transaction]);
+  rig.run(1_001);
+  expect([rig.submit([rig.create(1)]), rig.submit([rig.create(2)])]).toEqual([["busy"], []]);
+  rig.run(498);
+  expect(waiting).toEqual([]);
+  rig.run(2);
+  expect(waiting).toEqual(["busy"]);
+  expect(rig.mempool.has(transaction.txid)).toBe(false);
+});
+
+test("N-68 ordered transactions count until they are executed, and declined and stale ones stop counting", () => {
+  const rig = fullRig();
+  const [declined, ...ordered] = rig.unordered.slice(0, 11);
+  rig.mempool.ordered(Height.of(1), ordered);
+  if (declined !== undefined) rig.mempool.declined(declined.txid, "CAPACITY");
+  rig.submit(rig.createMany(100, () => 1));
+  rig.run(100);
+  expect(rig.timestamped).toHaveLength(1);
+  rig.mempool.executed(Height.of(1));
+  rig.run(100);
+  expect(rig.timestamped).toHaveLength(1 + 10 + 5);
+  rig.run(4_500);
+  const later = rig.submit(rig.createMany(IN_FLIGHT_MIN, () => 2));
+  rig.run(50);
+  expect(new Set(later)).toEqual(new Set(["received"]));
+});
+
+test("N-410 a full queue still accepts small transactions from light senders and other addresses", () => {
+  const rig = fullRig();
+  const large = (sender: number, client: string) =>
+    rig.submit([rig.create(sender, { bytes: 65_536 })], client);
+  for (let i = 0; i < 32; i++) expect(large(1, "a")).toEqual([]);
+  expect([large(2, "a"), large(2, "b")]).toEqual([["busy"], []]);
+  expect([0, 1, 2, 3, 4].map(() => rig.submit([rig.create(2)]).length)).toEqual([0, 0, 0, 0, 1]);
+  const accepted = Array.from({ length: 200 }, (_, i) => large(3, `${i}`)).filter((it) => it.length === 0);
+  expect(accepted).toHaveLength(128 - 34);
+});
+
+test("N-410 a forged transaction does not cost the named sender its turn", () => {
+  const rig = fullRig();
+  rig.submit([rig.create(33, { isForged: true }), ...rig.createMany(500, (index) => 1 + (index % 50))]);
+  rig.run(1);
+  rig.executeBlock(34);
+  rig.run(10);
+  expect(rig.timestamped).toHaveLength(52);
+  expect(rig.timestamped.at(-1)).toMatchObject({ sender: 33, isForged: false });
+});
+
+test("N-410, V-1 a queued transaction skips the limit if a peer sends it or a cut needs it, and is verified once", () => {
+  const rig = fullRig();
+  const [gossiped, needed, missing] = [rig.create(1), rig.create(UNKNOWN), rig.create(3)];
+  rig.submit([rig.create(UNKNOWN + 1)]);
+  const results = [rig.submit([gossiped, needed]), rig.submit([gossiped], "b")];
+  rig.run(5);
+  rig.mempool.receiveBundle(EVE, [gossiped, gossiped]);
+  rig.mempool.fetch([needed.txid, missing.txid], [BOB]);
+  rig.run(5);
+  expect(results).toEqual([["received", "received"], ["received"]]);
+  expect(rig.requested).toEqual([missing.txid]);
+  expect(rig.timestamped).toHaveLength(3);
+});
+
+test("N-410 a flooding validator cannot delay a transaction by sending it first", () => {
+  const rig = new Rig();
+  const transaction = rig.create(1);
+  rig.mempool.receiveBundle(EVE, [...rig.createMany(500, () => 2), transaction]);
+  rig.mempool.receiveBundle(BOB, [transaction]);
+  rig.run(100);
+  expect(rig.timestamped.indexOf(transaction.body)).toBe(1);
+  expect(rig.timestamped).toHaveLength(501);
+});
+
+test("N-410 a timeout in one client's queue leaves another's copy waiting, and at most 16 copies wait", () => {
+  const rig = fullRig();
+  const transaction = rig.create(1);
+  const early = rig.submit([transaction]);
+  rig.run(700);
+  const late = Array.from({ length: 16 }, () => rig.submit([transaction], "b"));
+  expect(late.flat()).toEqual(["busy"]);
+  rig.run(900);
+  expect(early).toEqual(["busy"]);
+  rig.executeBlock(1);
+  rig.run(5);
+  expect(late.flat()).toEqual([...Array(15).fill("received"), "busy"]);
+});
+
+test("S-2 each validator's unknown senders get 10 turns per second and 64 places, and requested bodies are exempt", () => {
+  const rig = new Rig();
+  rig.mempool.receiveBundle(
+    EVE,
+    rig.createMany(100, (index) => UNKNOWN + index),
+  );
+  rig.mempool.receiveBundle(BOB, [rig.create(UNKNOWN)]);
+  rig.mempool.receiveRequested(
+    EVE,
+    rig.createMany(20, () => UNKNOWN),
+  );
+  rig.run(450);
+  expect(rig.timestamped).toHaveLength(5 + 1 + 20);
+  rig.run(10_000);
+  expect(rig.timestamped).toHaveLength(64 + 1 + 20);
+});
+
+test("N-56 every validator that relays a forged transaction is reported, and a client is not", () => {
+  const rig = new Rig();
+  const forged = rig.create(1, { isForged: true });
+  const result = rig.submit([forged]);
+  for (const peer of [EVE, BOB]) rig.mempool.receiveBundle(peer, [forged]);
+  rig.run(5);
+  expect([result, rig.blamed]).toEqual([["rejected"], [BOB, EVE]]);
+  expect(rig.mempool.has(forged.txid)).toBe(false);
+});
+
+test("V-1 a body that the replica receives again survives its earlier release", () => {
+  const rig = new Rig();
+  const [again, other] = [rig.create(1), rig.create(1)];
+  rig.mempool.receiveBundle(EVE, [again, other]);
+  rig.run(5);
+  rig.mempool.release([again.txid, other.txid]);
+  rig.mempool.fetch([again.txid], [BOB]);
+  rig.run(5);
+  expect([again, other].map(({ txid }) => rig.mempool.bodyOf(txid))).toEqual([again.body, undefined]);
+});
+
+test("N-61 a transaction that is already ordered is acknowledged but not gossiped", () => {
+  const rig = new Rig();
+  const transaction = rig.create(1);
+  rig.onStep = ({ kind }) => kind === "checked" && rig.mempool.declined(transaction.txid, "ORDERED");
+  const result = rig.submit([transaction]);
+  rig.run(5);
+  expect([result, rig.bundles]).toEqual([["received"], []]);
+});
+
+test("N-413 a bundle leaves at once when idle, once per interval under load, and early when it is full", () => {
+  const rig = new Rig();
+  rig.bundleDelay = 20;
+  for (let i = 0; i < 10; i++) rig.after(i, () => rig.submit([rig.create(1)]));
+  rig.after(100, () => rig.submit([rig.create(1)]));
+  rig.after(105, () => rig.submit(rig.createMany(3, () => 1, { bytes: 40_000 })));
+  rig.run(200);
+  expect(rig.bundles.map(({ at, size }) => [Math.floor(at), size])).toEqual([
+    [0, 1],
+    [20, 9],
+    [100, 1],
+    [105, 2],
+    [125, 1],
+  ]);
+});

@@ -1,0 +1,142 @@
+import { expect, test } from "vitest";
+import { BOB, EVE, Rig, type TestTransaction, UNKNOWN } from "./rig.ts";
+
+const BLOCK_INTERVAL = 200;
+const WARM_UP = 3_000;
+const MEASURED = 3_000;
+const LIGHT_SENDER = 999_999;
+/** This validator's share of a network that executes 3,000 transactions per second. */
+const CAPACITY = 750;
+
+/** A rig whose network executes `capacity` transactions per second, each after at least `latency` ms. */
+class Network extends Rig {
+  executed = 0;
+  backlogMax = 0;
+
+  constructor(capacity = CAPACITY, latency = 400) {
+    super();
+    this.every(BLOCK_INTERVAL, () => {
+      this.backlogMax = Math.max(this.backlogMax, this.unordered.length);
+      this.executed += this.executeBlock((capacity * BLOCK_INTERVAL) / 1_000, latency);
+    });
+  }
+
+  /** Submits at a fixed rate, whatever the responses are. */
+  flood(perSecond: number, create: (index: number) => TestTransaction, client = "a"): void {
+    let index = 0;
+    this.every(20, () =>
+      this.submit(
+        Array.from({ length: perSecond / 50 }, () => create(index++)),
+        client,
+      ),
+    );
+  }
+
+  /** Returns the throughput after warm-up, and the longest wait of a light sender at address "a". */
+  measure(): { readonly perSecond: number; readonly lightWait: number } {
+    this.run(WARM_UP);
+    const before = this.executed;
+    const waits: number[] = [];
+    for (let elapsed = 0; elapsed < MEASURED; elapsed += 250) {
+      const [since, index] = [this.now, waits.push(Number.POSITIVE_INFINITY) - 1];
+      this.mempool.submit([this.create(LIGHT_SENDER)], "a", ([result]) => {
+        if (result?.status === "received") waits[index] = this.now - since;
+      });
+      this.run(250);
+    }
+    const perSecond = ((this.executed - before) * 1_000) / MEASURED;
+    this.run(2 * BLOCK_INTERVAL);
+    return { perSecond, lightWait: Math.max(...waits) };
+  }
+}
+
+test.each([1, 100, 500])(
+  "N-68, N-410 at three times capacity from %i senders, throughput holds and a light sender waits for one block",
+  (senders) => {
+    const network = new Network();
+    network.flood(3 * CAPACITY, (index) => network.create(index % senders));
+    const { perSecond, lightWait } = network.measure();
+    expect(perSecond).toBeGreaterThan(0.95 * CAPACITY);
+    expect(lightWait).toBeLessThan(BLOCK_INTERVAL + 20);
+    expect(network.backlogMax).toBeLessThan(1.25 * CAPACITY);
+  },
+);
+
+test("N-68 a healthy network with 1,000 transactions outstanding per validator runs at capacity without busy", () => {
+  const network = new Network(CAPACITY, 600);
+  let [submitted, busy] = [0, 0];
+  network.every(10, () => {
+    const batch = network.createMany(1_000 - (submitted - network.executed), (index) => index % 64);
+    submitted += batch.length;
+    network.mempool.submit(batch, "a", (results) => {
+      const count = results.filter((it) => it.status === "busy").length;
+      submitted -= count;
+      if (network.now > WARM_UP) busy += count;
+    });
+  });
+  expect(network.measure().perSecond).toBeGreaterThan(0.95 * CAPACITY);
+  expect(busy).toBe(0);
+});
+
+test("N-68 the in-flight limit grows with the network's capacity", () => {
+  const network = new Network(5_000, 100);
+  network.flood(6_000, (index) => network.create(index % 64));
+  expect(network.measure().perSecond).toBeGreaterThan(4_750);
+});
+
+test.each([
+  { attack: "unknown senders", client: "a", senderOf: (i: number) => UNKNOWN + i, isForged: false },
+  { attack: "forgeries of one sender", client: "a", senderOf: () => 70, isForged: true },
+  { attack: "forgeries of many senders", client: "b", senderOf: (i: number) => 100 + i, isForged: true },
+  { attack: "forgeries of the light sender", client: "b", senderOf: () => LIGHT_SENDER, isForged: true },
+])("N-410, S-2 a flood of $attack does not crowd out known senders", ({ client, senderOf, isForged }) => {
+  const network = new Network();
+  network.flood(2 * CAPACITY, (index) => network.create(index % 64));
+  network.flood(3 * CAPACITY, (index) => network.create(senderOf(index), { isForged }), client);
+  const { perSecond, lightWait } = network.measure();
+  expect(perSecond).toBeGreaterThan(0.95 * CAPACITY);
+  expect(lightWait).toBeLessThan(BLOCK_INTERVAL + 20);
+  const unknown = network.timestamped.filter((it) => it.sender >= UNKNOWN);
+  expect(unknown.length).toBeLessThanOrEqual(network.now / 100 + 1);
+});
+
+test("N-410, S-1 a validator's flood is paused and loses nothing, and delays neither other validators nor clients", () => {
+  const rig = new Rig();
+  const flood = rig.createMany(6_000, (index) => index);
+  for (let at = 0; at < flood.length; at += 500) rig.mempool.receiveBundle(EVE, flood.slice(at, at + 500));
+  expect([...rig.paused]).toEqual([EVE]);
+  rig.run(10);
+  const honest = rig.createMany(50, () => LIGHT_SENDER);
+  rig.mempool.receiveBundle(BOB, honest);
+  const client = rig.submit([rig.create(LIGHT_SENDER)]);
+  rig.run(30);
+  expect(rig.timestamped.filter((it) => it.sender === LIGHT_SENDER)).toHaveLength(51);
+  expect(client).toEqual(["received"]);
+  rig.run(1_000);
+  expect(rig.paused.size).toBe(0);
+  // A validator's transactions keep their order, and none waits long between timestamp and verification.
+  const senders = rig.timestamped.map((it) => it.sender).filter((it) => it !== LIGHT_SENDER);
+  expect(senders.join()).toBe(flood.map((it) => it.body.sender).join());
+  expect(rig.verificationMax).toBeLessThan(20);
+});
+
+test("N-410, S-2 validators get equal shares of bytes, and followers together get one share", () => {
+  const rig = new Rig();
+  rig.mempool.receiveBundle(
+    EVE,
+    rig.createMany(100, () => 1, { bytes: 10_000 }),
+  );
+  rig.mempool.receiveBundle(
+    BOB,
+    rig.createMany(500, () => 2),
+  );
+  for (let follower = 0; follower < 50; follower++)
+    rig.submit(
+      rig.createMany(10, () => 3),
+      `${follower}`,
+    );
+  rig.run(0);
+  const countOf = (sender: number) =>
+    rig.timestamped.slice(0, 210).filter((it) => it.sender === sender).length;
+  expect([1, 2, 3].map(countOf)).toEqual([10, 100, 100]);
+});
