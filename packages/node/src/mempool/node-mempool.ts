@@ -10,6 +10,7 @@ import {
   type Params,
   type PeerKey,
   type SubmitResult,
+  type VerificationResult,
   type WalEntry,
 } from "@touchmark/consensus";
 import {
@@ -64,6 +65,8 @@ export class NodeMempool {
   private readonly options: NodeMempoolOptions;
   private readonly chainPrefix: Uint8Array;
   private isStopped = false;
+  /** False while results are being processed, so that a chain of inline checks cannot block the event loop. */
+  private mayVerifyInline = false;
 
   constructor(options: NodeMempoolOptions) {
     this.options = options;
@@ -171,14 +174,27 @@ export class NodeMempool {
 
   private after(delay: bigint, run: () => void): void {
     const runUnlessStopped = (): void => {
-      if (!this.isStopped) run();
+      if (this.isStopped) return;
+      this.mayVerifyInline = true;
+      run();
+      this.mayVerifyInline = false;
     };
     if (delay === 0n) setImmediate(runUnlessStopped);
     else setTimeout(runUnlessStopped, Number(delay / MILLISECOND) + 1).unref();
   }
 
+  private async verify(
+    bodies: readonly Uint8Array[],
+    onResults: (results: readonly VerificationResult[]) => void,
+  ): Promise<void> {
+    const { verifier } = this.options;
+    const inline = this.mayVerifyInline ? verifier.verifyInline(bodies) : undefined;
+    const results = await (inline === undefined ? verifier.verifyTransactions(bodies) : Promise.resolve(inline));
+    if (!this.isStopped) onResults(results);
+  }
+
   private createPorts(): MempoolPorts<Uint8Array> {
-    const { clock, wal, verifier, peers, stages, accepts, step, bundleDelay } = this.options;
+    const { clock, wal, peers, stages, accepts, step, bundleDelay } = this.options;
     return {
       accepts,
       step,
@@ -186,10 +202,7 @@ export class NodeMempool {
       now: () => clock.now(),
       elapsed: () => process.hrtime.bigint(),
       after: (delay, run) => this.after(delay, run),
-      verify: (bodies, onResults) =>
-        void verifier.verifyTransactions(bodies).then((results) => {
-          if (!this.isStopped) onResults(results);
-        }),
+      verify: (bodies, onResults) => void this.verify(bodies, onResults),
       storeBody: (txid, body) => wal.storeBody(txid, body),
       whenDurable: (run) => wal.whenDurable(run),
       gossip(bodies) {

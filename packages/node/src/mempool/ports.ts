@@ -9,7 +9,7 @@ import type { VerifierPool } from "../verify/verifier-pool.ts";
 /** The part of the WAL that stores transaction bodies. */
 export type BodyWal = Pick<Wal, "storeBody" | "whenDurable">;
 
-export type TransactionVerifier = Pick<VerifierPool, "verifyTransactions" | "size">;
+export type TransactionVerifier = Pick<VerifierPool, "verifyInline" | "verifyTransactions" | "size">;
 
 /** The other validators. */
 export interface MempoolPeers {

@@ -1,11 +1,12 @@
 import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
 import type { Committee, VerificationResult } from "@touchmark/consensus";
 import { assert, packList } from "@touchmark/core";
-import { SUPPORTED_VERSION } from "@touchmark/state";
+import { SUPPORTED_VERSION, toMetadata } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
 import { startWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
 import { unpackVerified } from "./verified-batch.ts";
 import type { VerifierApi, VerifierThreadData } from "./verifier-worker.ts";
+import { verifyTransaction } from "./verify-transaction.ts";
 
 export interface VerifierOptions {
   readonly chainId: string;
@@ -26,6 +27,9 @@ interface VerifierThread {
 
 /** Maximum transactions per call, so that a burst is spread over all threads. */
 const BATCH_MAX = 256;
+/** A round trip to an idle thread takes about as long as verifying this many small transactions. */
+const INLINE_MAX = 4;
+const INLINE_BYTES_MAX = 1_024;
 const ORIGIN = { code: "VERIFIER_FAILED", at: "verifier" } as const;
 
 /** N-60: verifies signatures on worker threads. Transactions and their results travel as packed buffers. */
@@ -33,10 +37,12 @@ export class VerifierPool {
   private readonly threads: readonly VerifierThread[];
   private readonly onFailure: VerifierOptions["onFailure"];
   private readonly activeVersion: () => number;
+  private readonly chainId: string;
   private isClosed = false;
 
   constructor({ chainId, threads, onFailure, activeVersion = () => SUPPORTED_VERSION }: VerifierOptions) {
     assert(threads >= 1, "the verifier pool needs at least one thread");
+    this.chainId = chainId;
     this.onFailure = onFailure;
     this.activeVersion = activeVersion;
     this.threads = Array.from({ length: threads }, () => this.startThread(chainId));
@@ -50,6 +56,18 @@ export class VerifierPool {
   /** The number of threads. */
   get size(): number {
     return this.threads.length;
+  }
+
+  /** Verifies on the calling thread if that is faster than waking a thread. Otherwise returns undefined. */
+  verifyInline(bodies: readonly Uint8Array[]): readonly VerificationResult[] | undefined {
+    if (bodies.length > INLINE_MAX || bodies.some((it) => it.length > INLINE_BYTES_MAX)) return undefined;
+    if (this.threads.some((it) => it.load > 0)) return undefined;
+    return bodies.map((body): VerificationResult => {
+      const result = verifyTransaction(body, this.chainId, this.activeVersion());
+      return typeof result === "string"
+        ? { metadata: undefined, code: result }
+        : { metadata: toMetadata(result), code: undefined };
+    });
   }
 
   /** Resolves to one result per transaction. The caller must not modify the transactions until then. */

@@ -90,6 +90,7 @@ class Rig {
       },
       verifier: {
         size: 1,
+        verifyInline: () => undefined,
         verifyTransactions: (bodies) =>
           new Promise((resolve) => this.pendingVerifications.push(() => resolve(bodies.map(verify)))),
       },

@@ -136,6 +136,18 @@ test("N-60, M-2 a message is verified against the committees that are passed in"
   );
 });
 
+test("N-60, N-411 a few small transactions are verified inline with the same results, unless a thread is busy", async () => {
+  const verifiers = open(1);
+  const valid = transactionOf(1, 1);
+  const bodies = [valid, valid.with(-1, (valid.at(-1) ?? 0) ^ 1), valid.slice(0, -1)];
+  const inline = verifiers.verifyInline(bodies);
+  expect(inline?.map((it) => it.code === undefined)).toEqual([true, false, false]);
+  expect(verifiers.verifyInline([...bodies, ...bodies])).toBe(undefined);
+  const threaded = verifiers.verifyTransactions(bodies);
+  expect(verifiers.verifyInline(bodies)).toBe(undefined);
+  expect(await threaded).toEqual(inline);
+});
+
 test("N-60 a closed pool delivers no results and reports no failure", async () => {
   const verifiers = open(2);
   let resultCount = 0;

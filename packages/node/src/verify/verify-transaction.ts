@@ -1,0 +1,29 @@
+import { isRejection } from "@touchmark/core";
+import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import {
+  decodeTransaction,
+  envelopeSchema,
+  registry,
+  requiredVersion,
+  SUPPORTED_VERSION,
+  signedItemOf,
+  type Transaction,
+} from "@touchmark/state";
+
+const envelope = envelopeSchema(registry);
+
+/** N-370. Finding the required version encodes each operation, so the latest version skips it. */
+function isActive({ ops }: Transaction, activeVersion: number): boolean {
+  return (
+    activeVersion >= SUPPORTED_VERSION || ops.every((op) => requiredVersion(registry, op) <= activeVersion)
+  );
+}
+
+/** L-2: checks a transaction's encoding, chain id and signature. Returns a rejection code if it is invalid. */
+export function verifyTransaction(body: Uint8Array, chainId: string, activeVersion: number): Transaction | string {
+  const transaction = decodeTransaction(envelope, nativeHasher, body);
+  if (isRejection(transaction)) return transaction.code;
+  if (transaction.chainId !== chainId) return "WRONG_CHAIN";
+  if (!isActive(transaction, activeVersion)) return "VERSION_NOT_ACTIVE";
+  return nativeVerifier.verify(signedItemOf(nativeHasher, transaction, body)) ? transaction : "BAD_SIGNATURE";
+}
