@@ -382,7 +382,7 @@ export class Mempool<Body> {
     entry.release = undefined;
     entry.declined = undefined;
     this.ports.trace(txid, "verified");
-    this.ports.storeBody(txid, entry.body);
+    this.ports.storeBody(entry.body);
   }
 
   private accept(entry: Entry<Body>, validUntil: Nanos, timestamp: Nanos, now: bigint): void {

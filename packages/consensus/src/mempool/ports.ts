@@ -45,7 +45,7 @@ export interface MempoolPorts<Body> {
   accepts(sender: Uint8Array): boolean;
   /** Returns one result per body, in the same order. */
   verify(bodies: readonly Body[], onResults: (results: readonly VerificationResult[]) => void): void;
-  storeBody(txid: Txid, body: Body): void;
+  storeBody(body: Body): void;
   /** Calls `run` once all earlier bodies and replica records are durable. */
   whenDurable(run: () => void): void;
   /** S-2 (c): sends a bundle to every other validator. */

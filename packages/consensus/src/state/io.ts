@@ -69,7 +69,7 @@ export type Effect =
   | { readonly kind: "send"; readonly to: PeerKey; readonly message: Message }
   | { readonly kind: "broadcast"; readonly message: Message }
   | { readonly kind: "wake"; readonly at: Nanos }
-  /** Fetch transaction bodies from these peers, in order. Results come back as `arrived` inputs. */
+  /** Fetch transaction bodies from the first of these peers. Results come back as `arrived` inputs. */
   | { readonly kind: "fetch"; readonly txids: readonly Txid[]; readonly from: readonly PeerKey[] }
   /**
    * The replica no longer needs these transaction bodies. A restart can deliver a block again, so its bodies

@@ -189,7 +189,9 @@ export class NodeMempool {
   ): Promise<void> {
     const { verifier } = this.options;
     const inline = this.mayVerifyInline ? verifier.verifyInline(bodies) : undefined;
-    const results = await (inline === undefined ? verifier.verifyTransactions(bodies) : Promise.resolve(inline));
+    const results = await (inline === undefined
+      ? verifier.verifyTransactions(bodies)
+      : Promise.resolve(inline));
     if (!this.isStopped) onResults(results);
   }
 
@@ -203,7 +205,7 @@ export class NodeMempool {
       elapsed: () => process.hrtime.bigint(),
       after: (delay, run) => this.after(delay, run),
       verify: (bodies, onResults) => void this.verify(bodies, onResults),
-      storeBody: (txid, body) => wal.storeBody(txid, body),
+      storeBody: (body) => wal.storeBody(body),
       whenDurable: (run) => wal.whenDurable(run),
       gossip(bodies) {
         const frame = encode(bundle, bodies);

@@ -20,7 +20,11 @@ function isActive({ ops }: Transaction, activeVersion: number): boolean {
 }
 
 /** L-2: checks a transaction's encoding, chain id and signature. Returns a rejection code if it is invalid. */
-export function verifyTransaction(body: Uint8Array, chainId: string, activeVersion: number): Transaction | string {
+export function verifyTransaction(
+  body: Uint8Array,
+  chainId: string,
+  activeVersion: number,
+): Transaction | string {
   const transaction = decodeTransaction(envelope, nativeHasher, body);
   if (isRejection(transaction)) return transaction.code;
   if (transaction.chainId !== chainId) return "WRONG_CHAIN";

@@ -85,7 +85,7 @@ class Rig {
       hasher: nativeHasher,
       clock: { now: () => Nanos.of(NOW) },
       wal: {
-        storeBody: (txid, bytes) => this.stored.set(bytesToKey(txid), bytes),
+        storeBody: (bytes) => this.stored.set(bytesToKey(txidOf(bytes)), bytes),
         whenDurable: (run) => this.durable.push(run),
       },
       verifier: {

@@ -231,8 +231,10 @@ export class LeaderAgreement {
     round.requestedAt = this.now;
     const [tip] = cut.tips;
     const lane = committee.keyOf(views.leader);
-    if (missing.length > 0) out.fetch(missing, [lane, ...committee.keys]);
-    else if (tip !== undefined) {
+    if (missing.length > 0) {
+      // The host asks only the first peer of each request, so a retry sends one request per validator.
+      for (const peer of requestedAt === undefined ? [lane] : committee.keys) out.fetch(missing, [peer]);
+    } else if (tip !== undefined) {
       out.broadcast({ kind: "getBatches", batches: [{ above: tip.seq, id: { lane, ...tip } }] });
     }
     return false;
