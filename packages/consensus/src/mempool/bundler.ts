@@ -1,3 +1,6 @@
+import { Nanos } from "@touchmark/core";
+import type { Params } from "../protocol/params.ts";
+import { Batching } from "../state/batching.ts";
 import type { MempoolPorts } from "./ports.ts";
 
 /** The maximum number of transactions in a bundle, request or response. */
@@ -7,16 +10,23 @@ const BUNDLE_BYTES = 64 * 1_024;
 
 /**
  * N-413: collects client transactions into bundles for the other validators. It sends at once when idle, and
- * at most once per `bundleDelay` under load. The delay also postpones the other validators' timestamps.
+ * at most once per interval under load. The delay also postpones the other validators' timestamps.
  */
 export class Bundler<Body> {
-  private readonly ports: Pick<MempoolPorts<Body>, "gossip" | "bundleDelay">;
+  private readonly ports: Pick<MempoolPorts<Body>, "gossip">;
+  private readonly batching: Batching;
   private bodies: Body[] = [];
   private bytes = 0;
   private sentAt: bigint | undefined;
 
-  constructor(ports: Pick<MempoolPorts<Body>, "gossip" | "bundleDelay">) {
+  constructor(params: Params, ports: Pick<MempoolPorts<Body>, "gossip">) {
     this.ports = ports;
+    this.batching = new Batching(params);
+  }
+
+  /** P-10: the interval depends on the network's load, so valid transactions from every source count. */
+  recordLoad(count: number, now: bigint): void {
+    this.batching.record(count, Nanos.of(now));
   }
 
   add(body: Body, bytes: number, now: bigint): void {
@@ -28,7 +38,7 @@ export class Bundler<Body> {
   /** Sends the collected transactions if they are due. Otherwise returns when they will be. */
   flush(now: bigint): bigint | undefined {
     if (this.bodies.length === 0) return undefined;
-    const dueAt = this.sentAt === undefined ? now : this.sentAt + this.ports.bundleDelay();
+    const dueAt = this.sentAt === undefined ? now : this.sentAt + this.batching.bundleDelay(Nanos.of(now));
     if (dueAt > now) return dueAt;
     this.send(now);
     return undefined;

@@ -64,7 +64,7 @@ export class Mempool<Body> {
     this.params = params;
     this.ports = ports;
     this.queue = new IntakeQueue(ports);
-    this.bundler = new Bundler(ports);
+    this.bundler = new Bundler(params, ports);
     this.verifyingMax = verifiers * VERIFYING_PER_VERIFIER;
   }
 
@@ -364,6 +364,7 @@ export class Mempool<Body> {
       ports.step({ kind: "checked", bodies: overdue });
     }
     const now = ports.elapsed();
+    this.bundler.recordLoad(results.filter((it) => it.code === undefined).length, now);
     entries.forEach((entry, index) => {
       const result = must(results[index], "a verification result for each transaction");
       if (result.metadata === undefined) this.reject(entry, result.code);

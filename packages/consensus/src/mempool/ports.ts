@@ -50,8 +50,6 @@ export interface MempoolPorts<Body> {
   whenDurable(run: () => void): void;
   /** S-2 (c): sends a bundle to every other validator. */
   gossip(bodies: readonly Body[]): void;
-  /** N-413: the minimum interval between bundles, in nanoseconds. */
-  bundleDelay(): bigint;
   /** S-2 (d): requests bodies. The host passes the response to `receiveRequested`, and ignores failures. */
   request(peer: PeerKey, txids: readonly Txid[]): void;
   /** S-1: stops reading this peer's bundles until `resume`. */

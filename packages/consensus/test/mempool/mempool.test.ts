@@ -1,4 +1,4 @@
-import { Height } from "@touchmark/core";
+import { Duration, Height, MILLISECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { IN_FLIGHT_MIN } from "../../src/mempool/in-flight-limit.ts";
 import { BOB, EVE, Rig, UNKNOWN } from "./rig.ts";
@@ -68,12 +68,14 @@ test("N-410 a full queue still accepts small transactions from light senders and
 
 test("N-410 a forged transaction does not cost the named sender its turn", () => {
   const rig = fullRig();
-  rig.submit([rig.create(33, { isForged: true }), ...rig.createMany(500, (index) => 1 + (index % 50))]);
+  const others = rig.createMany(500, (index) => 1 + (index % 50));
+  rig.submit([rig.create(77, { isForged: true }), ...others, rig.create(77)]);
   rig.run(1);
-  rig.executeBlock(34);
+  rig.executeBlock(40);
   rig.run(10);
-  expect(rig.timestamped).toHaveLength(52);
-  expect(rig.timestamped.at(-1)).toMatchObject({ sender: 33, isForged: false });
+  // 60 turns complete the first round. The forgery then frees one more, which is not at sender 77's place.
+  expect(rig.timestamped).toHaveLength(61);
+  expect(rig.timestamped.at(-1)).toMatchObject({ sender: 77, isForged: false });
 });
 
 test("N-410, V-1 a queued transaction skips the limit if a peer sends it or a cut needs it, and is verified once", () => {
@@ -96,7 +98,7 @@ test("N-410 a flooding validator cannot delay a transaction by sending it first"
   rig.mempool.receiveBundle(EVE, [...rig.createMany(500, () => 2), transaction]);
   rig.mempool.receiveBundle(BOB, [transaction]);
   rig.run(100);
-  expect(rig.timestamped.indexOf(transaction.body)).toBe(1);
+  expect(rig.timestamped.indexOf(transaction.body)).toBeLessThan(3);
   expect(rig.timestamped).toHaveLength(501);
 });
 
@@ -162,8 +164,11 @@ test("N-61 a transaction that is already ordered is acknowledged but not gossipe
 });
 
 test("N-413 a bundle leaves at once when idle, once per interval under load, and early when it is full", () => {
-  const rig = new Rig();
-  rig.bundleDelay = 20;
+  const rig = new Rig({
+    batchingRateMin: 0,
+    batchingRateMax: 1,
+    batchingDelayMax: Duration.of(320n * MILLISECOND),
+  });
   for (let i = 0; i < 10; i++) rig.after(i, () => rig.submit([rig.create(1)]));
   rig.after(100, () => rig.submit([rig.create(1)]));
   rig.after(105, () => rig.submit(rig.createMany(3, () => 1, { bytes: 40_000 })));

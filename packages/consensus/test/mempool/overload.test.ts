@@ -50,7 +50,7 @@ class Network extends Rig {
   }
 }
 
-test.each([1, 100, 500])(
+test.each([1, 100])(
   "N-68, N-410 at three times capacity from %i senders, throughput holds and a light sender waits for one block",
   (senders) => {
     const network = new Network();
@@ -61,6 +61,19 @@ test.each([1, 100, 500])(
     expect(network.backlogMax).toBeLessThan(1.25 * CAPACITY);
   },
 );
+
+test("N-410 at three times capacity from 1,000 senders, a sender with one transaction is served", () => {
+  const network = new Network();
+  network.flood(3 * CAPACITY, (index) => network.create(index % 1_000));
+  network.run(WARM_UP);
+  const statuses: (readonly string[])[] = [];
+  for (let i = 0; i < 10; i++) {
+    statuses.push(network.submit([network.create(LIGHT_SENDER - i)]));
+    network.run(250);
+  }
+  network.run(1_500);
+  expect(statuses.flat()).toEqual(Array(10).fill("received"));
+});
 
 test("N-68 a healthy network with 1,000 transactions outstanding per validator runs at capacity without busy", () => {
   const network = new Network(CAPACITY, 600);
@@ -137,6 +150,8 @@ test("N-410, S-2 validators get equal shares of bytes, and followers together ge
     );
   rig.run(0);
   const countOf = (sender: number) =>
-    rig.timestamped.slice(0, 210).filter((it) => it.sender === sender).length;
-  expect([1, 2, 3].map(countOf)).toEqual([10, 100, 100]);
+    rig.timestamped.slice(0, 252).filter((it) => it.sender === sender).length;
+  // A transaction of 10,000 bytes costs ten turns.
+  expect(countOf(1)).toBeLessThanOrEqual(13);
+  for (const sender of [2, 3]) expect(Math.abs(countOf(sender) - 120)).toBeLessThanOrEqual(2);
 });

@@ -9,7 +9,7 @@ import type {
 } from "../../src/mempool/ports.ts";
 import type { TransactionMetadata } from "../../src/protocol/block.ts";
 import { isValidatorKey } from "../../src/protocol/committee.ts";
-import { defaultParams } from "../../src/protocol/params.ts";
+import { defaultParams, type Params } from "../../src/protocol/params.ts";
 import type { PeerKey } from "../../src/state/io.ts";
 
 const START = 1_790_000_000_000_000_000n;
@@ -49,7 +49,6 @@ function verify({ isForged, metadata }: TestBody): VerificationResult {
 export class Rig {
   readonly mempool: Mempool<TestBody>;
   now = 0;
-  bundleDelay = 0;
   /** The verified transactions that are not in a block yet, oldest first. */
   readonly unordered: { readonly txid: Txid; readonly at: number }[] = [];
   /** The transactions in the order of their timestamps. */
@@ -67,8 +66,8 @@ export class Rig {
   private created = 0;
   private height = 0;
 
-  constructor() {
-    this.mempool = new Mempool(defaultParams(4), this.createPorts());
+  constructor(params: Partial<Params> = {}) {
+    this.mempool = new Mempool({ ...defaultParams(4), ...params }, this.createPorts());
   }
 
   create(sender: number, { bytes = 200, isForged = false } = {}): TestTransaction {
@@ -144,7 +143,6 @@ export class Rig {
       storeBody: () => undefined,
       whenDurable: (run) => this.after(SYNC_MS, run),
       gossip: ({ length }) => this.bundles.push({ at: this.now, size: length }),
-      bundleDelay: () => toNanos(this.bundleDelay),
       request: (_, txids) => this.requested.push(...txids),
       pause: (peer) => this.paused.add(peer),
       resume: (peer) => this.paused.delete(peer),

@@ -150,7 +150,6 @@ function createMempool(
     },
     accepts: (sender) => executor.accepts(sender),
     step: (input) => loop().step(input),
-    bundleDelay: () => 0n,
   });
 }
 

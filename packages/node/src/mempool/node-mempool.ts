@@ -50,8 +50,6 @@ export interface NodeMempoolOptions {
   accepts(sender: Uint8Array): boolean;
   /** Passes an input to the replica and performs the resulting effects. */
   step(input: MempoolInput): void;
-  /** N-413: the minimum interval between bundles, in nanoseconds. */
-  bundleDelay(): bigint;
 }
 
 /** N-56: the codes that count against a peer. It may run a newer version or be ahead, so no others do. */
@@ -196,11 +194,10 @@ export class NodeMempool {
   }
 
   private createPorts(): MempoolPorts<Uint8Array> {
-    const { clock, wal, peers, stages, accepts, step, bundleDelay } = this.options;
+    const { clock, wal, peers, stages, accepts, step } = this.options;
     return {
       accepts,
       step,
-      bundleDelay,
       now: () => clock.now(),
       elapsed: () => process.hrtime.bigint(),
       after: (delay, run) => this.after(delay, run),

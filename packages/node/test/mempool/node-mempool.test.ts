@@ -113,7 +113,6 @@ class Rig {
         forget: () => this.stages.push("forget"),
       },
       accepts: () => true,
-      bundleDelay: () => 0n,
       step: (input) => {
         this.inputs.push(input);
         if (input.kind !== "checked" || this.declines === undefined) return;

@@ -167,7 +167,6 @@ export class BodyStore {
       gossip(bodies) {
         for (const body of bodies) ports.gossip(body);
       },
-      bundleDelay: () => 0n,
       request(peer, txids) {
         // A Byzantine lane can sight txids that do not exist.
         for (const body of txids.flatMap((txid) => ports.pool.find(txid) ?? [])) ports.request(peer, body);
