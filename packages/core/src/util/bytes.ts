@@ -307,9 +307,10 @@ const LENGTH_BYTES = 4;
 export function packList(items: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
   const size = items.reduce((sum, { length }) => sum + LENGTH_BYTES + length, 0);
   const packed = new Uint8Array(size);
+  const lengths = new DataView(packed.buffer);
   let at = 0;
   for (const item of items) {
-    packed.set(u32ToBytes(item.length), at);
+    lengths.setUint32(at, item.length);
     packed.set(item, at + LENGTH_BYTES);
     at += LENGTH_BYTES + item.length;
   }

@@ -9,11 +9,13 @@ import {
   isRejection,
   list,
   optional,
+  shaped,
   toJson,
   tuple,
   validate,
   variant,
   versionOf,
+  where,
 } from "../../src/index.ts";
 
 const small = integer(0, 100);
@@ -65,6 +67,19 @@ test("W-31 the version of a value is the highest version of any nested value", (
   expect(versionOf(items, [old, old, old])).toBe(2);
   expect(versionOf(items, [{ ...old, d: 1 }, old, old])).toBe(3);
   expect(versionOf(items, [])).toBe(1);
+});
+
+test("W-31 an extension is found inside every kind of schema", () => {
+  const inner = shaped(
+    where(
+      extended(2, small, (it) => it > 50),
+      (it) => it !== 0,
+    ),
+    small.shape,
+  );
+  const outer = variant({ plain: [1, {}], nested: [2, { items: list(optional(tuple({ inner })), 0, 1) }] });
+  const versions = [50, 51].map((it) => versionOf(outer, { kind: "nested", items: [{ inner: it }] }));
+  expect(versions).toEqual([1, 2]);
 });
 
 test("W-31 an added field before an original field is a programming error", () => {

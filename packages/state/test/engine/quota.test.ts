@@ -44,3 +44,19 @@ describe.each<Payer["by"]>(["session", "machine"])("the quota that a participant
     expect(refused.size).toBe(2);
   });
 });
+
+test("L-9 charges expire in order while the number of charges in the window keeps growing", () => {
+  const usage = new QuotaUsage(NO_SECRET);
+  const charges: { cost: number; time: Nanos }[] = [];
+  for (let second = 0; second < 60; second++) {
+    const time = Nanos.of(START + BigInt(second) * SECOND);
+    usage.advance(time);
+    for (let cost = 1; cost <= second + 1; cost++) {
+      usage.add({ account, by: "key" }, keyOf(1), cost, time);
+      charges.push({ cost, time });
+    }
+    const used = charges.reduce((sum, it) => sum + (it.time + QUOTA_PERIOD >= time ? it.cost : 0), 0);
+    expect(usage.findExceeded({ account, by: "key" }, keyOf(1), 1, 0)).toEqual({ used, max: 0 });
+    expect(usage.findExceeded({ account, by: "recovery" }, keyOf(2), 1, 1)).toBeUndefined();
+  }
+});
