@@ -21,18 +21,25 @@ async function isFree(port: number): Promise<boolean> {
   return true;
 }
 
+async function claimRange(base: number): Promise<boolean> {
+  const claim = await listenOn(base);
+  if (claim === undefined) return false;
+  claim.unref();
+  const others = Array.from({ length: RANGE_SIZE - 1 }, (_, i) => isFree(base + 1 + i));
+  if ((await Promise.all(others)).every(Boolean)) return true;
+  claim.close();
+  return false;
+}
+
 /**
- * Reserves 100 free ports and returns the first, for use as `--port-base`. The reservation is a listener on
- * the first port, which nodes do not use. It lasts until the calling thread exits.
+ * Reserves at least `count` free ports and returns the first, for use as `--port-base`. The reservation is a listener on
+ * every hundredth port, which nodes do not use. It lasts until the calling thread exits.
  */
-export async function claimPorts(): Promise<number> {
+export async function claimPorts(count = RANGE_SIZE): Promise<number> {
+  let first = LOWEST;
   for (let base = LOWEST; base < HIGHEST; base += RANGE_SIZE) {
-    const claim = await listenOn(base);
-    if (claim === undefined) continue;
-    claim.unref();
-    const others = Array.from({ length: RANGE_SIZE - 1 }, (_, i) => isFree(base + 1 + i));
-    if ((await Promise.all(others)).every(Boolean)) return base;
-    claim.close();
+    if (!(await claimRange(base))) first = base + RANGE_SIZE;
+    else if (base + RANGE_SIZE - first >= count) return first;
   }
-  throw new Error(`no range of ${RANGE_SIZE} free ports between ${LOWEST} and ${HIGHEST}`);
+  throw new Error(`no range of ${count} free ports between ${LOWEST} and ${HIGHEST}`);
 }

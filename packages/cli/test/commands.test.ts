@@ -178,6 +178,7 @@ describe("N-90 queries", () => {
     [["block", "1"], "stateRoot"],
     [["validators"], "ACTIVE"],
     [["peers"], "inbound"],
+    [["peers"], "role"],
     [["clocks"], "-42"],
     [["pay", "balance", ACCOUNT], "No balances"],
   ])("N-90 %j prints readable output", async (argv, expected) => {

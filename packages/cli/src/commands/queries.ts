@@ -150,12 +150,16 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
 
   const peers = program
     .command("peers")
-    .description("List the node's peers, their scores and bans")
+    .description("List the node's peers with their roles and scores, and its bans")
     .action(async (_: object, command: Command) => {
       const { api, out } = sessionOf(command);
       const { items = [], bans = [] } = objectOf(toJson(peersResponse, await api.peers()));
-      const columns = ["key", "address", "direction", "bytesIn", "bytesOut", "queuedBytes", "score"];
-      out.list(columns, rowsOf({ items }), "No peers connected.");
+      const validators = rowsOf(toJson(validatorsResponse, await api.validators()));
+      const roleOf = (key: unknown) =>
+        validators.some((it) => it["key"] === key) ? "validator" : "follower";
+      const rows = rowsOf({ items }).map((it) => ({ ...it, role: roleOf(it["key"]) }));
+      const columns = ["key", "role", "address", "direction", "bytesIn", "bytesOut", "queuedBytes", "score"];
+      out.list(columns, rows, "No peers connected.");
       const banned = rowsOf({ items: bans });
       if (banned.length > 0) out.list(["target", "reason", "until"], banned, "");
     });

@@ -32,11 +32,14 @@ function health({ halted }: NodeStatus): Page {
 /** P-2: Consensus works on up to this many heights at once, so a node that lags by no more is caught up. */
 const LAG_MAX = 4;
 
+const NO_RECENT_BLOCK = "the network's height is unknown: no peer has confirmed a recent block";
+
 /** A node is not ready if it is an isolated validator, or if it lags and would serve stale data. */
 function readiness({ halted, isValidator, validators, peers, finalHeight, networkHeight }: NodeStatus): Page {
   if (halted !== undefined) return statusPage(false, `halted: ${halted}`);
   if (isValidator && validators > 1 && peers === 0) return statusPage(false, "no validator is connected");
-  if (networkHeight === undefined) return statusPage(false, "too few validators have reported their height");
+  if (networkHeight === undefined)
+    return statusPage(false, isValidator ? "too few validators have reported their height" : NO_RECENT_BLOCK);
   return finalHeight + LAG_MAX < networkHeight
     ? statusPage(false, `behind: height ${finalHeight} of ${networkHeight}`)
     : statusPage(true, "ready");

@@ -43,6 +43,7 @@ import type { Log } from "../telemetry/log.ts";
 import { NodeMetrics } from "../telemetry/node-metrics.ts";
 import { VerifierPool } from "../verify/verifier-pool.ts";
 import { peerRequester, withApiRequests } from "./api-requests.ts";
+import type { Follower } from "./follower.ts";
 import { createPeerHandlers, createProtocol, type Protocol, REQUESTS } from "./protocol.ts";
 
 type Closable = { close(): Promise<void> | void } | { stop(): void };
@@ -103,6 +104,7 @@ export class TouchmarkNode {
   private peerManager: PeerManager | undefined;
   private clocks: ClockMonitor | undefined;
   private membership: Membership | undefined;
+  private follower: Follower | undefined;
   private api: ApiThread | undefined;
 
   private constructor(executor: ExecutorThread, key: ValidatorKey, log: Log, resources: ResourceStack) {
@@ -192,30 +194,29 @@ export class TouchmarkNode {
     resources.add(watchLedgerVersion(executor.reader.view, this.log));
     const telemetry = { log: this.log, metrics: this.metrics, now: Date.now };
     const bans = previous?.peerManager?.report.bans ?? [];
-    const peerManager = resources.add(new PeerManager({ transport, allowed, bans, committee, ...telemetry }));
+    const isListed = (peer: ValidatorKey) => this.membership?.isPermitted(peer) === true;
+    const peerOptions = { transport, allowed, bans, committee, isListed, ...telemetry };
+    const peerManager = resources.add(new PeerManager(peerOptions));
     this.peerManager = peerManager;
     const params = defaultParams(executor.genesis.validators.length);
     const archives = config["storage.archive"] ? { archives: true as const } : {};
     const replica: ReplicaConfig = { chain, params, genesis: executor.genesis, signer, ...archives };
     const listener = this.createListener(config);
-    const stores = { wal, guardedWal, bodies, executor };
-    const services = { clock, pool, transport, listener, stages: this.metrics.stages };
+    const stores = { wal, guardedWal, bodies, executor, outboxPath: paths.outbox };
+    const services = { clock, pool, transport, listener, stages: this.metrics.stages, ...telemetry };
     const protocol = createProtocol({ replica, createReplica, key, ...stores, ...services });
-    const { loop, mempool, rateLimiter } = protocol;
+    const { loop, mempool, rateLimiter, follower } = protocol;
     this.transport = transport;
     this.loop = loop;
     resources.add(mempool);
     resources.add(rateLimiter);
     resources.add(loop);
+    this.follower = resources.add(follower);
     resources.add(transport);
-    const logPeerChange = (message: string): void =>
-      this.log.info(message, { peers: transport.peers.length });
     executor.onStateMissing = (height, needs) => void this.syncState(height, needs);
     const members = this.createMembership(home, holder, protocol, { executor, guard, clock });
     this.membership = resources.add(members);
-    const handlers = members.handlers(createPeerHandlers(protocol, executor, listener, logPeerChange));
-    await transport.start(withApiRequests(handlers, transport, () => this.api));
-    members.announce();
+    await this.startNetwork(protocol, members, listener);
     const apiKeys = new ApiKeyStore(paths.apiKeys);
     const api = resources.add(await this.startApi(home, protocol, apiKeys));
     this.api = api;
@@ -235,6 +236,19 @@ export class TouchmarkNode {
     else executor.adopt(unfinished);
   }
 
+  private async startNetwork(protocol: Protocol, members: Membership, listener: LoopListener): Promise<void> {
+    const transport = must(this.transport, "the transport");
+    const { follower } = protocol;
+    const handlers = createPeerHandlers(protocol, this.executor, listener, (message, key) => {
+      this.log.info(message, { peers: transport.peers.length });
+      if (message === "peer up") follower.peerUp(key);
+      else follower.peerDown(key);
+    });
+    await transport.start(withApiRequests(members.handlers(handlers), transport, () => this.api));
+    members.announce();
+    if (!members.isMember) await follower.startGossip(this.finalHeights.latest);
+  }
+
   private createMembership(
     home: OpenedHome,
     { signer, hasher }: KeyHolder,
@@ -248,6 +262,9 @@ export class TouchmarkNode {
       hasher,
       transport: must(this.transport, "the transport"),
       admit: (peers) => this.peerManager?.admit(peers),
+      isBanned: (key) => this.peerManager?.isBanned(key) === true,
+      fault: (from, fault) => this.peerManager?.fault(from, fault),
+      isCutOff: () => this.networkHeight === undefined,
       onBecameMember: () => this.restart("this node's key is now a validator key; restarting"),
       isCaughtUp: () =>
         this.finalHeights.latest >=
@@ -347,7 +364,7 @@ export class TouchmarkNode {
       signer,
       requests: [...REQUESTS, ...MEMBER_REQUESTS, ...API_REQUESTS],
       followersMax: config["p2p.max-followers"],
-      allowedFollowers: new Set(splitList(config["p2p.allowed-followers"])),
+      isListed: (key) => this.membership?.isPermitted(key) === true,
       onRejection: ({ code, by, address }) => this.log.warn("connection rejected", { code, by, address }),
       onEveryRejection: (notice) => this.peerManager?.connectionRejected(notice),
       isBarred: (address) => this.peerManager?.isBarred(address) === true,
@@ -357,7 +374,7 @@ export class TouchmarkNode {
 
   private startApi(
     { paths, config, genesis, secret, tls, encryptionKeys }: OpenedHome,
-    { loop, mempool, submit }: Protocol,
+    { loop, mempool, follower, submit }: Protocol,
     apiKeys: ApiKeyStore,
   ): Promise<ApiThread> {
     const peerManager = must(this.peerManager, "the peer manager");
@@ -383,7 +400,7 @@ export class TouchmarkNode {
       origins: splitList(config["api.cors-origins"]),
       host: {
         submit,
-        pendingTransaction: (txid) => Promise.resolve(mempool.bodyOf(txid)),
+        pendingTransaction: (txid) => Promise.resolve(mempool.bodyOf(txid) ?? follower.outbox.bodyOf(txid)),
         status: () => Promise.resolve(this.status()),
         peers: () => Promise.resolve(peerManager.report),
         clocks: () => Promise.resolve(this.validatorClocks()),
@@ -409,17 +426,25 @@ export class TouchmarkNode {
   }
 
   private renderMetrics(): Promise<string> {
-    const { executor, metrics, clocks } = this;
+    const { executor, metrics, clocks, follower } = this;
     if (clocks !== undefined)
       metrics.updateClocks(clocks.report, (key) => this.loop?.committees.current.indexOf(key));
     const { first, versions } = executor.reader;
     metrics.updateStatus(this.status(), first);
     metrics.updateVersions(versions);
+    metrics.updateGossip(follower?.gossipPeers.length ?? 0, follower?.outbox.size ?? 0);
     return metrics.toText();
   }
 
-  private status(): NodeStatus {
+  /** N-74, N-426: validators report their heights only to each other. */
+  private get networkHeight(): Height | undefined {
     const { committees, peerHeights } = must(this.loop, "the consensus loop");
+    if (committees.hasLane) return peerHeights.networkHeight(committees.current);
+    return this.follower?.estimateHeight(this.finalHeights.latest);
+  }
+
+  private status(): NodeStatus {
+    const { committees } = must(this.loop, "the consensus loop");
     const { epoch, keys } = committees.current;
     return {
       key: this.key,
@@ -431,7 +456,7 @@ export class TouchmarkNode {
       finalHeight: this.finalHeights.latest,
       peers: must(this.transport, "the transport").peers.length,
       validators: keys.length,
-      networkHeight: peerHeights.networkHeight(committees.current),
+      networkHeight: this.networkHeight,
       halted: this.halted,
     };
   }

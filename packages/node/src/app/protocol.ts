@@ -7,15 +7,16 @@ import { FallbackPeers, type FollowerLinks, notifyFollowers } from "../consensus
 import { ConsensusLoop, type ReplicaFactory } from "../consensus/loop.ts";
 import type { LoopListener, WalPort } from "../consensus/ports.ts";
 import type { ExecutorThread } from "../execution/executor-thread.ts";
-import { Forwarder, SUBMIT_REQUEST, serveSubmit } from "../mempool/forwarder.ts";
+import { SUBMIT_REQUEST, serveSubmit } from "../mempool/forwarder.ts";
 import { NodeMempool } from "../mempool/node-mempool.ts";
 import type { HashedTransaction, StageTracker } from "../mempool/ports.ts";
 import { PeerRateLimiter } from "../p2p/peer-rate-limit.ts";
-import type { Transport, TransportHandlers } from "../p2p/transport.ts";
+import type { TransportHandlers } from "../p2p/transport.ts";
 import { unlessDamaged } from "../storage/damage-reports.ts";
 import type { Wal } from "../storage/wal/wal.ts";
 import { STATE_REQUEST, snapshotRequest } from "../sync/snapshot-protocol.ts";
 import type { VerifierPool } from "../verify/verifier-pool.ts";
+import { Follower, type FollowerOptions } from "./follower.ts";
 
 /** S-2 (d): the name of the request that fetches transaction bodies (their signed bytes). */
 const BODIES_REQUEST = "content";
@@ -24,7 +25,8 @@ const BODIES_TIMEOUT_MS = 2_000;
 /** The request names that a node serves, apart from the requests that `Membership` handles. */
 export const REQUESTS = [BODIES_REQUEST, STATE_REQUEST, SUBMIT_REQUEST];
 
-export interface ProtocolOptions {
+export interface ProtocolOptions
+  extends Pick<FollowerOptions, "transport" | "outboxPath" | "log" | "metrics"> {
   readonly replica: ReplicaConfig;
   readonly createReplica: ReplicaFactory | undefined;
   readonly key: PeerKey;
@@ -36,7 +38,6 @@ export interface ProtocolOptions {
   readonly bodies: Map<string, Uint8Array>;
   readonly executor: ExecutorThread;
   readonly pool: VerifierPool;
-  readonly transport: Transport;
   readonly listener: LoopListener;
   readonly stages: StageTracker;
 }
@@ -45,6 +46,7 @@ export interface Protocol {
   readonly loop: ConsensusLoop;
   readonly mempool: NodeMempool;
   readonly rateLimiter: PeerRateLimiter;
+  readonly follower: Follower;
   /** Submits transactions from the client with this address. */
   submit(transactions: readonly HashedTransaction[], client: string): Promise<readonly SubmitResult[]>;
 }
@@ -52,7 +54,12 @@ export interface Protocol {
 /** N-3: creates the consensus loop, the mempool and the peer rate limiter, and wires them together. */
 export function createProtocol(options: ProtocolOptions): Protocol {
   const { replica, key, clock, guardedWal, bodies, executor, pool, transport, listener } = options;
-  const fallback = new FallbackPeers(transport);
+  const peers = () => transport.connections.map((it) => it.key);
+  const fallback = new FallbackPeers({
+    peers,
+    isValidator: (peer) => loop.committees.current.indexOf(peer) !== undefined,
+    isStalled: () => follower.isStalled,
+  });
   const route = (peer: PeerKey): PeerKey => (loop.committees.hasLane ? peer : fallback.choose(peer));
   const mempool: NodeMempool = createMempool(options, () => loop, route);
   const loop: ConsensusLoop = new ConsensusLoop(replica, key, {
@@ -81,6 +88,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
         listener.event(event);
       },
       delivered(block) {
+        follower.delivered(block);
         mempool.core.ordered(block.height, block.transactions);
         listener.delivered(block);
       },
@@ -91,6 +99,13 @@ export function createProtocol(options: ProtocolOptions): Protocol {
       final(height, finality) {
         notifyFollowers(followers, height, finality);
         listener.final(height, finality);
+      },
+      archived: (block) => follower.final(block),
+      certified: (height) => follower.networkHeight.recordCertificate(height),
+      pong(from, pong) {
+        // Any peer can replay a validator's pong.
+        if (loop.committees.current.indexOf(from) !== undefined) follower.networkHeight.recordContact();
+        listener.pong(from, pong);
       },
     },
   });
@@ -104,21 +119,17 @@ export function createProtocol(options: ProtocolOptions): Protocol {
   const followers: FollowerLinks = {
     ownKey: key,
     committees: loop.committees,
-    peers: () => transport.peers.map((it) => it.key),
+    peers,
     send: (to, bytes) => void transport.send(to, "consensus", bytes),
   };
-  const forwarder = new Forwarder({
-    validators: () =>
-      transport.peers.map((it) => it.key).filter((it) => loop.committees.current.indexOf(it) !== undefined),
-    request: (to, name, body, timeoutMs) => transport.request(to, name, body, timeoutMs),
-  });
+  const follower: Follower = new Follower(options, loop, mempool);
   const submit: Protocol["submit"] = (transactions, client) => {
     // N-64: until the replica runs, an accepted transaction would never enter a lane.
     if (!loop.isRunning) return Promise.resolve(transactions.map(() => ({ status: "busy" })));
     if (loop.committees.hasLane) return mempool.submitHashed(transactions, client);
-    return Promise.all(transactions.map(({ bytes }) => forwarder.submit(bytes)));
+    return follower.submit(transactions.map((it) => it.bytes));
   };
-  return { loop, mempool, rateLimiter, submit };
+  return { loop, mempool, rateLimiter, follower, submit };
 }
 
 /** `loop` is a function because the mempool and the loop refer to each other. */
@@ -167,7 +178,7 @@ export function createPeerHandlers(
   { loop, mempool, rateLimiter }: Receivers,
   executor: Pick<ExecutorThread, "serveSnapshot">,
   { rejected, fault }: Pick<LoopListener, "rejected" | "fault">,
-  onPeerChange: (message: "peer up" | "peer down") => void,
+  onPeerChange: (message: "peer up" | "peer down", key: PeerKey) => void,
 ): TransportHandlers {
   return {
     frame(from, channel, bytes) {
@@ -197,7 +208,7 @@ export function createPeerHandlers(
       fault(from, "MALFORMED");
       return Promise.reject(new Error("unknown or malformed request"));
     },
-    peerUp: () => onPeerChange("peer up"),
-    peerDown: () => onPeerChange("peer down"),
+    peerUp: (key) => onPeerChange("peer up", key),
+    peerDown: (key) => onPeerChange("peer down", key),
   };
 }

@@ -64,6 +64,8 @@ export interface HomePaths {
   readonly files: string;
   readonly chain: string;
   readonly wal: string;
+  /** N-425: The transactions that a follower has acknowledged and that may not be in a block yet. */
+  readonly outbox: string;
   /** N-200: The SQLite database of the index. */
   readonly index: string;
   readonly adminSocket: string;
@@ -89,6 +91,7 @@ export function homePaths(home: string): HomePaths {
     chain: at("data", "chain"),
     index: at("data", "index.sqlite"),
     wal: at("data", "wal"),
+    outbox: at("data", "outbox"),
     adminSocket: adminSocketPath(home),
     signed: at("config", "validator_has_signed.json"),
     profile: at("data", "loop.cpuprofile"),

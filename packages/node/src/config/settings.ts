@@ -24,6 +24,7 @@ const file = { kind: "text", pattern: /^.{0,4096}$/, expected: "a file path", de
 
 const PORT_BASE = 7_700;
 const PORT_MAX = 65_535;
+export const ALLOWED_FOLLOWERS_MAX = 256;
 
 export const SETTINGS = {
   "port-base": {
@@ -47,7 +48,7 @@ export const SETTINGS = {
     defaultValue: "",
     pattern: /^(?:\/(?:ip4|ip6|dns|dns4|dns6)\/[^/]+\/tcp\/\d{1,5})?$/,
     expected: "a multiaddress such as /dns4/node.example.com/tcp/7701",
-    description: "Address to advertise to other validators, if it differs from the listen address",
+    description: "Address to advertise to other nodes, if it differs from the listen address",
   },
   "p2p.max-followers": {
     kind: "integer",
@@ -59,10 +60,25 @@ export const SETTINGS = {
   },
   "p2p.allowed-followers": {
     kind: "text",
-    pattern: /^(?:[0-9a-f]{64}(?:,[0-9a-f]{64}){0,63})?$/,
-    expected: "up to 64 comma-separated keys, each of 64 lowercase hex digits",
+    pattern: new RegExp(`^(?:[0-9a-f]{64}(?:,[0-9a-f]{64}){0,${ALLOWED_FOLLOWERS_MAX - 1}})?$`),
+    expected: `up to ${ALLOWED_FOLLOWERS_MAX} comma-separated keys, each of 64 lowercase hex digits`,
     defaultValue: "",
-    description: "Comma-separated keys of the followers to serve. A follower receives the whole ledger",
+    description:
+      "Comma-separated keys of the followers to serve. All followers also serve the keys that a validator lists. A follower receives the whole ledger",
+  },
+  "p2p.dial-validators": {
+    kind: "switch",
+    defaultValue: true,
+    description:
+      "Whether a follower connects to every validator. If false, it connects only to its configured peers and to other followers",
+  },
+  "p2p.gossip-peers": {
+    kind: "integer",
+    defaultValue: 4,
+    min: 0,
+    max: 32,
+    description:
+      "Number of discovered followers that a follower connects to, in addition to its configured peers",
   },
   "api.host": { ...host, defaultValue: "127.0.0.1", description: "Address to listen on for API requests" },
   "api.port": { kind: "port", offset: 2, description: "Port of the API" },

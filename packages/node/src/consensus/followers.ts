@@ -1,6 +1,5 @@
 import { type FinalityCertificate, message, type PeerKey } from "@touchmark/consensus";
 import { bytesToKey, encode, equalBytes, type Height } from "@touchmark/core";
-import type { Transport } from "../p2p/transport.ts";
 import type { CommitteeRegistry } from "./committees.ts";
 
 export interface FollowerLinks {
@@ -27,23 +26,34 @@ export function notifyFollowers(links: FollowerLinks, height: Height, finality: 
   for (const key of followers) send(key, bytes);
 }
 
+export interface FallbackLinks {
+  /** The connected peers. */
+  peers(): readonly PeerKey[];
+  isValidator(key: PeerKey): boolean;
+  /** Whether this node has been behind for a while without making progress. */
+  isStalled(): boolean;
+}
+
 /**
- * N-65: a follower addresses its requests to the validator set that it knows, which may be outdated. Requests
- * for a disconnected peer go to the connected peers in turn. This is safe because responses are verified.
+ * N-65: a follower addresses its requests to the validator set that it knows, which may be outdated or out of
+ * reach. Requests for a disconnected peer go to a connected one. This is safe because responses
+ * are verified.
  */
 export class FallbackPeers {
-  private readonly transport: Pick<Transport, "peers">;
-  private turn = 0;
+  private readonly links: FallbackLinks;
 
-  constructor(transport: Pick<Transport, "peers">) {
-    this.transport = transport;
+  constructor(links: FallbackLinks) {
+    this.links = links;
   }
 
-  /** Returns `peer` if it is connected, and otherwise the next connected peer, if there is one. */
+  /** Returns `peer` if it is connected, and otherwise a connected peer, if there is one. */
   choose(peer: PeerKey): PeerKey {
-    const { peers } = this.transport;
-    if (peers.some((it) => equalBytes(it.key, peer))) return peer;
-    this.turn += 1;
-    return peers[this.turn % Math.max(1, peers.length)]?.key ?? peer;
+    const peers = this.links.peers();
+    if (peers.some((it) => equalBytes(it, peer))) return peer;
+    // Validators come first, because the followers may be waiting for this node to publish the same block.
+    const validators = this.links.isStalled() ? [] : peers.filter((it) => this.links.isValidator(it));
+    const candidates = validators.length > 0 ? validators : peers;
+    // Random, because a rotation can fall in step with the retries and always pick the same peer for a block.
+    return candidates[Math.floor(Math.random() * candidates.length)] ?? peer;
   }
 }

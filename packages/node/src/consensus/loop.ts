@@ -168,7 +168,7 @@ export class ConsensusLoop {
       if (message.kind === "ping" && this.committees.current.indexOf(from) !== undefined)
         this.peerHeights.record(from, message.height);
       if (message.kind === "pong") this.options.listener.pong(from, message);
-      this.step({ kind: "message", from, message: verified });
+      this.accept(from, verified);
     }
   }
 
@@ -177,7 +177,14 @@ export class ConsensusLoop {
     const code = await this.options.verifierPool.verifyMessage(bytes, this.committees.known);
     if (code !== undefined) this.reject(from, message, code, currentEpoch);
     // biome-ignore lint/nursery/noUnsafeTypeAssertion: the verifier thread has checked its signatures
-    else this.step({ kind: "message", from, message: message as Verified });
+    else this.accept(from, message as Verified);
+  }
+
+  /** Passes a peer's verified message to the replica. */
+  accept(from: PeerKey, message: Verified): void {
+    if (message.kind === "finality" || message.kind === "block")
+      this.options.listener.certified?.(message.finality.height);
+    this.step({ kind: "message", from, message });
   }
 
   /** S-2 (b): tells the replica which keys may send transactions in the latest executed state. */
@@ -242,7 +249,10 @@ export class ConsensusLoop {
         });
         break;
       case "archive":
-        wal.whenDurable(() => executor.archive(effect.block));
+        wal.whenDurable(() => {
+          executor.archive(effect.block);
+          listener.archived?.(effect.block);
+        });
         break;
       case "serve":
         wal.whenDurable(() => void this.serve(effect));

@@ -88,6 +88,10 @@ export interface LoopListener {
   delivered(block: Block): void;
   executed(report: ExecutedReport): void;
   final(height: Height, finality: FinalityCertificate): void;
+  /** Y-1: a final height, with its batches. */
+  archived?(block: ArchivedBlock): void;
+  /** N-426: a peer sent a valid certificate for this height. */
+  certified?(height: Height): void;
   rejected(from: PeerKey, code: string): void;
   /** N-56: a peer broke the protocol or exceeded its rate limit. */
   fault(from: PeerKey, fault: PeerFault): void;

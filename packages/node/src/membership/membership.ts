@@ -6,29 +6,38 @@
 import { join } from "node:path";
 import type { ValidatorVersion } from "@touchmark/client";
 import { Committee, isValidatorKey, type MessageOf, type PeerKey } from "@touchmark/consensus";
-import { assert, equalBytes, type Hasher, must, type Signer } from "@touchmark/core";
+import { assert, equalBytes, type Hasher, hexToBytes, must, type Signer } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import { SINGLETON_KEY, SUPPORTED_VERSION, validatorSet } from "@touchmark/state";
 import type { Clock } from "../clock/clock.ts";
+import { splitList } from "../config/config.ts";
 import type { OpenedHome } from "../config/home.ts";
+import { toValidatorKeys } from "../execution/chain-genesis.ts";
 import type { ExecutorThread } from "../execution/executor-thread.ts";
 import type { Libp2pTransport } from "../p2p/libp2p-transport.ts";
 import type { PeerAddress, TransportHandlers } from "../p2p/transport.ts";
 import type { SigningGuard } from "../signer/signing-guard.ts";
 import { AddressBook } from "./address-book.ts";
+import { FollowerSet, type FollowerSetOptions } from "./follower-set.ts";
+import { DIRECTORY_REQUEST } from "./peer-directory.ts";
 import { ADDRESSES_REQUEST, membersIn, PeerSet } from "./peer-set.ts";
 import { encodeVersionResponse, PeerVersions, VERSION_REQUEST } from "./peer-versions.ts";
 import { encodeLaneResponse, LANE_REQUEST, SigningCheck } from "./signing-check.ts";
 import { ValidatorDuties } from "./validator-duties.ts";
 
 /** The request names that `Membership` serves. */
-export const MEMBER_REQUESTS: readonly string[] = [ADDRESSES_REQUEST, LANE_REQUEST, VERSION_REQUEST];
+export const MEMBER_REQUESTS: readonly string[] = [
+  ADDRESSES_REQUEST,
+  DIRECTORY_REQUEST,
+  LANE_REQUEST,
+  VERSION_REQUEST,
+];
 
 const SLOW_CHECK_MS = 60_000;
 const STILL_WAITING =
   "this validator is not signing yet: too few validators have reported how much of its lane they know. If most validator keys have changed since it last ran, use `recover` to get a new key";
 
-export interface MembershipOptions {
+export interface MembershipOptions extends Pick<FollowerSetOptions, "isBanned" | "fault" | "isCutOff"> {
   readonly home: OpenedHome;
   readonly signer: Signer;
   readonly executor: Pick<ExecutorThread, "reader" | "chainId">;
@@ -50,6 +59,7 @@ export class Membership {
   private readonly options: MembershipOptions;
   private readonly addresses: AddressBook;
   private readonly members: PeerSet;
+  private readonly followers: FollowerSet;
   private readonly versions: PeerVersions;
   private readonly check: SigningCheck | undefined;
   private readonly slowCheckTimer: NodeJS.Timeout | undefined;
@@ -62,11 +72,20 @@ export class Membership {
     this.options = options;
     this.versions = new PeerVersions((...request) => transport.request(...request));
     const { view } = executor.reader;
+    const keys = { chainId: executor.chainId, hasher, verifier: nativeVerifier, signer };
+    this.followers = new FollowerSet({
+      ...options,
+      ...keys,
+      path: join(home.paths.data, "followers"),
+      allowed: toValidatorKeys(
+        splitList(home.config["p2p.allowed-followers"]).flatMap((it) => hexToBytes(it) ?? []),
+      ),
+      target: home.config["p2p.gossip-peers"],
+      members: () => membersIn(view),
+      dial: (peers) => this.members.setDiscovered(peers),
+    });
     this.addresses = new AddressBook({
-      chainId: executor.chainId,
-      hasher,
-      verifier: nativeVerifier,
-      signer,
+      ...keys,
       path: join(home.paths.data, "addresses"),
       isMember: (peer) => membersIn(view).some((it) => equalBytes(it, peer)),
     });
@@ -74,6 +93,7 @@ export class Membership {
       ownKey: key,
       view,
       configured: home.config.peers,
+      dialsValidators: home.config["p2p.dial-validators"],
       transport: {
         admit: (peers) => options.admit(peers),
         request: (to, name, body, timeoutMs) => transport.request(to, name, body, timeoutMs),
@@ -82,6 +102,7 @@ export class Membership {
         },
       },
       addresses: this.addresses,
+      onMembersChange: () => this.followers.updateMembers(),
       onMembershipChange: (isMember) => {
         if (isMember) options.onBecameMember();
       },
@@ -110,7 +131,18 @@ export class Membership {
   announce(): void {
     const { home, transport } = this.options;
     const configured = home.config["p2p.announce"];
-    this.addresses.announce(configured === "" ? publicAddresses(transport.addresses) : [configured]);
+    const addresses = configured === "" ? publicAddresses(transport.addresses) : [configured];
+    this.addresses.announce(addresses);
+    this.followers.start(addresses, this.isMember);
+  }
+
+  get isMember(): boolean {
+    return this.members.isMember;
+  }
+
+  /** N-421: whether the key may connect as a follower. A member accepts only the followers that it lists. */
+  isPermitted(key: PeerKey): boolean {
+    return this.isMember ? this.followers.isAllowedHere(key) : this.followers.isPermitted(key);
   }
 
   /** N-64: resolves once this node may sign. Rejects if its WAL lacks something that it has signed. */
@@ -140,6 +172,7 @@ export class Membership {
       ...handlers,
       request: (from, name, body) => {
         if (name === ADDRESSES_REQUEST) return Promise.resolve(this.members.serveExchange(from, body));
+        if (name === DIRECTORY_REQUEST) return this.followers.serve(from, body);
         if (name === VERSION_REQUEST) return Promise.resolve(encodeVersionResponse());
         if (name !== LANE_REQUEST) return handlers.request(from, name, body);
         return Promise.resolve(encodeLaneResponse(this.options.guard.latestSeqOf(from)));
@@ -147,6 +180,7 @@ export class Membership {
       peerUp: (key) => {
         if (this.members.isAdmitted(key)) this.check?.peerUp(key);
         this.members.peerUp(key);
+        void this.followers.exchange(key);
         this.versions.forget(key);
         handlers.peerUp(key);
       },
@@ -162,6 +196,7 @@ export class Membership {
     this.check?.stop();
     this.duties?.close();
     this.members.close();
+    this.followers.close();
   }
 }
 

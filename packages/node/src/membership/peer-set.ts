@@ -20,10 +20,14 @@ export interface PeerSetOptions {
   /** The latest executed state. */
   readonly view: StateView;
   readonly configured: readonly ConfiguredPeer[];
+  /** N-422: whether a follower dials the members that are not configured. A member always does. */
+  readonly dialsValidators: boolean;
   readonly transport: Pick<Transport, "admit" | "request" | "peers">;
   readonly addresses: Pick<AddressBook, "addressesOf" | "merge" | "toBytes">;
   /** Called when this node's key becomes a member or stops being one. */
   onMembershipChange(isMember: boolean): void;
+  /** Called when the members have changed, before the new set is admitted. */
+  onMembersChange(): void;
 }
 
 /** L-19: the keys of the active, joining and leaving validators. */
@@ -36,6 +40,7 @@ export class PeerSet {
   private readonly options: PeerSetOptions;
   private members: ReadonlyMap<string, PeerKey> = new Map();
   private admitted: ReadonlySet<string> = new Set();
+  private discovered: readonly PeerAddress[] = [];
   private readonly leaving = new Map<string, { readonly key: PeerKey; readonly timer: NodeJS.Timeout }>();
   private readonly exchangeTimer: NodeJS.Timeout;
   private turn = 0;
@@ -68,11 +73,18 @@ export class PeerSet {
     if (current.size === before.size && [...current.keys()].every((name) => before.has(name))) return;
     const wasMember = this.isMember;
     this.members = current;
+    this.options.onMembersChange();
     for (const [name, key] of before) if (!current.has(name)) this.startGracePeriod(name, key);
     this.admit();
     if (this.isMember !== wasMember) this.options.onMembershipChange(this.isMember);
     // Address records of the new members may have arrived too early and been ignored.
     this.exchangeWithAll();
+  }
+
+  /** N-422: sets the followers to dial. Also disconnects the followers that are no longer permitted. */
+  setDiscovered(peers: readonly PeerAddress[]): void {
+    this.discovered = peers;
+    this.admit();
   }
 
   peerUp(key: PeerKey): void {
@@ -105,12 +117,14 @@ export class PeerSet {
     const wanted = new Map(
       [...this.members.values(), ...configuredKeys, ...leaving].map((key) => [bytesToKey(key), key]),
     );
+    const dialsAll = this.options.dialsValidators || this.isMember;
     const peers = [...wanted].map(([name, key]): PeerAddress => {
+      if (!dialsAll && !configuredAddresses.has(name)) return { key, addresses: [] };
       const all = new Set([...addresses.addressesOf(key), ...(configuredAddresses.get(name) ?? [])]);
       return { key, addresses: [...all] };
     });
     this.admitted = new Set(wanted.keys());
-    transport.admit(peers);
+    transport.admit([...peers, ...this.discovered.filter(({ key }) => !wanted.has(bytesToKey(key)))]);
   }
 
   /** Keys are never reused (G-4), so a validator key that is not a member has left for good. */

@@ -11,6 +11,9 @@ const IN_FLIGHT_MAX = 8;
 const QUEUE_MAX = 10_000;
 const REQUEST_TIMEOUT_MS = 3_000;
 const CODE_CHARS_MAX = 64;
+/** The most that the encoding of a bundle adds to each transaction. */
+const LENGTH_PREFIX_BYTES = 5;
+const BUSY: SubmitResult = { status: "busy" };
 
 /** N-67: one result per forwarded transaction. */
 export const submitResponse = list(
@@ -23,9 +26,31 @@ export const submitResponse = list(
   BUNDLE_MAX,
 );
 
-interface QueuedTransaction {
-  readonly bytes: Uint8Array;
-  resolve(it: SubmitResult): void;
+/** Part of a submission that fits in one request. */
+interface QueuedBundle {
+  readonly transactions: readonly Uint8Array[];
+  readonly bytes: number;
+  resolve(results: readonly SubmitResult[]): void;
+}
+
+function sizeOf(transaction: Uint8Array): number {
+  return transaction.length + LENGTH_PREFIX_BYTES;
+}
+
+/** Splits transactions into lists that each fit in one request, keeping their order. */
+export function splitIntoBundles(transactions: readonly Uint8Array[]): readonly (readonly Uint8Array[])[] {
+  const bundles: Uint8Array[][] = [];
+  let bytes = 0;
+  for (const transaction of transactions) {
+    const last = bundles.at(-1);
+    bytes += sizeOf(transaction);
+    if (last !== undefined && last.length < BUNDLE_MAX && bytes <= BYTES_MAX) last.push(transaction);
+    else {
+      bundles.push([transaction]);
+      bytes = sizeOf(transaction);
+    }
+  }
+  return bundles;
 }
 
 export interface ForwarderOptions {
@@ -40,7 +65,9 @@ export interface ForwarderOptions {
  */
 export class Forwarder {
   private readonly options: ForwarderOptions;
-  private readonly queue: QueuedTransaction[] = [];
+  private readonly queue: QueuedBundle[] = [];
+  /** The number of transactions in `queue`. */
+  private queued = 0;
   private inFlight = 0;
   private turn = 0;
   private isScheduled = false;
@@ -49,12 +76,17 @@ export class Forwarder {
     this.options = options;
   }
 
-  submit(bytes: Uint8Array): Promise<SubmitResult> {
-    if (this.queue.length >= QUEUE_MAX) return Promise.resolve({ status: "busy" });
-    return new Promise((resolve) => {
-      this.queue.push({ bytes, resolve });
-      this.schedule();
+  async submit(all: readonly Uint8Array[]): Promise<readonly SubmitResult[]> {
+    if (this.queued >= QUEUE_MAX) return all.map(() => BUSY);
+    this.queued += all.length;
+    this.schedule();
+    const results = splitIntoBundles(all).map((transactions) => {
+      const bytes = transactions.reduce((sum, it) => sum + sizeOf(it), 0);
+      return new Promise<readonly SubmitResult[]>((resolve) =>
+        this.queue.push({ transactions, bytes, resolve }),
+      );
     });
+    return (await Promise.all(results)).flat();
   }
 
   /** Transactions submitted in the same event loop iteration are sent together. */
@@ -67,19 +99,21 @@ export class Forwarder {
     });
   }
 
-  private takeBatch(): readonly QueuedTransaction[] {
-    let size = 0;
-    const count = this.queue.findIndex((it, i) => {
-      size += it.bytes.length;
-      return i > 0 && (size > BYTES_MAX || i >= BUNDLE_MAX);
+  private takeBatch(): readonly QueuedBundle[] {
+    let [bytes, count] = [0, 0];
+    const end = this.queue.findIndex((it, i) => {
+      bytes += it.bytes;
+      count += it.transactions.length;
+      return i > 0 && (bytes > BYTES_MAX || count > BUNDLE_MAX);
     });
-    return this.queue.splice(0, count < 0 ? this.queue.length : count);
+    return this.queue.splice(0, end < 0 ? this.queue.length : end);
   }
 
   /** Tries each validator until one responds. Resending is idempotent (L-4). */
-  private async forward(batch: readonly QueuedTransaction[]): Promise<void> {
+  private async forward(batch: readonly QueuedBundle[]): Promise<void> {
     this.inFlight += 1;
-    const transactions = batch.map(({ bytes }) => bytes);
+    const transactions = batch.flatMap((it) => it.transactions);
+    this.queued -= transactions.length;
     const body = encode(bundle, transactions);
     const validators = this.options.validators();
     this.turn += 1;
@@ -89,9 +123,10 @@ export class Forwarder {
       const response = await this.options
         .request(validator, SUBMIT_REQUEST, body, REQUEST_TIMEOUT_MS)
         .catch(() => undefined);
-      results = response === undefined ? undefined : decodeResults(response, batch.length);
+      results = response === undefined ? undefined : decodeResults(response, transactions.length);
     }
-    for (const [i, { resolve }] of batch.entries()) resolve(results?.[i] ?? { status: "busy" });
+    let next = 0;
+    for (const it of batch) it.resolve(it.transactions.map(() => results?.[next++] ?? BUSY));
     this.inFlight -= 1;
     this.schedule();
   }
@@ -106,7 +141,7 @@ function decodeResults(bytes: Uint8Array, count: number): readonly SubmitResult[
   });
 }
 
-/** Runs on the validator: submits each forwarded transaction like one from a local client. */
+/** Runs on the validator: submits forwarded transactions like those of a local client. */
 export async function serveSubmit(
   body: Uint8Array,
   submit: (transactions: readonly Uint8Array[]) => Promise<readonly SubmitResult[]>,

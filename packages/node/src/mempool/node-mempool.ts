@@ -114,6 +114,11 @@ export class NodeMempool {
     return true;
   }
 
+  /** N-423: receives the bodies of a final block. Their senders may be unknown to this node's state. */
+  receiveFinal(from: PeerKey, bodies: readonly Uint8Array[]): void {
+    this.core.receiveRequested(from, this.readHeaders(from, bodies));
+  }
+
   /** S-2 (d): serves a peer's request for bodies. Returns undefined if the request is malformed. */
   serveBodies(body: Uint8Array): Uint8Array | undefined {
     const txids = decode(bodiesRequest, body);

@@ -5,6 +5,7 @@
 import { noise } from "@chainsafe/libp2p-noise";
 import { yamux } from "@chainsafe/libp2p-yamux";
 import { generateKeyPairFromSeed } from "@libp2p/crypto/keys";
+import type { GossipSubComponents } from "@libp2p/gossipsub";
 import { identify } from "@libp2p/identify";
 import type { ConnectionProtector, Libp2p, MessageStream, Stream } from "@libp2p/interface";
 import { ping } from "@libp2p/ping";
@@ -22,7 +23,10 @@ export interface Libp2pNodeOptions {
   readonly limits: TransportLimits;
 }
 
-/** Streams for everything but requests: consensus, content, identify, ping, and some that are closing. */
+/** libp2p shares its components only with services. This one keeps them for gossipsub, which starts later. */
+export type Libp2pNode = Libp2p<{ internals: { readonly components: GossipSubComponents } }>;
+
+/** Streams for everything but requests: consensus, content, gossip, identify, ping, and some that are closing. */
 const OTHER_STREAMS_MAX = 16;
 const UPGRADES_MAX = 64;
 /** Long enough that a node that is busy for a few seconds is not disconnected. */
@@ -30,7 +34,7 @@ const PING_INTERVAL_MS = 10_000;
 const PING_TIMEOUT_MS = 15_000;
 
 /** Creates a stopped libp2p node with TCP (no delay), noise, yamux, identify and ping. */
-export async function createNode(options: Libp2pNodeOptions): Promise<Libp2p> {
+export async function createNode(options: Libp2pNodeOptions): Promise<Libp2pNode> {
   const { limits } = options;
   const streamsMax = OTHER_STREAMS_MAX + 2 * limits.requestsMax;
   return createLibp2p({
@@ -76,7 +80,11 @@ export async function createNode(options: Libp2pNodeOptions): Promise<Libp2p> {
       pingTimeout: { minTimeout: PING_TIMEOUT_MS, maxTimeout: PING_TIMEOUT_MS },
     },
     // Responds to libp2p's identify protocol but never starts it. Our handshake identifies peers (N-51).
-    services: { identify: identify({ runOnConnectionOpen: false }), ping: ping() },
+    services: {
+      identify: identify({ runOnConnectionOpen: false }),
+      ping: ping(),
+      internals: (components: GossipSubComponents) => ({ components }),
+    },
   });
 }
 

@@ -26,7 +26,7 @@ import {
   HandshakeSigner,
   protocolOf,
 } from "./handshake.ts";
-import { createNode, type Libp2pNodeOptions } from "./libp2p-node.ts";
+import { createNode, type Libp2pNode, type Libp2pNodeOptions } from "./libp2p-node.ts";
 import { Dialler, Link, Peer, type Session } from "./peer.ts";
 import { type Requester, Requests, requestProtocolOf } from "./requests.ts";
 import {
@@ -58,8 +58,8 @@ export interface Libp2pTransportOptions extends Omit<Libp2pNodeOptions, "limits"
   readonly isBarred?: (address: string) => boolean;
   /** N-56: whether to reject this key, even as a follower. */
   readonly isBanned?: (key: PeerKey) => boolean;
-  /** N-148: the keys, in hex, that may connect as followers without being passed to `admit`. */
-  readonly allowedFollowers?: ReadonlySet<string>;
+  /** N-421: whether this key may connect as a follower without being passed to `admit`. */
+  readonly isListed?: (key: PeerKey) => boolean;
   /** N-65: how many other peers may connect as followers. Defaults to 0. */
   readonly followersMax?: number;
   readonly limits?: Partial<TransportLimits>;
@@ -76,7 +76,7 @@ export class Libp2pTransport implements Transport {
   private readonly rejections: RejectionLog;
   private readonly dialler: Dialler;
   private unflushed = new Set<Peer>();
-  private node: Libp2p | undefined;
+  private node: Libp2pNode | undefined;
   private handlers: TransportHandlers | undefined;
   private handshaker: Handshaker | undefined;
   private requests: Requests | undefined;
@@ -104,6 +104,16 @@ export class Libp2pTransport implements Transport {
     );
   }
 
+  /** The connections that have completed the handshake. */
+  get connections(): readonly { readonly key: PeerKey; readonly connection: Connection }[] {
+    return [...this.established].map(([connection, { key }]) => ({ key, connection }));
+  }
+
+  /** The parts of libp2p that gossipsub needs. */
+  get components(): Libp2pNode["services"]["internals"]["components"] {
+    return must(this.node, "a started libp2p node").services.internals.components;
+  }
+
   async start(handlers: TransportHandlers): Promise<void> {
     const { limits, options } = this;
     const node = await createNode({ ...options, isBarred: options.isBarred ?? (() => false), limits });
@@ -127,7 +137,7 @@ export class Libp2pTransport implements Transport {
     const wanted = new Map(peers.map((it) => [bytesToKey(it.key), it]));
     wanted.delete(bytesToKey(this.ownKey));
     for (const [name, peer] of this.byKey) {
-      if (wanted.has(name) || (peer.isFollower && !this.isBanned(peer.key))) continue;
+      if (wanted.has(name) || (peer.isFollower && this.mayFollow(peer.key))) continue;
       this.byKey.delete(name);
       this.dialler.forget(peer);
       this.disconnect(peer);
@@ -213,16 +223,20 @@ export class Libp2pTransport implements Transport {
     };
   }
 
-  private isBanned(key: PeerKey): boolean {
-    return this.options.isBanned?.(key) === true;
+  private isListed(key: PeerKey): boolean {
+    return this.options.isListed?.(key) === true;
+  }
+
+  /** False once a follower is banned, or is removed from the list that allowed it. */
+  private mayFollow(key: PeerKey): boolean {
+    const { isBanned, followersMax = 0 } = this.options;
+    return isBanned?.(key) !== true && (followersMax > 0 || this.isListed(key));
   }
 
   private acceptsFollower(key: PeerKey): boolean {
-    if (this.isBanned(key)) return false;
-    const { allowedFollowers, followersMax = 0 } = this.options;
-    const isListed = (it: PeerKey) => allowedFollowers?.has(bytesToHex(it)) === true;
-    if (isListed(key)) return true;
-    return [...this.byKey.values()].filter((it) => it.isFollower && !isListed(it.key)).length < followersMax;
+    if (!this.mayFollow(key)) return false;
+    const unlisted = [...this.byKey.values()].filter((it) => it.isFollower && !this.isListed(it.key));
+    return this.isListed(key) || unlisted.length < (this.options.followersMax ?? 0);
   }
 
   private newFollower(key: PeerKey): Peer {

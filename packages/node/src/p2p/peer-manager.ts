@@ -1,7 +1,7 @@
 /**
- * N-56: penalises and bans peers. An "admitted" peer is a member or a peer named in the configuration, and is
- * scored by its key. Any other peer is scored by its host (IP address). At most f validators are banned at a
- * time: if more appear faulty, the fault is probably in this node.
+ * N-56: penalises and bans peers. An "admitted" peer is a member or a peer that this node dials. Admitted
+ * peers and listed followers are scored by key, and other peers by host (IP address). At most f validators are
+ * banned at a time: if more appear faulty, the fault is probably in this node.
  */
 import type { Committee, PeerKey } from "@touchmark/consensus";
 import { bytesToHex, equalBytes } from "@touchmark/core";
@@ -26,6 +26,8 @@ export interface PeerManagerOptions {
   readonly bans: readonly Ban[];
   /** The current committee. Undefined until the consensus loop exists. */
   readonly committee: () => Committee | undefined;
+  /** N-421: whether the key is that of a permitted follower. */
+  readonly isListed?: (key: PeerKey) => boolean;
   readonly now: () => number;
   readonly log: Pick<Log, "info" | "warn" | "error">;
   readonly metrics: Pick<NodeMetrics, "peerFault" | "bansChanged">;
@@ -79,7 +81,7 @@ export class PeerManager {
     const isVoter = this.options.committee()?.indexOf(from) !== undefined;
     // A validator is rate limited (N-57) but never penalised for load, because its votes are needed.
     if (fault === "FLOOD" && isVoter) return;
-    // N-65: a follower can change keys freely, so penalise its host, unless an admitted peer shares it.
+    // N-65: an unlisted follower can change keys freely, so penalise its host, unless an admitted peer shares it.
     const host = this.hostOfFollower(from);
     const blamesHost = host !== undefined && !this.hostsAdmittedPeer(host);
     this.scores.penalise(blamesHost ? host : bytesToHex(from), fault);
@@ -128,7 +130,7 @@ export class PeerManager {
   get report(): PeerReport {
     const peers = this.options.transport.peers.map((it) => {
       const [name, host] = [bytesToHex(it.key), sourceOf(hostOf(it.address))];
-      const hostScore = this.trusted.has(name) ? 0 : this.scores.scoreOf(host);
+      const hostScore = this.isScoredByKey(it.key) ? 0 : this.scores.scoreOf(host);
       return { ...it, score: Math.max(this.scores.scoreOf(name), hostScore) };
     });
     return { peers, bans: this.scores.bans };
@@ -142,9 +144,13 @@ export class PeerManager {
     this.apply();
   }
 
-  /** The host of a connected follower. Undefined if the key is admitted or not connected. */
+  private isScoredByKey(key: PeerKey): boolean {
+    return this.trusted.has(bytesToHex(key)) || this.options.isListed?.(key) === true;
+  }
+
+  /** The host of a connected follower. Undefined if the peer is scored by key or is not connected. */
   private hostOfFollower(key: PeerKey): Offender | undefined {
-    if (this.trusted.has(bytesToHex(key))) return undefined;
+    if (this.isScoredByKey(key)) return undefined;
     const connected = this.options.transport.peers.find((it) => equalBytes(it.key, key));
     return connected && sourceOf(hostOf(connected.address));
   }

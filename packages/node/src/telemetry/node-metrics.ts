@@ -50,6 +50,13 @@ export class NodeMetrics {
   private readonly uncertainty = this.metrics.gauge("clock_uncertainty_seconds", "Error bound from chrony");
   private readonly stateFetched = this.metrics.gauge("state_fetched_ratio", "State sync progress, 0 to 1");
   private readonly peers = this.metrics.gauge("peers", "Connected peers");
+  private readonly gossipPeers = this.metrics.gauge("gossip_peers", "Connected followers that gossip");
+  private readonly gossipMessages = this.metrics.counter(
+    "gossip_messages_total",
+    "Gossip messages received, without duplicates",
+    ["topic", "result"],
+  );
+  private readonly outbox = this.metrics.gauge("outbox_transactions", "Transactions in a follower's outbox");
   private readonly halted = this.metrics.gauge("halted", "1 if the node has halted");
   private readonly damagedReads = this.metrics.counter("damaged_reads_total", "Reads of damaged stored data");
   private readonly upgradeHeight = this.metrics.gauge("upgrade_height", "Height that needs a newer binary");
@@ -118,6 +125,15 @@ export class NodeMetrics {
     if (next !== undefined) this.ledgerVersion.set({ stage: "scheduled" }, next.version);
     setOrRemove(this.activationHeight, next?.from);
     setOrRemove(this.upgradeHeight, scheduled.find((it) => it.version > SUPPORTED_VERSION)?.from);
+  }
+
+  updateGossip(peers: number, outboxSize: number): void {
+    this.gossipPeers.set(peers);
+    this.outbox.set(outboxSize);
+  }
+
+  gossipMessage(topic: string, result: "accept" | "ignore" | "reject"): void {
+    this.gossipMessages.inc({ topic, result });
   }
 
   peerFault(fault: string): void {

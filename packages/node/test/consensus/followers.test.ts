@@ -1,8 +1,7 @@
 import { Committee, message, type PeerKey } from "@touchmark/consensus";
-import { compareBytes, decode, Epoch, Height, isRejection, must } from "@touchmark/core";
+import { compareBytes, decode, Epoch, equalBytes, Height, isRejection, must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { FallbackPeers, type FollowerLinks, notifyFollowers } from "../../src/consensus/followers.ts";
-import type { PeerStatus } from "../../src/p2p/transport.ts";
 import { keyOf } from "../p2p/nodes.ts";
 import { checkpointOf } from "../storage/wal/records.ts";
 
@@ -41,18 +40,28 @@ test("N-65 a rotating group of f + 1 validators sends each finality certificate 
   ]);
 });
 
-function among(...numbers: readonly number[]): (n: number) => number | undefined {
-  const status = { address: "", direction: "outbound" as const, since: 0, bytesIn: 0, bytesOut: 0 };
-  const counts = { framesIn: 0, framesOut: 0, queuedBytes: 0, framesDropped: 0 };
-  const peers = numbers.map((n): PeerStatus => ({ key: keyOf(n), ...status, ...counts }));
-  const fallback = new FallbackPeers({ peers });
-  const numberOf = (key: PeerKey) => [1, 2, 3, 4].find((n) => keyOf(n).join() === key.join());
-  return (n) => numberOf(fallback.choose(keyOf(n)));
+const NUMBERED = [1, 2, 3, 8, 9].map((n) => ({ n, key: keyOf(n) }));
+
+/** The peers that receive 200 requests for node `to`. Nodes 8 and 9 are followers. */
+function recipients(to: number, connected: readonly number[], isStalled = false): readonly number[] {
+  const numberOf = (key: PeerKey) => must(NUMBERED.find((it) => equalBytes(it.key, key))?.n, "a known key");
+  const peers = connected.map(keyOf);
+  const fallback = new FallbackPeers({
+    peers: () => peers,
+    isValidator: (key) => numberOf(key) < 8,
+    isStalled: () => isStalled,
+  });
+  const key = keyOf(to);
+  return [...new Set(Array.from({ length: 200 }, () => numberOf(fallback.choose(key))))].sort();
 }
 
-test("N-65 requests for a disconnected peer go to the connected peers in turn", () => {
-  const route = among(1, 2);
-  expect([route(1), route(2)]).toEqual([1, 2]);
-  expect(new Set([route(3), route(3)])).toEqual(new Set([1, 2]));
-  expect(among()(3)).toBe(3);
+test("N-65 requests for a disconnected validator go to the connected validators, and otherwise to followers", () => {
+  expect(recipients(1, [1, 2, 8])).toEqual([1]);
+  expect(recipients(3, [1, 2, 8])).toEqual([1, 2]);
+  expect(recipients(3, [8, 9])).toEqual([8, 9]);
+  expect(recipients(3, [])).toEqual([3]);
+});
+
+test("N-65 a follower whose validator does not serve it also sends requests to followers", () => {
+  expect(recipients(3, [1, 8], true)).toEqual([1, 8]);
 });

@@ -43,7 +43,10 @@ import { parseTracking } from "../../src/clock/clock-monitor.ts";
 import { isCostlyToVerify, isSendersFault } from "../../src/consensus/loop.ts";
 import { shareRequest } from "../../src/custody/share-relay.ts";
 import { fileRequest } from "../../src/files/file-protocol.ts";
+import { gossipedBlock } from "../../src/gossip/block-gossip.ts";
+import { gossipedTransactions } from "../../src/gossip/transaction-gossip.ts";
 import { addressRecords } from "../../src/membership/address-book.ts";
+import { directoryRecords, directoryRequest } from "../../src/membership/peer-directory.ts";
 import { laneNumber } from "../../src/membership/signing-check.ts";
 import { submitResponse } from "../../src/mempool/forwarder.ts";
 import { bodiesRequest, bundle } from "../../src/mempool/ports.ts";
@@ -250,6 +253,10 @@ export const TARGETS: readonly Target[] = [
   codec("snapshot-chunk", snapshotChunk),
   codec("consensus-chunk", chunk),
   codec("addresses", addressRecords),
+  codec("directory-request", directoryRequest),
+  codec("directory-records", directoryRecords),
+  codec("gossiped-block", gossipedBlock),
+  codec("gossiped-transactions", gossipedTransactions),
   codec("lane-response", laneNumber),
   codec("file-request", fileRequest),
   codec("submit-response", submitResponse),

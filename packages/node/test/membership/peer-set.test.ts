@@ -40,9 +40,9 @@ const numbersOf = (list: readonly PeerKey[]) =>
 const peers = () => numbersOf(admitted.map(({ key }) => key));
 
 /** Starts node 1, with nodes 2 and 6 as configured peers. */
-function start(): void {
+function start(dialsValidators = true): void {
   const addresses: Pick<AddressBook, "addressesOf" | "merge" | "toBytes"> = {
-    addressesOf: (key) => (key.join() === keyOf(2).join() ? [LEARNT] : []),
+    addressesOf: (key) => (numbersOf([key]).some((n) => n === 2 || n === 3) ? [LEARNT] : []),
     merge: () => false,
     toBytes: () => new Uint8Array(0),
   };
@@ -61,6 +61,8 @@ function start(): void {
       peers: [],
     },
     addresses,
+    dialsValidators,
+    onMembersChange: () => undefined,
     onMembershipChange: (isMember) => membershipChanges.push(isMember),
   });
 }
@@ -100,6 +102,17 @@ test("N-55, N-63 a peer is dialled at both its announced and its configured addr
   expect(new Map(addresses as [number, string[]][]).get(2)).toEqual([LEARNT, BOOTSTRAP]);
   members.peerUp(keyOf(3));
   expect(numbersOf(requested)).toEqual([3]);
+});
+
+test("N-422 a follower that does not dial validators dials only configured and discovered peers, until it joins", () => {
+  const dialled = () => numbersOf(admitted.filter((it) => it.addresses.length > 0).map((it) => it.key));
+  chain.setMembers(2, 3);
+  start(false);
+  members.setDiscovered([{ key: keyOf(5), addresses: [LEARNT] }]);
+  expect(dialled()).toEqual([2, 5, 6]);
+  chain.setMembers(1, 2, 3);
+  members.update();
+  expect(dialled()).toEqual([2, 3, 5, 6]);
 });
 
 test("N-64 the node is notified when its key becomes a member and when it stops being one", () => {

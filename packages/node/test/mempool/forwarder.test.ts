@@ -7,13 +7,13 @@ import { keyOf } from "../p2p/nodes.ts";
 const txidOf = (n: number) => toTxid(new Uint8Array(32).fill(n));
 
 /** A validator's result, determined by the transaction's first byte. */
-function resultOf(bytes: Uint8Array): Promise<SubmitResult> {
+function resultOf(bytes: Uint8Array): SubmitResult {
   const [n = 0] = bytes;
-  if (n === 200) return Promise.resolve({ status: "rejected", code: "BAD_SIGNATURE" });
-  return Promise.resolve(n === 201 ? { status: "busy" } : { status: "received", txid: txidOf(n) });
+  if (n === 200) return { status: "rejected", code: "BAD_SIGNATURE" };
+  return n === 201 ? { status: "busy" } : { status: "received", txid: txidOf(n) };
 }
 
-const resultsOf = (transactions: readonly Uint8Array[]) => Promise.all(transactions.map(resultOf));
+const resultsOf = (all: readonly Uint8Array[]) => Promise.resolve(all.map(resultOf));
 
 function forwarderTo(respond: (of: PeerKey, body: Uint8Array) => Promise<Uint8Array>, count = 3) {
   const bodies: number[] = [];
@@ -25,8 +25,8 @@ function forwarderTo(respond: (of: PeerKey, body: Uint8Array) => Promise<Uint8Ar
     },
   });
   const submit = (...firsts: readonly number[]) =>
-    Promise.all(firsts.map((first) => forwarder.submit(new Uint8Array(60_000).fill(first))));
-  return { submit, bodies };
+    forwarder.submit(firsts.map((first) => new Uint8Array(60_000).fill(first)));
+  return { forwarder, submit, bodies };
 }
 
 test("N-67 transactions are forwarded in batches, and each client gets the validator's result", async () => {
@@ -40,6 +40,16 @@ test("N-67 transactions are forwarded in batches, and each client gets the valid
   ]);
   expect(bodies).toHaveLength(2);
   expect(Math.max(...bodies)).toBeLessThanOrEqual(256 * 1024);
+});
+
+test("N-67 submissions of one event loop iteration share a request, and each gets its own results", async () => {
+  const { forwarder, bodies } = forwarderTo((_of, body) => serveSubmit(body, resultsOf));
+  const submissions = [[1, 200], [], [201], [2]].map((it) =>
+    forwarder.submit(it.map((n) => Uint8Array.of(n))),
+  );
+  const statuses = (await Promise.all(submissions)).map((it) => it.map(({ status }) => status));
+  expect(statuses).toEqual([["received", "rejected"], [], ["busy"], ["received"]]);
+  expect(bodies).toHaveLength(1);
 });
 
 test("N-67 the next validator is tried after a failure or a malformed response, and the result is busy if none responds", async () => {

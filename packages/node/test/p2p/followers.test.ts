@@ -1,4 +1,4 @@
-import { bytesToHex } from "@touchmark/core";
+import { equalBytes } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
 import { type Libp2pNode, makeNode, portOf } from "./libp2p-nodes.ts";
 import { keyOf, until } from "./nodes.ts";
@@ -11,8 +11,10 @@ afterEach(async () => {
 });
 
 async function started(n: number, followersMax: number, listed: readonly number[] = []): Promise<Libp2pNode> {
-  const allowedFollowers = new Set(listed.map((it) => bytesToHex(keyOf(it))));
-  const node = makeNode(n, { followersMax, allowedFollowers });
+  const node = makeNode(n, {
+    followersMax,
+    isListed: (key) => listed.some((it) => equalBytes(keyOf(it), key)),
+  });
   nodes.push(node);
   await node.transport.start(node.node);
   return node;
@@ -78,6 +80,18 @@ test("N-148 a listed follower connects, and an unlisted one can neither receive 
   ).rejects.toMatchObject({
     code: "PEER_UNAVAILABLE",
   });
+});
+
+test("N-421 a follower that is removed from the list is disconnected", async () => {
+  const listed = [2];
+  const [node, follower] = [await started(1, 0, listed), await started(2, 0)];
+  follow(follower, node);
+  await until(() => node.node.sees(follower.node));
+  node.transport.admit([]);
+  expect(node.node.sees(follower.node)).toBe(true);
+  listed.pop();
+  node.transport.admit([]);
+  expect(node.node.sees(follower.node)).toBe(false);
 });
 
 test("N-148 a listed follower does not take the slot of an unlisted one", async () => {

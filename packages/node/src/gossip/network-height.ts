@@ -1,0 +1,52 @@
+import type { Params } from "@touchmark/consensus";
+import { Height, type Nanos, SECOND } from "@touchmark/core";
+
+/** Validators reply to a ping every 3 s, and followers announce a certificate every 2 s. */
+const SILENCE_MAX = 10n * SECOND;
+/** How late the block of an idle chain (V-3) may be before this node assumes that it is cut off. */
+const IDLE_MARGIN = 30n * SECOND;
+
+/** This node's latest final block. */
+export interface Head {
+  readonly height: Height;
+  readonly horizon: Nanos;
+}
+
+/** N-426: a follower's estimate of the network's height. It uses only verified certificates. */
+export class NetworkHeight {
+  private readonly params: Pick<Params, "idleInterval" | "window">;
+  private readonly now: () => Nanos;
+  private certified = Height.of(0);
+  private contactAt: Nanos | undefined;
+
+  constructor(params: NetworkHeight["params"], now: () => Nanos) {
+    this.params = params;
+    this.now = now;
+  }
+
+  /** A peer sent a valid certificate for this height. */
+  recordCertificate(height: Height): void {
+    if (height > this.certified) this.certified = height;
+    this.recordContact();
+  }
+
+  /** A validator replied to a ping. If this node is behind, the validator also sends a certificate (P-6). */
+  recordContact(): void {
+    this.contactAt = this.now();
+  }
+
+  /** Whether a certificate proves that there is a later final block than this height. */
+  isAbove(height: number): boolean {
+    return this.certified > height;
+  }
+
+  /** Undefined if this node cannot tell, because its peers are silent or are themselves cut off. */
+  estimate(head: Head): Height | undefined {
+    const { idleInterval, window } = this.params;
+    const now = this.now();
+    if (this.certified > head.height + window) return this.certified;
+    const isSilent = this.contactAt === undefined || now - this.contactAt > SILENCE_MAX;
+    if (isSilent || now - head.horizon > idleInterval + IDLE_MARGIN) return undefined;
+    return Height.of(Math.max(this.certified, head.height));
+  }
+}

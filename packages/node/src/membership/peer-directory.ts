@@ -1,0 +1,247 @@
+/**
+ * N-421: which followers belong to the network, and where they are. Each node signs one record. A member's
+ * record lists the followers that it allows, and a follower's record lists its addresses. Any node can relay
+ * a record, but none can alter it.
+ */
+import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { isValidatorKey, type PeerKey, validatorKey } from "@touchmark/consensus";
+import {
+  assert,
+  binary,
+  bytesToKey,
+  type Digest,
+  decode,
+  domainDigest,
+  Epoch,
+  encode,
+  type Hasher,
+  integer,
+  isRejection,
+  list,
+  optional,
+  type Rejection,
+  reject,
+  SIGNATURE_BYTES,
+  type SignatureVerifier,
+  type Signer,
+  text,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
+import { ADDRESS_CHARS_MAX, ADDRESSES_MAX, isAddress } from "../config/config.ts";
+import { ALLOWED_FOLLOWERS_MAX } from "../config/settings.ts";
+import type { PeerAddress } from "../p2p/transport.ts";
+import { trySign } from "../signer/key-holder.ts";
+
+/** The request in which a node sends its own record and fetches the records that it lacks. */
+export const DIRECTORY_REQUEST = "directory";
+
+/** Beyond this many records, those of further followers are not stored. */
+const FOLLOWER_RECORDS_MAX = 2_048;
+/** L-19: allows for every member as well. */
+const RECORDS_MAX = FOLLOWER_RECORDS_MAX + 128;
+const RESPONSE_RECORDS_MAX = 256;
+const NO_EPOCH = Epoch.of(0);
+
+const versionFields = {
+  key: validatorKey,
+  /** A newer record for the same key has a higher number. */
+  number: integer(1, Number.MAX_SAFE_INTEGER),
+} as const;
+const recordFields = {
+  ...versionFields,
+  addresses: list(text(1, ADDRESS_CHARS_MAX), 0, ADDRESSES_MAX),
+  followers: list(validatorKey, 0, ALLOWED_FOLLOWERS_MAX),
+} as const;
+const unsignedRecord = tuple(recordFields);
+const recordSchema = tuple({ ...recordFields, signature: binary(SIGNATURE_BYTES) });
+type DirectoryRecord = ValueOf<typeof recordSchema>;
+type RecordContent = Pick<DirectoryRecord, "addresses" | "followers">;
+
+export const directoryRecords = list(recordSchema, 0, RECORDS_MAX);
+export const directoryRequest = tuple({
+  own: optional(recordSchema),
+  known: list(tuple(versionFields), 0, RECORDS_MAX),
+});
+
+export interface PeerDirectoryOptions {
+  readonly chainId: string;
+  readonly hasher: Hasher;
+  readonly verifier: SignatureVerifier;
+  /** Signs with the validator key. */
+  readonly signer: Signer;
+  /** The file in which records survive a restart. */
+  readonly path: string;
+  /** The keys in this node's `p2p.allowed-followers`. */
+  readonly allowed: readonly PeerKey[];
+  /** The members in the latest executed state. */
+  members(): readonly PeerKey[];
+  /** Milliseconds since the Unix epoch. */
+  now(): number;
+  /** Called when the set of permitted followers may have changed. */
+  onPermissionsChange(): void;
+}
+
+export class PeerDirectory {
+  private readonly options: PeerDirectoryOptions;
+  private readonly ownKey: PeerKey;
+  private readonly records = new Map<string, DirectoryRecord>();
+  private members: ReadonlySet<string> = new Set();
+  private permitted: ReadonlySet<string> = new Set();
+  private content: RecordContent | undefined;
+  private own: DirectoryRecord | undefined;
+  /** The highest number of this node's key that it has seen, including those of earlier runs. */
+  private ownNumber = 0;
+  private isSaved = true;
+  private turn = 0;
+
+  constructor(options: PeerDirectoryOptions) {
+    const { publicKey } = options.signer;
+    assert(isValidatorKey(publicKey), "a validator key must be an Ed25519 key");
+    this.options = options;
+    this.ownKey = publicKey;
+    this.updateMembers();
+  }
+
+  /** Loads the saved records, so that a restart does not depend on the configured peers. */
+  load(): void {
+    try {
+      this.merge(readFileSync(this.options.path));
+    } catch {
+      // No file yet. The records will come from peers.
+    }
+  }
+
+  save(): void {
+    if (this.isSaved) return;
+    this.isSaved = true;
+    const { path } = this.options;
+    try {
+      writeFileSync(`${path}.new`, encode(directoryRecords, [...this.records.values()]), { mode: 0o600 });
+      renameSync(`${path}.new`, path);
+    } catch {
+      // Not fatal: the configured peers still work, and the WAL reports a failing disk (N-32).
+    }
+  }
+
+  /** Sets this node's record. A member publishes its allowed followers, and a follower its addresses. */
+  announce(addresses: readonly string[]): void {
+    this.content = this.members.has(bytesToKey(this.ownKey))
+      ? { addresses: [], followers: this.options.allowed }
+      : { addresses: addresses.slice(0, ADDRESSES_MAX), followers: [] };
+    this.own = undefined;
+  }
+
+  /** Whether this node or a current member lists the key as an allowed follower. */
+  isPermitted(key: PeerKey): boolean {
+    return this.permitted.has(bytesToKey(key));
+  }
+
+  /** The permitted followers whose addresses are known. */
+  get followers(): readonly PeerAddress[] {
+    return [...this.records].flatMap(([name, { key, addresses }]) =>
+      this.members.has(name) || addresses.length === 0 ? [] : [{ key, addresses }],
+    );
+  }
+
+  /** Call when the members change. The list of a former member no longer counts. */
+  updateMembers(): void {
+    this.members = new Set(this.options.members().map(bytesToKey));
+    const listed = [...this.members].flatMap((name) => this.records.get(name)?.followers ?? []);
+    this.permitted = new Set([...this.options.allowed, ...listed].map(bytesToKey));
+    for (const name of this.records.keys()) if (!this.isRelevant(name)) this.records.delete(name);
+  }
+
+  createRequest(): Uint8Array {
+    const own = this.ownRecord();
+    const known = [...this.records.values(), ...(own === undefined ? [] : [own])];
+    return encode(directoryRequest, { own, known: known.map(({ key, number }) => ({ key, number })) });
+  }
+
+  /** Stores the requester's record, and returns the records that the requester lacks, members first. */
+  serve(body: Uint8Array): Uint8Array | Rejection<"DIRECTORY"> {
+    const request = decode(directoryRequest, body);
+    if (isRejection(request) || (request.own !== undefined && !this.storeAll([request.own])))
+      return reject("DIRECTORY");
+    const known = new Map(request.known.map(({ key, number }) => [bytesToKey(key), number]));
+    const own = this.ownRecord();
+    const all = [...(own === undefined ? [] : [own]), ...this.records.values()];
+    const newer = all.filter(({ key, number }) => number > (known.get(bytesToKey(key)) ?? 0));
+    const followers = newer.filter((it) => !this.isFromMember(it));
+    // The requester may discard some records every time. Rotating the start keeps those from hiding others.
+    this.turn += RESPONSE_RECORDS_MAX / 2;
+    const rotated = [...followers.splice(this.turn % Math.max(1, followers.length)), ...followers];
+    const records = [...newer.filter((it) => this.isFromMember(it)), ...rotated];
+    return encode(directoryRecords, records.slice(0, RESPONSE_RECORDS_MAX));
+  }
+
+  /** Stores the records of a response. Returns false if it is invalid, which an honest peer's never is. */
+  merge(bytes: Uint8Array): boolean {
+    const records = decode(directoryRecords, bytes);
+    return !isRejection(records) && this.storeAll(records);
+  }
+
+  private storeAll(records: readonly DirectoryRecord[]): boolean {
+    // Members first, because their lists decide which other records are stored.
+    const ofMembers = records.filter((it) => this.isFromMember(it));
+    return [...ofMembers, ...records].every((it) => this.store(it));
+  }
+
+  private store(record: DirectoryRecord): boolean {
+    const name = bytesToKey(record.key);
+    const isOwn = name === bytesToKey(this.ownKey);
+    const known = isOwn ? this.ownNumber : this.records.get(name)?.number;
+    if (record.number <= (known ?? 0) || !(isOwn || this.isRelevant(name))) return true;
+    const isMember = this.members.has(name);
+    if (known === undefined && !isMember && this.records.size >= FOLLOWER_RECORDS_MAX) return true;
+    if (!this.isValid(record)) return false;
+    if (isOwn) {
+      // The clock was ahead in an earlier run. The next record supersedes that run's record.
+      this.ownNumber = record.number;
+      this.own = undefined;
+      return true;
+    }
+    this.records.set(name, record);
+    this.isSaved = false;
+    if (isMember) {
+      this.updateMembers();
+      this.options.onPermissionsChange();
+    }
+    return true;
+  }
+
+  /** Numbered by the clock, so that the record of each run supersedes the previous one without stored state. */
+  private ownRecord(): DirectoryRecord | undefined {
+    if (this.own !== undefined || this.content === undefined) return this.own;
+    const { signer, now } = this.options;
+    const record = { key: this.ownKey, number: Math.max(now(), this.ownNumber + 1), ...this.content };
+    const signature = trySign(() => signer.sign(this.digestOf(record)));
+    // N-102: the signer is unavailable. The next exchange tries again.
+    if (signature === undefined) return undefined;
+    this.ownNumber = record.number;
+    this.own = { ...record, signature };
+    return this.own;
+  }
+
+  private isFromMember({ key }: DirectoryRecord): boolean {
+    return this.members.has(bytesToKey(key));
+  }
+
+  private isRelevant(name: string): boolean {
+    return this.members.has(name) || this.permitted.has(name);
+  }
+
+  private isValid(record: DirectoryRecord): boolean {
+    const { key: publicKey, signature, addresses } = record;
+    if (!addresses.every(isAddress)) return false;
+    const message = this.digestOf(record);
+    return this.options.verifier.verify({ algorithm: "ed25519", publicKey, message, signature });
+  }
+
+  /** Shares its type with N-63, which remote signers already allow. The field counts tell the two apart. */
+  private digestOf({ key, number, addresses, followers }: Omit<DirectoryRecord, "signature">): Digest {
+    const { hasher, chainId } = this.options;
+    const fields = encode(unsignedRecord, { key, number, addresses, followers });
+    return domainDigest(hasher, { type: "address", chainId, epoch: NO_EPOCH }, fields);
+  }
+}
