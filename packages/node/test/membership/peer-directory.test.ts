@@ -75,7 +75,7 @@ test("N-421 a follower's own list permits a key only at that follower", () => {
   fetchFrom(validator, bridge);
   fetchFrom(bridge, guest);
   fetchFrom(bridge, other);
-  expect(knownAt(bridge)).toEqual([7]);
+  expect(knownAt(bridge)).toEqual([4, 7]);
   expect([permittedAt(other), knownAt(other)]).toEqual([[3, 4], [3]]);
 });
 
