@@ -13,7 +13,7 @@ describe("N-205 N-206 the catalogue", () => catalogueSuite(newSqlite));
 describe("N-207 N-208 N-209 production", () => productionSuite(newSqlite));
 describe("N-300 N-301 maintenance", () => maintenanceSuite(newSqlite));
 describe("N-310 N-311 N-312 N-313 N-315 N-316 recalls", () => recallSuite(newSqlite));
-describe("N-290 N-291 N-292 N-342 statements", () => statementSuite(newSqlite));
+describe("N-290 N-291 N-292 N-342 N-432 statements", () => statementSuite(newSqlite));
 
 test("N-203 a corrupt file fails queries until a rebuild replaces it", async () => {
   const settings = await newSqlite();
