@@ -110,12 +110,20 @@ export function domainPrefix({ type, chainId, epoch }: Domain): Uint8Array {
 const PREIMAGE = new Writer();
 
 /**
- * W-9: the digest that a signature in this domain covers. The concatenated `fields` must be an unambiguous
- * encoding: within one type, different values must give different bytes.
+ * W-9: the digest that a signature in this domain covers. `fields` must be an unambiguous encoding: within
+ * one type, different values must give different bytes.
  */
-export function domainDigest(hasher: Hasher, domain: Domain, ...fields: readonly Uint8Array[]): Digest {
+export function domainDigest(hasher: Hasher, domain: Domain, fields: Uint8Array): Digest {
+  return domainDigestOfParts(hasher, domain, [fields]);
+}
+
+/**
+ * The `domainDigest` of the concatenated parts, without allocating them. The boundaries are not hashed, so
+ * at most one part may vary in length.
+ */
+export function domainDigestOfParts(hasher: Hasher, domain: Domain, parts: readonly Uint8Array[]): Digest {
   PREIMAGE.reset();
   PREIMAGE.append(domainPrefix(domain));
-  for (const field of fields) PREIMAGE.append(field);
+  for (const part of parts) PREIMAGE.append(part);
   return hasher.sha256(PREIMAGE.view());
 }

@@ -29,7 +29,7 @@ import type { Actor } from "./actor.ts";
 import {
   type Chain,
   type Context,
-  chainDigest,
+  chainDigestOfParts,
   type EventDefinition,
   type Operation,
   type TimerName,
@@ -239,7 +239,7 @@ export class RunContext implements Context {
   private timerEntry(name: string, due: Nanos, fields: object): { key: TimerKey; value: Named } {
     const value = { kind: name, ...fields };
     const bytes = encode(this.registry.timerSchema, value);
-    const id = chainDigest(this.chain, "timer", u64ToBytes(due), bytes, this.chain.secret);
+    const id = chainDigestOfParts(this.chain, "timer", [u64ToBytes(due), bytes, this.chain.secret]);
     return { key: { due, id }, value };
   }
 }

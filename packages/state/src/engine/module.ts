@@ -8,6 +8,7 @@
 import {
   type Digest,
   domainDigest,
+  domainDigestOfParts,
   Epoch,
   type Fields,
   type Hasher,
@@ -48,7 +49,16 @@ export function chainDigest(
   type: string,
   ...parts: readonly Uint8Array[]
 ): Digest {
-  return domainDigest(hasher, { type, chainId, epoch: NO_EPOCH }, ...parts);
+  return domainDigest(hasher, { type, chainId, epoch: NO_EPOCH }, bytes);
+}
+
+/** The `chainDigest` of the concatenated parts. At most one part may vary in length. */
+export function chainDigestOfParts(
+  { chainId, hasher }: ChainHasher,
+  type: string,
+  parts: readonly Uint8Array[],
+): Digest {
+  return domainDigestOfParts(hasher, { type, chainId, epoch: NO_EPOCH }, parts);
 }
 
 /** L-7: the kind of key that signed, which determines the operations it may send. */

@@ -17,7 +17,7 @@ import {
 } from "@touchmark/core";
 import { listRoot } from "../merkle/list-tree.ts";
 import { choice } from "../records/fields.ts";
-import { type ChainHasher, chainDigest } from "./module.ts";
+import { type ChainHasher, chainDigest, chainDigestOfParts } from "./module.ts";
 import { codeSchema, EVENTS_MAX, type Receipt, refusalSchema } from "./receipt.ts";
 import type { Registry } from "./registry.ts";
 import { eventDigest, eventSalt, type SaltSource, saltedDigest, saltOf } from "./salt.ts";
@@ -68,7 +68,7 @@ export function receiptDigests(
 
 /** Binds the number of receipts, which fixes the shape of their tree. */
 export function receiptsRootOfTree(chain: ChainHasher, count: number, treeRoot: Digest): Digest {
-  return chainDigest(chain, "receipts", u64ToBytes(BigInt(count)), treeRoot);
+  return chainDigestOfParts(chain, "receipts", [u64ToBytes(BigInt(count)), treeRoot]);
 }
 
 /** L-15: `digests` is the result of `receiptDigests`. */

@@ -4,7 +4,7 @@
  * salt, and can then check the digest without the secret.
  */
 import type { Digest } from "@touchmark/core";
-import { type Chain, type ChainHasher, chainDigest } from "./module.ts";
+import { type Chain, type ChainHasher, chainDigestOfParts } from "./module.ts";
 
 export type SaltSource = Pick<Chain, "chainId" | "hasher" | "secret">;
 
@@ -18,7 +18,7 @@ type ContentType = keyof typeof SALT_TYPES;
  */
 export function saltOf(chain: SaltSource, type: ContentType, cause: Digest, content: Uint8Array): Digest {
   // The secret comes last, which rules out length extension.
-  return chainDigest(chain, SALT_TYPES[type], cause, content, chain.secret);
+  return chainDigestOfParts(chain, SALT_TYPES[type], [cause, content, chain.secret]);
 }
 
 /** Commits to `content` without revealing it. */
@@ -28,7 +28,7 @@ export function saltedDigest(
   salt: Digest,
   content: Uint8Array,
 ): Digest {
-  return chainDigest(chain, type, salt, content);
+  return chainDigestOfParts(chain, type, [salt, content]);
 }
 
 /** `event` is in its receipt encoding: its number, then its fields (W-7). */
