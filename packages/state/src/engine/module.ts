@@ -44,11 +44,7 @@ export interface Chain {
 export type ChainHasher = Pick<Chain, "chainId" | "hasher">;
 
 /** W-9: a digest bound to the chain and to a purpose. Ledger digests do not depend on the epoch. */
-export function chainDigest(
-  { chainId, hasher }: ChainHasher,
-  type: string,
-  ...parts: readonly Uint8Array[]
-): Digest {
+export function chainDigest({ chainId, hasher }: ChainHasher, type: string, bytes: Uint8Array): Digest {
   return domainDigest(hasher, { type, chainId, epoch: NO_EPOCH }, bytes);
 }
 
