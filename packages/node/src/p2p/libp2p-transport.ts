@@ -65,6 +65,9 @@ export interface Libp2pTransportOptions extends Omit<Libp2pNodeOptions, "limits"
   readonly limits?: Partial<TransportLimits>;
 }
 
+/** N-65: the lists can be longer than the connection limit, and members must still be able to connect. */
+const LISTED_FOLLOWERS_MAX = 64;
+
 export class Libp2pTransport implements Transport {
   private readonly options: Libp2pTransportOptions;
   private readonly limits: TransportLimits;
@@ -235,8 +238,11 @@ export class Libp2pTransport implements Transport {
 
   private acceptsFollower(key: PeerKey): boolean {
     if (!this.mayFollow(key)) return false;
-    const unlisted = [...this.byKey.values()].filter((it) => it.isFollower && !this.isListed(it.key));
-    return this.isListed(key) || unlisted.length < (this.options.followersMax ?? 0);
+    const isListed = this.isListed(key);
+    const alike = [...this.byKey.values()].filter(
+      (it) => it.isFollower && this.isListed(it.key) === isListed,
+    );
+    return alike.length < (isListed ? LISTED_FOLLOWERS_MAX : (this.options.followersMax ?? 0));
   }
 
   private newFollower(key: PeerKey): Peer {

@@ -23,7 +23,7 @@ test("N-74 the network height is the one that f + 1 validators report, whatever 
   expect(heights.networkHeight(committee)).toBe(20);
 });
 
-test("N-74, E-2 a sole validator needs no reports, and its followers use its report", () => {
+test("N-74, E-2 a sole validator needs no reports", () => {
   const heights = new PeerHeights();
   expect(heights.networkHeight(committeeOf(1))).toBe(0);
   report(heights, keyOf(1), 30);

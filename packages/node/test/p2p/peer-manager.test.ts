@@ -16,6 +16,8 @@ const ALL: readonly PeerAddress[] = [
   ...[EVIL, OTHER, JOINER].map((key) => ({ key, addresses: [] })),
 ];
 
+const LISTED = keyOf(8);
+
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
@@ -37,6 +39,7 @@ class Rig {
       allowed,
       bans,
       committee: () => committee,
+      isListed: (key) => key === LISTED,
       now: Date.now,
       log: {
         info: (message) => this.logged.push(message),
@@ -173,6 +176,14 @@ test("N-56, N-65 a follower is banned by host, because a new key costs nothing",
   rig.faults(second, "MALFORMED", 2);
   expect(rig.manager.isBanned(second)).toBe(true);
   expect(rig.manager.isBarred("/ip4/10.0.0.2/tcp/1")).toBe(false);
+});
+
+test("N-56, N-421 a permitted follower is banned by key, so other followers on its host stay connected", () => {
+  const rig = new Rig();
+  rig.connect(LISTED, "192.0.2.7");
+  rig.faults(LISTED, "SIGNATURE", 2);
+  expect(rig.manager.isBanned(LISTED)).toBe(true);
+  expect(rig.manager.isBarred("/ip4/192.0.2.7/tcp/1")).toBe(false);
 });
 
 test("N-56 an attacker with many keys uses bounded memory and cannot evict a validator's record", () => {
