@@ -69,12 +69,12 @@ test("N-410 a full queue still accepts small transactions from light senders and
 test("N-410 a forged transaction does not cost the named sender its turn", () => {
   const rig = fullRig();
   const others = rig.createMany(500, (index) => 1 + (index % 50));
-  rig.submit([rig.create(77, { isForged: true }), ...others, rig.create(77)]);
+  rig.submit([rig.create(77, { isForged: true }), ...others, ...rig.createMany(10, () => 77)]);
   rig.run(1);
-  rig.executeBlock(40);
+  rig.executeBlock(80);
   rig.run(10);
-  // 60 turns complete the first round. The forgery then frees one more, which is not at sender 77's place.
-  expect(rig.timestamped).toHaveLength(61);
+  // The block frees 120 turns, and the forgery then frees one more.
+  expect(rig.timestamped).toHaveLength(121);
   expect(rig.timestamped.at(-1)).toMatchObject({ sender: 77, isForged: false });
 });
 
