@@ -101,21 +101,23 @@ export class Sightings {
     const { metadata } = record;
     if (metadata === undefined || record.isSighted || record.orderedAt !== undefined) return;
     if (!this.context.state.runsLane) return;
+    const { committee } = this.context.state;
+    const carriers = record.carrierCount;
+    const isTimely = this.isTimely(metadata, timestamp, carriers);
     // O-2: an ordered or expired transaction may have been sighted before, in a batch since pruned.
     if (
       this.context.state.isFinished(record) ||
-      !this.isTimely(metadata, timestamp, this.context.state.committee.n)
+      !(isTimely || this.isTimely(metadata, timestamp, committee.n))
     ) {
       this.decline(record, "WINDOW");
       return;
     }
-    const carriers = record.carrierCount;
-    if (!this.isTimely(metadata, timestamp, carriers)) {
+    if (!isTimely) {
       // S-2 (a): wait, because the required validity drops with each further lane that carries it.
       this.wait(record, "validity");
       return;
     }
-    const isShared = carriers > this.context.state.committee.f;
+    const isShared = carriers > committee.f;
     if (!isShared && !this.admission.accepts(metadata.sender)) this.wait(record, "sender");
     else if (this.hasCapacityFor(record)) this.sight(record, timestamp);
     else this.wait(record, "capacity");

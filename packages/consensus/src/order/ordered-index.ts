@@ -1,6 +1,7 @@
-import { DIGEST_BYTES, must, type Nanos, type Txid } from "@touchmark/core";
+import { must, type Nanos, type Txid } from "@touchmark/core";
 import { CHUNK_ENTRIES_MAX } from "../protocol/messages.ts";
 import type { PackedChunk } from "../protocol/packed-chunk.ts";
+import type { TxidHash } from "./txid-hash.ts";
 
 /** Shards resize independently, so that one resize moves only a few thousand entries. */
 const SHARD_BITS = 8;
@@ -17,14 +18,13 @@ const EMPTY = 0;
  * needs about 16 bytes per transaction and no objects.
  */
 export class OrderedIndex {
-  private readonly seed: number;
+  private readonly hash: TxidHash;
   private readonly shards: (Shard | undefined)[] = [];
   private readonly chunks = new Map<number, PackedChunk>();
   private nextId = 0;
 
-  /** `seed` keeps senders from choosing txids that collide. It never affects a result. */
-  constructor(seed: number) {
-    this.seed = seed;
+  constructor(hash: TxidHash) {
+    this.hash = hash;
   }
 
   /** Returns the chunk's id. */
@@ -38,7 +38,7 @@ export class OrderedIndex {
   /** Replaces a chunk with a longer one that starts with the same entries. */
   extend(id: number, chunk: PackedChunk): void {
     for (let i = this.chunks.get(id)?.length ?? 0; i < chunk.length; i++) {
-      const hash = this.hash(chunk.bytes, chunk.txidOffset(i));
+      const hash = this.hash.of(chunk.bytes, chunk.txidOffset(i));
       this.shardOf(hash).insert(hash, (id << POSITION_BITS) | i);
     }
     this.chunks.set(id, chunk);
@@ -47,15 +47,14 @@ export class OrderedIndex {
   remove(id: number): void {
     const chunk = must(this.chunks.get(id), "indexed chunk");
     for (let i = 0; i < chunk.length; i++) {
-      const hash = this.hash(chunk.bytes, chunk.txidOffset(i));
+      const hash = this.hash.of(chunk.bytes, chunk.txidOffset(i));
       this.shardOf(hash).remove(hash, (id << POSITION_BITS) | i);
     }
     this.chunks.delete(id);
   }
 
   /** The transaction's `validUntil`, if a chunk contains it. */
-  find(txid: Txid): Nanos | undefined {
-    const hash = this.hash(txid, 0);
+  find(txid: Txid, hash = this.hash.of(txid, 0)): Nanos | undefined {
     const shard = this.shards[hash >>> (32 - SHARD_BITS)];
     if (shard === undefined) return undefined;
     const { slots } = shard;
@@ -73,16 +72,6 @@ export class OrderedIndex {
     const index = hash >>> (32 - SHARD_BITS);
     this.shards[index] ??= new Shard();
     return this.shards[index];
-  }
-
-  /** The lowest bit is always set, so a hash is never `EMPTY`. */
-  private hash(bytes: Uint8Array, start: number): number {
-    let hash = this.seed;
-    for (let at = start; at < start + DIGEST_BYTES; at += 2) {
-      hash = Math.imul(hash ^ (bytes[at] ?? 0) ^ ((bytes[at + 1] ?? 0) << 8), 0x9e37_79b1);
-      hash ^= hash >>> 15;
-    }
-    return hash | 1;
   }
 }
 

@@ -1,8 +1,9 @@
-import { bytesToKey, Height, type Nanos, type Txid } from "@touchmark/core";
+import { equalBytes, Height, must, type Nanos, type Txid } from "@touchmark/core";
 import type { TransactionMetadata } from "../protocol/block.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import { OrderedIndex } from "./ordered-index.ts";
 import type { Entry } from "./sighting-pool.ts";
+import { TxidHash } from "./txid-hash.ts";
 
 /** A lane that has sighted a transaction. */
 export interface Carrier {
@@ -16,7 +17,9 @@ export interface Carrier {
  */
 export class TransactionRecord {
   readonly txid: Txid;
-  readonly key: string;
+  /** Private to the table: the txid's hash, and the next record with the same hash. */
+  readonly hash: number;
+  next: TransactionRecord | undefined;
   /** Set once the body has been verified and is held. */
   metadata: TransactionMetadata | undefined;
   /** When the body first arrived, by the local clock. */
@@ -42,9 +45,9 @@ export class TransactionRecord {
   /** S-6: the lowest timestamp from one of those validators. */
   lowestTimestamp: bigint | undefined;
 
-  constructor(txid: Txid, key: string) {
+  constructor(txid: Txid, hash: number) {
     this.txid = txid;
-    this.key = key;
+    this.hash = hash;
   }
 }
 
@@ -54,7 +57,10 @@ export function isBodyMissing({ metadata, refCount }: TransactionRecord): boolea
 }
 
 export class TransactionTable {
-  private readonly byKey = new Map<string, TransactionRecord>();
+  private readonly hash: TxidHash;
+  /** Keyed by a small integer, because building and hashing a string would cost several times as much. */
+  private readonly byHash = new Map<number, TransactionRecord>();
+  private count = 0;
   private forgotten: TransactionRecord[] = [];
   /** Incremented whenever a body is added, to invalidate results computed without it. */
   bodyVersion = 0;
@@ -62,30 +68,39 @@ export class TransactionTable {
   readonly ordered: OrderedIndex;
 
   constructor(hashSeed = 0) {
-    this.ordered = new OrderedIndex(hashSeed);
+    this.hash = new TxidHash(hashSeed);
+    this.ordered = new OrderedIndex(this.hash);
   }
 
-  get all(): Iterable<TransactionRecord> {
-    return this.byKey.values();
+  /** All records, in an order that depends on the hash seed. */
+  get all(): readonly TransactionRecord[] {
+    const records: TransactionRecord[] = [];
+    for (const first of this.byHash.values()) {
+      for (let it: TransactionRecord | undefined = first; it !== undefined; it = it.next) records.push(it);
+    }
+    return records;
   }
 
   get size(): number {
-    return this.byKey.size;
+    return this.count;
   }
 
   find(txid: Txid): TransactionRecord | undefined {
-    return this.byKey.get(bytesToKey(txid));
+    return findInChain(this.byHash.get(this.hash.of(txid, 0)), txid);
   }
 
   /** Returns the record for this txid, creating it if needed, and adds a reference. */
   use(txid: Txid): TransactionRecord {
-    const key = bytesToKey(txid);
-    let record = this.byKey.get(key);
+    const hash = this.hash.of(txid, 0);
+    const first = this.byHash.get(hash);
+    let record = findInChain(first, txid);
     if (record === undefined) {
-      record = new TransactionRecord(txid, key);
-      record.orderedUntil = this.ordered.find(txid);
+      record = new TransactionRecord(txid, hash);
+      record.orderedUntil = this.ordered.find(txid, hash);
       if (record.orderedUntil !== undefined) record.orderedAt = Height.min;
-      this.byKey.set(key, record);
+      record.next = first;
+      this.byHash.set(hash, record);
+      this.count++;
     }
     record.refCount++;
     return record;
@@ -102,8 +117,20 @@ export class TransactionTable {
   release(record: TransactionRecord): void {
     record.refCount--;
     if (record.refCount > 0) return;
-    this.byKey.delete(record.key);
+    this.remove(record);
     if (record.metadata !== undefined) this.forgotten.push(record);
+  }
+
+  private remove(record: TransactionRecord): void {
+    let before = this.byHash.get(record.hash);
+    this.count--;
+    if (before === record) {
+      if (record.next === undefined) this.byHash.delete(record.hash);
+      else this.byHash.set(record.hash, record.next);
+      return;
+    }
+    while (before !== undefined && before.next !== record) before = before.next;
+    must(before, "record in the table").next = record.next;
   }
 
   /** Returns the records with bodies that were removed since the previous call. */
@@ -112,4 +139,10 @@ export class TransactionTable {
     if (forgotten.length > 0) this.forgotten = [];
     return forgotten;
   }
+}
+
+function findInChain(first: TransactionRecord | undefined, txid: Txid): TransactionRecord | undefined {
+  let record = first;
+  while (record !== undefined && record.txid !== txid && !equalBytes(record.txid, txid)) record = record.next;
+  return record;
 }

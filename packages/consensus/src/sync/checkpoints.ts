@@ -133,7 +133,9 @@ export class Checkpoints {
       if (orderedAt === undefined || orderedAt > height)
         bodies.push({ kind: "body", transaction: metadata, arrived });
     }
-    return bodies.sort((a, b) => compareTimes(a.arrived, b.arrived));
+    return bodies.sort(
+      (a, b) => compareTimes(a.arrived, b.arrived) || compareBytes(a.transaction.txid, b.transaction.txid),
+    );
   }
 
   /** Trims the in-memory copy of the WAL, and returns the records still needed after this height. */

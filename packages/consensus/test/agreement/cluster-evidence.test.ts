@@ -1,6 +1,7 @@
 import * as core from "@touchmark/core";
 import { expect, test } from "vitest";
 import { batchDigest, type LaneBatch } from "../../src/index.ts";
+import { submitMany } from "../support/cluster-checks.ts";
 import { CHAIN, SmallCluster, type SmallNode, T0 } from "../support/small-cluster.ts";
 
 const MS = core.MILLISECOND;
@@ -76,4 +77,21 @@ test("S-5, S-3 a gap is served oldest first, or newest first if the lane is fork
   expect(unforked).toEqual(unforked.toSorted((a, b) => a - b));
   expect(forked.length).toBeGreaterThan(2);
   expect(forked).toEqual(forked.toSorted((a, b) => b - a));
+});
+
+test("S-5 a conflict with a batch that is only on disk produces evidence", () => {
+  const { cluster, first, other } = forkedLate();
+  const node = cluster.at(0);
+  submitMany(cluster, 12, cluster.now + MS, 50n * MS);
+  cluster.run(cluster.now + 700n * MS);
+  const since = cluster.now;
+  cluster.inject(cluster.at(3), node, { kind: "batch", batch: other });
+  cluster.run(since + 10n * MS);
+  const sentBatches = () =>
+    node.sent.filter(({ at, message }) => at >= since && message.kind === "batch" && message.batch.seq === 1);
+  // The host's response to its own replica.
+  expect(sentBatches()).toHaveLength(1);
+  expect(evidenceSent(node, since).map((it) => it.message)).toEqual([
+    { kind: "evidence", first, second: other },
+  ]);
 });

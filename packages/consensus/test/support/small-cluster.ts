@@ -88,6 +88,7 @@ export interface SmallNode {
   readonly executed: Map<number, consensus.ExecutionResult>;
   /** Y-1: the heights of the checkpoints that the replica started from. */
   readonly adopted: number[];
+  readonly released: core.Txid[];
   readonly deliveredAt: Map<number, bigint>;
   readonly finalAt: Map<number, bigint>;
   readonly events: { readonly at: bigint; readonly event: consensus.ReplicaEvent }[];
@@ -116,6 +117,7 @@ function createNode(index: number, key: consensus.ValidatorKey, config: consensu
     ...faults,
     ...history,
     ...execution,
+    released: [],
     events: [],
     sent: [],
   };
@@ -338,6 +340,8 @@ export class SmallCluster {
           this.performOne(node, { kind: "send", to: effect.to, message });
         break;
       case "release":
+        node.released.push(...effect.txids);
+        break;
       case "dropped":
       case "evidence":
         break;

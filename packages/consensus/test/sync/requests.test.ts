@@ -48,7 +48,7 @@ class Rig {
 
   /** Advances time and counts the requests for these bodies. */
   fetched(until: bigint, records: readonly TransactionRecord[]): number {
-    const keys = new Set(records.map((it) => it.key));
+    const keys = new Set(records.map((it) => core.bytesToKey(it.txid)));
     let count = 0;
     for (const effect of this.effects(until)) {
       if (effect.kind !== "fetch") continue;
@@ -259,4 +259,14 @@ test("Y-1 only the next final block is reported as unavailable, and only once", 
   for (const height of [1, 2]) rig.requests.block(core.Height.of(height), true);
   expect(rig.blockUnavailable(5_000n * MS)).toEqual([]);
   expect(rig.blockUnavailable(60_000n * MS)).toEqual([1]);
+});
+
+test("Y-1 a body that arrives frees its share of the request limit at once", () => {
+  const rig = new Rig();
+  const first = recordsOf(rig, 1_024, 1);
+  const second = recordsOf(rig, 1_024, 2);
+  for (const record of first) rig.requests.sightedBody(record, key(3));
+  for (const record of first) rig.requests.onBody(record);
+  for (const record of second) rig.requests.sightedBody(record, key(3));
+  expect(rig.fetched(150n * MS, second)).toBe(second.length);
 });

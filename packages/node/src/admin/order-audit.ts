@@ -269,7 +269,7 @@ class OrderAudit {
       this.table.hold(record, toMetadata(transaction), Nanos.min);
       return;
     }
-    this.missingBodies.add(record.key);
+    this.missingBodies.add(bytesToKey(record.txid));
     this.table.hold(record, { txid, sender: ZERO_KEY, validUntil: Nanos.min, bytes: 0 }, Nanos.min);
   }
 

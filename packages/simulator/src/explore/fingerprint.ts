@@ -109,7 +109,7 @@ class Serializer {
 
   private objectText(value: object): string {
     if (value instanceof Uint8Array) return `x${bytesToKey(value)}`;
-    if (value instanceof TransactionRecord) return `t${value.key}`;
+    if (value instanceof TransactionRecord) return `t${bytesToKey(value.txid)}`;
     if (value instanceof Lane) return `l${bytesToKey(value.key)}${value.settled.key}${value.newest.key}`;
     if (value instanceof Pacemaker) return value.deadlineAt === undefined ? "" : "runs";
     if (isIgnored(value)) return "";

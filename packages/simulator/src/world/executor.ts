@@ -90,7 +90,10 @@ export class Executor {
     });
   }
 
-  /** Rolls back to a random state at or above the durable height. */
+  /**
+   * Rolls back to a random state at or above the durable height. A node flushes its state about once a
+   * second, so this loses at least as much as a real crash, including heights that were reported final.
+   */
   crash(): void {
     const heights = [...this.states.keys()].filter((height) => height >= this.durableHeight);
     this.rollBack(this.prng.pick(heights));
