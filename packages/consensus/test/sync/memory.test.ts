@@ -39,8 +39,9 @@ test("Y-1 a replica's retained objects do not grow with the number of final heig
   // Retaining one entry per height would add 60.
   expect(countEntries(node.replica) - before).toBeLessThan(30);
   cluster.restart(node);
-  load(cluster, 12);
-  expect(orderOf(node)).toHaveLength(140);
+  // P-6: replayed votes are dropped at the next retransmission, a second later.
+  load(cluster, 24);
+  expect(orderOf(node)).toHaveLength(152);
   expect(countEntries(node.replica) - before).toBeLessThan(30);
 });
 
