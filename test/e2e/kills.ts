@@ -8,7 +8,7 @@ import { Cluster, NODES, PARTIES } from "./cluster.ts";
 
 const PAYMENTS_AT_A_TIME = 8;
 /** The pause between the payments that are sent to one node only once. */
-const SEND_ONCE_EVERY_MS = 100;
+const SEND_ONCE_EVERY_MS = 200;
 const DOWN_MAX_MS = 500;
 const BETWEEN_MAX_MS = 700;
 /** The share of kills after which the test waits for all nodes to recover and finalize a payment. */
