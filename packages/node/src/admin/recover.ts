@@ -4,14 +4,13 @@ import { join } from "node:path";
 import { readPublicKey } from "@touchmark/client/native";
 import type { Chain, Checkpoint } from "@touchmark/consensus";
 import { bytesToHex } from "@touchmark/core";
-import { ClassicLevel } from "classic-level";
 import { readConfig } from "../config/config.ts";
 import { generateKeyFile, homePaths, toHomeError } from "../config/home.ts";
 import { ChainReader } from "../execution/chain-reader.ts";
 import { installImport } from "../execution/state-import.ts";
 import { syncDirectoryOf } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
-import { levelCodes } from "../storage/level-client.ts";
+import { requireUnlocked } from "../storage/open-level.ts";
 import { createCheckpointWal, latestCheckpoint, readHomeGenesis } from "./databases.ts";
 
 export interface RecoveredHome {
@@ -21,20 +20,6 @@ export interface RecoveredHome {
   readonly key: string;
   /** The retired key. Its file is kept next to the new one. */
   readonly previousKey: string;
-}
-
-/** Throws if the node is running, which shows in the lock on its chain database. */
-async function requireStopped(chain: string): Promise<void> {
-  if (!existsSync(chain)) return;
-  const db = new ClassicLevel(chain, { createIfMissing: false });
-  try {
-    await db.open();
-  } catch (cause) {
-    if (levelCodes(cause).includes("LEVEL_LOCKED")) throw new NodeError("STORE_LOCKED", { at: chain, cause });
-    // Ignore other errors: the node reports them when it next starts.
-  } finally {
-    await db.close();
-  }
 }
 
 /**
@@ -87,7 +72,7 @@ export async function recoverHome(home: string, passphrase: string | undefined):
     const detail = "a remote signer holds the key; run init for a new home that uses a signer with a new key";
     throw new NodeError("CONFIG_INVALID", { at: paths.config, detail });
   }
-  await requireStopped(paths.chain);
+  await requireUnlocked(paths.chain);
   const newKeyPath = join(home, "config", "validator_key.new.json");
   const newWal = `${paths.wal}.new`;
   try {

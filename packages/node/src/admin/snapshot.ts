@@ -138,23 +138,35 @@ export async function importSnapshot(home: string, path: string): Promise<Import
   const start = readHomeGenesis(paths);
   const file = SnapshotFile.open(start, path);
   try {
-    const state = await StateImport.begin(paths.chain, start, file.finality);
-    try {
-      while (!state.isComplete) {
-        const error = state.accept(await nextChunk(file, state.needs, path));
-        if (error !== undefined) throw invalidSnapshot(path, error);
-      }
-      await createCheckpointWal(paths.wal, start.chain, file.checkpoint);
-      await state.finish();
-    } finally {
-      await state.close();
-    }
-    // If the process dies before this step, the next start completes it.
-    installImport(paths.chain);
+    await importState(start, paths.chain, file, () =>
+      createCheckpointWal(paths.wal, start.chain, file.checkpoint),
+    );
     return { home, height: file.head.height };
   } finally {
     file.close();
   }
+}
+
+/** Creates the chain database at `path` from a snapshot file. `beforeFinish` runs once the state is verified. */
+export async function importState(
+  start: ChainGenesis,
+  path: string,
+  file: SnapshotFile,
+  beforeFinish: () => Promise<void>,
+): Promise<void> {
+  const state = await StateImport.begin(path, start, file.finality);
+  try {
+    while (!state.isComplete) {
+      const error = state.accept(await nextChunk(file, state.needs, file.path));
+      if (error !== undefined) throw invalidSnapshot(file.path, error);
+    }
+    await beforeFinish();
+    await state.finish();
+  } finally {
+    await state.close();
+  }
+  // If the process dies before this step, the next start completes it.
+  installImport(path);
 }
 
 // The snapshot file format, and verified import of state chunks.
@@ -270,7 +282,7 @@ export class SnapshotFile implements StateChunks {
   readonly head: StateHead;
   readonly finality: SnapshotMessage["finality"];
   readonly checkpoint: Checkpoint;
-  private readonly path: string;
+  readonly path: string;
   private readonly file: number;
 
   private constructor(start: ChainGenesis, path: string, file: number) {

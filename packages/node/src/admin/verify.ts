@@ -4,13 +4,15 @@ import { availableParallelism } from "node:os";
 import { blockHash, Committee, type FinalityCertificate, MessageVerifier } from "@touchmark/consensus";
 import { bytesToHex, equalBytes, Height, isRejection, must } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import type { AppliedBlock } from "@touchmark/state";
+import { type AppliedBlock, SINGLETON_KEY } from "@touchmark/state";
 import { type ChainGenesis, toValidatorKeys } from "../execution/chain-genesis.ts";
-import { type BlockRecord, readRecord, tables } from "../execution/tables.ts";
+import { type BlockRecord, readRecord, tableKey, tables } from "../execution/tables.ts";
+import { checkAllFiles } from "../storage/level-files/check-files.ts";
 import { openState } from "../storage/level-store.ts";
 import { VerifierPool } from "../verify/verifier-pool.ts";
 import { openStoppedChain, type StoppedChain } from "./databases.ts";
 import { type Replay, startReplay, storedBlock } from "./replay.ts";
+import { type Difference, verifyStorage } from "./verify-storage.ts";
 
 export interface VerifyOptions {
   readonly home: string;
@@ -60,12 +62,14 @@ export async function verifyChain(
   const chain = await openStoppedChain(home);
   try {
     const { start, source } = chain;
+    checkAllFiles(source.path);
     // L-23: Opening the state checks that the stored entries match the root of the last block.
     const { head } = openState(start.chain, source);
     const replay = await startReplay({ start, source, snapshot, to: head.height, from: "oldest" });
     const senders = checkSignatures ? new SignatureChecker(start.chain.chainId) : undefined;
     try {
-      return await new ChainVerifier(chain, replay, senders).run(head.height, onProgress);
+      const summary = await new ChainVerifier(chain, replay, senders).run(head.height, onProgress);
+      return { ...summary, difference: summary.difference ?? verifyStorage(chain, head.height) };
     } finally {
       await senders?.close();
       await replay.close();
@@ -156,8 +160,18 @@ class ChainVerifier {
       (receipt >= 0 || stored.length !== applied.encodedReceipts.length
         ? `receipt ${receipt} differs`
         : undefined) ??
+      this.checkPastValues(applied) ??
       this.checkFinality(block, applied)
     );
+  }
+
+  /** N-406: A missing past value (N-115) would make a later value look older than it is. */
+  private checkPastValues({ height, writes }: AppliedBlock): string | undefined {
+    if (height <= (readRecord(this.source, tables.earliestState, SINGLETON_KEY) ?? height)) return undefined;
+    const lost = writes.find(
+      ({ key }) => this.source.get(tableKey(tables.history, { key, height })) === undefined,
+    );
+    return lost && `the past value of entry ${bytesToHex(lost.key)} is missing`;
   }
 
   /** The txid commits to each transaction's bytes, and the block hash commits to their order. */
@@ -211,12 +225,6 @@ function compareDigests(label: string, stored: Uint8Array, expected: Uint8Array)
 
 /** Signatures are awaited in groups of this size. The replay waits if two groups are unverified. */
 const GROUP_SIZE = 1_024;
-
-/** The first height at which the stored chain differs from what was signed. */
-interface Difference {
-  readonly height: Height;
-  readonly detail: string;
-}
 
 interface SignatureFailure {
   readonly height: Height;

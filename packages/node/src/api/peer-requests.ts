@@ -1,5 +1,8 @@
 /** The requests from peers that the API thread serves, so that their work stays off the consensus thread. */
 import type { PeerKey } from "@touchmark/consensus";
+import { isBlocksPruned } from "../runtime/errors.ts";
+import { isDamage, reportDamage } from "../storage/damage-reports.ts";
+import { serveHistory } from "../sync/history-protocol.ts";
 import type { ApiRequestName } from "./node-link.ts";
 import type { Service } from "./service.ts";
 
@@ -13,4 +16,10 @@ type PeerRequestHandler = (
 export const PEER_REQUESTS: Readonly<Record<ApiRequestName, PeerRequestHandler>> = {
   share: ({ shares }, _, body) => shares.serve(body),
   file: ({ files }, _, body) => files.servePeer(body),
+  history: ({ chain }, _, body) =>
+    serveHistory(chain, body).catch((error: unknown) => {
+      if (isDamage(error)) reportDamage(error);
+      else if (!isBlocksPruned(error)) throw error;
+      return undefined;
+    }),
 };

@@ -10,6 +10,8 @@ import { createBackup, restoreHome } from "../admin/backup.ts";
 import { diffNodes, dumpStoppedNode, formatDiff } from "../admin/debug.ts";
 import { auditHome, formatAuditSummary } from "../admin/order-audit.ts";
 import { recoverHome } from "../admin/recover.ts";
+import { connectToPeers } from "../admin/repair/connect.ts";
+import { repairChain } from "../admin/repair/repair.ts";
 import { rollback } from "../admin/replay.ts";
 import { importSnapshot } from "../admin/snapshot.ts";
 import { formatVerifySummary, verifyChain } from "../admin/verify.ts";
@@ -249,6 +251,38 @@ function addChainCommands(run: Invocation): void {
     });
 }
 
+function addRepairCommand(run: Invocation): void {
+  const { program, io } = run;
+  program
+    .command("repair")
+    .description("rebuild the damaged chain database of a stopped node, and fetch lost blocks from peers")
+    .option(
+      "--snapshot <file>",
+      "start from this snapshot instead of the genesis, and drop the blocks before it",
+    )
+    .option("--peer <key@address>", "also ask this peer (repeatable)", (it, all: string[] = []) => [
+      ...all,
+      it,
+    ])
+    .action(
+      async ({ snapshot, peer = [] }: { readonly snapshot?: string; readonly peer?: readonly string[] }) => {
+        const extraPeers = peer.map(parsePeerFlag);
+        const connect = async () => {
+          const home = await openHome(run.home, {
+            flags: {},
+            env: io.env,
+            passphrase: () => run.requirePassphrase(),
+          });
+          return await connectToPeers(home, [...home.config.peers, ...extraPeers]);
+        };
+        const onProgress = (height: Height, to: Height): void => {
+          if (height % 1_000 === 0) io.err(`repair: height ${height} of ${to}\n`);
+        };
+        run.print(await repairChain({ home: run.home, snapshot, connect, onProgress }));
+      },
+    );
+}
+
 interface Destination {
   readonly to: string;
 }
@@ -332,6 +366,7 @@ export async function runNode(
   const run = new Invocation(io);
   addNodeCommands(run, options);
   addChainCommands(run);
+  addRepairCommand(run);
   addBackupCommands(run);
   addDebugCommands(run);
   try {

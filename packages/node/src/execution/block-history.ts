@@ -99,8 +99,8 @@ export class BlockHistory {
     return this.decode(RECEIPT_TYPE, this.item(height, chunkOf(RECEIPTS, index), index % CHUNK_ITEMS));
   }
 
-  bodies(height: Height): Iterable<Uint8Array> {
-    return this.items(this.segments.locate(height), BODIES, 0);
+  bodies(height: Height, from = 0): Iterable<Uint8Array> {
+    return this.items(this.segments.locate(height), BODIES, from);
   }
 
   encodedReceipts(height: Height, from = 0): Iterable<Uint8Array> {

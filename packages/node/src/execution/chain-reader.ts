@@ -196,6 +196,11 @@ export class ChainReader {
     return statuses;
   }
 
+  /** A block's transaction bodies in order, read lazily from index `from`. */
+  bodies(height: Height, from: number): Iterable<Uint8Array> {
+    return this.blocks.bodies(height, from);
+  }
+
   /** A block's events in order, starting at index `from`. */
   *events(height: Height, from = 0): Iterable<IndexedEvent> {
     let index = 0;

@@ -1,6 +1,7 @@
 /** N-49, N-393: decides which heights to delete, and deletes them in small steps between blocks. */
 import { defaultParams } from "@touchmark/consensus";
 import { DAY, Height } from "@touchmark/core";
+import { unlessDamaged } from "../storage/damage-reports.ts";
 import type { ChainStore } from "./chain-store.ts";
 
 /** A height is pruned only if it is older than both limits. */
@@ -48,7 +49,8 @@ export class Pruner {
   /** Y-1: declares that no restart will need the heights below this one. */
   allowPruning(below: Height): void {
     const { retention, laneHeights = Number.POSITIVE_INFINITY } = this.options;
-    if (retention !== undefined) this.blocksEnd = this.firstRetained(below, retention);
+    if (retention !== undefined)
+      this.blocksEnd = unlessDamaged(() => this.firstRetained(below, retention)) ?? 0;
     this.lanesEnd = Math.max(this.blocksEnd, Math.min(below, this.store.height - laneHeights));
   }
 
@@ -57,13 +59,20 @@ export class Pruner {
   }
 
   step(): void {
-    const { store } = this;
     const startedAt = performance.now();
+    // N-404: a damaged record pauses pruning until the next `allowPruning`, and does not stop the node.
+    if (unlessDamaged(() => this.removeOldest()) === undefined) [this.blocksEnd, this.lanesEnd] = [0, 0];
+    this.restMs = REST_FACTOR * (performance.now() - startedAt);
+  }
+
+  /** Returns the lowest height that is still stored. */
+  private removeOldest(): Height {
+    const { store } = this;
     // Lanes go first, because they refer to the certificates that are deleted with the blocks.
     for (let i = 0; i < LANE_HEIGHTS_PER_STEP && this.hasLanesBelow(this.lanesEnd); i++)
       store.removeFirstLanes();
     if (store.first < this.blocksEnd && !this.hasLanesBelow(store.first + 1)) store.removeFirst();
-    this.restMs = REST_FACTOR * (performance.now() - startedAt);
+    return store.first;
   }
 
   private hasLanesBelow(height: number): boolean {

@@ -12,6 +12,7 @@ import {
   toStateRoot,
   viewOf,
 } from "@touchmark/state";
+import { syncDirectoryOf } from "../runtime/durable-file.ts";
 import { LevelStore, openState } from "../storage/level-store.ts";
 import type { ImportChunk, ImportNeeds } from "../sync/snapshot-protocol.ts";
 import { consensusFieldsOf } from "./block-records.ts";
@@ -139,4 +140,12 @@ export function installImport(path: string): void {
   if (!existsSync(path + COMPLETE)) return;
   rmSync(path, { recursive: true, force: true });
   renameSync(path + COMPLETE, path);
+}
+
+/** N-407: replaces the closed chain database with a closed, durable one. A crash leaves one of the two. */
+export function replaceChain(path: string, directory: string): void {
+  renameSync(directory, path + COMPLETE);
+  syncDirectoryOf(path);
+  installImport(path);
+  syncDirectoryOf(path);
 }

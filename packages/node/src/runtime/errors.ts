@@ -74,6 +74,8 @@ const DISK_ERRORS = {
     "The data directory is in the format of an earlier release. Run `touchmark-node convert`.",
   STORE_CORRUPT:
     "The database is corrupt. Stop the node and run `touchmark-node repair`, or restore from a backup or snapshot.",
+  REPAIR_INCOMPLETE:
+    "A block is damaged or pruned, and no connected peer has it. Nothing was changed. Add a peer that keeps all blocks with --peer, pass a later --snapshot, or restore from a backup.",
   STORE_IMPORT_INCOMPLETE:
     "The database holds an incomplete snapshot import. Resume the import, or start again in an empty directory.",
   STORE_EMPTY: "The database has no state. Start the node once, or import a snapshot.",

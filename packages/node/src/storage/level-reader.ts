@@ -60,6 +60,7 @@ export class LevelReader {
     const from = range.gte ?? range.gt ?? FIRST_DATA_KEY;
     const to = range.lte ?? range.lt;
     try {
+      if (range.reverse !== true) this.tables?.checkStart(from, to, range.limit);
       const found = await this.db.iterator(range.gt === undefined ? { ...range, gte: from } : range).all();
       const entries = found.map(([key, stored]) => {
         return { key: toPlainBytes(key), value: checkedValue(key, stored, this.path) };

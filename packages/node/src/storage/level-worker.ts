@@ -148,7 +148,7 @@ function pageFailureOf(error: unknown): LevelReply {
 async function serve({ path, sync, scrubs, port, signal }: LevelThreadData): Promise<void> {
   const db = await attachLevel(path);
   const reader = new LevelReader(db, path);
-  scrubber = scrubs === true ? new Scrubber(reader) : undefined;
+  scrubber = scrubs === true ? new Scrubber(path) : undefined;
   scrubber?.start();
   port.on("message", (request: LevelRequest) => {
     void handle(db, reader, sync, request)

@@ -1,11 +1,11 @@
-import { lstatSync, readdirSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { equalBytes, utf8ToBytes } from "@touchmark/core";
 import { ClassicLevel } from "classic-level";
 import { syncPath } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
-import { toStoreError } from "./level-client.ts";
+import { levelCodes, toStoreError } from "./level-client.ts";
 import { checkBeforeOpening } from "./level-files/check-files.ts";
 
 export type Database = ClassicLevel<Uint8Array, Uint8Array>;
@@ -88,12 +88,27 @@ export async function openLevel(options: OpenLevelOptions): Promise<Database> {
   }
 }
 
+/** Throws if the database is open. LevelDB takes the lock before anything else, so no data is read or changed. */
+export async function requireUnlocked(path: string): Promise<void> {
+  if (!existsSync(path)) return;
+  const db = new ClassicLevel(path, { createIfMissing: false, errorIfExists: true });
+  try {
+    await db.open();
+  } catch (cause) {
+    if (levelCodes(cause).includes("LEVEL_LOCKED")) throw new NodeError("STORE_LOCKED", { at: path, cause });
+  } finally {
+    await db.close();
+  }
+}
+
 /** The total size of a directory's files, or 0 if it is missing. Tolerates concurrent deletions. */
 export function directorySize(directory: string): number {
   if (lstatSync(directory, { throwIfNoEntry: false }) === undefined) return 0;
   const names = readdirSync(directory, { recursive: true, encoding: "utf8" });
   const files = names.map((name) => lstatSync(join(directory, name), { throwIfNoEntry: false }));
-  return files.reduce((sum, it) => sum + (it?.isFile() === true ? it.size : 0), 0);
+  // Hard links share an inode, and count once.
+  const sizes = new Map(files.flatMap((it) => (it?.isFile() === true ? [[it.ino, it.size] as const] : [])));
+  return [...sizes.values()].reduce((sum, size) => sum + size, 0);
 }
 
 /** LevelDB returns a Buffer, whose `slice` shares memory. The `slice` of a plain Uint8Array copies. */

@@ -1,39 +1,39 @@
-import { closeSync } from "node:fs";
+import { closeSync, rmSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { isDamage, reportDamage } from "./damage-reports.ts";
+import { checkedValue } from "./level-checksum.ts";
 import { toStoreError } from "./level-client.ts";
-import { checkLogFiles } from "./level-files/check-files.ts";
+import { checkLogFiles, checkTable } from "./level-files/check-files.ts";
 import { markDamaged } from "./level-files/damage-marker.ts";
 import { Manifest, type TableFile } from "./level-files/manifest.ts";
+import { replacedTables, retain, retainedDirectory } from "./level-files/retained-tables.ts";
 import { openTable, TableIndex } from "./level-files/table.ts";
-import type { LevelReader } from "./level-reader.ts";
+import { FIRST_DATA_KEY } from "./open-level.ts";
 
 const STEP_INTERVAL_MS = 1_000;
-const ENTRIES_PER_STEP = 2_000;
 /** The pause between two passes over the database. */
 const REST_STEPS = 600;
 /** The thread yields after this many blocks of 4 KiB, so that a write never waits long. */
 const BLOCKS_PER_TURN = 64;
 
-/**
- * N-403: looks for damage in the background, and marks the database if it finds any.
- *
- * A compaction reads tables without verifying them, and writes the result with new checksums. The scrubber
- * therefore keeps every table open, and verifies it once more after LevelDB has deleted it.
- */
+/** N-403: looks for damage in the background, and marks the database if it finds any. */
 export class Scrubber {
-  private readonly reader: LevelReader;
+  private readonly path: string;
   private readonly manifest: Manifest;
-  private readonly openTables = new Map<TableFile, number>();
+  private retained: ReadonlySet<TableFile> = new Set();
+  /** A crash can leave some. */
+  private hasReplacedTables = true;
   private timer: NodeJS.Timeout | undefined;
   private running: Promise<void> | undefined;
-  private after: Uint8Array | undefined;
+  /** The tables that the current pass has yet to read, and the position in the last of them. */
+  private unchecked: TableFile[] = [];
+  private nextBlock = 0;
   private restSteps = 0;
 
-  constructor(reader: LevelReader) {
-    this.reader = reader;
-    this.manifest = new Manifest(reader.path);
-    this.openNewTables();
+  constructor(path: string) {
+    this.path = path;
+    this.manifest = new Manifest(path);
+    this.retainNewTables();
   }
 
   start(): void {
@@ -48,77 +48,86 @@ export class Scrubber {
     return this.recordDamage(async () => {
       await this.checkReplacedTables();
       if (this.restSteps > 0) this.restSteps--;
-      else await this.checkNextEntries();
+      else this.checkNextBlocks();
     });
   }
 
   async close(): Promise<void> {
     clearInterval(this.timer);
     await this.running;
-    await this.recordDamage(() => this.checkReplacedTables());
-    this.closeTables();
+    await this.recordDamage(async () => {
+      await this.checkReplacedTables();
+      rmSync(retainedDirectory(this.path), { recursive: true, force: true });
+    });
   }
 
   private async recordDamage(check: () => Promise<void>): Promise<void> {
     try {
       await check();
     } catch (error) {
-      const failure = toStoreError(this.reader.path, error);
+      const failure = toStoreError(this.path, error);
       reportDamage(failure);
       // An IO error may be temporary, so the next step tries again.
       if (!isDamage(failure)) return;
       clearInterval(this.timer);
-      this.closeTables();
       this.mark(`${failure.at}: ${failure.detail ?? failure.cause}`);
     }
   }
 
   private mark(detail: string): void {
     try {
-      markDamaged(this.reader.path, detail);
+      markDamaged(this.path, detail);
     } catch (error) {
       // A disk that cannot be written stops the node at its next write.
-      reportDamage(toStoreError(this.reader.path, error));
+      reportDamage(toStoreError(this.path, error));
     }
   }
 
-  private openNewTables(): ReadonlySet<TableFile> {
-    const live = new Set(this.manifest.tables());
-    for (const table of live) {
-      const fd = this.openTables.get(table) ?? openTable(table);
-      if (fd !== undefined) this.openTables.set(table, fd);
-    }
+  private retainNewTables(): readonly TableFile[] {
+    const live = this.manifest.tables();
+    for (const table of live) if (!this.retained.has(table)) retain(table);
+    this.retained = new Set(live);
     return live;
   }
 
   private async checkReplacedTables(): Promise<void> {
-    const live = this.openNewTables();
-    for (const [table, fd] of this.openTables) {
-      if (live.has(table)) continue;
-      const index = new TableIndex(table, fd);
-      for (let block = 0; block < index.blockCount; block++) {
-        if (block % BLOCKS_PER_TURN === 0) await nextTurn();
-        index.checkBlock(fd, block);
-      }
-      this.openTables.delete(table);
-      closeSync(fd);
+    const before = this.retained;
+    const live = this.retainNewTables();
+    if (!this.hasReplacedTables && [...before].every((it) => this.retained.has(it))) return;
+    this.hasReplacedTables = true;
+    for (const table of replacedTables(this.path, live)) {
+      for (const block of checkTable(table)) if (block % BLOCKS_PER_TURN === 0) await nextTurn();
+      rmSync(table.path);
     }
+    this.hasReplacedTables = false;
   }
 
-  /** The reader verifies each entry and the table blocks behind it. */
-  private async checkNextEntries(): Promise<void> {
-    const entries = await this.reader.range({
-      ...(this.after && { gt: this.after }),
-      limit: ENTRIES_PER_STEP,
-    });
-    this.after = entries[ENTRIES_PER_STEP - 1]?.key;
-    if (this.after !== undefined) return;
-    checkLogFiles(this.reader.path);
+  /** Reads the files directly. LevelDB maps them into memory, so an iterator would make all of them resident. */
+  private checkNextBlocks(): void {
+    if (this.unchecked.length === 0) this.unchecked = [...this.retained];
+    const table = this.unchecked.at(-1);
+    if (table !== undefined && this.retained.has(table) && !this.checkEntries(table)) return;
+    this.unchecked.pop();
+    this.nextBlock = 0;
+    if (this.unchecked.length > 0) return;
+    checkLogFiles(this.path);
     this.restSteps = REST_STEPS;
   }
 
-  private closeTables(): void {
-    for (const fd of this.openTables.values()) closeSync(fd);
-    this.openTables.clear();
+  /** Returns true at the end of the table. A value's own checksum also shows damage from before a compaction. */
+  private checkEntries(table: TableFile): boolean {
+    const fd = openTable(table);
+    if (fd === undefined) return true;
+    try {
+      const index = new TableIndex(table, fd);
+      const end = Math.min(index.blockCount, this.nextBlock + BLOCKS_PER_TURN);
+      for (; this.nextBlock < end; this.nextBlock++)
+        for (const { key, value } of index.versions(fd, this.nextBlock))
+          if (value !== undefined && key.length >= FIRST_DATA_KEY.length)
+            checkedValue(key, value, table.path);
+      return end === index.blockCount;
+    } finally {
+      closeSync(fd);
+    }
   }
 }

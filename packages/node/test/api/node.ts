@@ -266,7 +266,10 @@ export function hexTxid(bytes: Uint8Array): string {
 }
 
 /** Advances consensus time with an empty block. */
-export function advanceTime(loop: TestLoop, seconds: number): Promise<Height> {
+export function advanceTime(
+  loop: Pick<TestLoop, "builder" | "commitBlock">,
+  seconds: number,
+): Promise<Height> {
   const { builder } = loop;
   const until = addNanos(builder.nextTime, Duration.of(BigInt(seconds) * SECOND));
   return loop.commitBlock(builder.block([], { horizon: until, timersUntil: until }));

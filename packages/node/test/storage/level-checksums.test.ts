@@ -132,7 +132,7 @@ test("N-403 damage that a compaction has copied into a valid table is found, and
   await write(1, numbers);
   await write(2);
   const [raw, reader] = [await attachLevel(path), await LevelReader.attach(path)];
-  const scrubber = new Scrubber(reader);
+  const scrubber = new Scrubber(path);
   await scrubber.step();
   expect(await Promise.resolve(reader.get(keyOf(1)))).toEqual(u32ToBytes(1));
   const table = newestFile(/\.ldb$/);
@@ -147,9 +147,10 @@ test("N-403 damage that a compaction has copied into a valid table is found, and
   await raw.put(keyOf(ENTRIES), new Uint8Array());
   await raw.del(keyOf(ENTRIES));
   await raw.compactRange(Uint8Array.of(0), Uint8Array.of(255));
-  checkAllFiles(path);
   expect(raw.getSync(keyOf(victim))).toBeUndefined();
+  expect(() => reader.get(keyOf(victim))).toThrow(CORRUPT);
   await scrubber.close();
+  rmSync(join(path, "retained"), { recursive: true });
   expect(() => reader.get(keyOf(victim))).toThrow(CORRUPT);
   expect(() => checkAllFiles(path)).toThrow(CORRUPT);
   await reader.close();
@@ -160,7 +161,9 @@ test("N-403 the scrubber finds a damaged entry that no one has read", async () =
   await write(1, numbers);
   const [raw, reader] = [await attachLevel(path), await LevelReader.attach(path)];
   await raw.put(keyOf(ENTRIES), must(raw.getSync(keyOf(1)), "a value"));
-  const scrubber = new Scrubber(reader);
+  await raw.compactRange(Uint8Array.of(0), Uint8Array.of(255));
+  checkAllFiles(path);
+  const scrubber = new Scrubber(path);
   await scrubber.step();
   await scrubber.close();
   expect(() => reader.get(keyOf(2))).toThrow(/checksum mismatch at key/);

@@ -149,8 +149,9 @@ export const NODE_ROUTES: readonly Route[] = [
     problems: ["SIGN_IN_REQUIRED", "ACCESS_DENIED", "PROOF_PENDING", "NODE_UNRESPONSIVE"],
     async handle(service, { path: { key }, viewer }) {
       // N-176: a hidden entry and an absent one fail alike, and before any work on a proof.
-      const mayProve = () => service.chain.withSnapshot(({ entry }) => viewer.canSeeStored(key, entry(key)));
-      if (!viewer.seesEverything && !mayProve()) throw viewer.denial();
+      // N-401: this read also finds a damaged table before the executor reads it.
+      const mayProve = service.chain.withSnapshot(({ entry }) => viewer.canSeeStored(key, entry(key)));
+      if (!viewer.seesEverything && !mayProve) throw viewer.denial();
       const proof = await certifiedProof(service, key);
       // The entry may have changed hands while the proof was built.
       if (!viewer.canSeeStored(key, proof.value)) throw viewer.denial();

@@ -1,11 +1,12 @@
 /** Checks of whole files, for a database that LevelDB has not opened yet. */
-import { closeSync, readdirSync, readFileSync } from "node:fs";
+import { closeSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { requireUndamaged } from "./damage-marker.ts";
 import { corruptFile } from "./encoding.ts";
 import { readLog } from "./log.ts";
 import { Manifest } from "./manifest.ts";
-import { openTable, TableIndex } from "./table.ts";
+import { replacedTables } from "./retained-tables.ts";
+import { type FileOnDisk, openTable, TableIndex } from "./table.ts";
 
 /** N-402: when LevelDB opens a database, it drops damaged log records and deletes the log. */
 export function checkLogFiles(directory: string): void {
@@ -45,17 +46,25 @@ export function checkAllFiles(directory: string): void {
 
 function checkTables(directory: string, levelMax: number): void {
   const manifest = new Manifest(directory);
-  for (const table of manifest.tables().filter((it) => it.level <= levelMax)) {
-    const fd = openTable(table);
-    if (fd === undefined) {
-      if (manifest.tables().includes(table)) throw corruptFile(table.path, "the file is missing");
-      continue;
+  const live = manifest.tables();
+  for (const table of [...live.filter((it) => it.level <= levelMax), ...replacedTables(directory, live)])
+    Array.from(checkTable(table));
+  // Another process may have the database open, and have replaced the table just now.
+  const missing = live.find((it) => !existsSync(it.path) && manifest.tables().includes(it));
+  if (missing !== undefined) throw corruptFile(missing.path, "the file is missing");
+}
+
+/** Verifies one block per step, and yields its number. */
+export function* checkTable(table: FileOnDisk): Iterable<number> {
+  const fd = openTable(table);
+  if (fd === undefined) return;
+  try {
+    const index = new TableIndex(table, fd);
+    for (let block = 0; block < index.blockCount; block++) {
+      index.checkBlock(fd, block);
+      yield block;
     }
-    try {
-      const index = new TableIndex(table, fd);
-      for (let block = 0; block < index.blockCount; block++) index.checkBlock(fd, block);
-    } finally {
-      closeSync(fd);
-    }
+  } finally {
+    closeSync(fd);
   }
 }

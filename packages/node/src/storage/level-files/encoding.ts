@@ -4,8 +4,8 @@ import { NodeError } from "../../runtime/errors.ts";
 
 const CRC32C_POLYNOMIAL = 0x82f6_3b78;
 const CRC_MASK_DELTA = 0xa282_ead8;
-/** LevelDB appends a sequence number and an entry type to every key. */
-const KEY_SUFFIX_BYTES = 8;
+/** LevelDB appends an entry type and a sequence number to every key. */
+export const KEY_SUFFIX_BYTES = 8;
 
 /** Four tables of 256 entries, to process four bytes per step. */
 const CRC_TABLES = new Int32Array(4 * 256);

@@ -44,6 +44,21 @@ export function readLog(bytes: Uint8Array, path: string, base = 0): LogContents 
   return { records, end };
 }
 
+/** N-407: the complete records of a damaged log. */
+export function intactRecords(bytes: Uint8Array): readonly Uint8Array[] {
+  const records: Uint8Array[] = [];
+  let fragments: Uint8Array[] | undefined;
+  for (const { type, payload } of fragmentsOf(bytes, 0)) {
+    if (type === FULL || type === FIRST) fragments = [];
+    if (payload === undefined) fragments = undefined;
+    else fragments?.push(payload);
+    if (fragments === undefined || (type !== FULL && type !== LAST)) continue;
+    records.push(concatBytes(...fragments));
+    fragments = undefined;
+  }
+  return records;
+}
+
 interface Fragment {
   readonly at: number;
   readonly type: number;

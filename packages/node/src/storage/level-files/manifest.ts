@@ -20,15 +20,17 @@ export class Manifest {
   readonly path: string;
   private readonly directory: string;
   private readonly live = new Map<number, TableFile>();
+  private readonly onRemoved: ((table: TableFile) => void) | undefined;
   private end = 0;
 
   /** LevelDB starts a new manifest each time it opens the database. This follows the current one. */
-  constructor(directory: string) {
+  constructor(directory: string, onRemoved?: (table: TableFile) => void) {
     const current = join(directory, "CURRENT");
     const name = /^(MANIFEST-\d+)\n$/.exec(readFileSync(current, "latin1"))?.[1];
     if (name === undefined || statSync(join(directory, name), { throwIfNoEntry: false }) === undefined)
       throw corruptFile(current, "the file does not name a manifest");
     this.directory = directory;
+    this.onRemoved = onRemoved;
     this.path = join(directory, name);
   }
 
@@ -65,7 +67,11 @@ export class Manifest {
       // A table that moves to another level is removed and then added again.
       else if (tag === ADDED_TABLE) removed.delete(this.add(first, edit));
     }
-    for (const number of removed) this.live.delete(number);
+    for (const number of removed) {
+      const table = this.live.get(number);
+      this.live.delete(number);
+      if (table !== undefined) this.onRemoved?.(table);
+    }
   }
 
   private add(level: number, edit: FieldReader): number {

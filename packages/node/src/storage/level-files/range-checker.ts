@@ -1,11 +1,14 @@
-import { closeSync } from "node:fs";
+import { closeSync, existsSync } from "node:fs";
 import { compareBytes } from "@touchmark/core";
 import { requireUndamaged } from "./damage-marker.ts";
 import { Manifest, type TableFile } from "./manifest.ts";
+import { retainedPath } from "./retained-tables.ts";
 import { openTable, TableIndex } from "./table.ts";
 
 /** An index takes about 100 kB of memory. */
-const CACHED_INDEXES_MAX = 64;
+const CACHED_INDEXES_MAX = 32;
+/** A typical number of entries in a block. */
+const BLOCK_ENTRIES = 64;
 
 /** What has been checked since the thread last yielded. One request often reads the same blocks many times. */
 interface Round {
@@ -23,36 +26,53 @@ export class RangeChecker {
   private readonly manifest: Manifest;
   /** Least recently used first. */
   private readonly indexes = new Map<TableFile, TableIndex>();
+  /** N-403: a read also depends on the inputs of a compaction, until the scrubber has verified them. */
+  private replaced: TableFile[] = [];
   private round: Round | undefined;
 
   /** The database must be open. */
   constructor(directory: string) {
     this.directory = directory;
-    this.manifest = new Manifest(directory);
+    this.manifest = new Manifest(directory, (it) => this.replaced.push({ ...it, path: retainedPath(it) }));
   }
 
   /** Throws if damage can affect the keys from `from` to `to`, inclusive. */
   check(from: Uint8Array, to: Uint8Array | undefined): void {
     const round = this.round ?? this.startRound();
-    for (const table of round.tables) {
-      const overlaps =
-        compareBytes(table.largest, from) >= 0 && (to === undefined || compareBytes(table.smallest, to) <= 0);
-      if (overlaps) this.checkTable(round, table, from, to);
+    for (const table of round.tables) if (overlaps(table, from, to)) this.checkTable(round, table, from, to);
+  }
+
+  /**
+   * Checks the start of a range, as far as `limit` entries probably reach. LevelDB can abort the process when
+   * it reads a damaged block, so this runs before an iteration.
+   */
+  checkStart(from: Uint8Array, to: Uint8Array | undefined, limit: number): void {
+    const round = this.round ?? this.startRound();
+    const tables = round.tables.filter((it) => overlaps(it, from, to));
+    let reach = to;
+    for (const table of tables.sort((a, b) => compareBytes(a.smallest, b.smallest))) {
+      if (!overlaps(table, from, reach)) break;
+      const index = this.checkTable(round, table, from, from);
+      const key = index?.lastKeyOf(index.blocksBetween(from, from)[0] + Math.ceil(limit / BLOCK_ENTRIES));
+      if (key !== undefined && (reach === undefined || compareBytes(key, reach) < 0)) reach = key;
     }
+    this.check(from, reach);
   }
 
   private startRound(): Round {
     requireUndamaged(this.directory);
-    this.round = { tables: this.manifest.tables(), checkedBlocks: new Map() };
+    const live = this.manifest.tables();
+    this.replaced = this.replaced.filter((it) => existsSync(it.path));
+    this.round = { tables: [...live, ...this.replaced], checkedBlocks: new Map() };
     queueMicrotask(() => {
       this.round = undefined;
     });
     return this.round;
   }
 
-  private checkTable(round: Round, table: TableFile, from: Uint8Array, to: Uint8Array | undefined): void {
+  private checkTable(round: Round, table: TableFile, from: Uint8Array, to: Uint8Array | undefined) {
     const fd = openTable(table);
-    if (fd === undefined) return;
+    if (fd === undefined) return undefined;
     try {
       const cached = this.indexes.get(table);
       if (!round.checkedBlocks.has(table)) cached?.checkMetadata(fd);
@@ -64,6 +84,7 @@ export class RangeChecker {
         if (!checked.has(block)) index.checkBlock(fd, block);
         checked.add(block);
       }
+      return index;
     } finally {
       closeSync(fd);
     }
@@ -76,4 +97,8 @@ export class RangeChecker {
     if (oldest !== undefined && this.indexes.size > CACHED_INDEXES_MAX) this.indexes.delete(oldest);
     return index;
   }
+}
+
+function overlaps({ smallest, largest }: TableFile, from: Uint8Array, to: Uint8Array | undefined): boolean {
+  return compareBytes(largest, from) >= 0 && (to === undefined || compareBytes(smallest, to) <= 0);
 }

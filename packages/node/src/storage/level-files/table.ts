@@ -4,8 +4,16 @@
  */
 import { openSync, readSync } from "node:fs";
 import { crc32 } from "node:zlib";
-import { byteAt, bytesToHex, compareBytes, must } from "@touchmark/core";
-import { corruptFile, FieldReader, maskedCrc32c, uncompress, viewOfBytes } from "./encoding.ts";
+import { byteAt, bytesToHex, compareBytes, concatBytes, must } from "@touchmark/core";
+import type { StoredEntry, Write } from "@touchmark/state";
+import {
+  corruptFile,
+  FieldReader,
+  KEY_SUFFIX_BYTES,
+  maskedCrc32c,
+  uncompress,
+  viewOfBytes,
+} from "./encoding.ts";
 import type { TableFile } from "./manifest.ts";
 
 const FOOTER_BYTES = 48;
@@ -13,6 +21,15 @@ const MAGIC = "57fb808b247547db";
 const MAGIC_BYTES = 8;
 const TRAILER_BYTES = 5;
 const SNAPPY = 1;
+/** The type of an entry that is not a deletion. */
+export const VALUE_TYPE = 1;
+
+/** One version of a key. The highest sequence number is the newest. */
+export interface EntryVersion extends Write {
+  readonly sequence: number;
+}
+
+export type FileOnDisk = Pick<TableFile, "path" | "size">;
 
 interface BlockHandle {
   readonly offset: number;
@@ -25,7 +42,7 @@ interface IndexEntry extends BlockHandle {
 }
 
 /** Returns undefined if the file does not exist, as happens when a compaction has just replaced it. */
-export function openTable({ path }: TableFile): number | undefined {
+export function openTable({ path }: FileOnDisk): number | undefined {
   try {
     return openSync(path, "r");
   } catch (error) {
@@ -39,14 +56,14 @@ let scratch = new Uint8Array();
 
 /** The verified index of a table file. Every method reads the file again. */
 export class TableIndex {
-  private readonly table: TableFile;
+  private readonly table: FileOnDisk;
   private readonly blocks: readonly IndexEntry[];
   /** Where the filter, the indexes and the footer start. */
   private readonly metadataAt: number;
   private readonly metadataChecksum: number;
 
   /** Throws if the footer, an index or the filter is damaged. */
-  constructor(table: TableFile, fd: number) {
+  constructor(table: FileOnDisk, fd: number) {
     this.table = table;
     const footer = this.read(fd, table.size - FOOTER_BYTES, FOOTER_BYTES);
     if (bytesToHex(footer.subarray(-MAGIC_BYTES)) !== MAGIC) throw corruptFile(table.path, "invalid footer");
@@ -69,9 +86,22 @@ export class TableIndex {
       throw corruptFile(this.table.path, "checksum mismatch in the index or the filter");
   }
 
-  /** Returns the block's size. */
-  checkBlock(fd: number, block: number): number {
-    return this.readBlock(fd, must(this.blocks[block], "a block of the table")).length;
+  checkBlock(fd: number, block: number): void {
+    this.readBlock(fd, must(this.blocks[block], "a block of the table"));
+  }
+
+  versions(fd: number, block: number): readonly EntryVersion[] {
+    return this.readEntries(fd, must(this.blocks[block], "a block of the table")).map((stored) => {
+      const fields = new FieldReader(stored.key, this.table.path);
+      const key = fields.take(stored.key.length - KEY_SUFFIX_BYTES);
+      const value = fields.fixed(1) === VALUE_TYPE ? stored.value : undefined;
+      return { key, value, sequence: fields.fixed(KEY_SUFFIX_BYTES - 1) };
+    });
+  }
+
+  /** An upper bound for the keys of a block. Undefined if the table has no such block. */
+  lastKeyOf(block: number): Uint8Array | undefined {
+    return this.blocks[block]?.key;
   }
 
   /** The first and last block that can hold keys from `from` to `to`, inclusive. */
@@ -96,19 +126,25 @@ export class TableIndex {
 
   private readIndex(fd: number, handle: BlockHandle): readonly IndexEntry[] {
     const { path } = this.table;
+    return this.readEntries(fd, handle).map(({ key, value }) => {
+      return { key: new FieldReader(key, path).key(key.length), ...readHandle(new FieldReader(value, path)) };
+    });
+  }
+
+  private readEntries(fd: number, handle: BlockHandle): readonly StoredEntry[] {
+    const { path } = this.table;
     const stored = this.readBlock(fd, handle);
     const contents = stored.slice(0, handle.size);
     const block = byteAt(stored, handle.size) === SNAPPY ? uncompress(contents, path) : contents;
     const restarts = viewOfBytes(block).getUint32(block.length - 4, true);
     const fields = new FieldReader(block.subarray(0, block.length - 4 * (restarts + 1)), path);
-    const entries: IndexEntry[] = [];
-    while (!fields.isDone) {
-      // The length of the prefix shared with the previous key, which is always zero in an index.
-      fields.varint();
-      const keyLength = fields.varint();
-      // The length of the handle.
-      fields.varint();
-      entries.push({ key: fields.key(keyLength), ...readHandle(fields) });
+    const entries: StoredEntry[] = [];
+    for (let key: Uint8Array = new Uint8Array(); !fields.isDone; ) {
+      // Each key omits the prefix that it shares with the previous one.
+      const [shared, unshared, valueLength] = [fields.varint(), fields.varint(), fields.varint()];
+      key =
+        shared === 0 ? fields.take(unshared) : concatBytes(key.subarray(0, shared), fields.take(unshared));
+      entries.push({ key, value: fields.take(valueLength) });
     }
     return entries;
   }

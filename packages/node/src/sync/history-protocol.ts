@@ -1,0 +1,61 @@
+/** N-407: the request with which `touchmark-node repair` fetches stored blocks from a peer. */
+import { cut, finalityCertificate, laneBatch } from "@touchmark/consensus";
+import { decode, encode, Height, integer, isRejection, packList, tuple, type ValueOf } from "@touchmark/core";
+import { choice } from "@touchmark/state";
+import type { ChainReader } from "../execution/chain-reader.ts";
+import { blockRecord } from "../execution/tables.ts";
+
+export const HISTORY_REQUEST = "history";
+/** More than any block has transactions or batches. */
+export const HISTORY_ITEMS_MAX = 100_001;
+/** A response ends with the item that reaches this size. */
+const PAGE_BYTES = 1024 * 1024;
+
+/**
+ * Each part of a height is a list of byte strings. `lanes` is the cut and then the batches. The response is a
+ * packed list of the items from index `from` on, and is empty after the last one.
+ */
+export const historyRequest = tuple({
+  part: choice(["block", "bodies", "lanes", "certificate"] as const),
+  height: Height.schema,
+  from: integer(0, HISTORY_ITEMS_MAX),
+});
+type HistoryRequest = ValueOf<typeof historyRequest>;
+export type HistoryPart = HistoryRequest["part"];
+
+/** Undefined if the request is malformed. Throws if the stored data is damaged. */
+export async function serveHistory(chain: ChainReader, body: Uint8Array): Promise<Uint8Array | undefined> {
+  const request = decode(historyRequest, body);
+  if (isRejection(request)) return undefined;
+  const page: Uint8Array[] = [];
+  let bytes = 0;
+  for (const item of await itemsOf(chain, request)) {
+    page.push(item);
+    bytes += item.length;
+    if (bytes >= PAGE_BYTES) break;
+  }
+  return packList(page);
+}
+
+async function itemsOf(
+  chain: ChainReader,
+  { part, height, from }: HistoryRequest,
+): Promise<Iterable<Uint8Array>> {
+  switch (part) {
+    case "block": {
+      const block = from === 0 ? chain.block(height) : undefined;
+      return block === undefined ? [] : [encode(blockRecord, block)];
+    }
+    case "bodies":
+      return chain.bodies(height, from);
+    case "lanes": {
+      const found = chain.archived(height);
+      if (found === undefined) return [];
+      return [encode(cut, found.cut), ...found.batches.map((it) => encode(laneBatch, it))].slice(from);
+    }
+    case "certificate": {
+      const found = from === 0 ? await chain.finality(height) : undefined;
+      return found?.height === height ? [encode(finalityCertificate, found)] : [];
+    }
+  }
+}

@@ -1,0 +1,71 @@
+import { byteAt, must } from "@touchmark/core";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { homePaths } from "../../src/config/home.ts";
+import { locationKey } from "../../src/execution/transaction-index.ts";
+import { attachLevel } from "../../src/storage/open-level.ts";
+import { logDamage } from "../../src/telemetry/damage-log.ts";
+import { Log } from "../../src/telemetry/log.ts";
+import { NodeMetrics } from "../../src/telemetry/node-metrics.ts";
+import { call, hexTxid, post, problem, txidOf } from "../api/node.ts";
+import {
+  chain,
+  damageRecords,
+  expectRestored,
+  freshHome,
+  payment,
+  RECEIPTS,
+  repair,
+  verify,
+} from "./damaged-homes.ts";
+import { openNode } from "./open-node.ts";
+
+const CORRUPT = { code: "STORE_CORRUPT" };
+
+test("N-404, N-407 a flipped bit in a receipt is refused, reported, and repaired without peers", async () => {
+  const home = freshHome();
+  await damageRecords(home, RECEIPTS);
+  const [lines, metrics]: [string[], NodeMetrics] = [[], new NodeMetrics()];
+  const log = new Log({
+    level: "info",
+    format: "json",
+    write: (line) => void lines.push(line),
+    now: Date.now,
+  });
+  const reports = logDamage(homePaths(home).data, log, metrics);
+  onTestFinished(() => reports.close());
+  const node = await openNode(home);
+  expect(await problem(call(node.url, `/v1/transactions/${hexTxid(payment.bytes)}`))).toBe(
+    "503 DATA_DAMAGED",
+  );
+  expect((await call(node.url, "/v1/blocks/1")).status).toBe(200);
+  await expect(repair(home)).rejects.toMatchObject({ code: "STORE_LOCKED" });
+  await node.close();
+  await vi.waitFor(() => expect(lines.join()).toContain("touchmark-node repair"), { timeout: 30_000 });
+  expect(await metrics.toText()).toContain("touchmark_damaged_reads_total 1");
+  await expect(verify(home)).rejects.toMatchObject(CORRUPT);
+  expect(await repair(home)).toMatchObject({ height: chain.height, fetched: { block: 0, bodies: 0 } });
+  await expectRestored(home);
+});
+
+test("N-405, N-406 a final transaction that the index has lost is never expired, and verify reports it", async () => {
+  const home = freshHome();
+  const db = await attachLevel(homePaths(home).chain);
+  const key = locationKey(txidOf(payment.bytes));
+  const flipped = key.with(-1, byteAt(key, key.length - 1) ^ 1);
+  // This is what a compaction makes of a flipped bit in the key: a table whose own checksums are valid.
+  await db.put(flipped, must(db.getSync(key), "an index entry"));
+  await db.del(key);
+  await db.close();
+  await expect(verify(home)).rejects.toMatchObject(CORRUPT);
+  // A flipped bit in the entry's type leaves no trace at all.
+  const again = await attachLevel(homePaths(home).chain);
+  await again.del(flipped);
+  await again.close();
+  const node = await openNode(home);
+  expect(await problem(post(node.url, "/v1/transactions", payment.bytes))).toBe("503 DATA_DAMAGED");
+  await node.close();
+  const detail = expect.stringMatching(/transaction index is missing/);
+  expect((await verify(home)).difference).toEqual({ height: payment.height, detail });
+  await repair(home);
+  expect((await verify(home)).difference).toBeUndefined();
+});
