@@ -219,6 +219,8 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     const checkpoint = this.checkpoints.record(snapshot, this.epochs.knownWith(changes));
     this.state.out.persist({ kind: "checkpoint", checkpoint });
     this.sightings.abandon();
+    const txids = this.archive.abandon();
+    if (txids.length > 0) this.state.out.push({ kind: "release", txids });
     this.successor = checkpoint;
   }
 

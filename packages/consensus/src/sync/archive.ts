@@ -123,6 +123,15 @@ export class Archive {
     return released;
   }
 
+  /** Y-1: returns the bodies that only this archive holds. A replica that adopts a snapshot forgets them. */
+  abandon(): readonly Txid[] {
+    const { table } = this.context.state;
+    const ordered = [...this.byHeight.values()].flatMap(({ records }) => records.map(({ txid }) => txid));
+    return ordered.concat(
+      [...this.expired.values()].flat().filter((txid) => table.find(txid)?.metadata === undefined),
+    );
+  }
+
   /** Records the certificate that makes a height final, which may be that of a later height. */
   markFinal(height: number, finality: FinalityCertificate): void {
     const retained = this.byHeight.get(height);

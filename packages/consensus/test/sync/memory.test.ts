@@ -88,3 +88,17 @@ test("P-7, Y-1 after every node loses executed heights whose bodies it released,
   assertOneChain(cluster);
   for (const node of cluster.nodes) expect(node.finalAt.size).toBeGreaterThan(hashes.length);
 });
+
+test("Y-1 a replica that adopts a snapshot releases the bodies of the blocks that it had in memory", () => {
+  const cluster = new SmallCluster(4, { params: { snapshotEvery: 8, retainedHeights: 8 } });
+  const node = cluster.at(3);
+  load(cluster, 3);
+  const ordered = orderOf(node);
+  cluster.drops = (from, to) => from !== to && (from === node || to === node);
+  load(cluster, 26);
+  expect([ordered.length, node.released.length]).toEqual([3, 0]);
+  cluster.drops = () => false;
+  cluster.run(cluster.now + 5n * SECOND);
+  expect(node.adopted).toHaveLength(1);
+  expect(node.released.map(bytesToHex)).toEqual(expect.arrayContaining([...ordered]));
+});

@@ -49,7 +49,7 @@ test("S-8 a host that restarts or adopts a snapshot during a flood agrees on lat
     { kind: "crash", hosts: [0, 1, 2], at: 14 * SECONDS },
     { kind: "restart", hosts: [0, 1, 2], at: 15 * SECONDS },
   ];
-  const plan = floodPlan({ snapshotBytes: SNAPSHOT_BYTES / 2 });
+  const plan = floodPlan({ snapshotBytes: SNAPSHOT_BYTES / 2, snapshotEvery: 12, retainedHeights: 12 });
   const events: RunEvent[] = [];
   const listener = { kinds: new Set(["adopted", "delivered"] as const), observe: events.push.bind(events) };
   const faulty = { ...plan, faults, healedAt: 15 * SECONDS, deadline: 60 * SECONDS };
