@@ -52,12 +52,11 @@ async function tryOpen(
   }
 }
 
-test("L-23 a store with a corrupt log file is rejected even though LevelDB opens it", async () => {
+test("L-23 a store that has lost a write is rejected even though its checksums are valid", async () => {
   const path = await writeStore([]);
-  damage(path, ".log", (size) => size >> 2);
   const store = await openLevelStore({ path });
-  // LevelDB skipped the corrupt record and kept the rest.
-  expect(store.entries(1)[Symbol.iterator]().next().done).toBe(false);
+  const [lost] = store.entries(1);
+  store.write([{ key: must(lost, "an entry").key, value: undefined }]);
   await store.close();
   const error = await tryOpen(path);
   expect(error).toMatchObject({ code: "STORE_CORRUPT", at: path });
@@ -80,7 +79,7 @@ test.each([".log", ".ldb"])(
       damage(copy, extension, (size) => prng.below(size), prng.between(1, 255));
       const outcome = await tryOpen(copy);
       if (outcome instanceof NodeError) {
-        expect(outcome).toMatchObject({ code: "STORE_CORRUPT", at: copy });
+        expect(outcome).toMatchObject({ code: "STORE_CORRUPT", at: expect.stringContaining(copy) });
         refused++;
       } else expect(outcome.root).toBe(roots[outcome.height]);
     }

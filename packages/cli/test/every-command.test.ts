@@ -50,6 +50,7 @@ const FORWARDED = [
   "signer",
   "recover",
   "verify",
+  "repair",
   "rollback",
   "backup",
   "restore",

@@ -15,11 +15,10 @@ describe("N-300 N-301 maintenance", () => maintenanceSuite(newSqlite));
 describe("N-310 N-311 N-312 N-313 N-315 N-316 recalls", () => recallSuite(newSqlite));
 describe("N-290 N-291 N-292 N-342 N-432 statements", () => statementSuite(newSqlite));
 
-test("N-203 a corrupt file fails queries until a rebuild replaces it", async () => {
+test("N-203, N-408 a corrupt file is replaced by a rebuild, with a warning", async () => {
   const settings = await newSqlite();
   writeFileSync(settings.path, "not a database".repeat(100));
   const node = startNode(story().chain(), settings);
-  expect(await node.catchUp()).toBe("failed");
-  node.indexer.rebuild();
   expect(await node.catchUp()).toBe("ready");
+  expect(node.warnings.join()).toContain("not a database");
 });

@@ -15,6 +15,7 @@ const FORWARDED_COMMANDS: Readonly<Record<string, string>> = {
   recover: "Generate a new validator key for a node that lost its WAL",
   start: "Run a node in the foreground",
   verify: "Re-execute a stopped node's blocks and compare the results",
+  repair: "Rebuild a stopped node's damaged data from its blocks and its peers",
   rollback: "Roll a stopped node's chain back to an earlier height",
   backup: "Back up a node's data, without its key",
   restore: "Create a node's home directory from a backup",

@@ -24,7 +24,7 @@ export interface LevelReaderOptions {
   readonly checksTables?: boolean;
 }
 
-/** N-400: checked reads of the chain database, from any thread. Damage throws `STORE_CORRUPT`. */
+/** N-400, N-409: checked reads of the chain database, from any thread. Damage throws `STORE_CORRUPT`. */
 export class LevelReader {
   readonly path: string;
   private readonly db: Database;

@@ -6,6 +6,7 @@ import { decode, Height, isRejection, must, Prng, secretKeyFromSeed } from "@tou
 import { SINGLETON_KEY } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { createBackup } from "../../src/admin/backup.ts";
+import { repairChain } from "../../src/admin/repair/repair.ts";
 import { exportSnapshot } from "../../src/admin/snapshot.ts";
 import { verifyChain } from "../../src/admin/verify.ts";
 import { homePaths } from "../../src/config/home.ts";
@@ -151,7 +152,7 @@ test("N-66 recover keeps the latest checkpoint, and sets aside a pruned chain th
   expect(existsSync(paths.chain)).toBe(false);
 });
 
-test("N-113 an exported snapshot initialises another home and serves as a verify base; any corruption is rejected", {
+test("N-113 an exported snapshot initialises another home and serves as a base for verify and repair; any corruption is rejected", {
   timeout: TIMEOUT_MS,
 }, async () => {
   const { validator, nodes, builder, genesis } = await validatorsWithPayments({
@@ -183,6 +184,16 @@ test("N-113 an exported snapshot initialises another home and serves as a verify
   for (const it of nodes) await it.stop();
   expect(await verifyChain({ home, snapshot: file, checkSignatures: true }, ignoreProgress)).toMatchObject({
     from: height,
+    difference: undefined,
+  });
+  const peers = { keys: [], request: () => Promise.resolve(undefined), close: () => Promise.resolve() };
+  await repairChain({
+    home,
+    snapshot: file,
+    connect: () => Promise.resolve(peers),
+    onProgress: ignoreProgress,
+  });
+  expect(await verifyChain({ home, snapshot: file, checkSignatures: false }, ignoreProgress)).toMatchObject({
     difference: undefined,
   });
   const original = readFileSync(file);

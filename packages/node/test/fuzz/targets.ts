@@ -53,6 +53,7 @@ import { bodiesRequest, bundle } from "../../src/mempool/ports.ts";
 import { FrameReader } from "../../src/p2p/frames.ts";
 import { HandshakeSigner } from "../../src/p2p/handshake.ts";
 import { parseSigningPayload } from "../../src/signer/signing-state.ts";
+import { historyRequest } from "../../src/sync/history-protocol.ts";
 import { snapshotRequest, snapshotResponse } from "../../src/sync/snapshot-protocol.ts";
 import { signingPayloads } from "../signer/payloads.ts";
 import type { Target } from "./fuzz.ts";
@@ -248,6 +249,7 @@ export const TARGETS: readonly Target[] = [
   transactions,
   codec("bundle", bundle),
   codec("bodies-request", bodiesRequest),
+  codec("history-request", historyRequest),
   codec("snapshot-request", snapshotRequest),
   codec("snapshot-response", snapshotResponse),
   codec("snapshot-chunk", snapshotChunk),
