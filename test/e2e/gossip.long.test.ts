@@ -1,7 +1,7 @@
 import { bytesToHex } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
 import { ATTACKER_KEY, startAttacker } from "../../packages/node/test/gossip/attacker.ts";
-import { GossipNetwork, type GossipNetworkOptions, pause, range, until } from "./gossip-network.ts";
+import { GossipNetwork, type GossipNetworkOptions, range, until } from "./gossip-network.ts";
 import { itemAt, report } from "./load.ts";
 
 const VALIDATORS = Number(process.env["GOSSIP_VALIDATORS"] ?? 1);
@@ -126,22 +126,34 @@ test("N-425, N-426 a transaction that a cut-off follower acknowledged becomes fi
 /** A node more than 2,000 heights behind uses state sync, unless it is an archive node (Y-1). */
 const STATE_SYNC_HEIGHT = 2_100;
 
-test("N-47, N-423 a follower without a validator link syncs state from a follower, and follows a validator set change", async () => {
-  const net = await create({ validators: Math.max(2, VALIDATORS), followers: 2, bridges: 1 });
-  const { network, followers, validators } = net;
+test("N-47, N-65 a follower without a validator link syncs state from a follower", async () => {
+  const net = await create({ validators: 1, followers: 2, bridges: 1 });
+  const { network, followers } = net;
   const [bridge, last] = [itemAt(followers, 0), itemAt(followers, 1)];
-  await net.start([bridge]);
   while ((await net.heightOf(0)) < STATE_SYNC_HEIGHT) for (const _ of range(0, 50)) await net.submit(0);
+  await net.start([bridge]);
+  await net.rootsAtHead([bridge]);
   await net.start([last], "--storage-archive", "false");
   await until("state sync", () => Promise.resolve(network.historyOf(last).includes("state sync complete")));
+  await net.rootsAtHead(followers);
   await expectAtHead(net, followers, 1);
-  await net.removeValidator(validators.length - 1);
-  const setSizeAt = async (i: number) => (await net.api(i).status()).validators;
-  await until(
-    "the new validator set",
-    async () => (await net.submit(last)) === "ok" && (await setSizeAt(last)) < validators.length,
-  );
-  await expectAtHead(net, followers, 2);
   await expectOnlyBridgesAtValidators(net);
+});
+
+test("N-423 followers without a validator link follow a validator set change, live and after a restart", async () => {
+  const net = await create({ validators: Math.max(2, VALIDATORS), followers: 3, bridges: 1 });
+  const { network, followers, validators } = net;
+  const [live, restarted] = [itemAt(followers, 1), itemAt(followers, 2)];
+  await net.start(followers);
+  await expectAtHead(net, followers, 1);
+  await network.kill(restarted);
+  await net.removeValidator(validators.length - 1);
+  await until("the new validator set", async () => {
+    await net.submit(live);
+    return (await net.api(live).status()).validators < validators.length;
+  });
+  await net.submit(live);
+  await net.start([restarted]);
+  await expectAtHead(net, followers, 2);
   for (const i of followers) expect(await net.metric(i, REJECTED)).toBe(0);
 });
