@@ -46,7 +46,7 @@ export interface GossipNetworkOptions {
 
 /**
  * Validators, bridges, and further followers that never dial a validator. Each of those is configured with
- * only the follower before it, and must discover the rest. Only the validators list the followers' keys.
+ * only one earlier follower, and must discover the rest. Only the validators list the followers' keys.
  */
 export class GossipNetwork {
   readonly network: TestNetwork;
@@ -73,7 +73,8 @@ export class GossipNetwork {
     const { validators, followers, bridges, network } = created;
     for (const i of [...validators, ...followers]) {
       const isDirect = validators.includes(i) || bridges.includes(i);
-      await network.initNode(i, { peers: isDirect ? validators.filter((it) => it !== i) : [i - 1] });
+      const parent = validators.length + Math.floor(followers.indexOf(i) / bridges.length) - 1;
+      await network.initNode(i, { peers: isDirect ? validators.filter((it) => it !== i) : [parent] });
     }
     return created;
   }

@@ -2,7 +2,7 @@ import { bytesToHex } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
 import { ATTACKER_KEY, startAttacker } from "../../packages/node/test/gossip/attacker.ts";
 import { GossipNetwork, type GossipNetworkOptions, range, until } from "./gossip-network.ts";
-import { itemAt, report } from "./load.ts";
+import { itemAt, report, seconds } from "./load.ts";
 
 const VALIDATORS = Number(process.env["GOSSIP_VALIDATORS"] ?? 1);
 const FOLLOWERS = Number(process.env["GOSSIP_FOLLOWERS"] ?? 12);
@@ -27,10 +27,19 @@ async function create(options: GossipNetworkOptions): Promise<GossipNetwork> {
 
 /** Checks that the nodes can submit, reach the validators' state and report themselves ready. */
 async function expectAtHead(net: GossipNetwork, nodes: readonly number[], rounds = ROUNDS): Promise<void> {
+  const cpuSeconds = async () => {
+    const all = await Promise.all(nodes.map((i) => net.metric(i, /^touchmark_cpu_seconds_total/)));
+    return all.reduce((sum, it) => sum + it) / nodes.length;
+  };
+  const [startedAt, cpuBefore] = [Date.now(), await cpuSeconds()];
   for (let round = 0; round < rounds; round++)
     expect(await Promise.all(nodes.map((i) => net.submit(i)))).toEqual(nodes.map(() => "ok"));
   expect((await net.rootsAtHead(nodes)).size).toBe(1);
   for (const i of nodes) await until(`node ${i} to be ready`, () => net.isReady(i));
+  const cpu = `${cpuBefore.toFixed(1)} to ${(await cpuSeconds()).toFixed(1)} s`;
+  report(
+    `${nodes.length} followers, ${rounds} rounds: ${seconds(Date.now() - startedAt)}; CPU time each from ${cpu}`,
+  );
 }
 
 async function expectOnlyBridgesAtValidators(net: GossipNetwork): Promise<void> {
