@@ -71,11 +71,12 @@ export class GossipNetwork {
     const portBase = await claimPorts(PORTS_PER_NODE * (options.validators + options.followers));
     const created = new GossipNetwork(portBase, options);
     const { validators, followers, bridges, network } = created;
-    for (const i of [...validators, ...followers]) {
+    const init = (i: number) => {
       const isDirect = validators.includes(i) || bridges.includes(i);
       const parent = validators.length + Math.floor(followers.indexOf(i) / bridges.length) - 1;
-      await network.initNode(i, { peers: isDirect ? validators.filter((it) => it !== i) : [parent] });
-    }
+      return network.initNode(i, { peers: isDirect ? validators.filter((it) => it !== i) : [parent] });
+    };
+    await Promise.all([...validators, ...followers].map(init));
     return created;
   }
 
