@@ -138,10 +138,10 @@ export class Indexer implements Index {
         if (failure !== this.failure)
           this.options.log("warn", "the index failed; retrying", { error: failure });
         this.failure = failure;
-        this.conditions.changed();
         if (isDamage(error)) reportDamage(error);
         const wasWanted = this.wantsRebuild;
         this.rebuildIfCorrupt(error);
+        this.conditions.changed();
         await this.conditions.until(
           () => this.isClosed || this.wantsRebuild !== wasWanted,
           RECONNECT_DELAY_MS,

@@ -18,7 +18,7 @@ export interface KeyRange {
 
 export interface LevelReaderOptions {
   /**
-   * N-401: also verify the table blocks behind each read, which costs tens of microseconds. Without this, a
+   * N-401: also verify the table blocks behind each read, which costs about 0.1 ms per table. Without this, a
    * damaged table can make an entry look absent or older than it is. The default is true.
    */
   readonly checksTables?: boolean;
