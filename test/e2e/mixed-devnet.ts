@@ -1,5 +1,5 @@
 /** A devnet whose nodes and commands each run from a chosen checkout, under a steady load of payments. */
-import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { type ChildProcess, execFile, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -98,6 +98,12 @@ export class MixedDevnet {
     this.nodes.set(node, { child, exitCode: once(child, "close").then(([code]) => code) });
     const hasAnswered = async () => child.exitCode !== null || (await this.heightOf(node)) > 0;
     await vi.waitUntil(hasAnswered, EVENTUALLY);
+  }
+
+  /** Converts the data of a stopped node with the current release. Returns the command's output. */
+  convert(node: number): string {
+    const args = [nodeMain(CURRENT_RELEASE), "convert", "--home", this.homeOf(node)];
+    return execFileSync(process.execPath, args, { env: this.env, encoding: "utf8" });
   }
 
   homeOf(node: number): string {

@@ -15,7 +15,7 @@ const [LEFT_BEHIND, FOLLOWER] = [3, 4];
 const NODES = [...UPGRADED, LEFT_BEHIND, FOLLOWER];
 /** One for each node, because a second delegation to the same participant is refused. */
 const DELEGATES = ["alice", "bob", "carol", "dave", "sue"];
-const EXIT_HALTED = 6;
+const [EXIT_DISK, EXIT_HALTED] = [4, 6];
 
 let net: MixedDevnet;
 let stopLoad: () => Promise<readonly string[]>;
@@ -72,6 +72,13 @@ async function recallDesign() {
 
 async function upgrade(node: number): Promise<void> {
   await net.stop(node);
+  // The follower is started by `devnet follow`, which converts its data itself.
+  if (node !== FOLLOWER) {
+    await net.start(node, NEW);
+    expect(await net.exitCodeOf(node)).toBe(EXIT_DISK);
+    expect(net.logs[node]).toContain("Run `touchmark-node convert`");
+    expect(net.convert(node)).toContain("converted data/wal");
+  }
   await net.start(node, NEW);
   await net.caughtUp(node);
 }
@@ -107,7 +114,7 @@ describe("a chain of the previous release", () => {
     await expect(recallDesign()).rejects.toMatchObject({ code: "VERSION_NOT_ACTIVE" });
   });
 
-  test("N-370 N-373 upgraded nodes run beside old ones, and reject transactions of version 2", async () => {
+  test("N-370 N-373 N-397 upgraded nodes run beside old ones, and reject transactions of version 2", async () => {
     for (const node of UPGRADED) {
       await upgrade(node);
       expect(await sendVersion2(node)).toBe("VERSION_NOT_ACTIVE");

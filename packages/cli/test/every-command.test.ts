@@ -52,6 +52,7 @@ const FORWARDED = [
   "verify",
   "repair",
   "rollback",
+  "convert",
   "backup",
   "restore",
   "snapshot",

@@ -276,7 +276,29 @@ export function openFollower(io: Io, devnet: Devnet, portBase: number | undefine
     initNode(io, devnet, FOLLOWER, portBase ?? devnet.portBase + PORT_STRIDE * devnet.validators);
   else if (portBase !== undefined)
     throw usageError("the follower already has its ports", `Omit --port-base, or delete ${home}.`);
+  convertNode(io, devnet, FOLLOWER);
   return home;
+}
+
+/** N-397: converts a node's data if the previous release wrote it. Only that release kept its WAL in LevelDB. */
+export function convertNode(io: Io, devnet: Devnet, index: NodeIndex): void {
+  const home = nodeHome(devnet, index);
+  const leftovers = ["wal/CURRENT", "chain.converting"];
+  if (!leftovers.some((it) => existsSync(join(home, "data", it)))) return;
+  io.err(`Converting the data of node ${index} to the current format.\n`);
+  const failure = runNodeCommand(io, devnet.directory, ["convert", "--home", home]);
+  if (failure === undefined) return;
+  const advice = "Fix the problem and run the same command again.";
+  throw new CliError("DEVNET_INIT", EXIT.network, `cannot convert node ${index}: ${failure}`, advice);
+}
+
+/** Returns the reason if the command fails. */
+function runNodeCommand(io: Io, directory: string, args: readonly string[]): string | undefined {
+  const { status, stderr, error } = spawnSync(process.execPath, [io.nodeBinary, ...args], {
+    env: devnetEnv(io, directory),
+    encoding: "utf8",
+  });
+  return status === 0 ? undefined : (error?.message ?? stderr.trim());
 }
 
 type NodeNetwork = Pick<Devnet, "directory" | "portBase" | "access" | "keys" | "followerKey">;
@@ -299,12 +321,8 @@ function initNode(io: Io, network: NodeNetwork, index: NodeIndex, ownPortBase: n
     ...(access === "public" ? ["--p2p-max-followers", `${FOLLOWERS_MAX}`] : []),
     ...peers,
   ];
-  const { status, stderr, error } = spawnSync(process.execPath, [io.nodeBinary, ...args], {
-    env: devnetEnv(io, directory),
-    encoding: "utf8",
-  });
-  if (status === 0) return;
-  const reason = error?.message ?? stderr.trim();
+  const reason = runNodeCommand(io, directory, args);
+  if (reason === undefined) return;
   throw new CliError(
     "DEVNET_INIT",
     EXIT.network,

@@ -162,7 +162,7 @@ export async function startAdminServer(options: AdminServerOptions): Promise<Adm
     if (isFileAdminRequest(request)) return await api.manageFiles(request);
     if (request.kind === "backup" || request.kind === "snapshot") {
       // A backup copies only what is flushed, and must include every block that clients have seen.
-      await new Promise<void>((done) => executor.whenDurable(done));
+      await executor.flush();
       return await runInWorker(request.kind, request.to);
     }
     if (request.kind === "reindex")

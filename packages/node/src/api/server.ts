@@ -17,6 +17,7 @@ import { HttpServer, type HttpSettings, SECURITY_HEADERS, sendText } from "./htt
 import { API_LIMITS, type ApiLimits } from "./limits.ts";
 import type { ListenAddress, NodeLink } from "./node-link.ts";
 import { allowUnlistedOrigin } from "./passport-cors.ts";
+import { busy } from "./problems.ts";
 import { RateLimiter, type RateSettings, routeClassOf } from "./rate-limit.ts";
 import { RequestSlots } from "./request-slots.ts";
 import { parameterTexts, type Route } from "./router.ts";
@@ -27,6 +28,8 @@ import { WebApp, type WebSettings, webFileOf } from "./web-app.ts";
 export interface ApiSettings extends HttpSettings, RateSettings {
   /** The final height at startup. */
   readonly finalHeight: Height;
+  /** N-396: requests wait until this height is final again. */
+  readonly replayHeight?: Height;
   readonly access: AccessMode;
   /** L-31: needed to derive salts. No response may contain the secret. */
   readonly ledger: Omit<SaltSource, "hasher">;
@@ -47,6 +50,9 @@ export interface ApiServerOptions extends ApiSettings {
   /** Called with unexpected errors. The client only receives INTERNAL. */
   readonly onFailure: (error: unknown) => void;
 }
+
+/** Served during a replay too, so that an operator can follow it. */
+const STATUS_PATH = "/v1/status";
 
 type ParsedParameters = Readonly<Record<string, unknown>>;
 interface RouteTypes {
@@ -72,12 +78,14 @@ export class ApiServer {
   private readonly slots: RequestSlots;
   private readonly rateLimiter: RateLimiter;
   private readonly web: WebApp | undefined;
+  private readonly replayHeight: Height;
   private readonly responses;
   private readonly duration;
 
   private constructor(options: ApiServerOptions, http: HttpServer) {
     const { access, chain, link, index, finalHeight, hasher, limits = API_LIMITS, onFailure } = options;
     this.http = http;
+    this.replayHeight = options.replayHeight ?? finalHeight;
     this.rateLimiter = new RateLimiter(options);
     this.web = options.web && new WebApp(options.web);
     this.slots = new RequestSlots(limits);
@@ -200,6 +208,7 @@ export class ApiServer {
     request: FastifyRequest<RouteTypes>,
     reply: FastifyReply,
   ): Promise<void> {
+    if (this.finality.finalHeight < this.replayHeight && route.path !== STATUS_PATH) await this.awaitReplay();
     const { headers } = request;
     const { authorization } = headers;
     const { source, isLocal, host } = request.origin;
@@ -245,6 +254,15 @@ export class ApiServer {
       if (value !== undefined) response.setHeader(name, value);
     response.writeHead(status, { ...streamHeaders, ...SECURITY_HEADERS }).flushHeaders();
     result.start(response);
+  }
+
+  /** N-396: the stored state is older than a state that clients may have seen, so it must not be served. */
+  private async awaitReplay(): Promise<void> {
+    const { finality, replayHeight } = this;
+    if (await finality.waitForHeight(replayHeight, this.service.limits.linkMs)) return;
+    throw busy(
+      `The node is recovering from a crash, and is at height ${finality.finalHeight} of ${replayHeight}.`,
+    );
   }
 
   private finish(request: FastifyRequest, reply: FastifyReply): void {

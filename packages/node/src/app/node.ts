@@ -24,6 +24,7 @@ import type { LoopListener } from "../consensus/ports.ts";
 import { ExecutorThread } from "../execution/executor-thread.ts";
 import { FinalHeights } from "../execution/final-heights.ts";
 import { pruningOf } from "../execution/pruner.ts";
+import { reconcileWithWal } from "../execution/restart.ts";
 import { interruptedImport } from "../execution/state-import.ts";
 import { fileSettingsOf } from "../files/file-settings.ts";
 import { MEMBER_REQUESTS, Membership, type MembershipOptions } from "../membership/membership.ts";
@@ -172,9 +173,10 @@ export class TouchmarkNode {
     const chain = { chainId: executor.chainId, hasher };
     const onFailure = (error: NodeError): void => this.fail(error);
     executor.onFailure = onFailure;
-    await this.finalHeights.restore(executor);
     const wal = resources.add(await Wal.open({ path: paths.wal, chain, onFailure, log: this.log }));
-    const { records, bodies } = wal.takeRecovered();
+    const { records: stored, bodies } = wal.takeRecovered();
+    const { records, replayHeight } = await reconcileWithWal(executor, stored);
+    await this.finalHeights.restore(executor);
     const isMember = membersIn(executor.reader.view).some((it) => equalBytes(it, key));
     const guard = new SigningGuard(wal, { path: paths.signed, records, isValidator: isMember });
     holder.signAgain(chain, startingPoint({ records, stateHeight: executor.height }).records);
@@ -218,7 +220,7 @@ export class TouchmarkNode {
     this.membership = resources.add(members);
     await this.startNetwork(protocol, members, listener);
     const apiKeys = new ApiKeyStore(paths.apiKeys);
-    const api = resources.add(await this.startApi(home, protocol, apiKeys));
+    const api = resources.add(await this.startApi(home, protocol, apiKeys, replayHeight));
     this.api = api;
     const stop = (): void => void this.stop();
     const admin = new Admin({ log: this.log, peers: peerManager, profilePath: paths.profile, stop });
@@ -376,11 +378,13 @@ export class TouchmarkNode {
     { paths, config, genesis, secret, tls, encryptionKeys }: OpenedHome,
     { loop, mempool, follower, submit }: Protocol,
     apiKeys: ApiKeyStore,
+    replayHeight: Height,
   ): Promise<ApiThread> {
     const peerManager = must(this.peerManager, "the peer manager");
     return ApiThread.start({
       path: paths.chain,
       finalHeight: this.finalHeights.latest,
+      replayHeight,
       api: { host: config["api.host"], port: config["api.port"] },
       metrics: { host: config["metrics.host"], port: config["metrics.port"] },
       index: config["index.enabled"]

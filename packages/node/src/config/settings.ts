@@ -171,7 +171,8 @@ export const SETTINGS = {
   "storage.archive": {
     kind: "switch",
     defaultValue: true,
-    description: "Keep the lane batches of every block, so that the order can be audited",
+    description:
+      "Keep the lane batches of every block, so that the order can be audited. If false, old batches are deleted",
   },
   "storage.retention-days": {
     kind: "integer",

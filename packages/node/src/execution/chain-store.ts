@@ -25,7 +25,7 @@ import { WriteBuffer } from "../storage/write-buffer.ts";
 import { BlockHistory, blockLogRecords, type DeliveredBlock } from "./block-history.ts";
 import { indexWrites, pruneWrites } from "./block-records.ts";
 import type { ChainGenesis } from "./chain-genesis.ts";
-import { batchIndexWrites, type LaneHeader, LaneHistory, laneHeader } from "./lane-history.ts";
+import { archiveWrites, type LaneHeader, LaneHistory } from "./lane-history.ts";
 import { SegmentWriter } from "./segment-writer.ts";
 import { requireSupportedVersion } from "./supported-version.ts";
 import {
@@ -77,13 +77,13 @@ export class ChainStore implements ArchiveStore {
   readonly state: StateStore;
   readonly blocks: BlockHistory;
   readonly lanes: LaneHistory;
-  readonly logs: Logs;
   /** N-49: the lowest stored height. If no block is stored yet, the height of the next block. */
   first: Height;
   /** N-393: the lowest height whose cut and batches may be stored. Undefined until a height is archived. */
   firstLanes: Height | undefined;
   /** N-395: the blocks that the previous run executed but did not flush. The executor removes and repeats them. */
   readonly unflushed: DeliveredBlock[] = [];
+  private readonly logs: Logs;
   private readonly database: DurableStore;
   private readonly store: BufferedStore;
   private readonly start: ChainGenesis;
@@ -113,6 +113,8 @@ export class ChainStore implements ArchiveStore {
     this.keepsHistory = keepsHistory;
     this.first = firstStoredHeight(store);
     this.firstLanes = readRecord(store, tables.firstLanes, SINGLETON_KEY);
+    logs.blocks.firstHeight = this.first;
+    logs.lanes.firstHeight = this.firstLanes ?? Height.min;
     if (keepsHistory && !hasHistory(store))
       store.write([recordWrite(tables.earliestState, SINGLETON_KEY, this.height)]);
     // A block executed without recording history would leave a gap, which makes the older history useless.
@@ -198,15 +200,9 @@ export class ChainStore implements ArchiveStore {
   /** N-44: stores the cut and the encoded batches of a final height. Store its certificate first. */
   archive(header: LaneHeader, batches: readonly Uint8Array[]): void {
     const { height } = header.cut;
-    const { firstLanes } = this;
     // After a restart, the replica archives every height since its checkpoint again.
-    if (height < (firstLanes ?? height) || this.lanes.segments.locate(height) !== undefined) return;
-    const records = [encode(laneHeader, header), ...batches].map((it) => [it]);
-    this.store.write([
-      ...(firstLanes === undefined ? [recordWrite(tables.firstLanes, SINGLETON_KEY, height)] : []),
-      ...batchIndexWrites(this.store, header),
-      this.logs.lanes.append(height, records),
-    ]);
+    if (height < (this.firstLanes ?? height) || this.lanes.segments.locate(height) !== undefined) return;
+    this.store.write(archiveWrites(this.store, this.logs.lanes, header, batches));
     this.firstLanes ??= height;
   }
 

@@ -74,8 +74,6 @@ export class ExecutorThread implements ExecutorPort {
   /** For occasional reads on the main thread. Heavy readers open their own on another thread. */
   readonly reader: ChainReader;
   onExecuted: (report: ExecutedReport) => void = ignore;
-  /** N-392: called about once a second with the latest height whose state is durable. */
-  onFlushed: (height: Height) => void = ignore;
   /**
    * N-47: called when `adopt` names a height whose state this node does not have. The listener then downloads
    * that state from peers (state sync).
@@ -108,7 +106,6 @@ export class ExecutorThread implements ExecutorPort {
       origin: ORIGIN,
       handlers: {
         executed: (outcome, changedKeys, writeMs) => this.handleExecuted(outcome, changedKeys, writeMs),
-        flushed: (height) => this.onFlushed(height),
         stateMissing: (height, needs) => this.onStateMissing(height, needs),
         failed: (error) => this.fail(deserializeError(error)),
       },
@@ -185,7 +182,12 @@ export class ExecutorThread implements ExecutorPort {
   }
 
   whenDurable(run: () => void): void {
-    this.call("flush", []).then(run, ignore);
+    this.flush().then(run, ignore);
+  }
+
+  /** Resolves once all earlier requests are durable. Rejects if the thread has stopped. */
+  flush(): Promise<void> {
+    return this.call("flush", []);
   }
 
   readArchive(request: ArchiveRequest): Promise<readonly Uint8Array[]> {

@@ -56,7 +56,6 @@ export interface ExecutorApi {
 export interface ExecutorEvents {
   /** `changedKeys` lists the changed state entries that can affect whether a sender is accepted (N-42). */
   executed(outcome: Uint8Array, changedKeys: Uint8Array, writeMs: number): void;
-  flushed(height: Height): void;
   stateMissing(height: Height, needs: ImportNeeds): void;
   failed(error: SerializedError): void;
 }
@@ -90,14 +89,12 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
   private flushTimer: NodeJS.Timeout | undefined;
   private pruneTimer: NodeJS.Timeout | undefined;
   private isStopped = false;
-  private flushedHeight: Height;
   private stateImport: StateImport | undefined;
   /** N-47: set during state sync. New blocks are ignored, since consensus resends them after the restart. */
   private isStateMissing = false;
 
   constructor(executor: BlockExecutor) {
     this.executor = executor;
-    this.flushedHeight = executor.store.height;
   }
 
   useVerifiers(ports: readonly MessagePort[]): void {
@@ -250,14 +247,8 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
     this.rpc.notify("failed", [serializeError(error, ORIGIN)]);
   };
 
-  /** Also reports a flush that has just happened, whatever caused it. */
   private scheduleFlush(): void {
-    const { hasUnflushedWrites, height } = this.executor.store;
-    if (!hasUnflushedWrites && height > this.flushedHeight) {
-      this.flushedHeight = height;
-      this.rpc.notify("flushed", [height]);
-    }
-    if (this.flushTimer !== undefined || !hasUnflushedWrites) return;
+    if (this.flushTimer !== undefined || !this.executor.store.hasUnflushedWrites) return;
     this.flushTimer = setTimeout(() => {
       this.flushTimer = undefined;
       this.attempt(() => this.executor.store.flush());

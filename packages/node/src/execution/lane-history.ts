@@ -15,6 +15,7 @@ import {
 } from "@touchmark/consensus";
 import {
   bytesToKey,
+  encode,
   equalBytes,
   Height,
   list,
@@ -24,9 +25,10 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import type { Write } from "@touchmark/state";
+import { SINGLETON_KEY, type Write } from "@touchmark/state";
 import { type Disk, localDisk } from "../storage/disk.ts";
 import { type Extent, SegmentReader, unlessPruned } from "./segment-reader.ts";
+import type { SegmentWriter } from "./segment-writer.ts";
 import {
   BATCH_GROUP_SIZE,
   decodeRecord,
@@ -38,7 +40,7 @@ import {
   tables,
 } from "./tables.ts";
 
-const HEIGHT_BATCHES_MAX = 100_000;
+export const HEIGHT_BATCHES_MAX = 100_000;
 /** N-394: a transaction's timestamps are searched this many heights to either side, up to this many bytes. */
 const SEARCH_HEIGHTS_MAX = 64;
 const SEARCH_BYTES_MAX = 8 * 1024 * 1024;
@@ -82,7 +84,7 @@ function viewOf({ buffer, byteOffset, byteLength }: Uint8Array): DataView {
 }
 
 /** Records the height of each batch. A group is rewritten in the write buffer, and stored once per flush. */
-export function batchIndexWrites(source: RecordSource, { cut, batches }: LaneHeader): readonly Write[] {
+function batchIndexWrites(source: RecordSource, { cut, batches }: LaneHeader): readonly Write[] {
   const groups: { readonly key: ReturnType<typeof groupOf>; readonly heights: Uint8Array }[] = [];
   for (const batch of batches) {
     const key = groupOf(batch);
@@ -96,6 +98,23 @@ export function batchIndexWrites(source: RecordSource, { cut, batches }: LaneHea
     viewOf(found.heights).setFloat64(offsetInGroup(batch), cut.height);
   }
   return groups.map(({ key, heights }) => recordWrite(tables.batchHeights, key, heights));
+}
+
+/** Appends a height to the lane log. Returns the writes that index it. */
+export function archiveWrites(
+  source: RecordSource,
+  log: SegmentWriter,
+  header: LaneHeader,
+  encodedBatches: readonly Uint8Array[],
+): readonly Write[] {
+  const { height } = header.cut;
+  const isFirst = readRecord(source, tables.firstLanes, SINGLETON_KEY) === undefined;
+  const records = [encode(laneHeader, header), ...encodedBatches].map((it) => [it]);
+  return [
+    ...(isFirst ? [recordWrite(tables.firstLanes, SINGLETON_KEY, height)] : []),
+    ...batchIndexWrites(source, header),
+    log.append(height, records),
+  ];
 }
 
 export class LaneHistory {

@@ -36,25 +36,6 @@ export function checksumSeed(height: Height, record: number): number {
   return Math.imul(height, 0x9e37_79b1) + record;
 }
 
-/** Identifies a record for `SegmentWriter.repair`. */
-export interface RecordId {
-  readonly log: LogName;
-  readonly height: Height;
-  readonly record: number;
-}
-
-export class DamagedRecord extends NodeError {
-  readonly id: RecordId;
-
-  constructor(file: string, id: RecordId) {
-    super("STORE_CORRUPT", {
-      at: file,
-      detail: `record ${id.record} of height ${id.height} is missing or fails its checksum`,
-    });
-    this.id = id;
-  }
-}
-
 /** Where the records of one height are. */
 export class Extent {
   readonly height: Height;
@@ -115,12 +96,11 @@ export class SegmentReader {
   /** The error for a record that cannot be read. */
   failure({ height, segment }: Extent, record: number): NodeError {
     const { log, source } = this;
-    // A repair may create the file anew.
-    this.close();
     // N-49: the height may have been pruned during the read.
     if (this.locate(height) === undefined)
       return new NodeError("BLOCKS_PRUNED", { at: source.path, detail: `height ${height}` });
-    return new DamagedRecord(segmentPath(source.path, log, segment), { log, height, record });
+    const detail = `record ${record} of height ${height} is missing or fails its checksum`;
+    return new NodeError("STORE_CORRUPT", { at: segmentPath(source.path, log, segment), detail });
   }
 
   close(): void {

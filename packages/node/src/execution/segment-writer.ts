@@ -7,7 +7,6 @@ import type { Disk, DiskFile } from "../storage/disk.ts";
 import { FRAME_HEADER_BYTES, sealFrame, writeUint32 } from "../storage/record-frame.ts";
 import {
   checksumSeed,
-  type Extent,
   INDEX_WORD_BYTES,
   LOG_INDEXES,
   listSegments,
@@ -117,27 +116,6 @@ export class SegmentWriter implements ReferencedFiles {
     bounds.end += size;
     if (height > bounds.highest) bounds.highest = height;
     return recordWrite(LOG_INDEXES[this.log], height, entry);
-  }
-
-  /**
-   * Overwrites a damaged record with its original content, which the caller must have verified. Returns false,
-   * and changes nothing, if the content does not have the original size.
-   */
-  repair(extent: Extent, index: number, record: SegmentRecord): boolean {
-    const buffer = new Uint8Array(sizeOf(record));
-    if (buffer.length !== extent.offsetOf(index + 1) - extent.offsetOf(index)) return false;
-    writeRecord(buffer, 0, record, checksumSeed(extent.height, index));
-    this.attempt(() => {
-      const file = this.options.disk.open(this.pathOf(extent.segment), "write");
-      try {
-        file.write(buffer, extent.offsetOf(index));
-        file.syncBlocking();
-      } finally {
-        file.close();
-      }
-      this.options.disk.syncDirectoryBlocking(this.directory);
-    });
-    return true;
   }
 
   prepareFlush(): readonly Write[] {

@@ -56,10 +56,12 @@ export async function get(
 
 /** Writes state entries, and the links of the receipts' events, straight into the node's database. */
 export async function plant(
-  { path }: TestNode,
+  { path, loop }: TestNode,
   entries: readonly Write[],
   receipts: readonly Receipt[] = [],
 ): Promise<void> {
+  // An unflushed write to the same key would hide the planted one.
+  await loop.driver.durable();
   const db = await attachLevel(path);
   const writes = unpack(pack([...entries, ...linkWrites(receipts)], true));
   await db.batch(writes.map(({ key, value }) => ({ type: "put", key, value: must(value, "a value") })));

@@ -188,6 +188,7 @@ export interface TestNodeOptions extends HttpSettings {
   readonly transactionsPerSecond?: number;
   readonly limits?: Partial<ApiLimits>;
   readonly link?: (loop: TestLoop, limits: ApiLimits) => NodeLink;
+  readonly replayHeight?: Height;
   readonly keepsHistory?: boolean;
   /** Blocks to add before the server starts. */
   readonly blocks?: (builder: ChainBuilder) => Iterable<readonly Uint8Array[]>;

@@ -14,7 +14,7 @@ test("N-40 an executor that is killed repeatedly reaches the same state as an un
   await killRepeatedly(join(temporaryDirectory(), "chain"), new Prng(11), 5);
 });
 
-test("N-40 a database whose LevelDB log is cut at any point opens at some height with the correct root", {
+test("N-395 a database whose LevelDB log is cut at any point regains its blocks from the block log", {
   timeout: TIMEOUT_MS,
 }, async () => {
   const path = join(temporaryDirectory(), "chain");
@@ -25,12 +25,10 @@ test("N-40 a database whose LevelDB log is cut at any point opens at some height
     "LevelDB's log file",
   );
   const prng = new Prng(12);
-  const seen = new Set<number>();
-  for (let i = 0; i < 10; i++) {
+  for (let i = 0; i < 4; i++) {
     const copy = join(temporaryDirectory(), "cut");
     cpSync(path, copy, { recursive: true });
     truncateSync(join(copy, log), prng.below(statSync(join(path, log)).size));
-    seen.add(await heightOf(copy, roots));
+    expect(await heightOf(copy, roots)).toBeGreaterThanOrEqual(40);
   }
-  expect(seen.size).toBeGreaterThan(3);
 });

@@ -1,0 +1,57 @@
+/** N-396: reconciles the chain database with the WAL at startup, since a crash loses what was not flushed. */
+import type { FinalityCertificate, WalEntry, WalRecord } from "@touchmark/consensus";
+import { equalBytes, Height } from "@touchmark/core";
+import type { ExecutorThread } from "./executor-thread.ts";
+
+export interface Restart {
+  /** The records to start the replica with. */
+  readonly records: readonly WalRecord[];
+  /** The node may have reported every height up to this one as final. Zero if it has the state of them all. */
+  readonly replayHeight: Height;
+}
+
+export async function reconcileWithWal(
+  executor: Pick<ExecutorThread, "height" | "reader" | "final" | "flush">,
+  records: readonly WalRecord[],
+): Promise<Restart> {
+  const { height, reader } = executor;
+  const entries = records.flatMap((it): readonly WalEntry[] =>
+    it.kind === "checkpoint"
+      ? [{ kind: "finality", finality: it.checkpoint.finality }, ...it.checkpoint.retained]
+      : [it],
+  );
+  const certificates = entries.flatMap((it) => (it.kind === "finality" ? [it.finality] : []));
+  await restoreCertificates(executor, certificates);
+  // The node reports a height as final only after it has delivered that height, which needs its cut.
+  const cuts = new Set(entries.flatMap((it) => (it.kind === "cut" ? [it.cut.height] : [])));
+  const lost = certificates.map((it) => it.height).filter((it) => it > height && cuts.has(it));
+  const [{ first }, archived = 0] = [reader, await reader.latestArchived()];
+  return {
+    // A replica does not archive the heights before its checkpoint. If the crash lost some of them, the WAL
+    // was not truncated yet, and the replica can start from an earlier point.
+    records: records.map((it, i) => {
+      if (it.kind !== "checkpoint" || i === 0) return it;
+      const { finality } = it.checkpoint;
+      const isUnarchived =
+        finality.height > archived && finality.height >= first && finality.height <= height;
+      return isUnarchived ? { kind: "finality", finality } : it;
+    }),
+    replayHeight: Height.of(lost.reduce((max, it) => Math.max(max, it), 0)),
+  };
+}
+
+/** Stores the certificates that are missing for executed heights, so that the API reports them at once. */
+async function restoreCertificates(
+  executor: Pick<ExecutorThread, "height" | "reader" | "final" | "flush">,
+  certificates: readonly FinalityCertificate[],
+): Promise<void> {
+  const { reader } = executor;
+  const executed = certificates.filter((it) => it.height <= executor.height);
+  for (const finality of executed.toSorted((a, b) => b.height - a.height)) {
+    const root = reader.outcome(finality.height)?.stateRoot;
+    if (root === undefined || (await reader.finality(finality.height)) !== undefined) break;
+    // The replica halts on a certificate for another root, and reports why.
+    if (equalBytes(root, finality.stateRoot)) executor.final(finality.height, finality);
+  }
+  await executor.flush();
+}

@@ -1,0 +1,189 @@
+import { laneBatch } from "@touchmark/consensus";
+import { bytesToHex, encode, Height, must, Prng } from "@touchmark/core";
+import { headOf, MemoryStore, SINGLETON_KEY, type Write } from "@touchmark/state";
+import { expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
+import { BlockExecutor } from "../../src/execution/block-executor.ts";
+import { BlockHistory } from "../../src/execution/block-history.ts";
+import { LaneHistory, laneHeaderOf } from "../../src/execution/lane-history.ts";
+import { firstStoredHeight, readRecord, tables } from "../../src/execution/tables.ts";
+import { readLocation } from "../../src/execution/transaction-index.ts";
+import { SimulatedDisk } from "../storage/simulated-disk.ts";
+import { archivedOf, batchOf, genesisOf, history, rootsInMemory, START } from "./test-chain.ts";
+
+const HEIGHTS = sampleSize({ quick: 8, full: 40 });
+/** The number of different power losses that are tried at each write. */
+const LOSSES = sampleSize({ quick: 1, full: 8 });
+const FLUSH_EVERY = 3;
+const GENESIS = genesisOf();
+const PATH = "/chain";
+const blocks = [...history(GENESIS, HEIGHTS, 4)];
+const roots = rootsInMemory(GENESIS, blocks);
+
+/** LevelDB as the chain store uses it: every batch is atomic and synced. */
+class SyncedDatabase extends MemoryStore {
+  readonly path = PATH;
+  onWrite: () => void = () => undefined;
+  private readonly batches: (readonly Write[])[] = [];
+
+  override write(batch: readonly Write[]): void {
+    super.write(batch);
+    this.batches.push(batch);
+    this.onWrite();
+  }
+
+  copy(): SyncedDatabase {
+    const copy = new SyncedDatabase();
+    for (const batch of this.batches) copy.write(batch);
+    return copy;
+  }
+
+  close(): Promise<void> {
+    return Promise.resolve();
+  }
+}
+
+interface Storage {
+  readonly database: SyncedDatabase;
+  readonly disk: SimulatedDisk;
+}
+
+interface Crash extends Storage {
+  readonly after: string;
+  /** The height that recovery must reach without the WAL. */
+  readonly promised: number;
+}
+
+function open(storage: Storage): Promise<BlockExecutor> {
+  const pruning = { retention: { heights: 4, time: 0n }, laneHeights: 2 };
+  return BlockExecutor.open(
+    { path: PATH, genesis: GENESIS, sync: true, segmentBytes: 600, ...pruning },
+    storage,
+  );
+}
+
+function batchAt(height: number) {
+  const { transactions } = must(blocks[height - 1], "a block").block;
+  return batchOf(
+    0,
+    height,
+    transactions.map(({ txid }) => ({ txid, timestamp: START })),
+  );
+}
+
+/** Delivers every block after the last checkpoint, as the replica does from its WAL. */
+function replay(executor: BlockExecutor, progress = { executed: 0, flushed: 0 }): void {
+  const { store, pruner } = executor;
+  for (const full of blocks.slice(Math.max(store.first, store.firstLanes ?? 1) - 1)) {
+    const { height, stateRoot } = executor.execute(full.block, full.bodies).outcome;
+    expect(bytesToHex(stateRoot)).toBe(roots[height - 1]);
+    progress.executed = height;
+    const archived = archivedOf(full, [batchAt(height)], stateRoot);
+    store.storeFinality(archived.finality);
+    store.archive(laneHeaderOf(archived), [encode(laneBatch, batchAt(height))]);
+    if (height % FLUSH_EVERY !== 0 && height < HEIGHTS) continue;
+    store.flush();
+    progress.flushed = height;
+    pruner.allowPruning(height);
+    while (pruner.hasWork) pruner.step();
+  }
+  store.flush();
+}
+
+/** Every height that the database lists must be complete in the segment files. */
+function checkHistory({ database, disk }: Storage, archivedTo: number): void {
+  const [stored, lanes] = [new BlockHistory(database, disk), new LaneHistory(database, disk)];
+  const firstLanes = readRecord(database, tables.firstLanes, SINGLETON_KEY) ?? 1;
+  for (const { block, bodies } of blocks.slice(
+    firstStoredHeight(database) - 1,
+    headOf(database)?.height ?? 0,
+  )) {
+    const { height } = block;
+    expect(bytesToHex(must(stored.outcome(height), "an outcome").stateRoot)).toBe(roots[height - 1]);
+    expect([...stored.bodies(height)].map(bytesToHex)).toEqual(bodies.map(bytesToHex));
+    for (const { txid } of must(stored.block(height), "a block").transactions) {
+      const { receipt } = must(readLocation(database, txid), "a location");
+      expect(stored.receipt(height, receipt)).toMatchObject({ txid });
+    }
+    const batch = lanes.batch(batchAt(height));
+    if (batch !== undefined || (height >= firstLanes && height <= archivedTo))
+      expect(batch).toEqual(batchAt(height));
+  }
+}
+
+/** Runs the chain, and returns what each kind of crash would leave after each write and each sync. */
+async function crashesOf(disk: SimulatedDisk, kind: "power loss" | "kill"): Promise<readonly Crash[]> {
+  const database = new SyncedDatabase();
+  const prng = new Prng(5);
+  const progress = { executed: 0, flushed: 0 };
+  const crashes: Crash[] = [];
+  const record = (after: string): void => {
+    const crash = (left: SimulatedDisk, promised: number) =>
+      crashes.push({ after, database: database.copy(), disk: left, promised });
+    if (kind === "kill") crash(disk.afterKill(), progress.executed);
+    else for (let i = 0; i < LOSSES; i++) crash(disk.afterPowerLoss(prng), progress.flushed);
+  };
+  disk.createDirectory(PATH);
+  await disk.syncDirectory("/");
+  disk.onBoundary = record;
+  database.onWrite = () => record("write to the database");
+  const executor = await open({ database, disk });
+  replay(executor, progress);
+  await executor.store.close();
+  return crashes;
+}
+
+async function checkRecovery({ promised, ...storage }: Crash): Promise<void> {
+  checkHistory(storage, 0);
+  const executor = await open(storage);
+  expect(executor.store.height).toBeGreaterThanOrEqual(promised);
+  replay(executor);
+  await executor.store.close();
+  expect(headOf(storage.database)?.height).toBe(HEIGHTS);
+  checkHistory({ ...storage, disk: storage.disk.afterPowerLoss(new Prng(promised)) }, HEIGHTS);
+}
+
+test("N-392 after a power loss at any write, the flushed blocks are intact and a replay reaches the same roots", async () => {
+  const crashes = await crashesOf(new SimulatedDisk(), "power loss");
+  for (const operation of ["create", "write /", "sync /", "sync directory", "write to", "remove"])
+    expect(
+      crashes.some((it) => it.after.startsWith(operation)),
+      operation,
+    ).toBe(true);
+  for (const crash of crashes) await checkRecovery(crash);
+});
+
+test("N-395 after a kill, every executed block is recovered without the WAL", async () => {
+  const crashes = await crashesOf(new SimulatedDisk(), "kill");
+  const unflushed = crashes.filter((it) => it.promised > (headOf(it.database)?.height ?? 0));
+  expect(unflushed.some((it) => it.promised > (headOf(it.database)?.height ?? 0) + 1)).toBe(true);
+  for (const crash of unflushed.filter((_, i) => i % sampleSize({ quick: 4, full: 1 }) === 0))
+    await checkRecovery(crash);
+});
+
+test.each([
+  ["file", "/chain/blocks/"],
+  ["file", "/chain/lanes/"],
+  ["directory", "/chain/blocks"],
+  ["directory", "/chain/lanes"],
+])("N-392 a missing fsync of a %s at %s is caught", async (kind, prefix) => {
+  const disk = new SimulatedDisk();
+  disk.skipsSync = (it, path) => it === kind && path.startsWith(prefix);
+  const crashes = await crashesOf(disk, "power loss");
+  expect(() => {
+    for (const crash of crashes) checkHistory(crash, 0);
+  }).toThrow(expect.objectContaining({ code: "STORE_CORRUPT" }));
+});
+
+test("N-392 a flush that has failed is not repeated, even if the disk works again", async () => {
+  const storage = { database: new SyncedDatabase(), disk: new SimulatedDisk() };
+  const executor = await open(storage);
+  const { block, bodies } = must(blocks[0], "a block");
+  executor.execute(block, bodies);
+  storage.disk.failure = "EIO";
+  expect(() => executor.store.flush()).toThrow(expect.objectContaining({ code: "STORE_IO" }));
+  storage.disk.failure = undefined;
+  expect(() => executor.store.flush()).toThrow(expect.objectContaining({ code: "STORE_IO" }));
+  await executor.store.close();
+  expect(headOf(storage.database)?.height).toBe(Height.of(0));
+});

@@ -1,0 +1,80 @@
+import { join } from "node:path";
+import { compareBytes, Prng } from "@touchmark/core";
+import { MemoryStore, type Write } from "@touchmark/state";
+import { expect, onTestFinished, test } from "vitest";
+import { BufferedStore } from "../../src/storage/buffered-store.ts";
+import { LevelStore } from "../../src/storage/level-store.ts";
+import { LiveDatabase } from "../../src/storage/live-database.ts";
+import { WriteBuffer } from "../../src/storage/write-buffer.ts";
+import { temporaryDirectory } from "../execution/threads.ts";
+
+const keyOf = (number: number) => Uint8Array.of(0, 1, number);
+const put = (number: number, ...value: number[]): Write => ({
+  key: keyOf(number),
+  value: Uint8Array.from(value),
+});
+
+async function openBoth() {
+  const path = join(temporaryDirectory(), "chain");
+  const database = await LevelStore.open({ path, sync: false });
+  WriteBuffer.share(path);
+  const store = new BufferedStore(database, WriteBuffer.sharedFor(path) ?? WriteBuffer.create(), []);
+  const reader = await LiveDatabase.open(path);
+  onTestFinished(async () => {
+    WriteBuffer.unshare(path);
+    await reader.close();
+    await database.close();
+  });
+  return { database, store, reader };
+}
+
+test("N-391 reads and scans agree with a plain map, whether or not the writes and deletions are flushed", async () => {
+  const { store, reader } = await openBoth();
+  const model = new MemoryStore();
+  const prng = new Prng(3);
+  for (let round = 0; round < 120; round++) {
+    const batch = Array.from({ length: prng.between(1, 6) }, () => {
+      return { key: keyOf(prng.below(24)), value: prng.chance(0.4) ? undefined : prng.bytes(prng.below(9)) };
+    });
+    for (const it of [store, model]) it.write(batch);
+    if (prng.chance(0.15)) store.flush();
+    const key = keyOf(prng.below(24));
+    expect([reader.get(key), store.get(key)]).toEqual([model.get(key), model.get(key)]);
+    const range = { first: keyOf(prng.below(12)), last: keyOf(prng.between(8, 24)) };
+    const options = { limit: prng.between(1, 8), reverse: prng.chance(0.5) };
+    const inRange = [...model.entries(1)].filter(
+      (it) => compareBytes(it.key, range.first) >= 0 && compareBytes(it.key, range.last) <= 0,
+    );
+    const expected = (options.reverse ? inRange.reverse() : inRange).slice(0, options.limit);
+    expect(await reader.scan(range, options)).toEqual(expected);
+  }
+});
+
+test("N-391 a snapshot ignores later writes and flushes, and starts again if its memory is reused", async () => {
+  const { store, reader } = await openBoth();
+  for (const [flushes, expectedRuns] of [
+    [2, 1],
+    [5, 2],
+  ] as const) {
+    store.write([put(1, 0), put(2, 0)]);
+    let runs = 0;
+    const [first, second] = reader.withSnapshot((get) => {
+      const before = get(keyOf(1));
+      for (let i = 1; runs === 0 && i <= flushes; i++) {
+        store.write([put(2, i), put(1, i)]);
+        store.flush();
+      }
+      runs++;
+      return [before, get(keyOf(2))];
+    });
+    expect([second, runs]).toEqual([first, expectedRuns]);
+  }
+});
+
+test("N-392 a batch that is larger than the buffer goes to the database, after the earlier writes", async () => {
+  const { database, store, reader } = await openBoth();
+  store.write([put(1, 1), put(2, 1)]);
+  expect(database.get(keyOf(1))).toBeUndefined();
+  store.write([put(2, 2), { key: keyOf(3), value: new Uint8Array(9 * 1024 * 1024) }]);
+  for (const it of [database, reader]) expect([it.get(keyOf(1))?.[0], it.get(keyOf(2))?.[0]]).toEqual([1, 2]);
+});
