@@ -210,7 +210,7 @@ export class PeerDirectory {
     return true;
   }
 
-  /** Numbered by the clock, so that the record of each run supersedes the previous one without stored state. */
+  /** Numbered by the clock, so that each run's record supersedes the previous one without stored state. */
   private ownRecord(): DirectoryRecord | undefined {
     if (this.own !== undefined || this.content === undefined) return this.own;
     const { signer, now } = this.options;

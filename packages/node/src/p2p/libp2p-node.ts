@@ -26,7 +26,7 @@ export interface Libp2pNodeOptions {
 /** libp2p shares its components only with services. This one keeps them for gossipsub, which starts later. */
 export type Libp2pNode = Libp2p<{ internals: { readonly components: GossipSubComponents } }>;
 
-/** Streams for everything but requests: consensus, content, gossip, identify, ping, and some that are closing. */
+/** Streams other than requests: consensus, content, gossip, identify, ping, and some that are closing. */
 const OTHER_STREAMS_MAX = 16;
 const UPGRADES_MAX = 64;
 /** Long enough that a node that is busy for a few seconds is not disconnected. */

@@ -1,7 +1,7 @@
 /**
  * N-56: penalises and bans peers. An "admitted" peer is a member or a peer that this node dials. Admitted
- * peers and listed followers are scored by key, and other peers by host (IP address). At most f validators are
- * banned at a time: if more appear faulty, the fault is probably in this node.
+ * peers and listed followers are scored by key, and other peers by host (IP address). At most f validators
+ * are banned at a time: if more appear faulty, the fault is probably in this node.
  */
 import type { Committee, PeerKey } from "@touchmark/consensus";
 import { bytesToHex, equalBytes } from "@touchmark/core";
@@ -81,7 +81,7 @@ export class PeerManager {
     const isVoter = this.options.committee()?.indexOf(from) !== undefined;
     // A validator is rate limited (N-57) but never penalised for load, because its votes are needed.
     if (fault === "FLOOD" && isVoter) return;
-    // N-65: an unlisted follower can change keys freely, so penalise its host, unless an admitted peer shares it.
+    // N-65: an unlisted follower can change keys, so penalise its host, unless an admitted peer shares it.
     const host = this.hostOfFollower(from);
     const blamesHost = host !== undefined && !this.hostsAdmittedPeer(host);
     this.scores.penalise(blamesHost ? host : bytesToHex(from), fault);
