@@ -9,7 +9,7 @@ import { T0, txidOf } from "../lanes/lane-world.ts";
 /** An empty order point with the given overrides. */
 export function pointOf(overrides: Partial<OrderPoint>): OrderPoint {
   const times = { horizon: T0, parentHorizon: T0, lastTime: T0, timersUntil: T0 };
-  const empty = { full: false, transactions: [], stillDue: 0, liveBefore: [], liveAfter: [] };
+  const empty = { full: false, transactions: [], records: [], stillDue: 0, liveBefore: [], liveAfter: [] };
   return { height: Height.of(1), ...times, ...empty, ...overrides };
 }
 

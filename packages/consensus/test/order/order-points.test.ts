@@ -1,4 +1,4 @@
-import { bytesToHex, isRejection, must, Prng } from "@touchmark/core";
+import { isRejection, must, Prng } from "@touchmark/core";
 import { JOINER_LANE_RESET } from "@touchmark/simulator";
 import { expect, test } from "vitest";
 import type { OrderPoint } from "../../src/order/point.ts";
