@@ -27,6 +27,13 @@ async function startNode(cluster: Cluster, node: number): Promise<void> {
   const env = { NODE_OPTIONS: `--import=${WATCHED_DISK}`, WITNESS_FILE: witnessFileOf(cluster) };
   const main = node === WITNESS ? { main: join(import.meta.dirname, "witness-node.ts") } : {};
   cluster.network.startWith(node, { env, ...main });
+  // Otherwise a node that crashes by itself would show only as a timeout, without its output.
+  void cluster.network.exitCodeOf(node).then((code) => {
+    if (code === null || code === 0) return;
+    const report = `node ${node} exited with code ${code}: ${cluster.network.outputOf(node)}\n`;
+    process.stderr.write(report);
+    throw new Error(report);
+  });
   await cluster.network.healthy(node);
 }
 
