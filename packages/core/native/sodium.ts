@@ -6,6 +6,26 @@ import native from "sodium-native";
  * functions return `undefined` if an input is in shared memory.
  */
 export interface Sodium {
+  crypto_aead_chacha20poly1305_ietf_encrypt(
+    ...args: [
+      sealed: Uint8Array,
+      plaintext: Uint8Array,
+      data: Uint8Array,
+      secretNonce: null,
+      nonce: Uint8Array,
+      key: Uint8Array,
+    ]
+  ): unknown;
+  crypto_aead_chacha20poly1305_ietf_decrypt(
+    ...args: [
+      plaintext: Uint8Array,
+      secretNonce: null,
+      sealed: Uint8Array,
+      data: Uint8Array,
+      nonce: Uint8Array,
+      key: Uint8Array,
+    ]
+  ): unknown;
   crypto_core_ed25519_is_valid_point(point: Uint8Array): unknown;
   crypto_hash_sha256(output: Uint8Array, input: Uint8Array): void;
   crypto_sign_detached(signature: Uint8Array, message: Uint8Array, secretKey: Uint8Array): void;

@@ -47,6 +47,8 @@ export class Sightings {
   private heartbeatGap: Duration;
   /** The last time heartbeats were suppressed. */
   private suppressedAt = 0n;
+  /** S-4: no consensus timestamp that this replica can foresee is above this time. */
+  private neededHead = 0n;
   private stoppedAhead = false;
   /** After a failed attempt to seal a batch, the earliest time to wake for another. */
   private retryAt = 0n;
@@ -175,6 +177,7 @@ export class Sightings {
     const isOwn = this.context.state.isSelf(lane.key);
     const counts = this.carriers.counts(lane);
     const settledUntil = this.settledUntil();
+    let latest = 0n;
     batch.records.forEach((record, i) => {
       const timestamp = batch.timestamps[i] ?? Nanos.max;
       if (isOwn) this.noteUncovered(record, timestamp, settledUntil);
@@ -183,11 +186,15 @@ export class Sightings {
       const isShared = this.carriers.add(lane, counts, record, timestamp);
       if (isShared === undefined) return;
       if (isShared) newlyShared.push(record);
+      // O-1: sightings after the (f + 1)-th can only lower the consensus timestamp.
+      if (record.carrierCount <= f + 1) latest = timestamp;
       const waiting = this.waiting.size === 0 ? undefined : this.waiting.get(record);
       // Sight it if f + 1 lanes now override the sender check (S-2 (b)), or capacity now allows it (S-6).
       const isEligible = waiting !== undefined && (waiting.reason !== "sender" || record.carrierCount > f);
       if (isEligible && this.hasCapacityFor(record)) this.sightWaiting(record);
     });
+    const { now, params } = this.context.state;
+    this.neededHead = maxTime(this.neededHead, minTime(latest, now + params.clockAheadMax));
     if (newlyShared.length > 0) this.resetBackoff();
     return newlyShared;
   }
@@ -349,7 +356,7 @@ export class Sightings {
     if (last === undefined) return this.own.hasSightings || this.wantsHeartbeat(mode);
     if (this.own.isFull) return true;
     if (this.own.hasSightings) return now >= last + this.interval(phase);
-    return this.wantsHeartbeat(mode) && now >= this.heartbeatAt(last, phase);
+    return this.wantsHeartbeat(mode) && now >= this.heartbeatAt(last, mode, phase);
   }
 
   /**
@@ -363,9 +370,14 @@ export class Sightings {
     return params.batchInterval + (phase === "expected" ? maxTime(delay, params.batchHoldMax) : delay);
   }
 
-  private heartbeatAt(last: bigint, phase: CommitPhase): bigint {
+  private heartbeatAt(last: bigint, mode: HeartbeatMode, phase: CommitPhase): bigint {
     const interval = this.interval(phase);
-    return maxTime(last + maxTime(this.heartbeatGap, interval), this.suppressedAt + interval);
+    // S-4: a head that is past every pending transaction matters only if the leader holds other batches.
+    const isSpare = mode === "forTransactions" && this.own.head >= this.neededHead;
+    const gap = isSpare
+      ? maxTime(this.heartbeatGap, this.context.state.params.spareHeartbeatInterval)
+      : this.heartbeatGap;
+    return maxTime(last + maxTime(gap, interval), this.suppressedAt + interval);
   }
 
   /** S-4: a lane far ahead of the delivered cuts sends no heartbeats, which would only add to its backlog. */
@@ -383,7 +395,8 @@ export class Sightings {
     const overdue = this.own.nextOverdue;
     if (overdue !== undefined) times.push(overdue);
     if (this.own.hasSightings) times.push(maxTime(this.retryAt, last + this.interval(phase)));
-    else if (this.wantsHeartbeat(mode)) times.push(maxTime(this.retryAt, this.heartbeatAt(last, phase)));
+    else if (this.wantsHeartbeat(mode))
+      times.push(maxTime(this.retryAt, this.heartbeatAt(last, mode, phase)));
     return times.length === 0 ? undefined : Nanos.of(times.reduce(minTime));
   }
 

@@ -29,7 +29,7 @@ export class OwnLane {
   private last: Nanos;
   private seq = Seq.of(0);
   private tip: Digest = ZERO_DIGEST;
-  private head: Nanos;
+  head: Nanos;
   /** Timestamps of bodies under verification, in arrival order. */
   private readonly pending = new Map<number, Nanos>();
   /** Sightings not yet in a batch, sorted by timestamp. */

@@ -12,6 +12,8 @@ export interface Params {
   /** P-10: the transactions per second at which the batching delay starts, and at which it is longest. */
   readonly batchingRateMin: number;
   readonly batchingRateMax: number;
+  /** S-4: the minimum interval between heartbeats while no pending transaction needs a later head. */
+  readonly spareHeartbeatInterval: Duration;
   /** S-4: the number of consecutive heartbeats (empty batches) before their interval starts doubling. */
   readonly heartbeatsBeforeBackoff: number;
   /** S-4: the maximum interval between heartbeats while work is pending. */
@@ -79,6 +81,7 @@ export function defaultParams(n: number): Params {
     batchingDelayMax: Duration.of(100n * MILLISECOND),
     batchingRateMin: 200,
     batchingRateMax: 1_500,
+    spareHeartbeatInterval: Duration.of(50n * MILLISECOND),
     heartbeatsBeforeBackoff: 10,
     heartbeatGapMax: SECOND,
     batchSightingsMax: 1_024,

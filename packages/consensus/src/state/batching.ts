@@ -39,7 +39,7 @@ export class Batching {
     const excess = PERIODS_PER_SECOND * Math.max(this.current, this.previous) - batchingRateMin;
     const loadDelay =
       excess <= 0 ? 0n : (batchingDelayMax * BigInt(excess)) / BigInt(batchingRateMax - batchingRateMin);
-    return minTime(maxTime(loadDelay, lagDelay), batchingDelayMax);
+    return maxTime(minTime(loadDelay, batchingDelayMax), lagDelay);
   }
 
   /** The time added to the interval between lane batches (S-4). */

@@ -44,9 +44,9 @@ test("P-10 the three delays grow together with the load, up to a limit", () => {
   ]);
 });
 
-test("P-10 the delay ends half a second after the load, and lag cannot raise it above the limit", () => {
+test("P-10 the delay ends half a second after the load, and lag can raise it above the limit", () => {
   expect(loadedWith(5_000).blockDelay(at(1_500))).toBe(0n);
-  expect(loadedWith(100).blockDelay(at(999), 240n * MS)).toBe(100n * MS);
+  expect(loadedWith(100).blockDelay(at(999), 240n * MS)).toBe(240n * MS);
 });
 
 test("P-10 under load, the same transactions need far fewer blocks and batches", () => {

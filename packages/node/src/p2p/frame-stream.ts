@@ -1,7 +1,7 @@
 import type { Stream, StreamMessageEvent } from "@libp2p/interface";
 import { isRejection, packList } from "@touchmark/core";
 import { type FrameCode, FrameReader } from "./frames.ts";
-import { batchWindowUpdates } from "./libp2p-node.ts";
+import { batchWindowUpdates } from "./libp2p-patches.ts";
 
 export interface FrameLimits {
   readonly lengthMax: number;

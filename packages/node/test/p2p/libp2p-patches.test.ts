@@ -8,9 +8,10 @@ const FRAMES = 200;
 /** For libp2p's own messages, such as yamux's pings. */
 const OTHER_WRITES_MAX = 20;
 
-// If this fails after an upgrade of libp2p, a patch in libp2p-node.ts no longer applies. Without `joinParts`, a
+// If this fails after an upgrade of libp2p, a patch in libp2p-patches.ts no longer applies. Without `joinParts`, a
 // frame takes two writes. Without `batchWindowUpdates`, the receiver also writes once per frame.
-test("N-440 a small frame costs one socket write, and the receiver writes nothing for it", async () => {
+// Without `avoidExceptions`, noise creates a RangeError for each frame.
+test("N-440 a small frame costs one socket write, and the receiver neither writes nor throws", async () => {
   const [a, b] = [makeNode(1), makeNode(2)];
   for (const { transport, node } of [a, b]) {
     await transport.start(node);
@@ -20,7 +21,8 @@ test("N-440 a small frame costs one socket write, and the receiver writes nothin
   a.transport.admit([{ key: b.node.key, addresses: [must(b.transport.addresses[0], "an address")] }]);
   await until(() => a.node.sees(b.node) && b.node.sees(a.node));
   const write = vi.spyOn(Socket.prototype, "write");
-  onTestFinished(() => write.mockRestore());
+  const rangeError = vi.spyOn(globalThis, "RangeError");
+  onTestFinished(() => void vi.restoreAllMocks());
   for (let i = 0; i < FRAMES; i++) {
     const received = Promise.withResolvers<unknown>();
     b.node.onFrame = received.resolve;
@@ -30,4 +32,5 @@ test("N-440 a small frame costs one socket write, and the receiver writes nothin
   const tcpWrites = write.mock.contexts.filter((it) => it instanceof Socket && it.remotePort !== undefined);
   expect(tcpWrites.length).toBeGreaterThanOrEqual(FRAMES);
   expect(tcpWrites.length).toBeLessThanOrEqual(FRAMES + OTHER_WRITES_MAX);
+  expect(rangeError).not.toHaveBeenCalled();
 });

@@ -1,0 +1,101 @@
+/**
+ * N-440: workarounds for three behaviours of noise and yamux that add to the cost of every small frame. Each
+ * replaces a library method. `test/p2p/libp2p-patches.test.ts` fails if one of them stops applying.
+ */
+import type { ConnectionProtector, MessageStream, Stream, StreamMuxerFactory } from "@libp2p/interface";
+
+/** A message as noise passes it to the socket: length, ciphertext and tag. */
+interface MessageParts extends Iterable<Uint8Array> {
+  subarray(): Uint8Array;
+}
+
+interface SocketStream {
+  sendData(data: Iterable<Uint8Array>): unknown;
+}
+
+function isSocketStream(stream: object): stream is SocketStream {
+  return "sendData" in stream && typeof stream.sendData === "function";
+}
+
+/** Joins the parts into one write. With TCP_NODELAY, each part would be a separate system call and packet. */
+function joinParts(stream: MessageStream): void {
+  if (!isSocketStream(stream)) return;
+  const sendData = stream.sendData.bind(stream);
+  stream.sendData = (data: MessageParts) => sendData([data.subarray()]);
+}
+
+/** Applies `joinParts` to each new connection, using libp2p's "protector" purely as a hook. */
+export function joinWrites(): ConnectionProtector {
+  return {
+    protect: (connection) => {
+      joinParts(connection);
+      return Promise.resolve(connection);
+    },
+  };
+}
+
+/** A quarter of a stream's initial window. */
+const UPDATE_BYTES = 64 * 1_024;
+
+interface WindowedStream {
+  sendWindowUpdate(): void;
+}
+
+function isWindowed(stream: object): stream is WindowedStream {
+  return "sendWindowUpdate" in stream && typeof stream.sendWindowUpdate === "function";
+}
+
+/**
+ * Yamux sends a window update after every frame, which doubles the packet count. One update per quarter
+ * window is enough to keep the sender going.
+ */
+export function batchWindowUpdates(stream: Stream, bytesIn: () => number): void {
+  if (!isWindowed(stream)) return;
+  const sendWindowUpdate = stream.sendWindowUpdate.bind(stream);
+  let acknowledged = bytesIn();
+  stream.sendWindowUpdate = () => {
+    if (bytesIn() - acknowledged < UPDATE_BYTES) return;
+    acknowledged = bytesIn();
+    sendWindowUpdate();
+  };
+}
+
+interface LengthDecoder {
+  lengthDecoder(buffer: { readonly byteLength: number }): number;
+}
+
+function isLengthDecoder(value: unknown): value is LengthDecoder {
+  return (
+    typeof value === "object" &&
+    value !== null &&
+    "lengthDecoder" in value &&
+    typeof value.lengthDecoder === "function"
+  );
+}
+
+/** Noise prefixes each message with its length in this many bytes. */
+const LENGTH_BYTES = 2;
+
+/**
+ * Noise detects the end of the received data by throwing and catching an error, once for every packet. With a
+ * length of zero, its decoder waits for more data in the same way, without the cost of a stack trace.
+ */
+function avoidExceptions(stream: MessageStream): void {
+  if (!("decoder" in stream && isLengthDecoder(stream.decoder))) return;
+  const { decoder } = stream;
+  const readLength = decoder.lengthDecoder.bind(decoder);
+  decoder.lengthDecoder = (buffer) => (buffer.byteLength < LENGTH_BYTES ? 0 : readLength(buffer));
+}
+
+/** Applies `avoidExceptions` to each encrypted connection, when the multiplexer receives it. */
+export function withQuietDecoder(createFactory: () => StreamMuxerFactory): () => StreamMuxerFactory {
+  return () => {
+    const factory = createFactory();
+    const createStreamMuxer = factory.createStreamMuxer.bind(factory);
+    factory.createStreamMuxer = (stream) => {
+      avoidExceptions(stream);
+      return createStreamMuxer(stream);
+    };
+    return factory;
+  };
+}
