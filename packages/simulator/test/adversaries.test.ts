@@ -63,7 +63,7 @@ describe("adversaries", () => {
           if (event.kind === "attack") count += Number.parseInt(event.description, 10);
         },
       });
-      cluster.run(SECONDS / 2);
+      cluster.run(SECONDS);
       expect(cluster.failures).toEqual([]);
       return count;
     };

@@ -1,7 +1,7 @@
 import { type Height, MILLISECOND } from "@touchmark/core";
 
 /** The limit of an idle validator. It also lets a validator whose clients start late claim its share. */
-export const IN_FLIGHT_MIN = 64;
+export const IN_FLIGHT_MIN = 256;
 /** Blocks arrive in bursts, so throughput is averaged over this period. */
 const THROUGHPUT_WINDOW = 1_500n * MILLISECOND;
 /** The target latency from admission to execution, as a fraction of `THROUGHPUT_WINDOW`. */

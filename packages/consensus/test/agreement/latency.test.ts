@@ -1,5 +1,6 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import type { Params } from "../../src/protocol/params.ts";
 import { assertOneChain, eventsOf, MS } from "../support/cluster-checks.ts";
 import { SmallCluster, T0 } from "../support/small-cluster.ts";
 import { type Arrival, proposalTimes } from "./latency-model.ts";
@@ -75,9 +76,13 @@ describe("a loaded chain", () => {
   );
 });
 
-/** The entry validator must send one more batch before the horizon can pass the transaction (S-4, C-2). */
-function untilNextBatch(md: bigint, batchInterval: bigint): bigint {
-  return ((md + batchInterval - 1n) / batchInterval) * batchInterval;
+/**
+ * The entry validator must send one more batch before the horizon can pass the transaction (S-4, C-2). It does
+ * so when it sees another lane's later timestamp, after 2 md, unless a spare heartbeat comes first.
+ */
+function untilNextBatch(md: bigint, { batchInterval, spareHeartbeatInterval }: Params): bigint {
+  const needed = 2n * md < spareHeartbeatInterval ? 2n * md : spareHeartbeatInterval;
+  return needed > batchInterval ? needed : batchInterval;
 }
 
 describe("with a crashed validator other than the leader", () => {
@@ -92,7 +97,7 @@ describe("with a crashed validator other than the leader", () => {
       const txid = cluster.submit(SENT_AT, "one", entry);
       cluster.run(SENT_AT + 20n * md + 100n * MS);
       // C-2: all three remaining lanes are needed, including the one whose first batch predates the timestamp.
-      const nextBatchAt = untilNextBatch(md, cluster.config.params.batchInterval);
+      const nextBatchAt = untilNextBatch(md, cluster.config.params);
       const ready = entry === 0 ? nextBatchAt : nextBatchAt + md;
       const proposed = ready > 2n * md ? ready : 2n * md;
       expectLatencies(latencies(cluster, txid, SENT_AT), proposed + 3n * md, proposed + 4n * md);
@@ -119,7 +124,11 @@ describe("with a crashed first leader", () => {
     (n) => {
       const md = 10n * MS;
       // P-5: the doubled timeout must halve within an epoch, as it does with the default parameters.
-      const params = { epochHeights: 8, backoffDecayHeights: 4 };
+      const params = {
+        epochHeights: 8,
+        backoffDecayHeights: 4,
+        spareHeartbeatInterval: core.Duration.of(0n),
+      };
       const cluster = new SmallCluster(n, { delay: md, params });
       cluster.crash(cluster.at(0));
       const sent = Array.from({ length: 40 }, (_, i) => {

@@ -137,6 +137,8 @@ describe("transactions that expire unshared", () => {
 });
 
 describe("batch timing", () => {
+  const NO_SPARE_INTERVAL = { spareHeartbeatInterval: core.Duration.of(0n) };
+
   test("S-4 the first sighting is sent immediately, then one batch every δ without P-10", () => {
     const rig = new Rig({ batchingDelayMax: core.Duration.of(0n) }).to(MS);
     const delta = rig.params.batchInterval;
@@ -179,8 +181,17 @@ describe("batch timing", () => {
     expect(rig.sightings.nextBatch("forTransactions")).toBe(undefined);
   });
 
-  test("S-4 heartbeats continue while a transaction is unordered, backing off to 1 s after ten", () => {
+  test("S-4 heartbeats are 50 ms apart, except for one after a later sighting in another lane", () => {
     const rig = new Rig().to(MS);
+    rig.arrive("a");
+    rig.to(70n * MS).carried(1, "a");
+    rig.to(130n * MS);
+    const heads = rig.batches.map((it) => (it.head - at(0n)) / MS);
+    expect(heads).toEqual([1n, 51n, 70n, 120n]);
+  });
+
+  test("S-4 heartbeats continue while a transaction is unordered, backing off to 1 s after ten", () => {
+    const rig = new Rig(NO_SPARE_INTERVAL).to(MS);
     rig.arrive("a");
     rig.to(20_000n * MS);
     const heads = rig.batches.map((it) => it.head);
@@ -213,7 +224,7 @@ describe("batch timing", () => {
   });
 
   test("S-4 the backoff resets on a new local sighting, and when f + 1 lanes carry a transaction", () => {
-    const rig = new Rig().to(MS);
+    const rig = new Rig(NO_SPARE_INTERVAL).to(MS);
     rig.arrive("a");
     rig.to(10_000n * MS);
     rig.arrive("b");

@@ -1,7 +1,17 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ArchiveRequest, batchDigest, message } from "@touchmark/consensus";
-import { addNanos, bytesToHex, Duration, decode, encode, equalBytes, Height, must } from "@touchmark/core";
+import {
+  addNanos,
+  bytesToHex,
+  Duration,
+  decode,
+  encode,
+  equalBytes,
+  Height,
+  must,
+  Seq,
+} from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { balances, currencies, participants, storeKey } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
@@ -207,7 +217,10 @@ test("N-44, N-394, Y-1 archived blocks are served by height and by digest, with 
   const nameOf = (batch: typeof late) => {
     return { lane: batch.lane, seq: batch.seq, digest: batchDigest(chain, batch) };
   };
-  const wanted = [...batches, late, batchOf(3, 3, [])].map((it) => ({ above: it.seq, id: nameOf(it) }));
+  const wanted = [...batches, late, batchOf(3, 3, [])].map((it) => ({
+    above: Seq.of(it.seq - 1),
+    id: nameOf(it),
+  }));
   expect(await request({ kind: "getBatches", batches: wanted })).toEqual(
     [...batches, late].map((batch) => ({ kind: "batch", batch })),
   );

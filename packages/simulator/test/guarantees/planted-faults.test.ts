@@ -21,7 +21,7 @@ const BY_SEED: readonly Detection[] = [
   { plantedFault: "median-timestamp", seed: 2, property: "ordering-linearizability" },
   { plantedFault: "short-horizon-quorum", seed: 2, property: "inclusion" },
   { plantedFault: "short-vote-quorum", seed: 29, property: "agreement" },
-  { plantedFault: "vote-before-persist", seed: 3, property: "lane-integrity" },
+  { plantedFault: "vote-before-persist", seed: 1, property: "lane-integrity" },
   { plantedFault: "checkpoint-drops-records", seed: 13, property: "lane-integrity" },
   { plantedFault: "timestamp-after-verify", seed: 2, property: "ordering-linearizability-arrivals" },
   { plantedFault: "time-before-timer", seed: 3, property: "bounded-time" },
