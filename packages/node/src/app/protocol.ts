@@ -1,6 +1,6 @@
 /** Connects the consensus loop and the mempool to each other, to the WAL and to the network. */
 import type { PeerKey, ReplicaConfig, SubmitResult } from "@touchmark/consensus";
-import { decode, isRejection } from "@touchmark/core";
+import { decode, equalBytes, isRejection } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import type { Clock } from "../clock/clock.ts";
 import { FallbackPeers, type FollowerLinks, notifyFollowers } from "../consensus/followers.ts";
@@ -161,13 +161,14 @@ function createMempool(
     },
     accepts: (sender) => executor.accepts(sender),
     step: (input) => loop().step(input),
+    isReplicaRunning: () => loop().isRunning,
   });
 }
 
 /** The components that receive traffic from peers. */
 export interface Receivers {
   readonly loop: Pick<ConsensusLoop, "receive" | "isRunning"> & {
-    readonly committees: Pick<ConsensusLoop["committees"], "hasLane">;
+    readonly committees: Pick<ConsensusLoop["committees"], "hasLane" | "others">;
   };
   readonly mempool: Pick<NodeMempool, "receiveBundle" | "submit" | "serveBodies">;
   readonly rateLimiter: Pick<PeerRateLimiter, "consume">;
@@ -185,8 +186,13 @@ export function createPeerHandlers(
       if (channel === "consensus") {
         rateLimiter.consume(from, bytes.length);
         loop.receive(from, bytes);
-        // A stopped replica would never free these bodies, so ignore them. It can fetch them later.
-      } else if (loop.isRunning && !mempool.receiveBundle(from, bytes)) {
+        return;
+      }
+      // N-413: a follower's bundles would bypass the limits on clients. The sender is not penalised, because
+      // it may be a validator that this node does not know yet.
+      if (!loop.committees.others.some((it) => equalBytes(it, from))) return;
+      // A stopped replica would never free these bodies, so ignore them. It can fetch them later.
+      if (loop.isRunning && !mempool.receiveBundle(from, bytes)) {
         rejected(from, "BUNDLE");
         fault(from, "MALFORMED");
       }

@@ -32,7 +32,7 @@ const REMEMBER_PERIOD = SECOND / 2n;
 export interface TransactionGossipOptions {
   readonly hasher: Hasher;
   readonly network: GossipNetwork;
-  readonly check: Pick<TransactionCheck, "verify" | "mayRelay">;
+  readonly check: Pick<TransactionCheck, "verify" | "mayPublish" | "mayRelay">;
   now(): Nanos;
   isInBlock(txid: Txid): boolean;
   /** N-67: sends transactions to a validator, if one is connected. */
@@ -68,8 +68,12 @@ export class TransactionGossip {
     const results = await check.verify(transactions);
     if (results.some(({ code }) => PENALISED_CODES.has(code))) return "SIGNATURE";
     if (!results.every(({ metadata }) => metadata !== undefined && check.mayRelay(metadata))) return "ignore";
-    if (txids.every((it) => this.isRecent(it))) return "ignore";
-    for (const txid of txids) this.recent.add(bytesToKey(txid));
+    // The next peer may ignore the message if a transaction is at the edge of its validity. The others must
+    // then not count as forwarded, or an attacker could suppress them by bundling them with such a transaction.
+    const isMarginal = results.map(({ metadata }) => metadata !== undefined && !check.mayPublish(metadata));
+    const remembered = isMarginal.includes(true) ? txids.filter((_, i) => isMarginal[i]) : txids;
+    if (remembered.every((it) => this.isRecent(it))) return "ignore";
+    for (const txid of remembered) this.recent.add(bytesToKey(txid));
     forward(transactions);
     return "accept";
   }

@@ -1,5 +1,6 @@
 import { BUNDLE_MAX, type PeerKey, type SubmitResult } from "@touchmark/consensus";
 import { decode, encode, isRejection, list, must, text, txidSchema, variant } from "@touchmark/core";
+import { TRANSACTION_BYTES_MAX } from "@touchmark/state";
 import { bundle } from "./ports.ts";
 
 /** N-67: the request by which a follower forwards client transactions to a validator. */
@@ -9,6 +10,7 @@ export const SUBMIT_REQUEST = "submit";
 const BYTES_MAX = 240 * 1024;
 const IN_FLIGHT_MAX = 8;
 const QUEUE_MAX = 10_000;
+const QUEUE_BYTES_MAX = 16 * 1024 * 1024;
 const REQUEST_TIMEOUT_MS = 3_000;
 const CODE_CHARS_MAX = 64;
 /** The most that the encoding of a bundle adds to each transaction. */
@@ -35,6 +37,12 @@ interface QueuedBundle {
 
 function sizeOf(transaction: Uint8Array): number {
   return transaction.length + LENGTH_PREFIX_BYTES;
+}
+
+/** The result for a transaction that a bundle cannot hold. It is the same as a validator's would be. */
+function checkLength({ length }: Uint8Array): SubmitResult | undefined {
+  if (length === 0) return { status: "rejected", code: "NO_TRANSACTION" };
+  return length > TRANSACTION_BYTES_MAX ? { status: "rejected", code: "TRANSACTION_TOO_LONG" } : undefined;
 }
 
 /** Splits transactions into lists that each fit in one request, keeping their order. */
@@ -68,6 +76,7 @@ export class Forwarder {
   private readonly queue: QueuedBundle[] = [];
   /** The number of transactions in `queue`. */
   private queued = 0;
+  private queuedBytes = 0;
   private inFlight = 0;
   private turn = 0;
   private isScheduled = false;
@@ -77,11 +86,19 @@ export class Forwarder {
   }
 
   async submit(all: readonly Uint8Array[]): Promise<readonly SubmitResult[]> {
-    if (this.queued >= QUEUE_MAX) return all.map(() => BUSY);
+    const rejections = all.map(checkLength);
+    const results = await this.enqueue(all.filter((_, i) => rejections[i] === undefined));
+    let next = 0;
+    return rejections.map((it) => it ?? results[next++] ?? BUSY);
+  }
+
+  private async enqueue(all: readonly Uint8Array[]): Promise<readonly SubmitResult[]> {
+    if (this.queued >= QUEUE_MAX || this.queuedBytes >= QUEUE_BYTES_MAX) return all.map(() => BUSY);
     this.queued += all.length;
     this.schedule();
     const results = splitIntoBundles(all).map((transactions) => {
       const bytes = transactions.reduce((sum, it) => sum + sizeOf(it), 0);
+      this.queuedBytes += bytes;
       return new Promise<readonly SubmitResult[]>((resolve) =>
         this.queue.push({ transactions, bytes, resolve }),
       );
@@ -114,6 +131,7 @@ export class Forwarder {
     this.inFlight += 1;
     const transactions = batch.flatMap((it) => it.transactions);
     this.queued -= transactions.length;
+    for (const { bytes } of batch) this.queuedBytes -= bytes;
     const body = encode(bundle, transactions);
     const validators = this.options.validators();
     this.turn += 1;

@@ -50,6 +50,8 @@ export interface NodeMempoolOptions {
   accepts(sender: Uint8Array): boolean;
   /** Passes an input to the replica and performs the resulting effects. */
   step(input: MempoolInput): void;
+  /** False once the replica has stopped or halted. It then ignores its inputs. */
+  isReplicaRunning(): boolean;
 }
 
 /** N-56: the codes that count against a peer. It may run a newer version or be ahead, so no others do. */
@@ -103,7 +105,13 @@ export class NodeMempool {
   /** Submits a client's transactions. Clients with different names take turns (N-410). */
   submitHashed(transactions: readonly HashedTransaction[], client: string): Promise<readonly SubmitResult[]> {
     const incoming = transactions.map(({ bytes, txid }) => this.readHeader(bytes, txid));
-    return new Promise((resolve) => this.core.submit(incoming, client, resolve));
+    return new Promise((resolve) => this.core.submit(incoming, client, (it) => resolve(this.confirm(it))));
+  }
+
+  /** N-412: a stopped replica writes no record for a body, and a restart discards a body without one. */
+  private confirm(results: readonly SubmitResult[]): readonly SubmitResult[] {
+    if (this.options.isReplicaRunning()) return results;
+    return results.map((it) => (it.status === "received" ? { status: "busy" } : it));
   }
 
   /** S-2 (c): handles a frame of the content channel. Returns false if it is not a valid bundle. */

@@ -12,10 +12,11 @@ import {
   StrictNoSign,
   TopicValidatorResult,
 } from "@libp2p/gossipsub";
+import type { RPC } from "@libp2p/gossipsub/message";
 import { createTopicScoreParams } from "@libp2p/gossipsub/score";
 import { type Connection, type PeerId, type Stream, start, stop, type Topology } from "@libp2p/interface";
 import type { PeerKey } from "@touchmark/consensus";
-import { bytesToKey, concatBytes, equalBytes } from "@touchmark/core";
+import { bytesToKey, concatBytes, copyBytes, equalBytes } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import {
   GOSSIP_BYTES_MAX,
@@ -25,6 +26,7 @@ import {
   TOPICS,
   type Topic,
 } from "./gossip.ts";
+import { openStreamsInBackground } from "./gossip-connection.ts";
 import type { Libp2pTransport } from "./libp2p-transport.ts";
 import { PeerRateLimiter } from "./peer-rate-limit.ts";
 
@@ -58,12 +60,29 @@ const TOPIC_SCORE = createTopicScoreParams({
   invalidMessageDeliveriesDecay: 0.99,
 });
 
+/** The topic is part of the id. Otherwise a copy on the wrong topic would suppress the real message. */
+function messageId(topic: string, data: Uint8Array): Uint8Array {
+  return nativeHasher.sha256(concatBytes(nativeHasher.sha256(data), new TextEncoder().encode(topic)));
+}
+
+/**
+ * Keeps out padding, which no limit would count. Gossipsub has no other hook that sees a raw message, and it
+ * drops the message without remembering its id if this throws.
+ */
+function screenMessage(message: RPC.Message): string {
+  // Gossipsub would cache and forward this field unchecked, although it is not part of the id.
+  if (message.from !== undefined) throw new Error("a gossip message must not name its author");
+  const { topic, data = new Uint8Array(0) } = message;
+  // A view would keep the whole frame in memory.
+  message.data = copyBytes(data, 0, data.length);
+  return bytesToKey(messageId(topic, data));
+}
+
 const SETTINGS: Partial<GossipsubOpts> = {
   // Messages carry the signatures of validators and clients, so a signature of the publisher adds nothing.
   globalSignaturePolicy: StrictNoSign,
-  // The topic is part of the id. Otherwise a copy on the wrong topic would suppress the real message.
-  msgIdFn: ({ topic, data }) =>
-    nativeHasher.sha256(concatBytes(nativeHasher.sha256(data), new TextEncoder().encode(topic))),
+  msgIdFn: ({ topic, data }) => messageId(topic, data),
+  fastMsgIdFn: screenMessage,
   allowedTopics: TOPICS.map(topicName),
   fallbackToFloodsub: false,
   allowPublishToZeroTopicPeers: true,
@@ -98,6 +117,8 @@ export interface GossipRouterOptions {
 interface GossipPeer {
   readonly key: PeerKey;
   readonly connection: Connection;
+  /** The same connection, as gossipsub sees it. */
+  readonly nonBlocking: Connection;
   inbound: Stream | undefined;
   validatingBytes: number;
   isRateLimited: boolean;
@@ -166,8 +187,8 @@ export class GossipRouter implements GossipNetwork {
   }
 
   private connect(key: PeerKey, connection: Connection): void {
-    if (this.add(key, connection) !== undefined)
-      this.topology?.onConnect?.(connection.remotePeer, connection);
+    const peer = this.add(key, connection);
+    if (peer !== undefined) this.topology?.onConnect?.(connection.remotePeer, peer.nonBlocking);
   }
 
   private add(key: PeerKey, connection: Connection): GossipPeer | undefined {
@@ -176,7 +197,17 @@ export class GossipRouter implements GossipNetwork {
     const known = this.byId.get(id);
     // Two peers can share a node key. Only the first gossips, so that each message has one sender.
     if (known !== undefined) return known.connection === connection ? known : undefined;
-    const peer = { key, connection, inbound: undefined, validatingBytes: 0, isRateLimited: false };
+    const nonBlocking = openStreamsInBackground(connection, () => {
+      if (connection.status === "open") this.connect(key, connection);
+    });
+    const peer = {
+      key,
+      connection,
+      nonBlocking,
+      inbound: undefined,
+      validatingBytes: 0,
+      isRateLimited: false,
+    };
     this.byId.set(id, peer);
     return peer;
   }
@@ -195,7 +226,10 @@ export class GossipRouter implements GossipNetwork {
       handle: (protocol, handler, options) =>
         registrar.handle(
           protocol,
-          (stream, connection) => (this.accept(stream, connection) ? handler(stream, connection) : undefined),
+          (stream, connection) => {
+            const peer = this.accept(stream, connection);
+            return peer && handler(stream, peer.nonBlocking);
+          },
           options,
         ),
       register: (protocol, topology) => {
@@ -215,17 +249,17 @@ export class GossipRouter implements GossipNetwork {
     };
   }
 
-  private accept(stream: Stream, connection: Connection): boolean {
+  private accept(stream: Stream, connection: Connection): GossipPeer | undefined {
     const found = this.options.transport.connections.find((it) => it.connection === connection);
     const peer = found && this.add(found.key, connection);
     if (peer === undefined) {
       stream.abort(new Error("only followers that have completed the handshake may gossip"));
-      return false;
+      return undefined;
     }
     // One stream per peer, or a second one would escape the backpressure on the first.
     peer.inbound?.abort(new Error("replaced by a newer stream"));
     peer.inbound = stream;
-    return true;
+    return peer;
   }
 
   private async validate(id: PeerId, topic: Topic, { data }: Message): Promise<TopicValidatorResult> {

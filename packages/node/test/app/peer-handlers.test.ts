@@ -11,7 +11,7 @@ test("N-56, N-67 a follower is not penalised for forwarding to a node that is no
   ] as const) {
     const handlers = createPeerHandlers(
       {
-        loop: { isRunning, committees: { hasLane }, receive: () => undefined },
+        loop: { isRunning, committees: { hasLane, others: [] }, receive: () => undefined },
         mempool: {
           receiveBundle: () => true,
           serveBodies: () => undefined,
@@ -32,4 +32,24 @@ test("N-56, N-67 a follower is not penalised for forwarding to a node that is no
     );
     expect(faults.splice(0)).toEqual(["MALFORMED"]);
   }
+});
+
+test("N-413 a bundle from a follower does not reach the mempool", () => {
+  const senders: Uint8Array[] = [];
+  const handlers = createPeerHandlers(
+    {
+      loop: { isRunning: true, committees: { hasLane: true, others: [keyOf(1)] }, receive: () => undefined },
+      mempool: {
+        receiveBundle: (from) => senders.push(from) > 0,
+        serveBodies: () => undefined,
+        submit: () => Promise.resolve([]),
+      },
+      rateLimiter: { consume: () => undefined },
+    },
+    { serveSnapshot: () => Promise.reject(new Error("no state")) },
+    { rejected: () => undefined, fault: () => undefined },
+    () => undefined,
+  );
+  for (const from of [keyOf(1), keyOf(2)]) handlers.frame(from, "content", Uint8Array.of(0x90));
+  expect(senders).toEqual([keyOf(1)]);
 });

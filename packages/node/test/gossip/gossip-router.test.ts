@@ -1,11 +1,12 @@
 import { multicodec } from "@libp2p/gossipsub";
+import { RPC } from "@libp2p/gossipsub/message";
 import { multiaddr } from "@multiformats/multiaddr";
 import { must } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
 import type { GossipResult, GossipValidator } from "../../src/p2p/gossip.ts";
 import { createNode } from "../../src/p2p/libp2p-node.ts";
 import { DEFAULT_LIMITS } from "../../src/p2p/transport.ts";
-import { portOf } from "../p2p/libp2p-nodes.ts";
+import { makeNode, portOf } from "../p2p/libp2p-nodes.ts";
 import { keyOf, numbered, numberOf, pauseMs, until } from "../p2p/nodes.ts";
 import { type GossipNode, startGossipNode } from "./gossip-node.ts";
 
@@ -14,7 +15,7 @@ const RESULTS: readonly GossipResult[] = ["accept", "ignore", "SIGNATURE"];
 const byNumber: GossipValidator = (_from, bytes) =>
   Promise.resolve(must(RESULTS[numberOf(bytes)], "a result"));
 
-const nodes: GossipNode[] = [];
+const nodes: Pick<GossipNode, "close">[] = [];
 
 afterEach(() => Promise.all(nodes.splice(0).map((it) => it.close())));
 
@@ -33,6 +34,43 @@ async function connect(from: GossipNode, to: GossipNode): Promise<void> {
   from.transport.admit([{ key: to.node.key, addresses: [addressOf(to)] }]);
   await until(() => from.router.peers.length === 1 && to.router.peers.length === expected);
 }
+
+/** Connects a peer that completes the handshake but runs no gossipsub, and returns its end of the connection. */
+async function connectWithoutGossip(n: number, to: GossipNode) {
+  const { node, transport } = makeNode(n);
+  nodes.push(transport);
+  await transport.start(node);
+  transport.admit([{ key: to.node.key, addresses: [addressOf(to)] }]);
+  await until(() => transport.connections.length === 1 && to.transport.connections.length === 1);
+  return must(transport.connections[0], "a connection").connection;
+}
+
+test("N-420 a peer that stalls the opening of a stream does not delay other peers", async () => {
+  const [victim, honest] = [await start(1), await start(2)];
+  await connectWithoutGossip(3, victim);
+  must(victim.transport.connections[0], "a connection").connection.newStream = () =>
+    new Promise(() => undefined);
+  victim.router.openStreams();
+  await connect(honest, victim);
+  victim.router.publish("blocks", numbered(0, 8));
+  await until(() => honest.results.length === 1);
+});
+
+test("N-420 a message that is padded with an author is dropped, and does not suppress the real one", async () => {
+  const victim = await start(1);
+  const stream = await (await connectWithoutGossip(2, victim)).newStream(multicodec);
+  const topic = "touchmark/blocks/1";
+  const messages = [
+    { topic, data: numbered(0, 8), from: new Uint8Array(8) },
+    { topic, data: numbered(1, 8) },
+    { topic, data: numbered(0, 8) },
+  ];
+  const frame = RPC.encode({ subscriptions: [], messages });
+  // The length prefix has one byte, because the frame is shorter than 128 bytes.
+  stream.send(Uint8Array.of(frame.length, ...frame));
+  await until(() => victim.results.length === 2);
+  expect(victim.results.map((it) => it.result)).toEqual(["ignore", "accept"]);
+});
 
 test("N-420 only accepted messages are forwarded, and a rejected one is reported with its sender", async () => {
   const [first, middle, last] = [await start(1), await start(2), await start(3)];

@@ -61,3 +61,11 @@ test("N-424 a repeated transaction is forwarded again only after a pause, and on
   node.inBlocks.push(transfer(1));
   expect(await node.receive(transfer(1))).toBe("ignore");
 });
+
+test("N-424 a bundle that the next peer may ignore does not suppress the other transactions in it", async () => {
+  const node = new Node();
+  const expiring = transfer(2, { validFor: 1n });
+  expect(await node.receive(transfer(1), expiring)).toBe("accept");
+  expect(await node.receive(expiring, transfer(1))).toBe("ignore");
+  expect(await node.receive(transfer(1))).toBe("accept");
+});

@@ -1,5 +1,6 @@
 import type { PeerKey, SubmitResult } from "@touchmark/consensus";
 import { toTxid } from "@touchmark/core";
+import { TRANSACTION_BYTES_MAX } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { Forwarder, serveSubmit } from "../../src/mempool/forwarder.ts";
 import { keyOf } from "../p2p/nodes.ts";
@@ -66,4 +67,22 @@ test("N-67 the next validator is tried after a failure or a malformed response, 
   expect(await forwarderTo(() => Promise.reject(new Error("must not be called")), 0).submit(1)).toEqual([
     { status: "busy" },
   ]);
+});
+
+test("N-67 an empty or oversized transaction is rejected, and the others are forwarded", async () => {
+  const { forwarder } = forwarderTo((_of, body) => serveSubmit(body, resultsOf));
+  const transactions = [new Uint8Array(0), Uint8Array.of(1), new Uint8Array(TRANSACTION_BYTES_MAX + 1)];
+  expect(await forwarder.submit(transactions)).toEqual([
+    { status: "rejected", code: "NO_TRANSACTION" },
+    { status: "received", txid: txidOf(1) },
+    { status: "rejected", code: "TRANSACTION_TOO_LONG" },
+  ]);
+});
+
+test("N-67 the result is busy while 16 MiB are waiting to be forwarded", async () => {
+  const { submit } = forwarderTo((_of, body) => serveSubmit(body, resultsOf));
+  const waiting = submit(...Array.from({ length: 280 }, () => 1));
+  expect(await submit(2)).toEqual([{ status: "busy" }]);
+  await waiting;
+  expect(await submit(2)).toEqual([{ status: "received", txid: txidOf(2) }]);
 });

@@ -73,6 +73,7 @@ class Rig {
   requested: readonly Txid[] = [];
   reply: Uint8Array = encode(bundle, []);
   declines: string | undefined;
+  isReplicaRunning = true;
   readonly stages: string[] = [];
   readonly mempool: NodeMempool;
   private readonly pendingVerifications: (() => void)[] = [];
@@ -113,6 +114,7 @@ class Rig {
         forget: () => this.stages.push("forget"),
       },
       accepts: () => true,
+      isReplicaRunning: () => this.isReplicaRunning,
       step: (input) => {
         this.inputs.push(input);
         if (input.kind !== "checked" || this.declines === undefined) return;
@@ -330,4 +332,13 @@ test("N-56 invalid transactions in a bundle penalise the peer, and invalid clien
   rig.mempool.core.dropped(rig.arrived.slice(-1));
   await rig.settle();
   expect(rig.faults).toHaveLength(3);
+});
+
+test("N-412 a transaction is not acknowledged if the replica stops while it is being verified", async () => {
+  const rig = new Rig();
+  const result = rig.submit(transactionOf(1));
+  await rig.read();
+  rig.isReplicaRunning = false;
+  await rig.settle();
+  expect(await result).toEqual({ status: "busy" });
 });
