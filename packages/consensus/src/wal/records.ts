@@ -69,9 +69,12 @@ export function startingPoint({
   );
   const found = records[at];
   const checkpoint = found?.kind === "checkpoint" ? found.checkpoint : undefined;
-  const later = records.slice(at + 1).flatMap((it): readonly WalEntry[] => {
+  const later = records.slice(at + 1).flatMap((it, i): readonly WalEntry[] => {
+    if (it.kind !== "checkpoint") return [it];
+    // P-7: if the state is older than the whole WAL, the first checkpoint has the only copy of signed messages.
+    const retained = at < 0 && i === 0 ? it.checkpoint.retained : [];
     // P-1: the certificate of a later checkpoint still determines the height at which voting may resume.
-    return it.kind === "checkpoint" ? [{ kind: "finality", finality: it.checkpoint.finality }] : [it];
+    return [{ kind: "finality", finality: it.checkpoint.finality }, ...retained];
   });
   return { checkpoint, records: [...(checkpoint?.retained ?? []), ...later] };
 }

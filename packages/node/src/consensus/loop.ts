@@ -94,6 +94,8 @@ export class ConsensusLoop {
   readonly committees: CommitteeRegistry;
   readonly peerHeights = new PeerHeights();
   private readonly ownKey: PeerKey;
+  /** The undelivered heights for which the replica has written a cut to the WAL. */
+  private readonly persistedCuts = new Set<Height>();
   private truncation: Truncation | undefined;
   private wakeTimer: NodeJS.Timeout | undefined;
   private executedHeight = 0;
@@ -121,9 +123,11 @@ export class ConsensusLoop {
     this.executedHeight = recovered.stateHeight;
     const missing = this.options.mempool.restore(startingPoint(recovered).records);
     // S-2: a "body" record tells the replica that the body is stored, so omit those whose body was deleted.
-    const records = recovered.records.filter(
-      (it) => it.kind !== "body" || !missing.has(bytesToKey(it.transaction.txid)),
-    );
+    const isUsable = (it: WalRecord) => it.kind !== "body" || !missing.has(bytesToKey(it.transaction.txid));
+    const records = recovered.records.filter(isUsable).map((it): WalRecord => {
+      if (it.kind !== "checkpoint") return it;
+      return { ...it, checkpoint: { ...it.checkpoint, retained: it.checkpoint.retained.filter(isUsable) } };
+    });
     this.step({ kind: "start", recovered: { ...recovered, records, admission: this.admission } });
   }
 
@@ -286,6 +290,7 @@ export class ConsensusLoop {
   private persist(record: WalRecord): void {
     const { wal, mempool } = this.options;
     const position = wal.append(record);
+    if (record.kind === "cut") this.persistedCuts.add(record.cut.height);
     if (record.kind !== "checkpoint") return;
     // N-384: truncation discards every body before the checkpoint, so store the pending ones again.
     for (const it of record.checkpoint.retained) {
@@ -306,6 +311,8 @@ export class ConsensusLoop {
     this.truncation = undefined;
     const { executor, wal } = this.options;
     executor.whenDurable(() => {
+      // A node that is stopping closes the WAL before the executor.
+      if (!this.running) return;
       wal.truncateBefore(truncation.position);
       executor.allowPruning(truncation.height);
     });
@@ -315,6 +322,10 @@ export class ConsensusLoop {
   private deliver(block: Block): void {
     const { wal, mempool, executor, listener } = this.options;
     const isNew = block.height > this.executedHeight;
+    // N-396: the replica persists only the cuts that it votes for, but a restart must find every delivered one.
+    if (isNew && !this.persistedCuts.has(block.height))
+      wal.append({ kind: "cut", epoch: block.epoch, cut: block.cut });
+    for (const height of this.persistedCuts) if (height <= block.height) this.persistedCuts.delete(height);
     const bodies = (isNew ? block.transactions : []).map(({ txid }) =>
       must(mempool.bodyOf(txid), "V-1: the body of a delivered transaction"),
     );

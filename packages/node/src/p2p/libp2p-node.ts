@@ -12,7 +12,7 @@ import { ping } from "@libp2p/ping";
 import { tcp } from "@libp2p/tcp";
 import { chaChaDecrypt, chaChaEncrypt } from "@touchmark/core/native";
 import { createLibp2p } from "libp2p";
-import { joinWrites, withQuietDecoder } from "./libp2p-patches.ts";
+import { joinWrites, withMuxerPatches } from "./libp2p-patches.ts";
 import type { TransportLimits } from "./transport.ts";
 
 export interface Libp2pNodeOptions {
@@ -61,7 +61,7 @@ export async function createNode(options: Libp2pNodeOptions): Promise<Libp2pNode
     connectionProtector: joinWrites,
     connectionEncrypters: [noise({ crypto: NOISE_CRYPTO })],
     streamMuxers: [
-      withQuietDecoder(
+      withMuxerPatches(
         yamux({
           maxInboundStreams: streamsMax,
           maxOutboundStreams: streamsMax,

@@ -1,6 +1,6 @@
 /**
- * N-440: workarounds for three behaviours of noise and yamux that add to the cost of every small frame. Each
- * replaces a library method. `test/p2p/libp2p-patches.test.ts` fails if one of them stops applying.
+ * N-440: workarounds for noise and yamux. Three reduce the cost of every small frame, and one prevents a crash.
+ * Each replaces a library method. `test/p2p/libp2p-patches.test.ts` fails if one of them stops applying.
  */
 import type { ConnectionProtector, MessageStream, Stream, StreamMuxerFactory } from "@libp2p/interface";
 
@@ -87,14 +87,41 @@ function avoidExceptions(stream: MessageStream): void {
   decoder.lengthDecoder = (buffer) => (buffer.byteLength < LENGTH_BYTES ? 0 : readLength(buffer));
 }
 
-/** Applies `avoidExceptions` to each encrypted connection, when the multiplexer receives it. */
-export function withQuietDecoder(createFactory: () => StreamMuxerFactory): () => StreamMuxerFactory {
+interface WritingMuxer {
+  send(data: unknown): boolean;
+}
+
+function isWritingMuxer(muxer: object): muxer is WritingMuxer {
+  return "send" in muxer && typeof muxer.send === "function";
+}
+
+/**
+ * Yamux throws if it writes to a closed connection, also where nothing can catch the exception: it announces a
+ * new stream in a microtask, and the connection may have been aborted by then.
+ */
+function discardLateWrites(muxer: object, connection: MessageStream): void {
+  if (!isWritingMuxer(muxer)) return;
+  const send = muxer.send.bind(muxer);
+  muxer.send = (data) => {
+    try {
+      return send(data);
+    } catch (error) {
+      if (connection.status === "open") throw error;
+      return false;
+    }
+  };
+}
+
+/** Applies `avoidExceptions` and `discardLateWrites` when the multiplexer receives an encrypted connection. */
+export function withMuxerPatches(createFactory: () => StreamMuxerFactory): () => StreamMuxerFactory {
   return () => {
     const factory = createFactory();
     const createStreamMuxer = factory.createStreamMuxer.bind(factory);
     factory.createStreamMuxer = (stream) => {
       avoidExceptions(stream);
-      return createStreamMuxer(stream);
+      const muxer = createStreamMuxer(stream);
+      discardLateWrites(muxer, stream);
+      return muxer;
     };
     return factory;
   };

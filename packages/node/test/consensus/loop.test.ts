@@ -3,7 +3,9 @@ import {
   isValidatorKey,
   type PeerKey,
   type ReplicaConfig,
+  startingPoint,
   type ValidatorKey,
+  type WalEntry,
   type WalRecord,
 } from "@touchmark/consensus";
 import {
@@ -19,7 +21,7 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/native";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import { ConsensusLoop, type ReplicaFactory } from "../../src/consensus/loop.ts";
 import { checkpointOf, recordOf, voteOf } from "../storage/wal/records.ts";
 import { FakeMempool, HashExecutor, MemoryWal, metadataOf, processClock } from "./fakes.ts";
@@ -225,6 +227,65 @@ test("N-384 a checkpoint stores the bodies that it retains again, and no others"
   }));
   validator.start();
   expect(validator.wal.bodies).toEqual([utf8ToBytes("pending")]);
+});
+
+function checkpointWith(height: number, retained: readonly WalEntry[]): WalRecord {
+  const record = checkpointOf(height, 0, 0);
+  return record.kind === "checkpoint"
+    ? { ...record, checkpoint: { ...record.checkpoint, retained } }
+    : record;
+}
+
+test("S-2 a restart omits the records of missing bodies, also those that a checkpoint retains", () => {
+  const validator = must(createValidators()[0], "a validator");
+  const [missing, stored] = [recordOf(1), recordOf(2)];
+  if (missing.kind !== "body") throw new Error("expected a body");
+  vi.spyOn(validator.mempool, "restore").mockReturnValue(new Set([bytesToKey(missing.transaction.txid)]));
+  let replayed: readonly WalEntry[] = [];
+  validator.loop = validator.createLoop(() => ({
+    step(input) {
+      if (input.kind === "start") replayed = startingPoint(input.recovered).records;
+      return [];
+    },
+  }));
+  validator.start([checkpointWith(0, [missing, stored]), missing]);
+  expect(replayed).toEqual([stored]);
+});
+
+test("P-7 a state that is older than the whole WAL does not hide the votes that its first checkpoint retains", () => {
+  const [vote, later] = [voteOf(4), voteOf(5)];
+  const records = [checkpointWith(3, [vote]), later, checkpointWith(4, [later])];
+  const start = startingPoint({ records, stateHeight: Height.of(2) });
+  expect(start.checkpoint).toBeUndefined();
+  expect(start.records.filter((it) => it.kind === "sent")).toEqual([vote, later]);
+});
+
+test("N-384 a loop that stops during a flush does not truncate the WAL, which may be closed by then", async () => {
+  const validator = must(createValidators()[0], "a validator");
+  const truncate = vi.spyOn(validator.wal, "truncateBefore");
+  const flush = Promise.withResolvers<() => void>();
+  vi.spyOn(validator.executor, "whenDurable").mockImplementation(flush.resolve);
+  validator.loop = validator.createLoop(() => ({
+    step: () => [{ kind: "persist", record: checkpointWith(0, []) }],
+  }));
+  validator.start();
+  const onFlushed = await flush.promise;
+  validator.loop.stop();
+  onFlushed();
+  expect(truncate).not.toHaveBeenCalled();
+});
+
+test("N-396 the WAL has the cut of every final height, also of those that were fetched from peers", async () => {
+  validators = createValidators();
+  const late = must(validators[N - 1], "the last validator");
+  const others = validators.slice(0, N - 1);
+  for (const validator of others) validator.start();
+  submit(5, "early");
+  await until(() => others.every((it) => it.final > 0));
+  late.start();
+  await until(() => late.final > 0);
+  for (const { wal } of validators)
+    expect(wal.durable.some((it) => it.kind === "cut" && it.cut.height === 1)).toBe(true);
 });
 
 test("N-2, M-2 a frame that does not decode is rejected and penalised before it reaches the replica", () => {
