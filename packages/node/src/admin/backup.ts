@@ -15,7 +15,7 @@ import { checkAllFiles } from "../storage/level-files/check-files.ts";
 import { LevelStore, openState } from "../storage/level-store.ts";
 import { directorySize } from "../storage/open-level.ts";
 import { readWalRecords } from "../storage/wal/offline-wal.ts";
-import { copyClosedSegments, copyRemainingSegments } from "./copy-history.ts";
+import { copyClosedSegments, copyRemainingSegments, verifySegments } from "./copy-history.ts";
 import { createCheckpointWal, DatabaseSnapshot, readHomeGenesis } from "./databases.ts";
 
 export interface BackupResult {
@@ -46,8 +46,8 @@ function createWorkDirectory(path: string, to: string): void {
 /**
  * N-112: Copies a home directory without its keys. The chain is copied as of one moment, and the WAL is
  * reduced to its latest checkpoint (Y-1) without the validator's own signed messages. A restored node
- * therefore cannot double-sign, however old the backup is. The state root is verified before the backup gets
- * its final name.
+ * therefore cannot double-sign, however old the backup is. The state root and the history are verified
+ * before the backup gets its final name.
  *
  * N-146: The backup includes the ledger secret, because no node can open the state without it.
  */
@@ -59,6 +59,7 @@ export async function createBackup(
   const [paths, tempPath] = [homePaths(home), tempPathOf(to)];
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
   if (existsSync(to)) throw new NodeError("DESTINATION_EXISTS", { at: to });
+  if (!existsSync(paths.chain)) throw new NodeError("STORE_EMPTY", { at: paths.chain });
   const copy = homePaths(tempPath);
   const { chain } = readHomeGenesis(paths);
   createWorkDirectory(tempPath, to);
@@ -77,8 +78,8 @@ export async function createBackup(
     copyClosedSegments(paths.chain, copy.chain);
     // The WAL is read first, so that the chain copy has the state of the checkpoint at which the WAL starts.
     const records = await readWalRecords(paths.wal, chain);
-    await (await DatabaseSnapshot.open(paths.chain)).copyTo(copy.chain);
-    const height = await completeChain(paths.chain, copy.chain, chain);
+    await copyChain(paths.chain, copy.chain);
+    const height = await verifiedHeight(copy.chain, chain);
     const { checkpoint } = startingPoint({ records, stateHeight: height });
     await createCheckpointWal(copy.wal, chain, checkpoint);
     await copyFiles(paths, copy);
@@ -114,15 +115,21 @@ function megabytes(bytes: number): string {
   return `${Math.ceil(bytes / 1e6)} MB`;
 }
 
+async function copyChain(from: string, to: string): Promise<void> {
+  const snapshot = await DatabaseSnapshot.open(from);
+  try {
+    copyRemainingSegments(snapshot, to);
+    await snapshot.copyTo(to);
+  } finally {
+    await snapshot.close();
+  }
+}
+
 /** L-23: Returns the copy's height. Opening the state throws if its entries do not match its root. */
-async function completeChain(
-  from: string,
-  path: string,
-  chain: Parameters<typeof openState>[0],
-): Promise<Height> {
+async function verifiedHeight(path: string, chain: Parameters<typeof openState>[0]): Promise<Height> {
   const store = await LevelStore.open({ path });
   try {
-    copyRemainingSegments(from, store);
+    verifySegments(store);
     return openState(chain, store).head.height;
   } finally {
     await store.close();

@@ -7,6 +7,7 @@ import type { ChainGenesis } from "../execution/chain-genesis.ts";
 import { discardImport, installImport, replacementPathOf } from "../execution/state-import.ts";
 import { syncDirectoryOf, syncTree } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
+import { isDamage } from "../storage/damage-reports.ts";
 import { localDisk } from "../storage/disk.ts";
 import { LevelStore, openState } from "../storage/level-store.ts";
 import { openLevel, UNCONVERTED_FORMAT } from "../storage/open-level.ts";
@@ -38,7 +39,11 @@ export async function convertHome(home: string, onProgress: ProgressListener): P
   const copies = `${paths.chain}.copies`;
   for (const name of new Set(localDisk.list(copies).map((it) => it.replace(/\..*/, "")))) {
     const path = join(copies, name);
-    const copy = await buildCopy(path, undefined, progressOf(path));
+    const copy = await buildCopy(path, undefined, progressOf(path)).catch((error: unknown) => {
+      // These snapshots are never synced. The node deletes one that it cannot read (N-46).
+      if (isDamage(error)) return undefined;
+      throw error;
+    });
     if (copy !== undefined) converted.push(replace(path, copy));
   }
   if (chain !== undefined) {

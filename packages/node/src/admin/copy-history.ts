@@ -1,11 +1,26 @@
 /** N-112: copies the history logs of a chain database that a running node may append to and prune. */
 import { copyFileSync, existsSync, mkdirSync, rmSync, truncateSync } from "node:fs";
 import { join } from "node:path";
-import { listSegments, segmentPath } from "../execution/segment-reader.ts";
-import { LOG_NAMES, type RecordSource, readRecord, tables } from "../execution/tables.ts";
+import {
+  Extent,
+  LOG_INDEXES,
+  listSegments,
+  SegmentReader,
+  segmentPath,
+} from "../execution/segment-reader.ts";
+import {
+  decodeRecord,
+  decodeTableKey,
+  LOG_NAMES,
+  type RecordSource,
+  readRecord,
+  tables,
+} from "../execution/tables.ts";
+import { NodeError } from "../runtime/errors.ts";
 import { localDisk } from "../storage/disk.ts";
+import type { LevelStore } from "../storage/level-store.ts";
 
-/** Call before the database is copied, which can take so long that the node prunes segments that it needs. */
+/** Call before the database snapshot is taken, so that few segments are left to copy afterwards. */
 export function copyClosedSegments(from: string, to: string): void {
   for (const log of LOG_NAMES) {
     mkdirSync(join(to, log), { recursive: true, mode: 0o700 });
@@ -20,17 +35,39 @@ export function copyClosedSegments(from: string, to: string): void {
   }
 }
 
-/** Makes the copy's segments exactly those that the copied database refers to. */
-export function copyRemainingSegments(from: string, copy: RecordSource): void {
-  for (const log of LOG_NAMES) {
-    const { oldest = 0, newest = 0, end = 0 } = readRecord(copy, tables.logBounds, log) ?? {};
+/**
+ * Makes the segments in `to` exactly those that the snapshot refers to. Call it as soon as the snapshot is
+ * taken, because the node keeps pruning. Lanes go first, since they can be pruned within minutes (N-393).
+ */
+export function copyRemainingSegments(snapshot: RecordSource, to: string): void {
+  for (const log of LOG_NAMES.toReversed()) {
+    const { oldest = 0, newest = 0, end = 0 } = readRecord(snapshot, tables.logBounds, log) ?? {};
     const last = end === 0 ? newest - 1 : newest;
-    for (const segment of listSegments(localDisk, copy.path, log))
-      if (segment < oldest || segment > last) rmSync(segmentPath(copy.path, log, segment));
+    for (const segment of listSegments(localDisk, to, log))
+      if (segment < oldest || segment > last) rmSync(segmentPath(to, log, segment));
     for (let segment = oldest; segment <= last; segment++) {
-      const path = segmentPath(copy.path, log, segment);
-      if (!existsSync(path)) copyFileSync(segmentPath(from, log, segment), path);
+      const [source, path] = [segmentPath(snapshot.path, log, segment), segmentPath(to, log, segment)];
+      if (!existsSync(path)) {
+        if (!existsSync(source)) throw new NodeError("STORE_CORRUPT", { at: source, detail: "missing file" });
+        copyFileSync(source, path);
+      }
       if (segment === newest) truncateSync(path, end);
+    }
+  }
+}
+
+/** Throws `STORE_CORRUPT` unless every record that the database refers to matches its checksum. */
+export function verifySegments(store: LevelStore): void {
+  for (const log of LOG_NAMES) {
+    const index = LOG_INDEXES[log];
+    const segments = new SegmentReader(log, store, localDisk);
+    try {
+      for (const { key, value } of store.entries(index.number)) {
+        const height = decodeTableKey(index, key, store.path);
+        segments.readAll(new Extent(height, decodeRecord(index, value, store.path)));
+      }
+    } finally {
+      segments.close();
     }
   }
 }

@@ -9,18 +9,21 @@ import { type HomePaths, homePaths, readGenesis } from "../config/home.ts";
 import { readSecretFile } from "../config/secret-file.ts";
 import { BlockHistory } from "../execution/block-history.ts";
 import { type ChainGenesis, readChainGenesis } from "../execution/chain-genesis.ts";
+import { ChainReader } from "../execution/chain-reader.ts";
 import { installImport } from "../execution/state-import.ts";
+import type { RecordSource } from "../execution/tables.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { toStoreError } from "../storage/level-client.ts";
-import { LevelStore } from "../storage/level-store.ts";
+import { LevelReader } from "../storage/level-reader.ts";
+import { LevelStore, openSharedDatabase } from "../storage/level-store.ts";
 import { attachLevel, type Database, LEVEL_OPTIONS } from "../storage/open-level.ts";
 import { createWal, readWalRecords } from "../storage/wal/offline-wal.ts";
 
 const PAGE_ENTRIES = 1_000;
 
 /** A point-in-time view of a LevelDB database. */
-export class DatabaseSnapshot {
-  private readonly path: string;
+export class DatabaseSnapshot implements RecordSource {
+  readonly path: string;
   private readonly db: Database;
   private readonly snapshot: ReturnType<Database["snapshot"]>;
 
@@ -35,7 +38,11 @@ export class DatabaseSnapshot {
     return new DatabaseSnapshot(path, await attachLevel(path));
   }
 
-  /** Copies the snapshot into a new directory and then closes it. */
+  get(key: Uint8Array): Uint8Array | undefined {
+    return new LevelReader(this.db, this.path, { checksTables: false }).get(key, this.snapshot);
+  }
+
+  /** Copies the snapshot into a new database. */
   async copyTo(path: string): Promise<void> {
     const copy: Database = new ClassicLevel(path, { ...LEVEL_OPTIONS, errorIfExists: true });
     const entries = this.db.iterator({ snapshot: this.snapshot });
@@ -50,7 +57,6 @@ export class DatabaseSnapshot {
     } finally {
       await entries.close();
       await copy.close();
-      await this.close();
     }
   }
 
@@ -94,6 +100,13 @@ export async function openStoppedChain(home: string): Promise<StoppedChain> {
   }
   await source.close();
   throw new NodeError(origin === undefined ? "STORE_EMPTY" : "GENESIS_MISMATCH", { at: paths.chain });
+}
+
+/** N-402: checks the format and the files first, because LevelDB deletes a damaged log as it opens. */
+export async function readStoppedChain(path: string): Promise<ChainReader> {
+  if (!existsSync(path)) throw new NodeError("STORE_EMPTY", { at: path });
+  await (await openSharedDatabase(path)).close();
+  return await ChainReader.open(path);
 }
 
 export async function latestCheckpoint(

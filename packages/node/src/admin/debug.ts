@@ -18,7 +18,7 @@ import { readConfig } from "../config/config.ts";
 import { type HomePaths, homePaths, readGenesis, readJsonFile } from "../config/home.ts";
 import { ChainReader } from "../execution/chain-reader.ts";
 import { NodeError } from "../runtime/errors.ts";
-import { openStoppedChain, type StoppedChain } from "./databases.ts";
+import { openStoppedChain, readStoppedChain, type StoppedChain } from "./databases.ts";
 
 const HEIGHTS_MAX = 1_000;
 
@@ -73,7 +73,7 @@ export function createDump(
 
 export async function dumpStoppedNode(home: string): Promise<unknown> {
   const paths = homePaths(home);
-  const reader = await ChainReader.open(paths.chain);
+  const reader = await readStoppedChain(paths.chain);
   try {
     return createDump(paths, reader, undefined);
   } finally {

@@ -41,11 +41,11 @@ import {
 import { homePaths } from "../config/home.ts";
 import { equalKeyLists } from "../consensus/committees.ts";
 import type { ChainGenesis } from "../execution/chain-genesis.ts";
-import { ChainReader } from "../execution/chain-reader.ts";
+import type { ChainReader } from "../execution/chain-reader.ts";
 import type { ArchivedHeight } from "../execution/lane-history.ts";
 import type { BlockRecord, OutcomeRecord } from "../execution/tables.ts";
 import { NodeError } from "../runtime/errors.ts";
-import { readHomeGenesis } from "./databases.ts";
+import { readHomeGenesis, readStoppedChain } from "./databases.ts";
 
 export interface AuditOptions {
   /** The directory of the chain database. */
@@ -84,7 +84,6 @@ export async function auditHome(
 ): Promise<AuditSummary> {
   const paths = homePaths(home);
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
-  if (!existsSync(paths.chain)) throw new NodeError("STORE_EMPTY", { at: paths.chain });
   return await auditOrder({ path: paths.chain, start: readHomeGenesis(paths), ...range }, listener);
 }
 
@@ -97,7 +96,7 @@ export function formatAuditSummary(summary: AuditSummary): string {
 }
 
 export async function auditOrder(options: AuditOptions, listener: AuditListener): Promise<AuditSummary> {
-  const reader = await ChainReader.open(options.path);
+  const reader = await readStoppedChain(options.path);
   try {
     return await auditRange(reader, options, listener);
   } finally {

@@ -6,12 +6,12 @@ import type { Chain, Checkpoint } from "@touchmark/consensus";
 import { bytesToHex } from "@touchmark/core";
 import { readConfig } from "../config/config.ts";
 import { generateKeyFile, homePaths, toHomeError } from "../config/home.ts";
-import { ChainReader } from "../execution/chain-reader.ts";
+import type { ChainReader } from "../execution/chain-reader.ts";
 import { installImport } from "../execution/state-import.ts";
 import { syncDirectoryOf } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { requireUnlocked } from "../storage/open-level.ts";
-import { createCheckpointWal, latestCheckpoint, readHomeGenesis } from "./databases.ts";
+import { createCheckpointWal, latestCheckpoint, readHomeGenesis, readStoppedChain } from "./databases.ts";
 
 export interface RecoveredHome {
   readonly home: string;
@@ -46,7 +46,7 @@ interface Salvage {
 
 async function salvage(path: string, chain: Chain, walPaths: readonly string[]): Promise<Salvage> {
   const empty = { checkpoint: undefined, isStranded: false };
-  const reader = existsSync(path) ? await ChainReader.open(path).catch(() => undefined) : undefined;
+  const reader = await readStoppedChain(path).catch(() => undefined);
   if (reader === undefined) return empty;
   try {
     const checkpoint = await findCheckpoint(reader, chain, walPaths);

@@ -142,3 +142,16 @@ test("N-397 a conversion that finds a block incomplete names it, and leaves the 
   expect(readdirSync(homePaths(home).data)).toEqual(["chain"]);
   await (await openLevel({ path, format: UNCONVERTED_FORMAT, cacheBytes: 0 })).close();
 });
+
+test("N-397 repair and debug dump refuse an old database, and leave it convertible", async () => {
+  const { home, path } = await oldHome();
+  for (const command of [["repair"], ["debug", "dump", "--to", join(home, "dump.json")]]) {
+    const { code, err } = await run(...command, "--home", home);
+    expect([code, err]).toEqual([4, expect.stringMatching(/^STORE_NEEDS_CONVERSION/)]);
+  }
+  // A damaged snapshot for peers does not prevent the conversion.
+  mkdirSync(`${path}.copies/3`, { recursive: true });
+  writeFileSync(`${path}.copies/3/000005.ldb`, "incomplete");
+  expect(await run("convert", "--home", home)).toMatchObject({ code: 0 });
+  await expectComplete(path);
+});

@@ -1,5 +1,8 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { byteAt, must } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { createBackup } from "../../src/admin/backup.ts";
 import { homePaths } from "../../src/config/home.ts";
 import { locationKey } from "../../src/execution/transaction-index.ts";
 import { attachLevel } from "../../src/storage/open-level.ts";
@@ -68,4 +71,14 @@ test("N-405, N-406 a final transaction that the index has lost is never expired,
   expect((await verify(home)).difference).toEqual({ height: payment.height, detail });
   await repair(home);
   expect((await verify(home)).difference).toBeUndefined();
+});
+
+test("N-112 a backup has the whole history, and fails if a record of it is damaged", async () => {
+  const home = freshHome();
+  const [first, second] = [join(home, "first"), join(home, "second")];
+  expect(await createBackup(home, first)).toMatchObject({ height: chain.height });
+  expect(await verify(first)).toMatchObject({ to: chain.height, difference: undefined });
+  await damageRecords(home, RECEIPTS);
+  await expect(createBackup(home, second)).rejects.toMatchObject(CORRUPT);
+  expect(existsSync(second)).toBe(false);
 });
