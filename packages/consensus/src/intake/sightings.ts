@@ -82,7 +82,7 @@ export class Sightings {
     if (metadata === undefined || timestamp === undefined) return undefined;
     const record = state.table.use(metadata.txid);
     const isNew = record.metadata === undefined;
-    // An ordered body is held too, so that the host is told to release its new copy.
+    // An ordered body is held too, so that the host releases its new copy.
     if (isNew) state.table.hold(record, metadata, timestamp);
     if (isNew && record.orderedAt !== undefined) this.decline(record, "ORDERED");
     else if (isNew) {

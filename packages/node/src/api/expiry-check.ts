@@ -21,7 +21,7 @@ function prefixOf(txid: Txid): number {
 
 /**
  * N-405: confirms from the blocks themselves that a transaction was never included. A client pays again when
- * it is told "expired", so that answer must not rest on an entry being absent from the txid index.
+ * it receives "expired", so that answer must not rest on an entry being absent from the txid index.
  */
 export class ExpiryCheck {
   private readonly chain: Pick<ChainReader, "block" | "first" | "path">;

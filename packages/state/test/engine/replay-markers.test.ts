@@ -48,7 +48,7 @@ test.each([1, SEGMENT_MARKERS - 1, SEGMENT_MARKERS, SEGMENT_MARKERS + 1])(
   },
 );
 
-test("L-4 markers with the same 32-bit hash are told apart", () => {
+test("L-4 markers with the same 32-bit hash are distinguished", () => {
   // Among this many markers, some pairs that differ only in the sender, or only in `at`, share a hash.
   const markers = new ReplayMarkers([1, 2]);
   const sender = new Uint32Array(8);
