@@ -1,4 +1,12 @@
-import { Api, type Op, op, type SignedTransaction, Submitter, TransactionBuilder } from "@touchmark/client";
+import {
+  Api,
+  type BlockResponse,
+  type Op,
+  op,
+  type SignedTransaction,
+  Submitter,
+  TransactionBuilder,
+} from "@touchmark/client";
 import {
   Amount,
   bytesToHex,
@@ -20,6 +28,12 @@ export const PARTIES = 4;
 const VALID_FOR = Duration.of(200n * SECOND);
 const TIMEOUT_MS = 600_000;
 const MINTED = 100_000;
+
+/** The txids in hex of a block, given its first page. */
+async function txidsOf(api: Api, { height, transactions, next }: BlockResponse): Promise<readonly string[]> {
+  const rest = next === undefined ? [] : await txidsOf(api, await api.block(height, { from: next }));
+  return [...transactions.map((it) => bytesToHex(it.txid)), ...rest];
+}
 
 /** A running four-validator network, with helpers that act as its clients. */
 export class Cluster {
@@ -153,7 +167,7 @@ export class Cluster {
         ].join(),
       );
       expect(new Set(summaries).size).toBe(1);
-      for (const { txid } of blocks[0]?.transactions ?? []) txids.push(bytesToHex(txid));
+      txids.push(...(await txidsOf(must(apis[0], "api"), must(blocks[0], "a block"))));
     }
     const balances = await Promise.all(apis.map((api) => this.balancesOf(api)));
     for (const it of balances) expect(it).toEqual(balances[0]);
