@@ -43,6 +43,13 @@ function createWorkDirectory(path: string, to: string): void {
   }
 }
 
+/** Creates the parent directories of `to`, and throws if nothing can be written there. */
+export function prepareDestination(to: string): void {
+  const probe = `${to}.probe`;
+  createWorkDirectory(probe, to);
+  rmSync(probe, { recursive: true });
+}
+
 /**
  * N-112: Copies a home directory without its keys. The chain is copied as of one moment, and the WAL is
  * reduced to its latest checkpoint (Y-1) without the validator's own signed messages. A restored node

@@ -62,6 +62,7 @@ import type {
   SnapshotRequest,
   SnapshotResponse,
 } from "../sync/snapshot-protocol.ts";
+import { prepareDestination } from "./backup.ts";
 import { createCheckpointWal, latestCheckpoint, readHomeGenesis } from "./databases.ts";
 
 export interface ExportedSnapshot {
@@ -80,6 +81,7 @@ export async function exportSnapshot(
   serve: (request: SnapshotRequest) => Promise<SnapshotResponse>,
 ): Promise<ExportedSnapshot> {
   if (existsSync(to)) throw new NodeError("DESTINATION_EXISTS", { at: to });
+  prepareDestination(to);
   const paths = homePaths(home);
   const start = readHomeGenesis(paths);
   const { chain } = start;
