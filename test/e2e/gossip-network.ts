@@ -140,10 +140,10 @@ export class GossipNetwork {
   async mint(): Promise<void> {
     const { attestor, parties, genesis } = this.network;
     const issuer = itemAt(parties, 0);
-    const until = Nanos.of(BigInt(Date.now()) * 1_000_000n + 3_600n * SECOND);
+    const validUntil = Nanos.of(BigInt(Date.now()) * 1_000_000n + 3_600n * SECOND);
     const digest = toDigest(new Uint8Array(32).fill(7));
     const money = { currency: "EUR", amount: MINTED } as const;
-    await this.submit(0, this.sign(attestor, op("currency.attest", { ...money, until, digest })));
+    await this.submit(0, this.sign(attestor, op("currency.attest", { ...money, until: validUntil, digest })));
     await this.submit(0, this.sign(issuer, op("currency.mint", { ...money, to: genesis.idOf(issuer) })));
   }
 

@@ -154,9 +154,8 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
     .action(async (_: object, command: Command) => {
       const { api, out } = sessionOf(command);
       const { items = [], bans = [] } = objectOf(toJson(peersResponse, await api.peers()));
-      const validators = rowsOf(toJson(validatorsResponse, await api.validators()));
-      const roleOf = (key: unknown) =>
-        validators.some((it) => it["key"] === key) ? "validator" : "follower";
+      const members = rowsOf(toJson(validatorsResponse, await api.validators()));
+      const roleOf = (key: unknown) => (members.some((it) => it["key"] === key) ? "validator" : "follower");
       const rows = rowsOf({ items }).map((it) => ({ ...it, role: roleOf(it["key"]) }));
       const columns = ["key", "role", "address", "direction", "bytesIn", "bytesOut", "queuedBytes", "score"];
       out.list(columns, rows, "No peers connected.");

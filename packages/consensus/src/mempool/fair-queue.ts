@@ -74,11 +74,11 @@ export class FairQueue<T extends Queued<T>> {
     }
     let child = this.nextTurn();
     while (child.name === blocked || child.turnsToSkip > 0) {
-      child.turnsToSkip = Math.max(0, child.turnsToSkip - 1);
+      child.skipTurn();
       child = this.nextTurn();
     }
     const item = must(child.take(), "an item in a non-empty queue");
-    child.turnsToSkip = Math.floor(item.bytes / BYTES_PER_TURN);
+    child.chargeFor(item);
     return item;
   }
 
@@ -88,8 +88,7 @@ export class FairQueue<T extends Queued<T>> {
     if (child === undefined || child.isFresh) return;
     this.served.remove(child);
     this.fresh.push(child);
-    child.isFresh = true;
-    child.turnsToSkip = 0;
+    child.markFresh();
   }
 
   /**
@@ -103,8 +102,25 @@ export class FairQueue<T extends Queued<T>> {
     const child = must(list.first, "a child of a non-empty queue");
     list.remove(child);
     served.push(child);
-    child.isFresh = false;
+    child.markServed();
     return child;
+  }
+
+  private markFresh(): void {
+    this.isFresh = true;
+    this.turnsToSkip = 0;
+  }
+
+  private markServed(): void {
+    this.isFresh = false;
+  }
+
+  private chargeFor(item: T): void {
+    this.turnsToSkip = Math.floor(item.bytes / BYTES_PER_TURN);
+  }
+
+  private skipTurn(): void {
+    this.turnsToSkip = Math.max(0, this.turnsToSkip - 1);
   }
 
   private resize(bytes: number): void {

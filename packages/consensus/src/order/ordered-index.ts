@@ -9,8 +9,8 @@ const SHARD_SLOTS_MIN = 8;
 /** A shard doubles above this share of used slots, and halves below a quarter of it. */
 const LOAD_MAX = 0.75;
 /** A location is a chunk's id and a position in that chunk, in 32 bits. */
-const CHUNK_IDS = 2 ** 32 / CHUNK_ENTRIES_MAX;
-const POSITION_BITS = Math.log2(CHUNK_ENTRIES_MAX);
+const POSITION_BITS = 31 - Math.clz32(CHUNK_ENTRIES_MAX);
+const CHUNK_IDS = 1 << (32 - POSITION_BITS);
 const EMPTY = 0;
 
 /**

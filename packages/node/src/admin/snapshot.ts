@@ -24,8 +24,8 @@ import {
   type Message,
   MessageVerifier,
   message,
-  type SetChange,
   PackedChunk,
+  type SetChange,
   snapshotOf,
 } from "@touchmark/consensus";
 import {

@@ -1,8 +1,8 @@
 /** The requests from peers that the API thread serves, so that their work stays off the consensus thread. */
 import type { PeerKey } from "@touchmark/consensus";
+import { serveHistory } from "../execution/history-protocol.ts";
 import { isBlocksPruned } from "../runtime/errors.ts";
 import { isDamage, reportDamage } from "../storage/damage-reports.ts";
-import { serveHistory } from "../sync/history-protocol.ts";
 import type { ApiRequestName } from "./node-link.ts";
 import type { Service } from "./service.ts";
 

@@ -108,9 +108,9 @@ export class Follower {
   async startGossip(finalHeight: Height): Promise<void> {
     const { transport, executor, listener, metrics } = this.options;
     this.finality = await executor.reader.finality(finalHeight);
-    const { GossipRouter } = await import("../p2p/gossip-router.ts");
+    const gossip = await import("../p2p/gossip-router.ts");
     if (this.isClosed) return;
-    const router = new GossipRouter({
+    const router = new gossip.GossipRouter({
       transport,
       isMember: (key) => this.isMember(key),
       validators: {

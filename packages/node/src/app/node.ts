@@ -39,11 +39,11 @@ import { SigningGuard } from "../signer/signing-guard.ts";
 import { Wal } from "../storage/wal/wal.ts";
 import { type ImportNeeds, STATE_REQUEST } from "../sync/snapshot-protocol.ts";
 import { SnapshotUnavailable, StateSync } from "../sync/state-sync.ts";
-import { logDamage } from "../telemetry/damage-log.ts";
 import type { Log } from "../telemetry/log.ts";
 import { NodeMetrics } from "../telemetry/node-metrics.ts";
 import { VerifierPool } from "../verify/verifier-pool.ts";
 import { peerRequester, withApiRequests } from "./api-requests.ts";
+import { logDamage } from "./damage-log.ts";
 import type { Follower } from "./follower.ts";
 import { createPeerHandlers, createProtocol, type Protocol, REQUESTS } from "./protocol.ts";
 

@@ -6,7 +6,7 @@ import {
   type ArchivedBlock,
   type BatchId,
   type Cut,
-  cut,
+  cut as cutSchema,
   type FinalityCertificate,
   type LaneBatch,
   laneBatch,
@@ -47,7 +47,7 @@ const SEARCH_BYTES_MAX = 8 * 1024 * 1024;
 
 /** Refers to the certificate by its height, and names the batches in the order of their records. */
 export const laneHeader = tuple({
-  cut,
+  cut: cutSchema,
   finality: Height.schema,
   batches: list(tuple({ lane: validatorKey, seq: Seq.schema }), 0, HEIGHT_BATCHES_MAX),
 });

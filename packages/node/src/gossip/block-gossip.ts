@@ -6,7 +6,7 @@ import {
   batchDigest,
   blockHash,
   type Chain,
-  cut,
+  cut as cutSchema,
   type FinalityCertificate,
   finalityCertificate,
   laneBatch,
@@ -43,7 +43,7 @@ const HEIGHTS_NEAR = 64;
 const PUBLISH_AGE_MAX = 10n * SECOND;
 
 export const gossipedBlock = tuple({
-  cut,
+  cut: cutSchema,
   finality: finalityCertificate,
   batches: list(laneBatch, 0, BLOCK_BATCHES_MAX),
   parentBlockHash: digestSchema,

@@ -13,7 +13,7 @@ const FINALITY = must(RECORD.kind === "checkpoint" ? RECORD.checkpoint.finality 
 /** The indexes of the validators that notify the follower of a height. */
 function notifiersOf(height: number): readonly number[] {
   return MEMBERS.flatMap((own, i) => {
-    const recipients: PeerKey[] = [];
+    const notified: PeerKey[] = [];
     const links: FollowerLinks = {
       ownKey: own,
       committees: {
@@ -23,11 +23,11 @@ function notifiersOf(height: number): readonly number[] {
       peers: () => [...MEMBERS.filter((it) => it !== own), FOLLOWER],
       send: (to, bytes) => {
         const decoded = decode(message, bytes);
-        if (!isRejection(decoded) && decoded.kind === "finality") recipients.push(to);
+        if (!isRejection(decoded) && decoded.kind === "finality") notified.push(to);
       },
     };
     notifyFollowers(links, Height.of(height), FINALITY);
-    return recipients.length === 1 && recipients[0] === FOLLOWER ? [i] : [];
+    return notified.length === 1 && notified[0] === FOLLOWER ? [i] : [];
   });
 }
 
@@ -44,11 +44,11 @@ const NUMBERED = [1, 2, 3, 8, 9].map((n) => ({ n, key: keyOf(n) }));
 
 /** The peers that receive 200 requests for node `to`. Nodes 8 and 9 are followers. */
 function recipients(to: number, connected: readonly number[], isStalled = false): readonly number[] {
-  const numberOf = (key: PeerKey) => must(NUMBERED.find((it) => equalBytes(it.key, key))?.n, "a known key");
+  const numberOf = (peer: PeerKey) => must(NUMBERED.find((it) => equalBytes(it.key, peer))?.n, "a known key");
   const peers = connected.map(keyOf);
   const fallback = new FallbackPeers({
     peers: () => peers,
-    isValidator: (key) => numberOf(key) < 8,
+    isValidator: (it) => numberOf(it) < 8,
     isStalled: () => isStalled,
   });
   const key = keyOf(to);

@@ -4,9 +4,9 @@ import { blockHash } from "@touchmark/consensus";
 import { bytesToHex, decode, encode, isRejection, packList, unpackList } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { homePaths } from "../../src/config/home.ts";
+import { historyRequest } from "../../src/execution/history-protocol.ts";
 import { segmentPath } from "../../src/execution/segment-reader.ts";
 import { blockRecord } from "../../src/execution/tables.ts";
-import { historyRequest } from "../../src/sync/history-protocol.ts";
 import { flipBit } from "../storage/bit-flips.ts";
 import {
   BLOCK,

@@ -26,7 +26,7 @@ function flipRandomBit(home: string, prng: Prng): { readonly kind: string; reado
     .map((it) => relative(data, join(it.parentPath, it.name)))
     .filter((it) => statSync(join(data, it)).size > 0)
     .sort();
-  const kindOf = (file: string) => file.replaceAll(/\d+/g, "N");
+  const kindOf = (name: string) => name.replaceAll(/\d+/g, "N");
   // Tables get more flips, because they have the most kinds of structure.
   const kinds = [...new Set(files.map(kindOf))].flatMap((it) => (it.endsWith(".ldb") ? [it, it, it] : [it]));
   const kind = prng.pick(kinds);

@@ -3,8 +3,8 @@ import {
   isValidatorKey,
   message as messageSchema,
   type ValidatorKey,
-  voteDigest,
   type VerificationResult,
+  voteDigest,
 } from "@touchmark/consensus";
 import {
   compareBytes,

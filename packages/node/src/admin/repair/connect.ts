@@ -2,9 +2,9 @@ import { setTimeout } from "node:timers/promises";
 import { nativeVerifier } from "@touchmark/core/native";
 import type { ConfiguredPeer } from "../../config/config.ts";
 import type { OpenedHome } from "../../config/home.ts";
+import { HISTORY_REQUEST } from "../../execution/history-protocol.ts";
 import { Libp2pTransport } from "../../p2p/libp2p-transport.ts";
 import { openKeyHolder } from "../../signer/key-holder.ts";
-import { HISTORY_REQUEST } from "../../sync/history-protocol.ts";
 import type { PeerConnections } from "./history-peers.ts";
 
 /** Repair waits this long for all peers, and then continues with those that have connected. */

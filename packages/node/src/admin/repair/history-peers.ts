@@ -1,6 +1,6 @@
 import type { PeerKey } from "@touchmark/consensus";
 import { bytesToKey, encode, type Height, unpackList } from "@touchmark/core";
-import { HISTORY_ITEMS_MAX, type HistoryPart, historyRequest } from "../../sync/history-protocol.ts";
+import { HISTORY_ITEMS_MAX, type HistoryPart, historyRequest } from "../../execution/history-protocol.ts";
 
 /** Limits the memory that a peer can fill with one part of a height. */
 const PART_BYTES_MAX = 256 * 1024 * 1024;

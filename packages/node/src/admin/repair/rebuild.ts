@@ -10,11 +10,11 @@ import {
 } from "@touchmark/consensus";
 import { type Digest, decode, encode, equalBytes, Height, isRejection, type Schema } from "@touchmark/core";
 import type { BlockExecutor } from "../../execution/block-executor.ts";
+import type { HistoryPart } from "../../execution/history-protocol.ts";
 import { laneHeaderOf } from "../../execution/lane-history.ts";
 import { type BlockRecord, blockRecord, type OutcomeRecord } from "../../execution/tables.ts";
 import { NodeError } from "../../runtime/errors.ts";
 import { unlessDamaged } from "../../storage/damage-reports.ts";
-import type { HistoryPart } from "../../sync/history-protocol.ts";
 import {
   areBodiesOf,
   areLanesOf,

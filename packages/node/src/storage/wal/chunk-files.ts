@@ -41,7 +41,7 @@ export class ChunkFiles {
   private readonly directory: string;
   private readonly files = new Set<ChunkFile>();
   private readonly fileByDigest = new Map<string, ChunkFile>();
-  private unwritten: { readonly number: number; readonly chunks: readonly WalChunk[] }[] = [];
+  private readonly unwritten: { readonly number: number; readonly chunks: readonly WalChunk[] }[] = [];
   private lastNumber = 0;
 
   constructor(disk: Disk, directory: string) {

@@ -17,7 +17,7 @@ export interface RecoveredWal {
 }
 
 /** The segment and offset at which the next commit belongs. */
-export type Tail = Omit<Segment, "commits">;
+type Tail = Omit<Segment, "commits">;
 
 /** Everything that `Wal` needs to continue after recovery. */
 export interface RecoveryResult {

@@ -119,8 +119,8 @@ test("N-45 the audit accepts an honest chain and detects each kind of tampering"
   const otherTime = await alteredCopy(path, (store) =>
     alterBlock(store, withTransaction, ({ block }) => {
       const { time, ...rest } = must(block.transactions[0], "a transaction");
-      const transactions = block.transactions.with(0, { ...rest, time: addNanos(time, NANO) });
-      return { block: { ...block, transactions } };
+      const altered = block.transactions.with(0, { ...rest, time: addNanos(time, NANO) });
+      return { block: { ...block, transactions: altered } };
     }),
   );
   const timeAudit = await runAudit(otherTime, genesis);

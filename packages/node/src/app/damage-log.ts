@@ -1,6 +1,6 @@
 import { watchDamage } from "../storage/damage-reports.ts";
-import type { Log } from "./log.ts";
-import type { NodeMetrics } from "./node-metrics.ts";
+import type { Log } from "../telemetry/log.ts";
+import type { NodeMetrics } from "../telemetry/node-metrics.ts";
 
 /** Every request for a damaged record reports it again. */
 const LOG_INTERVAL_MS = 60_000;

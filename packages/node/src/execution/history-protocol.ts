@@ -2,8 +2,8 @@
 import { cut, finalityCertificate, laneBatch } from "@touchmark/consensus";
 import { decode, encode, Height, integer, isRejection, packList, tuple, type ValueOf } from "@touchmark/core";
 import { choice } from "@touchmark/state";
-import type { ChainReader } from "../execution/chain-reader.ts";
-import { blockRecord } from "../execution/tables.ts";
+import type { ChainReader } from "./chain-reader.ts";
+import { blockRecord } from "./tables.ts";
 
 export const HISTORY_REQUEST = "history";
 /** More than any block has transactions or batches. */
