@@ -23,7 +23,7 @@ compare shows the changes between two files written with --json. flame renders a
 touchmark admin profile or node --cpu-prof) as an SVG, optionally limited to one function.
 
 Flags:
-  --quick         only the headline figures of net: throughput, latency and memory, in about 2 minutes
+  --quick         only the headline figures of net: throughput, latency and memory
   --only PATTERN  only figures whose name contains PATTERN; * matches anything
   --html FILE     also write an HTML page with plots
   --json          print one JSON line per figure instead of a table

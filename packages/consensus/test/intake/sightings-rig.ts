@@ -33,6 +33,8 @@ export class Rig {
   readonly batches: LaneBatch[] = [];
   readonly effects: Effect[] = [];
   mode: HeartbeatMode = "forTransactions";
+  /** The other lanes' next timestamps are at least this long after T0. */
+  otherLanesAt = 0n;
   private readonly tips = new Map<number, LaneBatch>();
   private refs = 0;
 
@@ -90,7 +92,7 @@ export class Rig {
   /** Adds a batch to another validator's lane that sights these transactions. */
   carried(lane: number, ...names: string[]): void {
     const prev = this.tips.get(lane);
-    const head = Number((prev?.head ?? T0) - T0) + 1_000;
+    const head = Math.max(Number((prev?.head ?? T0) - T0), Number(this.otherLanesAt)) + 1_000;
     const sightings = names.map((name, i) => [name, head - names.length + i] as const);
     const batch = batchOf(signer(lane), prev === undefined ? LANE_START : tipOf(prev), head, sightings);
     this.tips.set(lane, batch);

@@ -184,6 +184,7 @@ describe("batch timing", () => {
   test("S-4 heartbeats are 50 ms apart, except for one after a later sighting in another lane", () => {
     const rig = new Rig().to(MS);
     rig.arrive("a");
+    rig.otherLanesAt = 65n * MS;
     rig.to(70n * MS).carried(1, "a");
     rig.to(130n * MS);
     const heads = rig.batches.map((it) => (it.head - at(0n)) / MS);
