@@ -82,7 +82,7 @@ function metToText(met: boolean | undefined): string {
   return met ? "met" : "MISSED";
 }
 
-const COLUMN_WIDTHS = { value: 17, baseline: 17, ratio: 7, target: 15, met: 7 } as const;
+const COLUMN_WIDTHS = { value: 17, baseline: 17, ratio: 7, target: 18, met: 7 } as const;
 
 type Row = Readonly<Record<"bench" | "baselineLabel" | keyof typeof COLUMN_WIDTHS, string>>;
 

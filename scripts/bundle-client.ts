@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { rolldown } from "rolldown";
+import { licencesOf } from "./licences.ts";
 
 const ENTRY = join(import.meta.dirname, "../packages/client/src/index.ts");
 
@@ -8,6 +9,7 @@ export interface Bundle {
   readonly code: string;
   readonly bytes: number;
   readonly gzipBytes: number;
+  readonly licences: string;
 }
 
 /** Bundles the client for browsers, as an ES module or as a script that sets the global `touchmark`. */
@@ -22,6 +24,7 @@ export async function bundleClient(format: "esm" | "iife"): Promise<Bundle> {
   });
   const { output } = await build.generate({ format, name: "touchmark", minify: true, codeSplitting: false });
   await build.close();
-  const [{ code }] = output;
-  return { code, bytes: Buffer.byteLength(code), gzipBytes: gzipSync(code).length };
+  const [{ code, moduleIds }] = output;
+  const licences = licencesOf(moduleIds);
+  return { code, bytes: Buffer.byteLength(code), gzipBytes: gzipSync(code).length, licences };
 }

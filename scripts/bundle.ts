@@ -2,10 +2,11 @@
  * N-430: Bundles the programs. Every thread loads its own copy of the code, so a node that runs from bundles
  * starts several times faster and needs 100 MB less memory than one that runs from source files.
  */
-import { globSync } from "node:fs";
+import { globSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { build, type Plugin } from "rolldown";
+import { licencesOf } from "./licences.ts";
 
 const ROOT = join(import.meta.dirname, "..");
 const WORKERS = "packages/node/src/**/*-worker.ts";
@@ -59,7 +60,7 @@ function rewriteSourceUrls(location: string): Plugin {
 export async function bundle({ programs, directory, publishedAs }: BundleOptions): Promise<void> {
   const workers = globSync(WORKERS, { cwd: ROOT }).map((it) => [basename(it, ".ts"), it]);
   const isPublished = publishedAs !== undefined;
-  await build({
+  const { output } = await build({
     cwd: ROOT,
     input: { ...programs, ...Object.fromEntries(workers) },
     platform: "node",
@@ -79,4 +80,7 @@ export async function bundle({ programs, directory, publishedAs }: BundleOptions
       sourcemapPathTransform: (source, map) => relativeUrl(ROOT, join(dirname(map), source)),
     },
   });
+  if (!isPublished) return;
+  const moduleIds = output.flatMap((it) => (it.type === "chunk" ? it.moduleIds : []));
+  writeFileSync(join(directory, "LICENCES.md"), licencesOf(moduleIds));
 }

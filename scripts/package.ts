@@ -148,8 +148,9 @@ async function main(args: readonly string[]): Promise<number> {
   run(join(ROOT, "node_modules/.bin/tsc"), ["-b"], ROOT);
   for (const name of PACKAGES) await buildPackage(name);
   buildWebPackage();
-  const { code, bytes, gzipBytes } = await bundleClient("esm");
+  const { code, bytes, gzipBytes, licences } = await bundleClient("esm");
   writeFileSync(join(OUT, "touchmark-client.js"), code);
+  writeFileSync(join(OUT, "touchmark-client.licences.md"), licences);
   const kib = (count: number) => `${Math.round(count / 1_024)} KiB`;
   console.log(`touchmark-client.js (browser bundle): ${kib(bytes)}, ${kib(gzipBytes)} gzipped`);
   console.log(`Output directory: ${OUT}`);

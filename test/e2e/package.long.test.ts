@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -50,6 +50,12 @@ test("N-246 an installed node serves the web app", async () => {
   const devnet = await startDevnetWith(binary, join(directory, "web"), []);
   onTestFinished(async () => void (await devnet.stop()));
   expect(await (await fetch(devnet.url)).text()).toContain("<title>Touchmark</title>");
+});
+
+test("N-430 the installed node includes the licences of the packages in its bundles", () => {
+  const licences = readFileSync(join(directory, "node_modules/@touchmark/node/bundles/LICENCES.md"), "utf8");
+  expect(licences).toMatch(/^## @noble\/hashes .*\n\nThe MIT License/m);
+  expect(licences).toMatch(/^## libp2p /m);
 });
 
 test("N-81 the installed type declarations compile in strict mode", async () => {
