@@ -32,6 +32,7 @@ import { membersIn } from "../membership/peer-set.ts";
 import { listenAddress } from "../p2p/addresses.ts";
 import { Libp2pTransport } from "../p2p/libp2p-transport.ts";
 import { PeerManager } from "../p2p/peer-manager.ts";
+import { REJECTION_FIXES } from "../p2p/transport.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { type KeyHolder, openKeyHolder } from "../signer/key-holder.ts";
 import { isSignerAvailable } from "../signer/remote-signer.ts";
@@ -367,7 +368,9 @@ export class TouchmarkNode {
       requests: [...REQUESTS, ...MEMBER_REQUESTS, ...API_REQUESTS],
       followersMax: config["p2p.max-followers"],
       isListed: (key) => this.membership?.isPermitted(key) === true,
-      onRejection: ({ code, by, address }) => this.log.warn("connection rejected", { code, by, address }),
+      onRejection: ({ code, by, address }) =>
+        this.log.warn("connection rejected", { code, by, address, ...REJECTION_FIXES[code] }),
+      onUnreachable: (address, error) => this.log.info("peer unreachable", { address, error }),
       onEveryRejection: (notice) => this.peerManager?.connectionRejected(notice),
       isBarred: (address) => this.peerManager?.isBarred(address) === true,
       isBanned: (key) => this.peerManager?.isBanned(key) === true,

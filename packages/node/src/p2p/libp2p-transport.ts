@@ -54,6 +54,8 @@ export interface Libp2pTransportOptions extends Omit<Libp2pNodeOptions, "limits"
   readonly onRejection: (notice: ConnectionRejection) => void;
   /** N-56: called for every rejection, whereas `onRejection` is throttled. */
   readonly onEveryRejection?: (notice: ConnectionRejection) => void;
+  /** Called when dialling an address fails, but only once until the peer has connected. */
+  readonly onUnreachable?: (address: string, reason: string) => void;
   /** N-56: whether to drop inbound connections from this address. */
   readonly isBarred?: (address: string) => boolean;
   /** N-56: whether to reject this key, even as a follower. */
@@ -280,7 +282,9 @@ export class Libp2pTransport implements Transport {
     const node = must(this.node, "a started libp2p node");
     const handshaker = must(this.handshaker, "a started libp2p node");
     for (const address of peer.addresses) {
-      const connection = await this.dial(node, address).catch(() => undefined);
+      const connection = await this.dial(node, address).catch((error: unknown) =>
+        this.reportUnreachable(peer, address, error),
+      );
       if (connection === undefined) continue;
       // N-55: never start a handshake while a connection is established or about to be.
       if (peer.link !== undefined || peer.inboundHandshake !== undefined) return closeGracefully(connection);
@@ -290,6 +294,12 @@ export class Libp2pTransport implements Transport {
         abortConnection(connection, reasonOf(error));
       }
     }
+  }
+
+  private reportUnreachable(peer: Peer, address: string, error: unknown): undefined {
+    if (peer.link !== undefined || peer.unreachable.has(address)) return;
+    peer.unreachable.add(address);
+    this.options.onUnreachable?.(address, reasonOf(error));
   }
 
   private async dial(node: Libp2p, address: string): Promise<Connection> {
@@ -356,6 +366,7 @@ export class Libp2pTransport implements Transport {
     const link = new Link(session, peer.queue);
     peer.link = link;
     this.rejections.forget(peer.key);
+    peer.unreachable.clear();
     this.handlers?.peerUp(peer.key);
     for (const channel of CHANNELS) this.open(peer, link, channel);
   }

@@ -84,6 +84,14 @@ export type RejectionCode =
   | "FRAME_LATE"
   | "TOO_MANY_UNAUTHENTICATED";
 
+/** Log fields for the rejections that a configuration mistake causes. */
+export const REJECTION_FIXES: Readonly<Partial<Record<RejectionCode, { readonly fix: string }>>> = {
+  UNKNOWN_KEY: {
+    fix: "To allow a follower, add its key to p2p.allowed-followers on a validator and restart that validator.",
+  },
+  WRONG_CHAIN: { fix: "The nodes have different genesis files. Compare the chain ids in their logs." },
+};
+
 /** A rejected connection, for the log and for peer scoring. */
 export interface ConnectionRejection {
   readonly code: RejectionCode;

@@ -260,3 +260,17 @@ test("N-55 a closed transport does not keep its thread alive", async () => {
   const [code] = await once(worker, "exit");
   expect(code).toBe(0);
 });
+
+test("an address that stays unreachable is reported once", async () => {
+  const reported: string[] = [];
+  const a = await started(1, {
+    limits: { redialMs: 1 },
+    onUnreachable: (address) => reported.push(address),
+  });
+  const proxy = await proxyTo(await started(2));
+  proxy.cut();
+  a.transport.admit([{ key: keyOf(2), addresses: [proxy.address] }]);
+  await until(() => reported.length > 0);
+  await pauseMs(200);
+  expect(reported).toEqual([proxy.address]);
+});
