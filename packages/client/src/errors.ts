@@ -42,7 +42,7 @@ const MESSAGES = {
   FILE_CORRUPT: ["the downloaded bytes differ from the file's record", "Retry, or use another node."],
   FILE_UNDER_REPLICATED: [
     "too few validators have a copy of the file",
-    "The upload is complete, and replication continues. Repeat the command to wait again.",
+    "The upload is complete. Repeat the command to wait again. If the node is a follower with no connection to a validator, choose another node.",
   ],
   MODEL_INVALID: ["invalid design file", "Export the model again from your CAD program or slicer."],
   ABORTED: ["the request was aborted", ""],

@@ -124,7 +124,7 @@ const API_PROBLEMS = {
   ],
   NODE_BUSY: [
     503,
-    "The node is overloaded",
+    "The node is overloaded or has no connection to the network",
     "Resend the same bytes after the time in Retry-After. A transaction is never executed twice.",
   ],
   TOO_MANY_SUBSCRIBERS: [

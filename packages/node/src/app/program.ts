@@ -107,7 +107,11 @@ class Invocation {
   newPassphrase({ insecurePlainKeys }: NewKeyFlags): string | undefined {
     const passphrase = this.passphrase();
     if ((passphrase === undefined) === (insecurePlainKeys === true)) return passphrase;
-    return this.usageError("a new key needs either a passphrase or --insecure-plain-keys, but not both.");
+    return this.usageError(
+      passphrase === undefined
+        ? "a new key needs a passphrase. Pass --passphrase-file or set TOUCHMARK_PASSPHRASE, or store the key unencrypted with --insecure-plain-keys."
+        : "--insecure-plain-keys cannot be used with a passphrase. Omit the flag, or omit --passphrase-file and unset TOUCHMARK_PASSPHRASE.",
+    );
   }
 
   private passphrase(): string | undefined {

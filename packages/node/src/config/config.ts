@@ -236,7 +236,9 @@ export function isAddress(value: unknown): value is string {
 
 /** Parses the value of `--peer`: KEY@ADDRESS[,ADDRESS...]. */
 export function parsePeerFlag(text: string): ConfiguredPeer {
-  const [key = "", list = ""] = text.split("@");
+  const [key, list] = text.split("@");
+  if (list === undefined)
+    throw invalid(`--peer ${text}`, "expected KEY@ADDRESS, such as KEY@/ip4/192.0.2.7/tcp/7701");
   return peerOf(`--peer ${text}`, { key, addresses: list.split(",") });
 }
 

@@ -152,7 +152,7 @@ describe("touchmark-node", () => {
     [["init", "--home"], "option '--home <dir>' argument missing"],
     [["start", "--help=yes"], "unknown option '--help=yes'"],
     [["init"], "required option '--genesis <file>' not specified"],
-    [["init", "--genesis", "a"], "either a passphrase or --insecure-plain-keys"],
+    [["init", "--genesis", "a"], "a new key needs a passphrase"],
   ])("N-13 %j exits with 2 and explains the usage error", async (args, message) => {
     const { code, err } = await run(...args);
     expect(code).toBe(2);
