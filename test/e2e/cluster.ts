@@ -143,9 +143,9 @@ export class Cluster {
   }
 
   async until(what: string, condition: () => Promise<boolean>): Promise<void> {
-    const submit = Date.now() + 240_000;
+    const deadline = Date.now() + 240_000;
     while (!(await condition().catch(() => false))) {
-      if (Date.now() > submit) throw new Error(`timed out waiting for ${what}`);
+      if (Date.now() > deadline) throw new Error(`timed out waiting for ${what}`);
       await new Promise((resolve) => setTimeout(resolve, 50));
     }
   }

@@ -9,6 +9,8 @@ import { Cluster, NODES, PARTIES } from "./cluster.ts";
 const PAYMENTS_AT_A_TIME = 8;
 /** The pause between the payments that are sent to one node only once. */
 const SEND_ONCE_EVERY_MS = 200;
+/** A long run prints its progress after this many kills. */
+const REPORT_EVERY = 10;
 const DOWN_MAX_MS = 500;
 const BETWEEN_MAX_MS = 700;
 /** The share of kills after which the test waits for all nodes to recover and finalize a payment. */
@@ -106,6 +108,8 @@ async function killAndRestart(cluster: Cluster, load: Load, random: Prng, kills:
     if (random.chance(0.5)) losePower(join(cluster.network.homeOf(victim), "data", "chain"), random);
     restarts.set(victim, restart(victim));
     if (random.chance(RECOVERY_SHARE)) await waitForProgress();
+    if ((kill + 1) % REPORT_EVERY === 0)
+      process.stderr.write(`${kill + 1} kills, ${load.final.length} payments\n`);
   }
   await waitForProgress();
 }
