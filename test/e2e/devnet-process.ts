@@ -10,7 +10,7 @@ const TOUCHMARK = join(import.meta.dirname, "../../scripts/touchmark.ts");
 export interface RunningDevnet {
   /** The API of the first node. */
   readonly url: string;
-  stop(): Promise<unknown>;
+  stop(signal?: NodeJS.Signals): Promise<unknown>;
 }
 
 /** Starts a devnet of one validator in members mode, and waits for the demo that `flags` select. */
@@ -46,9 +46,8 @@ export async function startDevnetWith(
     });
     void ended.then(() => reject(new Error(`the devnet exited:\n${out}`)));
   });
-  // SIGKILL would leave the node running.
   return {
     url: `http://127.0.0.1:${portBase + 2}`,
-    stop: () => (child.kill("SIGINT") ? ended : Promise.resolve()),
+    stop: (signal = "SIGINT") => (child.kill(signal) ? ended : Promise.resolve()),
   };
 }

@@ -67,7 +67,6 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  // SIGKILL would leave the devnet's node processes running.
   network.child.kill("SIGINT");
   await network.ended;
   await user.stop();

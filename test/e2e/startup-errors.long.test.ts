@@ -3,9 +3,10 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { Api, ledgerSecretToText, op, TransactionBuilder } from "@touchmark/client";
 import { Amount, Duration, Nanos, SECOND, toDigest } from "@touchmark/core";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { TestNetwork } from "../support/network.ts";
 import { claimPorts } from "../support/ports.ts";
+import { startDevnet } from "./devnet-process.ts";
 
 let network: TestNetwork;
 
@@ -120,4 +121,12 @@ test("N-61, P-7 a node restarts after a transaction expired without being includ
   network.start(0);
   await network.healthy(0);
   expect((await api.submit(attest(60n * SECOND), { wait: "final" })).status).toBe("ok");
+});
+
+test("N-94 a node stops when the command that started it is killed", async () => {
+  const devnet = await startDevnet(join(network.directory, "devnet"));
+  const status = () => fetch(`${devnet.url}/v1/status`);
+  expect((await status()).ok).toBe(true);
+  await devnet.stop("SIGKILL");
+  await vi.waitFor(() => expect(status()).rejects.toThrow(), { timeout: 120_000 });
 });

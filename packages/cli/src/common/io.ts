@@ -117,10 +117,10 @@ export function stopSignal({ interrupted }: Pick<Io, "interrupted">): "SIGINT" |
   return interrupted.reason === "SIGTERM" ? "SIGINT" : "SIGTERM";
 }
 
-/** N-94: the environment for a child node. */
+/** N-94: the environment for a child node. The node stops by itself if this process is killed. */
 export function nodeEnv(io: Pick<Io, "env">): Record<string, string> {
   const entries = Object.entries(io.env).flatMap(([name, value]) =>
     value === undefined || CLI_VARIABLES.includes(name) ? [] : [[name, value] as const],
   );
-  return Object.fromEntries(entries);
+  return { ...Object.fromEntries(entries), STOP_WITH_PARENT_PID: `${process.pid}` };
 }

@@ -9,6 +9,7 @@ import { type ChainGenesis, toValidatorKeys } from "../execution/chain-genesis.t
 import { type BlockRecord, readRecord, tableKey, tables } from "../execution/tables.ts";
 import { checkAllFiles } from "../storage/level-files/check-files.ts";
 import { openState } from "../storage/level-store.ts";
+import { readWalRecords } from "../storage/wal/offline-wal.ts";
 import { VerifierPool } from "../verify/verifier-pool.ts";
 import { openStoppedChain, type StoppedChain } from "./databases.ts";
 import { type Replay, startReplay, storedBlock } from "./replay.ts";
@@ -63,6 +64,8 @@ export async function verifyChain(
   try {
     const { start, source } = chain;
     checkAllFiles(source.path);
+    // The node cannot start with a damaged WAL, so the data is not intact without this check.
+    await readWalRecords(chain.paths.wal, start.chain);
     // L-23: Opening the state checks that the stored entries match the root of the last block.
     const { head } = openState(start.chain, source);
     const replay = await startReplay({ start, source, snapshot, to: head.height, from: "oldest" });

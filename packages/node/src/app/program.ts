@@ -21,6 +21,7 @@ import { createHome, openHome, resolveHome } from "../config/home.ts";
 import { flagOf, SETTING_NAMES, SETTINGS, type SettingName } from "../config/settings.ts";
 import { categoryOf, NodeError } from "../runtime/errors.ts";
 import { limitHeapGrowth } from "../runtime/heaps.ts";
+import { onParentExit } from "../runtime/parent-exit.ts";
 import { stackWithSources } from "../runtime/source-maps.ts";
 import { runSigner } from "../signer/signer-server.ts";
 import { Log } from "../telemetry/log.ts";
@@ -31,7 +32,7 @@ export interface ProgramIo {
   readonly env: Readonly<Record<string, string | undefined>>;
   out(text: string): void;
   err(text: string): void;
-  /** Registers a callback for SIGINT and SIGTERM. */
+  /** Registers a callback for SIGINT, SIGTERM and the end of the parent process (N-94). */
   onSignal(stop: () => void): void;
 }
 
@@ -280,7 +281,8 @@ function addRepairCommand(run: Invocation): void {
             env: io.env,
             passphrase: () => run.requirePassphrase(),
           });
-          return await connectToPeers(home, [...home.config.peers, ...extraPeers]);
+          const peers = [...home.config.peers, ...extraPeers];
+          return await connectToPeers(home, peers, (message) => io.err(`repair: ${message}\n`));
         };
         const onProgress = (height: Height, to: Height): void => {
           if (height % 1_000 === 0) io.err(`repair: height ${height} of ${to}\n`);
@@ -423,6 +425,7 @@ export async function runNodeMain(options: NodeOptions = {}): Promise<void> {
       // The handlers stay installed, so a second signal does not interrupt a clean shutdown.
       process.on("SIGINT", stop);
       process.on("SIGTERM", stop);
+      onParentExit(stop);
     },
   };
   process.exitCode = await runNode(process.argv.slice(2), io, options);

@@ -54,7 +54,7 @@ export interface Libp2pTransportOptions extends Omit<Libp2pNodeOptions, "limits"
   readonly onRejection: (notice: ConnectionRejection) => void;
   /** N-56: called for every rejection, whereas `onRejection` is throttled. */
   readonly onEveryRejection?: (notice: ConnectionRejection) => void;
-  /** Called when dialling an address fails, but only once until the peer has connected. */
+  /** Called when dialling a peer fails, but only once until the peer has connected. */
   readonly onUnreachable?: (address: string, reason: string) => void;
   /** N-56: whether to drop inbound connections from this address. */
   readonly isBarred?: (address: string) => boolean;
@@ -297,8 +297,8 @@ export class Libp2pTransport implements Transport {
   }
 
   private reportUnreachable(peer: Peer, address: string, error: unknown): undefined {
-    if (peer.link !== undefined || peer.unreachable.has(address)) return;
-    peer.unreachable.add(address);
+    if (peer.link !== undefined || peer.isReportedUnreachable) return;
+    peer.isReportedUnreachable = true;
     this.options.onUnreachable?.(address, reasonOf(error));
   }
 
@@ -366,7 +366,7 @@ export class Libp2pTransport implements Transport {
     const link = new Link(session, peer.queue);
     peer.link = link;
     this.rejections.forget(peer.key);
-    peer.unreachable.clear();
+    peer.isReportedUnreachable = false;
     this.handlers?.peerUp(peer.key);
     for (const channel of CHANNELS) this.open(peer, link, channel);
   }

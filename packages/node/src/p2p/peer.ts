@@ -60,8 +60,8 @@ export class Peer {
   isFollower = false;
   readonly queue: SendQueue;
   readonly paused = new Set<Channel>();
-  /** The addresses that were reported as unreachable since the last connection. */
-  readonly unreachable = new Set<string>();
+  /** Whether a failed dial was reported since the last connection. */
+  isReportedUnreachable = false;
   addresses: readonly string[];
   link: Link | undefined;
   /** The connection on which this node has started a handshake that is still in progress. */

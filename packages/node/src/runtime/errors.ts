@@ -15,7 +15,8 @@ const SETUP_ERRORS = {
   HOME_IO: "Cannot read or write a file. Check that the path exists and that this user can access it.",
   API_KEYS_INVALID:
     "Cannot read the API key file. Delete it, then issue new keys with `touchmark admin api-key issue`.",
-  GENESIS_REFUSED: "Invalid genesis file. Use the same genesis file as the other validators.",
+  GENESIS_REFUSED:
+    "Invalid genesis file. Use an unedited copy of the genesis file that the validators signed. `touchmark genesis show FILE` explains the error.",
   GENESIS_MISMATCH:
     "The data belongs to a different genesis. Use the matching genesis file, or another home directory.",
   SECRET_REQUIRED:

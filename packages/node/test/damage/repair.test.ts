@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { byteAt, must } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -10,6 +10,7 @@ import { attachLevel } from "../../src/storage/open-level.ts";
 import { Log } from "../../src/telemetry/log.ts";
 import { NodeMetrics } from "../../src/telemetry/node-metrics.ts";
 import { call, hexTxid, post, problem, txidOf } from "../api/node.ts";
+import { flipBit } from "../storage/bit-flips.ts";
 import {
   chain,
   damageRecords,
@@ -48,6 +49,14 @@ test("N-404, N-407 a flipped bit in a receipt is refused, reported, and repaired
   await expect(verify(home)).rejects.toMatchObject(CORRUPT);
   expect(await repair(home)).toMatchObject({ height: chain.height, fetched: { block: 0, bodies: 0 } });
   await expectRestored(home);
+});
+
+test("N-406 verify reports a flipped bit in the WAL", async () => {
+  const home = freshHome();
+  const { wal } = homePaths(home);
+  const [segment] = readdirSync(wal).filter((it) => /^\d+\.segment$/.test(it));
+  flipBit(join(wal, must(segment, "a segment")), 8 * 20);
+  await expect(verify(home)).rejects.toMatchObject({ code: "WAL_CORRUPT" });
 });
 
 test("N-405, N-406 a final transaction that the index has lost is never expired, and verify reports it", async () => {

@@ -4,6 +4,7 @@ import type { ConfiguredPeer } from "../../config/config.ts";
 import type { OpenedHome } from "../../config/home.ts";
 import { HISTORY_REQUEST } from "../../execution/history-protocol.ts";
 import { Libp2pTransport } from "../../p2p/libp2p-transport.ts";
+import { REJECTION_FIXES } from "../../p2p/transport.ts";
 import { openKeyHolder } from "../../signer/key-holder.ts";
 import type { PeerConnections } from "./history-peers.ts";
 
@@ -16,6 +17,7 @@ const REQUEST_TIMEOUT_MS = 30_000;
 export async function connectToPeers(
   home: OpenedHome,
   peers: readonly ConfiguredPeer[],
+  warn: (message: string) => void,
 ): Promise<PeerConnections> {
   const holder = await openKeyHolder(home.validatorKey, home.config["signer.socket"]);
   const ignore = (): void => undefined;
@@ -27,7 +29,11 @@ export async function connectToPeers(
     verifier: nativeVerifier,
     signer: holder.signer,
     requests: [],
-    onRejection: ignore,
+    onRejection: ({ code, address }) =>
+      warn(
+        `the connection to ${address} was rejected: ${code}. ${REJECTION_FIXES[code]?.fix ?? ""}`.trimEnd(),
+      ),
+    onUnreachable: (address, reason) => warn(`cannot reach ${address}: ${reason}`),
   });
   const close = (): Promise<void> => transport.close().finally(() => holder.close());
   try {
