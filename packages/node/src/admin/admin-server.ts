@@ -33,7 +33,7 @@ import { isKey } from "../p2p/peer-score.ts";
 import { writePrivateFile } from "../runtime/durable-file.ts";
 import { isNodeErrorCode, NodeError } from "../runtime/errors.ts";
 import { profileWithSources } from "../runtime/source-maps.ts";
-import { onWorkerFailure, startWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
+import { onWorkerFailure, startWorker, stopWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
 import { LOG_LEVELS, type Log } from "../telemetry/log.ts";
 import { API_KEY_REQUESTS, type ApiKeyRequest, type ApiKeyStore } from "./api-keys.ts";
 import { tempPathOf } from "./backup.ts";
@@ -142,7 +142,7 @@ export async function startAdminServer(options: AdminServerOptions): Promise<Adm
       return await rpc.call(method, [paths.home, to]);
     } finally {
       workers.delete(worker);
-      await worker.terminate();
+      await stopWorker(worker);
     }
   }
 
@@ -185,7 +185,7 @@ export async function startAdminServer(options: AdminServerOptions): Promise<Adm
     async close() {
       await listener?.close();
       for (const [worker, to] of workers) {
-        await worker.terminate();
+        await stopWorker(worker);
         // Remove the partial output. If that fails, the worker could not have written there either.
         await rm(tempPathOf(to), { recursive: true, force: true }).catch(() => undefined);
       }

@@ -1,6 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Worker } from "node:worker_threads";
-import { type ErrorOrigin, onWorkerFailure, startWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
+import {
+  type ErrorOrigin,
+  onWorkerFailure,
+  startWorker,
+  stopWorker,
+  WorkerRpc,
+} from "../runtime/worker-rpc.ts";
 import type { Dialect, Row, SqlValue } from "./database.ts";
 import {
   dialectOf,
@@ -77,7 +83,7 @@ export class IndexThread implements Index {
       rpc.call("close", []).catch(() => undefined),
       sleep(CLOSE_TIMEOUT_MS, undefined, { ref: false }),
     ]);
-    await worker.terminate();
+    await stopWorker(worker);
   }
 
   private start(): IndexThread["thread"] {

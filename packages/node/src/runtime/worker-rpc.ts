@@ -91,8 +91,12 @@ interface Request<Api> {
 }
 
 type Response =
+  | typeof LOADED
   | { readonly kind: "result"; readonly id: number; readonly value: unknown }
   | { readonly kind: "error"; readonly id: number; readonly error: SerializedError };
+
+/** Sent by a worker that has created its `WorkerRpc`, which shows that its modules are loaded. */
+const LOADED = { kind: "loaded" } as const;
 
 interface PendingCall {
   resolve(value: unknown): void;
@@ -114,8 +118,10 @@ export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Loc
     port.on("message", (message) => {
       if (message.kind === "request") this.serve(message);
       else if (message.kind === "result") this.takePending(message.id)?.resolve(message.value);
-      else this.takePending(message.id)?.reject(deserializeError(message.error));
+      else if (message.kind === "error")
+        this.takePending(message.id)?.reject(deserializeError(message.error));
     });
+    if (port === parentPort) setImmediate(() => this.post(LOADED));
   }
 
   call<Name extends keyof Remote & string>(
@@ -188,6 +194,9 @@ export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Loc
   }
 }
 
+/** Resolves when a worker has sent its first message or has exited. */
+const loading = new WeakMap<Worker, Promise<unknown>>();
+
 /** Starts a worker thread that does not inherit the Node.js flags of this process. */
 export function startWorker(
   url: URL,
@@ -195,7 +204,15 @@ export function startWorker(
   workerData: unknown,
   transferList: Transferable[] = [],
 ): Worker {
-  return new Worker(url, { name, workerData, transferList, execArgv: [] });
+  const worker = new Worker(url, { name, workerData, transferList, execArgv: [] });
+  loading.set(worker, new Promise((resolve) => worker.once("message", resolve).once("exit", resolve)));
+  return worker;
+}
+
+/** Node can crash the whole process if a worker is terminated while it loads modules, so this waits first. */
+export async function stopWorker(worker: Worker): Promise<void> {
+  await loading.get(worker);
+  await worker.terminate();
 }
 
 /** Reports an uncaught exception in a worker, and its exit. The listener must ignore an exit that it requested. */

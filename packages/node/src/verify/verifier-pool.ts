@@ -3,7 +3,7 @@ import type { Committee, VerificationResult } from "@touchmark/consensus";
 import { assert, packList } from "@touchmark/core";
 import { SUPPORTED_VERSION, toMetadata } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
-import { startWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
+import { startWorker, stopWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
 import { unpackVerified } from "./verified-batch.ts";
 import type { VerifierApi, VerifierThreadData } from "./verifier-worker.ts";
 import { verifyTransaction } from "./verify-transaction.ts";
@@ -88,7 +88,7 @@ export class VerifierPool {
 
   async close(): Promise<void> {
     this.isClosed = true;
-    await Promise.all(this.threads.map((it) => it.worker.terminate()));
+    await Promise.all(this.threads.map((it) => stopWorker(it.worker)));
   }
 
   private startThread(chainId: string): VerifierThread {

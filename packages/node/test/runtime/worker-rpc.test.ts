@@ -1,7 +1,14 @@
 import { MessageChannel } from "node:worker_threads";
 import { expect, onTestFinished, test } from "vitest";
 import { NodeError } from "../../src/runtime/errors.ts";
-import { buffersOf, type RpcOptions, Transfer, WorkerRpc } from "../../src/runtime/worker-rpc.ts";
+import {
+  buffersOf,
+  type RpcOptions,
+  startWorker,
+  stopWorker,
+  Transfer,
+  WorkerRpc,
+} from "../../src/runtime/worker-rpc.ts";
 
 interface Server {
   echo(bytes: Uint8Array): Uint8Array;
@@ -83,4 +90,14 @@ test("abort rejects pending and later calls", async () => {
 test("a call without a response is rejected after the timeout", async () => {
   const { client } = connect({ timeout: { ms: 10, error: (method) => new Error(`${method} timed out`) } });
   await expect(client.call("hang", [])).rejects.toThrow("hang timed out");
+});
+
+test("stopWorker lets a worker finish loading, and returns if the worker fails to load", async () => {
+  const url = new URL("./loading-worker.ts", import.meta.url);
+  const isLoaded = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  await stopWorker(startWorker(url, "loads", isLoaded));
+  expect(isLoaded[0]).toBe(1);
+  const errors: unknown[] = [];
+  await stopWorker(startWorker(url, "fails", undefined).on("error", (it) => errors.push(it)));
+  expect(errors).toHaveLength(1);
 });
