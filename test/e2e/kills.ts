@@ -18,6 +18,9 @@ const RECOVERY_SHARE = 0.3;
 /** The node that records signed messages. It starts slowly, from its sources, so it is killed less often. */
 const [WITNESS, WITNESS_SHARE] = [0, 0.05];
 
+/** Only one node runs the indexer, which makes the other restarts cheaper. */
+const INDEXING_NODE = 1;
+
 /** Records which writes were synced, so that the test can simulate a power loss. */
 const WATCHED_DISK = new URL("../../packages/node/test/storage/watched-disk.ts", import.meta.url);
 
@@ -28,7 +31,7 @@ function witnessFileOf({ network }: Cluster): string {
 async function startNode(cluster: Cluster, node: number): Promise<void> {
   const env = { NODE_OPTIONS: `--import=${WATCHED_DISK}`, WITNESS_FILE: witnessFileOf(cluster) };
   const main = node === WITNESS ? { main: join(import.meta.dirname, "witness-node.ts") } : {};
-  cluster.network.startWith(node, { env, ...main });
+  cluster.network.startWith(node, { env, ...main }, "--index-enabled", `${node === INDEXING_NODE}`);
   // Otherwise a node that crashes by itself would show only as a timeout, without its output.
   void cluster.network.exitCodeOf(node).then((code) => {
     if (code === null || code === 0) return;

@@ -9,6 +9,8 @@ import type { OpenCut } from "./open-chain.ts";
 
 /** Lower than every batch sequence number. */
 const NO_SEQ = -1;
+/** V-2: a validator offers only the batches that this many cuts can add to the delivered ones. */
+const OFFERED_CUTS = 2;
 
 interface Offered {
   readonly seq: number;
@@ -162,9 +164,23 @@ export class Inclusion {
     const { now } = this.context.state;
     const offers = this.offersByLane.get(lane);
     const knownSeq = Math.max(offers?.sentUpTo ?? NO_SEQ, offers?.covered ?? NO_SEQ);
-    if (lane.newestSeq <= knownSeq) return [];
+    const lastSeq = this.lastSeqToOffer(lane);
+    if (lastSeq <= knownSeq) return [];
     const heldBefore = now - this.delay / 4n;
-    return lane.beyond(lane.settled).filter((held) => held.batch.seq > knownSeq && held.heldAt <= heldBefore);
+    const isDue = ({ batch: { seq }, heldAt }: HeldBatch) =>
+      seq > knownSeq && seq <= lastSeq && heldAt <= heldBefore;
+    return lane.beyond(lane.settled).filter(isDue);
+  }
+
+  /**
+   * After a long outage, a lane has more batches than the leader can hold (C-3). If all were offered, the leader
+   * would fetch and discard them again after every retransmission.
+   */
+  private lastSeqToOffer(lane: Lane): number {
+    return Math.min(
+      lane.newestSeq,
+      lane.settled.seq + OFFERED_CUTS * this.context.state.params.laneAheadBatches,
+    );
   }
 
   get nextOffer(): Nanos | undefined {
@@ -203,7 +219,7 @@ export class Inclusion {
   private offerTimeOf(lane: Lane): bigint | undefined {
     const offers = this.offersByLane.get(lane);
     const knownSeq = Math.max(offers?.sentUpTo ?? NO_SEQ, offers?.covered ?? NO_SEQ, lane.settled.seq);
-    if (lane.newestSeq <= knownSeq) return undefined;
+    if (this.lastSeqToOffer(lane) <= knownSeq) return undefined;
     const first = lane.firstAt(knownSeq + 1);
     return first === undefined ? undefined : first.heldAt + this.delay / 4n;
   }
