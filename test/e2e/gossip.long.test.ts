@@ -132,8 +132,8 @@ test("N-425, N-426 a transaction that a cut-off follower acknowledged becomes fi
   await until("the outbox to empty", async () => (await net.metric(last, /outbox_transactions/)) === 0);
 });
 
-/** A node more than 2,000 heights behind uses state sync, unless it is an archive node (Y-1). */
-const STATE_SYNC_HEIGHT = 2_100;
+/** Y-1: a node uses a snapshot that is more than 2,000 heights ahead. The first such snapshot is at 3,000. */
+const STATE_SYNC_HEIGHT = 3_050;
 
 test("N-47, N-65 a follower without a validator link syncs state from a follower", async () => {
   const net = await create({ validators: 1, followers: 2, bridges: 1 });
