@@ -96,6 +96,15 @@ describe("offers", () => {
     expect(rig.inclusion.nextOffer).toBe(undefined);
   });
 
+  test("V-2 a backlog is offered only as far as two cuts reach, and further as blocks are delivered", () => {
+    const rig = new Rig({ laneAheadBatches: 2 }).at(0n).hold(8).at(LAMBDA);
+    expect(rig.offered()).toEqual([1, 2, 3, 4]);
+    expect(rig.inclusion.nextOffer).toBe(undefined);
+    rig.context.lanes.settle(keyOf(signer(1)), tipOf(nth(rig.chain, 1)));
+    rig.inclusion.onDelivered();
+    expect(rig.at(2n * LAMBDA).offered()).toEqual([5, 6]);
+  });
+
   test("V-2 a new view offers all unsettled batches again", () => {
     const rig = new Rig().at(0n).hold(3).at(LAMBDA);
     expect(rig.offered()).toEqual([1, 2, 3]);
