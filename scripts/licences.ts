@@ -16,5 +16,6 @@ function noticeOf(directory: string): string {
 /** The licences of the third-party packages in a bundle. Most licences require that every copy includes them. */
 export function licencesOf(moduleIds: readonly string[]): string {
   const directories = new Set(moduleIds.flatMap((it) => PACKAGE_DIRECTORY.exec(it)?.[1] ?? []));
-  return `${["# Licences of bundled packages", ...[...directories].map(noticeOf).sort()].join("\n\n")}\n`;
+  const notices = [...directories].map(noticeOf).sort((a, b) => a.localeCompare(b, "en"));
+  return `${["# Licences of bundled packages", ...notices].join("\n\n")}\n`;
 }
