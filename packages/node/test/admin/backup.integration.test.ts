@@ -44,6 +44,8 @@ test("N-112 a backup taken during execution is consistent, and execution can con
   const blocks = [...history(genesis, 400, 20)];
   const driver = await Driver.start({ path: homePaths(home).chain, genesis });
   await driver.run(blocks.slice(0, 100));
+  // The admin server does the same before it starts a backup.
+  await driver.thread.flush();
   const to = join(temporaryDirectory(), "backup");
   const [{ height }, reports] = await Promise.all([createBackup(home, to), driver.run(blocks.slice(100))]);
   expect(height).toBeGreaterThanOrEqual(100);
