@@ -1,5 +1,5 @@
 /** A small home directory with real certificates, lanes and a WAL, built without running consensus. */
-import { cpSync } from "node:fs";
+import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
   batchDigest,
@@ -14,6 +14,7 @@ import {
   type WalRecord,
 } from "@touchmark/consensus";
 import { type Digest, encode, equalBytes, type Height, type Id, must, ZERO_DIGEST } from "@touchmark/core";
+import { renderConfig } from "../../src/config/config.ts";
 import { homePaths } from "../../src/config/home.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
@@ -117,6 +118,7 @@ class ChainWriter {
 export async function buildCertifiedChain(directory: string): Promise<CertifiedChain> {
   const home = emptyHome(GENESIS, join(directory, "home"));
   const paths = homePaths(home);
+  writeFileSync(paths.config, renderConfig({ settings: { "storage.history": "true" }, peers: [] }));
   const options = {
     path: paths.chain,
     genesis: GENESIS,

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { bytesToHex, type Height } from "@touchmark/core";
+import { readConfig } from "../../config/config.ts";
 import { type HomePaths, homePaths, readGenesis } from "../../config/home.ts";
 import { readSecretFile } from "../../config/secret-file.ts";
 import { BlockExecutor } from "../../execution/block-executor.ts";
@@ -71,11 +72,14 @@ async function rebuild(
 ): Promise<RepairResult> {
   const genesis = readGenesis(paths.genesis);
   const chain = { genesis: genesis.bytes, secret: readSecretFile(paths.secret, genesis) };
+  // The damage may include the record that marks past values as kept, so the setting counts too.
+  const keepsHistory =
+    old.keepsHistory || readConfig({ path: paths.config, flags: {}, env: {} })["storage.history"];
   const rejectedPeers = new Set<string>();
   for (;;) {
     rmSync(path, { recursive: true, force: true });
     if (snapshot !== undefined) await importBase(paths, path, snapshot, old.stateHeight);
-    const executor = await BlockExecutor.open({ ...chain, path, sync: true, keepsHistory: old.keepsHistory });
+    const executor = await BlockExecutor.open({ ...chain, path, sync: true, keepsHistory });
     const attempt = new Rebuild(executor, old, peers);
     try {
       await attempt.run(onProgress);
