@@ -5,7 +5,7 @@ const FLIPS = Number(process.env["FLIPS"] ?? 500);
 const REPAIR_EVERY = Number(process.env["REPAIR_EVERY"] ?? 5);
 const SEED = Number(process.env["SEED"] ?? 1);
 
-test("N-409 a flipped bit anywhere in the data directory never changes an answer, and repair restores all of them", {
+test("N-409 a flipped bit in the chain directory or the WAL never changes an answer, and repair restores all of them", {
   timeout: FLIPS * 30_000,
 }, async () => {
   const counts = await flipRandomBits({ flips: FLIPS, repairEvery: REPAIR_EVERY, seed: SEED });
