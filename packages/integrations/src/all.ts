@@ -1,3 +1,4 @@
+import { epcis } from "./epcis/integration.ts";
 import { invoices } from "./invoices/integration.ts";
 import { ntag } from "./ntag/integration.ts";
 import { passports } from "./passports/integration.ts";
@@ -5,4 +6,4 @@ import type { Integration } from "./server/integration.ts";
 import { webhooks } from "./webhooks/integration.ts";
 
 /** The features of the integration server. */
-export const INTEGRATIONS: readonly Integration[] = [invoices, ntag, passports, webhooks];
+export const INTEGRATIONS: readonly Integration[] = [epcis, invoices, ntag, passports, webhooks];

@@ -15,6 +15,16 @@ export {
   serialisedGtinIn,
   unitUrl,
 } from "./digital-link/uri.ts";
+export { epcisEventsOf, validateEpcisDocument } from "./epcis/document.ts";
+export { epcisEventHash, ignoredFieldsOf } from "./epcis/event-hash.ts";
+export type { LedgerFacts } from "./epcis/event-parts.ts";
+export { EPCIS_EVENT_TYPES } from "./epcis/event-rules.ts";
+export { gtinIdentifier } from "./epcis/identifiers.ts";
+export { isJsonObject, itemsOf, type JsonObject } from "./epcis/json.ts";
+export { measuredLotsOf, toEpcisEvent } from "./epcis/ledger-events.ts";
+export { EPCIS_CONTEXT, TOUCHMARK_EPCIS_CONTEXT, usesTouchmarkNamespace } from "./epcis/namespaces.ts";
+export { type EpcisFilter, type EpcisParameters, type EpcisQuery, parseEpcisQuery } from "./epcis/query.ts";
+export { EPC_FIELDS, type SearchTerm, searchTermsOf, timeAt } from "./epcis/search-terms.ts";
 export {
   FILE_READ_KEY_NUMBER,
   META_READ_KEY_NUMBER,
@@ -39,11 +49,12 @@ export { didDocument, didDocumentUrl, didOfUrl, resolveDid } from "./passport/di
 export { type MakerAddress, nameplateEnvironment } from "./passport/nameplate.ts";
 export { type ProvenPassport, readProvenPassport } from "./passport/proven-passport.ts";
 export { CREDENTIAL_BYTES_MAX, verifyCredential } from "./passport/verify-credential.ts";
+export { warningCodes, warningText } from "./passport/warnings.ts";
 export { qifTolerances } from "./qif/qif-characteristics.ts";
 export { readQif } from "./qif/qif-document.ts";
 export { importQif, type QifImport } from "./qif/qif-import.ts";
+export { recordUri } from "./record-uri.ts";
 export { type Charge, readInvoiceCharge, readOrderCharge } from "./ubl/charge.ts";
 export { ublInvoice } from "./ubl/invoice.ts";
 export { type Parties, parseParties } from "./ubl/parties.ts";
 export { childAt, descendants, malformedInput, parseXml, type XmlElement } from "./xml/xml-document.ts";
-export { warningCodes, warningText } from "./passport/warnings.ts";

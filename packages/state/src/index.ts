@@ -163,6 +163,7 @@ export {
 } from "./modules/seals/chip.ts";
 export { bindingDigest, deviceAttestationContext } from "./modules/seals/module.ts";
 export { challengeDigest, type ProofPurpose, purposeSchema } from "./modules/seals/proofs.ts";
+export { isTraceEvent, type TraceEvent } from "./modules/trace-events.ts";
 export { isComplete, matchesBill } from "./modules/unit-lifecycle/bills.ts";
 export {
   certified as certifiedEvent,

@@ -146,12 +146,12 @@ export interface EventDefinition<F extends Fields = Fields> {
   readonly visibility: Visibility<TupleOf<F>>;
 }
 
-export function event<const F extends Fields>(
-  name: string,
+export function event<const F extends Fields, Name extends string = string>(
+  name: Name,
   number: number,
   fields: F,
   visibility: NoInfer<Visibility<TupleOf<F>>>,
-): EventDefinition<F> {
+): EventDefinition<F> & { readonly name: Name } {
   return { name, number, fields, schema: schemaOf([{ name, number, fields }]), visibility };
 }
 

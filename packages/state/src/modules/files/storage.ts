@@ -39,7 +39,7 @@ import { removeGrants, requireOwnEncryptedFile, requireOwnFile } from "./permiss
 const MIB = 1024 * 1024;
 
 const stored = { file: fileId, size: fileSize, digest: digestSchema } as const;
-const registered = event(
+export const registered = event(
   "file.registered",
   1100,
   { ...stored, registrant: acct, plainDigest: optional(digestSchema) },

@@ -6,7 +6,7 @@
 
 import { equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
 import { requireActing, withoutId } from "../../engine/checks.ts";
-import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { type Context, type EventDefinition, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { AFFILIATES_MAX, acct, delegations, participants, scopeFields } from "../../records/identity.ts";
 import { named } from "../../store/visibility.ts";
@@ -38,7 +38,7 @@ function endDelegation(
   ctx: Context,
   from: Id<"acct">,
   to: Id<"acct">,
-  outcome: typeof delegationExpired,
+  outcome: EventDefinition<typeof delegationExpired.fields>,
 ): void {
   const pair = { from, to };
   const { id, until } = ctx.require(delegations, pair);

@@ -1,0 +1,135 @@
+/**
+ * N-587, N-589: stores captured documents as files, and adds their events in the order in which the ledger
+ * registered those files. A rebuilt database therefore gives each event id to the same partner as before.
+ */
+import {
+  bytesSource,
+  bytesToHex,
+  contentDigestOf,
+  type FileRecord,
+  fetchFile,
+  files,
+  InputError,
+  idToText,
+  MILLISECOND,
+  storeFile,
+  systemTimer,
+  TransactionError,
+} from "@touchmark/client";
+import { reasonOf } from "../server/background.ts";
+import { HttpError } from "../server/http-error.ts";
+import type { ServerContext } from "../server/integration.ts";
+import { CAPTURE_FILE_BYTES_MAX, CAPTURE_MEDIA_TYPE, type Capture, parseCapture } from "./capture-file.ts";
+import type { Anchor, CaptureError, CaptureJob } from "./capture-jobs.ts";
+import type { Repository } from "./indexer.ts";
+
+const IDLE_MS = 100;
+/** After this many failures, a file that cannot be fetched stops holding up later captures. */
+const BLOCKING_FAILURES_MAX = 5;
+const RESTORE_RETRY_MS = 600_000;
+
+/** A machine's key can register files for the organisation, but must not be able to speak for a partner. */
+function isCaptureFile({ mediaType, status, machine, size }: FileRecord): boolean {
+  return (
+    mediaType === CAPTURE_MEDIA_TYPE &&
+    status === "LIVE" &&
+    machine === undefined &&
+    size <= CAPTURE_FILE_BYTES_MAX
+  );
+}
+
+export function conflictsOf({ store }: Repository, { partner, events }: Capture): readonly CaptureError[] {
+  return store.conflicts(partner, events).map((detail) => ({ status: 409, detail }));
+}
+
+export class CaptureWorker {
+  private readonly server: ServerContext;
+  private readonly repository: Repository;
+  private readonly isEncrypted: boolean;
+
+  constructor(server: ServerContext, repository: Repository, isEncrypted: boolean) {
+    this.server = server;
+    this.repository = repository;
+    this.isEncrypted = isEncrypted;
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { jobs } = this.repository;
+    while (!signal.aborted) {
+      const [anchor, job] = [jobs.nextAnchor(), jobs.nextToStore()];
+      if (anchor !== undefined) await this.processAnchor(anchor);
+      else if (job !== undefined) await this.store(job);
+      else await systemTimer.sleep(IDLE_MS, signal);
+    }
+  }
+
+  private async store(job: CaptureJob): Promise<void> {
+    const { jobs } = this.repository;
+    // The key makes a restart resume the same file instead of registering another.
+    const client = this.server.clientWith({ idempotencyKey: `epcis ${job.id} ${job.createdAt}` });
+    const source = bytesSource(new TextEncoder().encode(jobs.contentOf(job)));
+    try {
+      const file = { source, name: "the EPCIS document", mediaType: CAPTURE_MEDIA_TYPE };
+      const { id } = await storeFile(client, { ...file, isPublic: !this.isEncrypted });
+      jobs.setFile(job.id, idToText("file", id));
+    } catch (error) {
+      // N-587: the document was acknowledged, so it stays queued until the operator has fixed the cause.
+      if (!(error instanceof InputError || error instanceof TransactionError)) throw error;
+      if (error.code === "UPLOAD_LOST")
+        return jobs.add(parseCapture(jobs.contentOf(job)), new Date().toISOString());
+      throw new Error(
+        `cannot store a captured document: ${error.message}. ${error.advice.replace(/\.$/, "")}`,
+        { cause: error },
+      );
+    }
+  }
+
+  private async processAnchor(anchor: Anchor): Promise<void> {
+    const { jobs } = this.repository;
+    const record = await this.server.client.require(files, anchor.file);
+    const job = jobs.find(bytesToHex(contentDigestOf(record)));
+    if (job === undefined && isCaptureFile(record)) await this.restore(anchor, record);
+    else if (job === undefined || job.finishedAt !== undefined) jobs.removeAnchor(anchor);
+    // The next round commits the job, once its file is replicated.
+    else if (job.file === undefined) await this.store(job);
+    else this.commit(anchor, parseCapture(jobs.contentOf(job)), job.file);
+  }
+
+  private async restore(anchor: Anchor, record: FileRecord): Promise<void> {
+    const { client, db, log } = this.server;
+    const { jobs } = this.repository;
+    const file = idToText("file", anchor.file);
+    const chunks: Uint8Array[] = [];
+    try {
+      const save = async (bytes: AsyncIterable<Uint8Array>) => {
+        for await (const chunk of bytes) chunks.push(chunk);
+      };
+      await fetchFile(client, { file: anchor.file, save });
+      const capture = parseCapture(Buffer.concat(chunks).toString());
+      db.transaction(() => {
+        jobs.add(capture, new Date(Number(record.registeredAt / MILLISECOND)).toISOString());
+        jobs.setFile(capture.id, file);
+        this.commit(anchor, capture, file);
+      });
+    } catch (error) {
+      client.checkAborted();
+      const problem = `cannot restore the EPCIS capture ${file}: ${reasonOf(error)}`;
+      const isInvalid = error instanceof HttpError || error instanceof SyntaxError;
+      const isBlocking = !isInvalid && anchor.failures < BLOCKING_FAILURES_MAX;
+      if (isInvalid) jobs.removeAnchor(anchor);
+      else jobs.retryAnchor(anchor, isBlocking ? 0 : RESTORE_RETRY_MS);
+      if (isBlocking) throw new Error(problem, { cause: error });
+      log.warn(`${problem} (${isInvalid ? "skipped" : "will be retried later"})`);
+    }
+  }
+
+  private commit(anchor: Anchor, capture: Capture, file: string): void {
+    const { store, jobs } = this.repository;
+    this.server.db.transaction(() => {
+      const errors = conflictsOf(this.repository, capture);
+      if (errors.length === 0) store.addCaptured(capture.partner, file, capture.events);
+      jobs.finish(capture.id, errors);
+      jobs.removeAnchor(anchor);
+    });
+  }
+}

@@ -1,0 +1,44 @@
+/** The GS1 EPCIS 2.0 repository: ledger events and captured events behind the REST interface. */
+import type { Integration } from "../server/integration.ts";
+import { CaptureJobs } from "./capture-jobs.ts";
+import { captureEndpoints } from "./capture-routes.ts";
+import { CaptureWorker } from "./capture-worker.ts";
+import { EventStore } from "./event-store.ts";
+import { addEndpoints, CAPTURE_SCOPE, READ_SCOPE } from "./http.ts";
+import { indexLedger } from "./indexer.ts";
+import { StoredFacts } from "./ledger-facts.ts";
+import { namedQueryEndpoints } from "./named-queries.ts";
+import { queryEndpoints } from "./query-routes.ts";
+
+export const epcis: Integration = {
+  name: "epcis",
+  scopes: {
+    [READ_SCOPE]: "Query all EPCIS events that the organisation may read, including captured ones",
+    [CAPTURE_SCOPE]: "Capture EPCIS documents, and see the key's own capture jobs",
+  },
+  configure(config, settings) {
+    // N-583: without the earlier GTIN assignments, events would get other ids than on other servers.
+    const hasHistory = settings.history === "all";
+    const isEnabled = config.boolean("enabled") ?? hasHistory;
+    const isEncrypted = config.boolean("encrypt-captures") ?? true;
+    if (isEnabled && !hasHistory)
+      config.fail(
+        "enabled",
+        "EPCIS needs the whole history of the ledger",
+        "Remove `history: none`, and use a new data directory.",
+      );
+    return (server) => {
+      if (!isEnabled) return;
+      const { db } = server;
+      const repository = { store: new EventStore(db), facts: new StoredFacts(db), jobs: new CaptureJobs(db) };
+      const worker = new CaptureWorker(server, repository, isEncrypted);
+      addEndpoints(server, [
+        ...queryEndpoints(server),
+        ...namedQueryEndpoints(server),
+        ...captureEndpoints(server, repository),
+      ]);
+      server.background("EPCIS index", (signal) => indexLedger(server, repository, signal));
+      server.background("EPCIS capture", (signal) => worker.run(signal));
+    };
+  },
+};

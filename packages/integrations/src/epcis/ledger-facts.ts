@@ -1,0 +1,114 @@
+/** N-583, N-584: the public facts that the EPCIS mapping needs, as of the last indexed ledger event. */
+import {
+  bytesToHex,
+  type Id,
+  programmes,
+  publicLots,
+  type TraceEvent,
+  type WorkflowClient,
+} from "@touchmark/client";
+import { gtinIdentifier, type LedgerFacts, recordUri } from "@touchmark/standards";
+import type { Database } from "../server/database.ts";
+
+const TABLES = `
+  CREATE TABLE IF NOT EXISTS epcis_prefixes (
+    prefix TEXT NOT NULL, brand BLOB NOT NULL, PRIMARY KEY (prefix, brand)) WITHOUT ROWID;
+  CREATE TABLE IF NOT EXISTS epcis_gtins (
+    record TEXT PRIMARY KEY, identifier TEXT NOT NULL, prefix TEXT, brand BLOB NOT NULL);
+  CREATE INDEX IF NOT EXISTS epcis_gtins_identifier ON epcis_gtins (identifier);
+  CREATE VIEW IF NOT EXISTS epcis_valid_gtins AS
+    SELECT record, identifier FROM epcis_gtins CROSS JOIN epcis_prefixes USING (prefix, brand);
+  CREATE TABLE IF NOT EXISTS epcis_order_units (unit TEXT PRIMARY KEY, order_id BLOB NOT NULL);
+  CREATE INDEX IF NOT EXISTS epcis_order_units_order ON epcis_order_units (order_id);
+  CREATE TABLE IF NOT EXISTS epcis_lot_units (lot TEXT PRIMARY KEY, unit TEXT)`;
+
+interface Assignment {
+  readonly gtin: string;
+  readonly brand: Id<"acct">;
+}
+
+export class StoredFacts implements LedgerFacts {
+  private readonly db: Database;
+
+  constructor(db: Database) {
+    this.db = db;
+    db.define(TABLES);
+  }
+
+  gs1Identifier(record: string): string | undefined {
+    return this.text("SELECT identifier AS value FROM epcis_valid_gtins WHERE record = ?", record);
+  }
+
+  /** The reverse of `gs1Identifier`. */
+  recordOf(identifier: string): string | undefined {
+    return this.text("SELECT record AS value FROM epcis_valid_gtins WHERE identifier = ?", identifier);
+  }
+
+  orderUnits(order: Id<"ordr">): readonly string[] {
+    return this.db
+      .all("SELECT unit FROM epcis_order_units WHERE order_id = ? ORDER BY unit", [order])
+      .map((it) => String(it["unit"]));
+  }
+
+  lotUnit(lot: Id<"lot">): string | undefined {
+    return this.text("SELECT unit AS value FROM epcis_lot_units WHERE lot = ?", bytesToHex(lot));
+  }
+
+  /** A lot's programme and its unit never change, so the latest state is right for any event. */
+  async loadLotUnit(client: Pick<WorkflowClient, "get">, lot: Id<"lot">): Promise<void> {
+    const key = bytesToHex(lot);
+    if (this.db.get("SELECT 1 FROM epcis_lot_units WHERE lot = ?", [key]) !== undefined) return;
+    const record = await client.get(publicLots, lot);
+    if (record === undefined) throw new Error(`the node does not have ${recordUri("lot", lot)} yet`);
+    const programme = record.programme && (await client.get(programmes, record.programme));
+    this.db.run("INSERT INTO epcis_lot_units VALUES (?, ?)", [key, programme?.unit ?? null]);
+  }
+
+  apply(event: TraceEvent): void {
+    const { db } = this;
+    switch (event.kind) {
+      case "gtin.prefixConfirmed":
+        db.run("DELETE FROM epcis_prefixes WHERE prefix = ?", [event.prefix]);
+        for (const brand of [event.holder, ...event.predecessors])
+          db.run("INSERT INTO epcis_prefixes VALUES (?, ?)", [event.prefix, brand]);
+        break;
+      case "gtin.prefixRevoked":
+        db.run("DELETE FROM epcis_prefixes WHERE prefix = ?", [event.prefix]);
+        break;
+      case "unit.gtinAssigned":
+        this.assign(recordUri("unit", event.unit), gtinIdentifier(event.gtin, "21", event.serial), event);
+        break;
+      case "lot.gtinAssigned":
+        this.assign(recordUri("lot", event.lot), gtinIdentifier(event.gtin, "10", event.batch), event);
+        break;
+      case "unit.gtinRemoved":
+        db.run("DELETE FROM epcis_gtins WHERE record = ?", [recordUri("unit", event.unit)]);
+        break;
+      case "lot.gtinRemoved":
+        db.run("DELETE FROM epcis_gtins WHERE record = ?", [recordUri("lot", event.lot)]);
+        break;
+      case "unit.made":
+        if (event.order !== undefined)
+          db.run("INSERT INTO epcis_order_units VALUES (?, ?)", [recordUri("unit", event.unit), event.order]);
+        break;
+      case "unit.scrapped":
+        db.run("DELETE FROM epcis_order_units WHERE unit = ?", [recordUri("unit", event.unit)]);
+        break;
+      default:
+    }
+  }
+
+  private assign(record: string, identifier: string, { gtin, brand }: Assignment): void {
+    // Confirmed prefixes do not overlap, so only the nearest one at or below the digits can match.
+    const prefix = this.text(
+      "SELECT max(prefix) AS value FROM epcis_prefixes WHERE prefix <= ?",
+      gtin.slice(1),
+    );
+    this.db.run("REPLACE INTO epcis_gtins VALUES (?, ?, ?, ?)", [record, identifier, prefix ?? null, brand]);
+  }
+
+  private text(statement: string, parameter: string): string | undefined {
+    const value = this.db.get(statement, [parameter])?.["value"];
+    return typeof value === "string" ? value : undefined;
+  }
+}

@@ -1,0 +1,154 @@
+import { Nanos, toDigest } from "@touchmark/client";
+import { EPC_FIELDS, epcisEventHash, recordUri, validateEpcisDocument } from "@touchmark/standards";
+import { expect, test } from "vitest";
+import { listValues } from "../../src/epcis/search.ts";
+import { documentOf, id, observation, TestRepository } from "./support.ts";
+
+const [mia, bob] = [id("acct", 1), id("acct", 2)];
+const [unit, other, order, job] = [id("unit", 1), id("unit", 2), id("ordr", 1), id("job", 1)];
+const [lot, machine, version, recall] = [id("lot", 1), id("mach", 1), id("vers", 1), id("rcll", 1)];
+const [digest, time] = [toDigest(new Uint8Array(32)), Nanos.of(1_800_000_000_000_000_000n)];
+const GTIN = "09521234000020";
+const LINK = `https://id.gs1.org/01/${GTIN}/21/A1`;
+const made = { kind: "unit.made", unit, job, order, version, maker: mia, serial: "A1" };
+const flagged = { kind: "unit.flagged", unit, flag: "stolen" };
+const prefix = { prefix: "9521234", holder: mia, registrar: bob };
+const confirmed = { kind: "gtin.prefixConfirmed", ...prefix, predecessors: [] };
+const assigned = { kind: "unit.gtinAssigned", unit, gtin: GTIN, serial: "A1", brand: mia };
+
+function history(repository: TestRepository, epc: string): readonly unknown[] {
+  return repository.values("touchmark:event", `MATCH_anyEPC=${epc}`);
+}
+
+test("N-583 identical ledger events in one millisecond get distinct ids, which are their hashes", () => {
+  const repository = new TestRepository();
+  repository.emit(...Array(20).fill(flagged));
+  expect(new Set(repository.values("eventID")).size).toBe(20);
+  expect(repository.find().map((it) => epcisEventHash(it))).toEqual(repository.values("eventID"));
+});
+
+test("N-583 an id does not depend on which private events the organisation may read", () => {
+  const [maker, outsider] = [new TestRepository(), new TestRepository()];
+  maker.emit({ kind: "job.produced", job, units: 1, scrap: 0, consumed: [{ lot, quantity: 5 }] }, made);
+  outsider.emit({ kind: "transferred" }, made);
+  expect(maker.values("transformationID")).toEqual(Array(2).fill(recordUri("job", job)));
+  expect(outsider.values("eventID")).toEqual(maker.values("eventID").slice(1));
+});
+
+test("N-584 a GTIN that is assigned later finds the whole history, and changes no event", () => {
+  const repository = new TestRepository();
+  repository.emit(made, { ...made, unit: other });
+  const before = repository.find();
+  repository.emit(confirmed, assigned, flagged);
+  repository.capture("acme", documentOf([observation({ epcList: ["urn:epc:id:sgtin:9521234.000002.A1"] })]));
+  expect(repository.find().slice(0, 2)).toEqual(before);
+  expect(repository.values("epcList", "EQ_disposition=stolen")).toEqual([[LINK]]);
+  for (const epc of [
+    LINK,
+    recordUri("unit", unit),
+    "https://example.com/01/9521234000020/21/A1",
+    "urn:epc:idpat:sgtin:9521234.000002.*",
+    `https://id.gs1.org/01/${GTIN}`,
+  ])
+    expect(history(repository, epc), epc).toEqual([
+      "unit.made",
+      "unit.gtinAssigned",
+      "unit.flagged",
+      undefined,
+    ]);
+  expect(history(repository, `${LINK}1`)).toEqual([]);
+  expect(listValues(repository.db, EPC_FIELDS, "", 10)).toEqual([LINK, recordUri("unit", other)]);
+});
+
+test.each([
+  { kind: "gtin.prefixRevoked", ...prefix },
+  { ...confirmed, holder: bob },
+  { ...assigned, kind: "unit.gtinRemoved" },
+])("N-584 after $kind, the GTIN no longer stands for the unit", (event) => {
+  const repository = new TestRepository();
+  repository.emit(made, confirmed, assigned, event, flagged);
+  expect(history(repository, LINK)).toEqual(["unit.gtinAssigned"]);
+  expect(history(repository, recordUri("unit", unit))).toEqual(
+    expect.arrayContaining(["unit.made", "unit.gtinAssigned", "unit.flagged"]),
+  );
+});
+
+test("N-582 a shipped order lists its units without the scrapped ones, and no price", () => {
+  const repository = new TestRepository();
+  const parties = { order, buyer: bob, maker: mia };
+  repository.emit(
+    { kind: "order.placed", ...parties, version, qty: 1, currency: "EUR", unitPrice: 987_654 },
+    ...[made, { kind: "unit.scrapped", unit, how: undefined }, { ...made, unit: other }],
+    { kind: "order.statusChanged", ...parties, status: "SHIPPED" },
+  );
+  const query = `EQ_bizStep=shipping&EQ_bizTransaction_po=${recordUri("ordr", order)}`;
+  expect(repository.find(query)).toMatchObject([
+    { type: "TransactionEvent", epcList: [recordUri("unit", other)] },
+  ]);
+  expect(JSON.stringify(repository.find())).not.toMatch(/\b987654\b|EUR/);
+});
+
+test("N-582 conditions become sensor data in standard units, whatever their names contain", () => {
+  const repository = new TestRepository();
+  const condition = { kind: "unit.conditionReported", unit, machine, from: time, to: time, digest };
+  repository.emit(
+    { ...condition, measured: "temperature", in: "mC", min: -1_500, max: 8_250 },
+    { ...condition, measured: "Stoß <g>", in: "x g", min: 0, max: 3 },
+    { kind: "machine.conditionReported", machine, level: "fault", code: "E1", text: "", observedAt: time },
+  );
+  expect(repository.values("sensorElementList")).toMatchObject([
+    [{ sensorReport: [{ type: "Temperature", minValue: -1.5, maxValue: 8.25, uom: "CEL" }] }],
+    [{ sensorReport: [{ maxValue: 3, "touchmark:unit": "x g" }] }],
+    [{ sensorReport: [{ exception: "ERROR_CONDITION" }] }],
+  ]);
+  expect(validateEpcisDocument(JSON.parse(documentOf(repository.find())))).toEqual([]);
+});
+
+test("N-582 the ledger events that no demo emits also become valid EPCIS events", () => {
+  const repository = new TestRepository();
+  const kinds = [
+    ...["lot.split", "lot.movedInto", "lot.lost", "lot.withdrawn", "lot.blocked", "lot.unblocked"],
+    ...["lot.gtinRemoved", "unit.rescinded", "unit.offerLapsed", "unit.reworked", "unit.retired"],
+    ...[
+      "seal.tampered",
+      "seal.suspected",
+      "seal.cleared",
+      "seal.retired",
+      "recall.withdrawn",
+      "unit.recalled",
+    ],
+  ];
+  const lots = { lot, part: id("lot", 2), into: id("lot", 3), quantity: 5, gtin: GTIN, batch: "B/1" };
+  const fields = { ...lots, unit, seal: id("seal", 1), recall, how: "destroyed", reason: "Cracks" };
+  const sources = [
+    ...[
+      { kind: "version", id: version },
+      { kind: "lot", id: lot },
+      { kind: "job", id: job },
+    ],
+    { kind: "machine", id: machine, from: time, to: time },
+  ];
+  repository.emit(
+    ...kinds.map((kind) => ({ kind, ...fields })),
+    ...sources.map((source) => ({ kind: "recall.opened", ...fields, source })),
+    { kind: "order.statusChanged", order, buyer: bob, maker: mia, status: "CANCELLED" },
+  );
+  expect(repository.find()).toHaveLength(kinds.length + sources.length + 1);
+  expect(validateEpcisDocument(JSON.parse(documentOf(repository.find())))).toEqual([]);
+});
+
+test("N-588 a partner cannot keep, repeat or retract the id of a ledger event", () => {
+  const [preview, repository] = [new TestRepository(), new TestRepository()];
+  preview.emit(flagged);
+  const eventID = String(preview.values("eventID")[0]);
+  const forged = observation({ eventID, bizStep: "destroying" });
+  expect(repository.capture("acme", documentOf([forged]))).toEqual([]);
+  repository.emit(flagged);
+  expect(repository.values("touchmark:event")).toEqual(["unit.flagged"]);
+  expect(listValues(repository.db, ["bizStep"], "", 10)).toEqual(["other"]);
+  for (const event of [forged, { ...forged, errorDeclaration: { declarationTime: "2027-02-01T00:00:00Z" } }])
+    expect(repository.capture("acme", documentOf([event]))).toEqual([
+      expect.stringContaining("is a ledger event"),
+    ]);
+  expect(() => repository.capture("acme", documentOf(preview.find()))).toThrow("Only ledger events may use");
+});

@@ -1,0 +1,163 @@
+/** N-582: the EPCIS events for lots, jobs and orders. */
+import type { Id } from "@touchmark/client";
+import { recordUri } from "../record-uri.ts";
+import {
+  digestUri,
+  type EventBody,
+  type EventOfKind,
+  epc,
+  heldBy,
+  type LedgerFacts,
+  lotEvent,
+  lotQuantity,
+  type Mappings,
+  onMachine,
+  step,
+  timestampOf,
+  transactions,
+  transfer,
+  unitEvent,
+  wholeLot,
+} from "./event-parts.ts";
+import { gtinIdentifier } from "./identifiers.ts";
+import type { JsonObject } from "./json.ts";
+
+type LotAmount = { readonly lot: Id<"lot">; readonly quantity: number };
+
+function measuredLotEvent(facts: LedgerFacts, amount: LotAmount, fields: JsonObject): EventBody {
+  return lotEvent(lotQuantity(facts, amount), { ...fields, "touchmark:quantity": amount.quantity });
+}
+
+function repackaging(facts: LedgerFacts, from: Id<"lot">, to: Id<"lot">, quantity: number): EventBody {
+  // Both lots have the same programme, and so the same unit.
+  const unit = facts.lotUnit(from) ?? "";
+  return {
+    type: "TransformationEvent",
+    inputQuantityList: [lotQuantity(facts, { lot: from, quantity }, unit)],
+    outputQuantityList: [lotQuantity(facts, { lot: to, quantity }, unit)],
+    ...step("repackaging", "active"),
+    "touchmark:quantity": quantity,
+  };
+}
+
+function lotEncoding(event: EventOfKind<"lot.gtinAssigned" | "lot.gtinRemoved">): JsonObject {
+  const identifier = gtinIdentifier(event.gtin, "10", event.batch);
+  return { "touchmark:record": recordUri("lot", event.lot), "touchmark:gs1Identifier": identifier };
+}
+
+export const LOT_MAPPINGS: Mappings = {
+  "lot.registered": (it, facts) =>
+    lotEvent(lotQuantity(facts, it, it.unit), {
+      action: "ADD",
+      ...step("commissioning", "active"),
+      ...heldBy(it.owner),
+      ilmd: {
+        "touchmark:material": it.class,
+        "touchmark:unit": it.unit,
+        "touchmark:producedAt": timestampOf(it.producedAt),
+        ...(it.bestBefore !== undefined && { "touchmark:bestBefore": timestampOf(it.bestBefore) }),
+      },
+      "touchmark:quantity": it.quantity,
+    }),
+  "lot.split": (it, facts) => repackaging(facts, it.lot, it.part, it.quantity),
+  "lot.movedInto": (it, facts) => repackaging(facts, it.lot, it.into, it.quantity),
+  "lot.accepted": (it, facts) =>
+    measuredLotEvent(facts, it, { ...step("accepting"), ...transfer("ownership", it.from, it.to) }),
+  "lot.lost": (it, facts) => measuredLotEvent(facts, it, { action: "DELETE", ...step("decommissioning") }),
+  "lot.withdrawn": (it, facts) =>
+    measuredLotEvent(facts, it, { action: "DELETE", ...step("decommissioning", "inactive") }),
+  "lot.blocked": (it, facts) => lotEvent(wholeLot(facts, it.lot), step("holding", "non_sellable_other")),
+  "lot.unblocked": (it, facts) => lotEvent(wholeLot(facts, it.lot), step("other", "active")),
+  "lot.gtinAssigned": (it, facts) =>
+    lotEvent(wholeLot(facts, it.lot), { ...step("encoding"), ...lotEncoding(it) }),
+  "lot.gtinRemoved": (it, facts) =>
+    lotEvent(wholeLot(facts, it.lot), { ...step("other"), ...lotEncoding(it) }),
+};
+
+function transactionEvent(action: string, fields: JsonObject): EventBody {
+  return { type: "TransactionEvent", action, ...fields };
+}
+
+/** The inputs of a job are private and its outputs are public, so they are separate events with one id. */
+function transformation(job: Id<"job">, fields: JsonObject): EventBody {
+  return { type: "TransformationEvent", transformationID: recordUri("job", job), ...fields };
+}
+
+export const JOB_MAPPINGS: Mappings = {
+  "job.opened": (it) =>
+    transactionEvent("ADD", {
+      quantityList: [{ epcClass: recordUri("vers", it.version), quantity: it.qty }],
+      ...step("reserving"),
+      ...onMachine(it.machine),
+      ...transactions(it),
+    }),
+  "job.stepRecorded": (it) =>
+    transactionEvent("OBSERVE", {
+      epcList: [],
+      ...step("other", "in_progress"),
+      ...onMachine(it.machine),
+      ...transactions(it),
+      "touchmark:step": it.step,
+      "touchmark:startTime": timestampOf(it.from),
+      "touchmark:endTime": timestampOf(it.to),
+      "touchmark:telemetry": digestUri(it.telemetryRoot),
+    }),
+  "job.produced": (it, facts) =>
+    it.consumed.length === 0
+      ? undefined
+      : transformation(it.job, {
+          inputQuantityList: it.consumed.map((amount) => lotQuantity(facts, amount)),
+          ...step("commissioning"),
+          ...transactions(it),
+          "touchmark:consumed": it.consumed.map(({ lot, quantity }) => ({
+            "touchmark:record": recordUri("lot", lot),
+            "touchmark:quantity": quantity,
+          })),
+        }),
+  "unit.made": (it, facts) =>
+    transformation(it.job, {
+      outputEPCList: [epc(facts, "unit", it.unit)],
+      ...step("commissioning", "active"),
+      ...heldBy(it.maker),
+      ...transactions(it),
+      ilmd: { "touchmark:version": recordUri("vers", it.version), "touchmark:serial": it.serial },
+    }),
+  "job.inspected": (it, facts) =>
+    unitEvent(facts, it.unit, {
+      ...step("inspecting", it.verdict === "PASS" ? "conformant" : "non_conformant"),
+      ...onMachine(it.instrument),
+      ...transactions(it),
+      "touchmark:inspector": recordUri("acct", it.inspector),
+      "touchmark:report": digestUri(it.digest),
+      ...(it.defect !== undefined && { "touchmark:defect": it.defect }),
+    }),
+};
+
+const ORDER_STEPS: Partial<Record<EventOfKind<"order.statusChanged">["status"], JsonObject>> = {
+  SHIPPED: step("shipping", "in_transit"),
+  DELIVERED: step("arriving", "in_progress"),
+  CANCELLED: { action: "DELETE", ...step("other") },
+};
+
+export const ORDER_MAPPINGS: Mappings = {
+  "order.placed": (it) =>
+    transactionEvent("ADD", {
+      quantityList: [{ epcClass: recordUri("vers", it.version), quantity: it.qty }],
+      ...step("reserving"),
+      ...transactions(it),
+      ...transfer("ownership", it.maker, it.buyer),
+    }),
+  "order.statusChanged": (it, facts) => {
+    const fields = ORDER_STEPS[it.status];
+    return (
+      fields &&
+      transactionEvent("OBSERVE", {
+        epcList: facts.orderUnits(it.order).map((unit) => facts.gs1Identifier(unit) ?? unit),
+        ...fields,
+        ...transactions(it),
+        ...transfer("ownership", it.maker, it.buyer),
+        "touchmark:status": it.status,
+      })
+    );
+  },
+};

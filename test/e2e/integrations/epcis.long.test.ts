@@ -1,0 +1,314 @@
+import { execFile } from "node:child_process";
+import { hash } from "node:crypto";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { EPCIS_CONTEXT, EPCIS_EVENT_TYPES, epcisEventHash, type JsonObject } from "@touchmark/standards";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { documentOf, observation } from "../../../packages/integrations/test/epcis/support.ts";
+import { examples, isAbsent, schemaErrors } from "../../../packages/standards/test/epcis/outside-data.ts";
+import { type RunningDevnet, startMembersDevnet } from "../devnet-process.ts";
+import { ServerProcess } from "./server-process.ts";
+
+const ROOT = join(import.meta.dirname, "../../..");
+const EXAMPLE = join(ROOT, "examples/integrations/epcis");
+const WAIT = { timeout: 120_000, interval: 200 };
+const run = promisify(execFile);
+const home = mkdtempSync(join(tmpdir(), "touchmark-epcis-"));
+let devnet: RunningDevnet;
+let server: ServerProcess;
+const servers: ServerProcess[] = [];
+let erp: Caller;
+let acme: Caller;
+
+class Caller {
+  readonly url: string;
+  readonly headers: { readonly authorization: string };
+
+  constructor(url: string, headers: Caller["headers"]) {
+    this.url = `${url}/epcis`;
+    this.headers = headers;
+  }
+
+  static async create(at: ServerProcess, name: string, ...scopes: readonly string[]): Promise<Caller> {
+    return new Caller(at.url, await at.apiKey(name, ...scopes.map((it) => `epcis:${it}`)));
+  }
+
+  async call(
+    path: string,
+    options: { method?: string; body?: string; headers?: Record<string, string> } = {},
+  ) {
+    const headers = { "content-type": "application/json", ...this.headers, ...options.headers };
+    const method = options.body === undefined ? "GET" : "POST";
+    const response = await fetch(path.startsWith("http") ? path : this.url + path, {
+      method,
+      ...options,
+      headers,
+    });
+    return {
+      status: response.status,
+      headers: response.headers,
+      json: JSON.parse((await response.text()) || "{}"),
+    };
+  }
+
+  /** Follows the Link header, and checks each page against GS1's schema. */
+  async events(path = "/events?perPage=1000"): Promise<readonly JsonObject[]> {
+    const { status, headers, json } = await this.call(path);
+    expect(status, json.detail).toBe(200);
+    if (!isAbsent) expect(schemaErrors("epcisQueryDocument", json)).toEqual([]);
+    const next = /<(.+)>; rel="next"/.exec(headers.get("link") ?? "")?.[1];
+    return [...json.epcisBody.queryResults.resultsBody.eventList, ...(next ? await this.events(next) : [])];
+  }
+
+  async capture(body: string): Promise<string> {
+    const { status, headers, json } = await this.call("/capture", { body });
+    expect(status, json.detail).toBe(202);
+    return headers.get("location") ?? "";
+  }
+
+  finished(location: string) {
+    return vi.waitFor(async () => {
+      const { json } = await this.call(location);
+      expect(json.running, server.output).toBe(false);
+      return json;
+    }, WAIT);
+  }
+
+  /** A capture finishes only after every earlier ledger event and capture is indexed. */
+  async catchUp(): Promise<void> {
+    await this.finished(
+      await this.capture(documentOf([]).replace("{", `{"sender":"${crypto.randomUUID()}",`)),
+    );
+  }
+}
+
+async function serve(as: string): Promise<ServerProcess> {
+  const created = await ServerProcess.create(home, as);
+  servers.push(created);
+  return await created.start();
+}
+
+async function countFiles(): Promise<number> {
+  const args = ["file", "list", "--json", "--as", "mia", "--home", home];
+  const { stdout } = await run(process.execPath, [join(ROOT, "scripts/touchmark.ts"), ...args]);
+  return new Set(stdout.match(/file1\w{38}/g)).size;
+}
+
+const isLedgerEvent = (event: JsonObject) => "touchmark:event" in event;
+const kindsOf = (events: readonly JsonObject[]) => new Set(events.map((it) => it["touchmark:event"]));
+
+beforeAll(async () => {
+  devnet = await startMembersDevnet(home, "--demo");
+  server = await serve("mia");
+  erp = await Caller.create(server, "erp", "read", "capture");
+  acme = await Caller.create(server, "acme", "capture");
+  await erp.catchUp();
+});
+
+afterAll(async () => {
+  for (const it of servers) await it.stop();
+  await devnet?.stop();
+  rmSync(home, { recursive: true, force: true });
+});
+
+test("N-582 N-583 the demo's events cover all five types, are valid, and have distinct hashes as ids", async () => {
+  const events = await erp.events();
+  expect(new Set(events.map((it) => it["type"]))).toEqual(new Set(EPCIS_EVENT_TYPES));
+  expect(events.map((it) => it["eventID"])).toEqual([...new Set(events.map((it) => epcisEventHash(it)))]);
+  expect(events.find((it) => it["touchmark:event"] === "job.produced")).toMatchObject({
+    inputQuantityList: [{ quantity: expect.any(Number), uom: "MGM" }],
+  });
+  expect(await erp.events("/events?perPage=7")).toEqual(events);
+});
+
+test("N-582 on a members-only node, a server has no private event of other participants", async () => {
+  const sue = await Caller.create(await serve("sue"), "erp", "read", "capture");
+  await sue.catchUp();
+  const [ofMia, ofSue] = [await erp.events(), await sue.events()];
+  for (const kind of ["order.placed", "order.statusChanged", "job.produced", "unit.offered", "unit.accepted"])
+    expect([kindsOf(ofMia).has(kind), kindsOf(ofSue).has(kind)], kind).toEqual([true, false]);
+  expect([kindsOf(ofMia).has("lot.registered"), kindsOf(ofSue).has("lot.registered")]).toEqual([false, true]);
+  const madeIds = (events: readonly JsonObject[]) =>
+    events.filter((it) => it["touchmark:event"] === "unit.made").map((it) => it["eventID"]);
+  expect(madeIds(ofSue)).toEqual(madeIds(ofMia));
+});
+
+test("N-584 the guide's example captures a document, and finds whole histories by GTIN", async () => {
+  expect(
+    await acme.finished(await acme.capture(readFileSync(join(EXAMPLE, "receiving.json"), "utf8"))),
+  ).toMatchObject({ success: true });
+  const env = { SERVER: server.url, API_KEY: erp.headers.authorization.replace("Bearer ", "") };
+  const history = async (uri: string) =>
+    (await run(process.execPath, [join(EXAMPLE, "history.ts"), uri], { env })).stdout;
+  expect(await history("https://id.gs1.org/01/09521234000013")).toMatch(
+    /^\S+ Transformation.* unit.made\n[\s\S]*unit.gtinAssigned/,
+  );
+  expect(await history("https://id.gs1.org/01/09525678000011/10/PLA-1")).toMatch(
+    /lot.accepted[\s\S]*receiving +captured/,
+  );
+});
+
+test.skipIf(isAbsent)("N-585 discovery, collections and named queries follow GS1's schemas", async () => {
+  const conforms = async (path: string, schema: string) => {
+    const { status, json, headers } = await erp.call(path);
+    expect([status, headers.get("gs1-epcis-version"), schemaErrors(schema, json)], path).toEqual([
+      200,
+      "2.0",
+      [],
+    ]);
+    return json;
+  };
+  await conforms("/", "TopLevelResourceCollection");
+  const schemas = {
+    ...{
+      eventTypes: "EventTypeCollection",
+      bizSteps: "BizStepCollection",
+      dispositions: "DispositionCollection",
+    },
+    ...{ epcs: "UriCollection", bizLocations: "UriCollection", readPoints: "UriCollection" },
+  };
+  for (const [name, schema] of Object.entries(schemas)) {
+    const { member } = await conforms(`/${name}`, schema);
+    const next = /<(.+)>/.exec((await erp.call(`/${name}?perPage=1`)).headers.get("link") ?? "")?.[1] ?? "";
+    expect((await erp.call(next)).json.member).toEqual([member[1]]);
+    await conforms(`/${name}/${encodeURIComponent(member[0])}`, "ResourceCollection");
+    expect(await erp.events(`/${name}/${encodeURIComponent(member[0])}/events`)).not.toEqual([]);
+  }
+  const body = JSON.stringify({ name: "shipments", query: { EQ_bizStep: ["shipping"] } });
+  expect([
+    (await erp.call("/queries", { body })).status,
+    (await erp.call("/queries", { body })).status,
+  ]).toEqual([201, 409]);
+  expect(await erp.events("/queries/shipments/events?perPage=2")).toEqual(
+    await erp.events("/bizSteps/shipping/events"),
+  );
+  expect((await erp.call("/queries/shipments", { method: "DELETE" })).status).toBe(204);
+  expect((await erp.call("/queries")).json).toEqual([]);
+  const { headers } = await erp.call("/capture", { method: "OPTIONS" });
+  expect([headers.get("allow"), headers.get("gs1-epcis-capture-limit")]).toEqual([
+    "OPTIONS, POST, GET",
+    "1000",
+  ]);
+});
+
+test("N-585 N-586 a bad request gets a problem with its EPCIS exception", async () => {
+  const token = /nextPageToken=[\w-]+/.exec(
+    (await erp.call("/events?perPage=1")).headers.get("link") ?? "",
+  )?.[0];
+  const [{ captureID }] = (await erp.call("/capture")).json;
+  const cases = [
+    [new Caller(server.url, { authorization: "" }).call("/events"), 401, "Security"],
+    [acme.call("/events"), 403, "Security"],
+    [acme.call(`/capture/${captureID}`), 404, "NoSuchResource"],
+    [erp.call("/events/urn%3Aexample%3Anone"), 404, "NoSuchResource"],
+    [erp.call("/events?WD_readPoint=urn:example:1"), 400, "QueryParameter"],
+    [erp.call("/events?EQ_action=ADD&EQ_action=DELETE"), 400, "QueryParameter"],
+    [erp.call("/epcs?EQ_action=ADD"), 400, "QueryParameter"],
+    [erp.call(`/events?EQ_action=ADD&${token}`), 400, "QueryParameter"],
+    [erp.call("/events?maxEventCount=1"), 413, "QueryTooLarge"],
+    [erp.call("/events", { headers: { accept: "application/xml" } }), 406, "NotAcceptable"],
+    [erp.call("/events", { headers: { "GS1-EPCIS-Max": "1.2" } }), 406, "NotAcceptable"],
+    [
+      acme.call("/capture", { body: "<a/>", headers: { "content-type": "text/xml" } }),
+      415,
+      "UnsupportedMediaType",
+    ],
+    [acme.call("/capture", { body: `${documentOf([])},"capturedBy":"erp"` }), 400, "Validation"],
+    [
+      acme.call("/capture", { body: documentOf(Array(1_001).fill(observation({}))) }),
+      413,
+      "CaptureLimitExceeded",
+    ],
+  ] as const;
+  for (const [response, status, name] of cases)
+    expect((await response).json).toMatchObject({ status, type: `epcisException:${name}Exception` });
+});
+
+test.skipIf(isAbsent)(
+  "N-580 N-587 every valid document round-trips, and every invalid one is rejected",
+  async () => {
+    const before = await erp.events();
+    for (const { name, text } of examples("invalid"))
+      expect((await acme.call("/capture", { body: text })).json.code, name).toBe("DOCUMENT_INVALID");
+    expect(await erp.events()).toEqual(before);
+    const locations: string[] = [];
+    for (const { text } of examples("valid")) locations.push(await acme.capture(text));
+    for (const location of locations) {
+      const job = await acme.finished(location);
+      expect([job.errors, schemaErrors("CaptureJob", job).filter((it) => !it.includes("oneOf"))]).toEqual([
+        [],
+        [],
+      ]);
+    }
+    const stored = await erp.events();
+    for (const { name, text } of examples("valid")) {
+      const { "@context": context, epcisBody } = JSON.parse(text);
+      const namespaces = context.filter((it: unknown) => typeof it !== "string");
+      for (const { "@context": own = [], recordTime: _, ...fields } of epcisBody.eventList) {
+        const contexts = [...namespaces, ...own];
+        const added = { eventID: expect.any(String), recordTime: expect.any(String) };
+        expect(stored, name).toContainEqual({
+          ...added,
+          ...fields,
+          ...(contexts.length > 0 && { "@context": contexts }),
+        });
+      }
+    }
+  },
+);
+
+test("N-587 a capture survives kill -9 after its 202, and repeating it adds no file and no event", async () => {
+  const text = documentOf([observation({ eventID: "urn:example:crash" })]);
+  const filesBefore = await countFiles();
+  const location = await acme.capture(text);
+  await server.stop("SIGKILL");
+  await server.start();
+  const job = await acme.finished(location);
+  expect(await acme.finished(await acme.capture(text))).toEqual(job);
+  const { json } = await erp.call("/events/urn%3Aexample%3Acrash");
+  expect(json["touchmark:captures"]).toEqual([
+    {
+      "touchmark:eventID": "urn:example:crash",
+      "touchmark:capturedBy": "acme",
+      "touchmark:file": job["touchmark:file"],
+    },
+  ]);
+  expect(job.captureID).toBe(hash("sha256", `{"capturedBy":"acme","document":${text}}`));
+  expect(await countFiles()).toBe(filesBefore + 1);
+});
+
+test("N-588 a single event gets its hash as its id, which another key cannot take", async () => {
+  const event = observation({ "@context": EPCIS_CONTEXT, bizStep: "storing" });
+  const { status, headers, json } = await acme.call("/events", { body: JSON.stringify(event) });
+  expect([status, json.eventID]).toEqual([201, epcisEventHash(event)]);
+  expect(await erp.events(headers.get("location") ?? "")).toMatchObject([event]);
+  expect(
+    (await erp.call("/events", { body: JSON.stringify({ ...json, bizStep: "destroying" }) })).status,
+  ).toBe(409);
+});
+
+test("N-589 a server that lost its database restores the same events, with their owners", async () => {
+  const all = async () => {
+    const { epcisBody, "touchmark:captures": captures } = (await erp.call("/events?perPage=1000")).json;
+    const events: readonly JsonObject[] = epcisBody.queryResults.resultsBody.eventList;
+    const timeless = events.map(({ recordTime: _, ...fields }) => fields);
+    return {
+      captures,
+      ledger: timeless.filter(isLedgerEvent),
+      captured: timeless.filter((it) => !isLedgerEvent(it)),
+    };
+  };
+  const before = await all();
+  await server.stop();
+  rmSync(server.dataDirectory, { recursive: true });
+  erp = await Caller.create(server, "erp", "read", "capture");
+  await server.start();
+  // This arrives before the earlier captures are restored, and must not win.
+  const early = await erp.capture(
+    documentOf([observation({ eventID: "urn:example:crash", bizStep: "destroying" })]),
+  );
+  expect(await erp.finished(early)).toMatchObject({ success: false, errors: [{ status: 409 }] });
+  expect(await all()).toEqual(before);
+});
