@@ -1,7 +1,8 @@
 /** What a machine's key can read on a node in members mode. */
 import { join } from "node:path";
-import { files, idToText, jobs, licences, lots, machines, orders, units } from "@touchmark/client";
+import { files, idToText, jobs, licences, lots, machines, orders, storeKey, units } from "@touchmark/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { parseId } from "../../../packages/cli/src/common/flags.ts";
 import { EXIT } from "../../../packages/cli/test/support/test-io.ts";
 import { Factory } from "./support/gateway.ts";
 
@@ -26,12 +27,14 @@ afterAll(() => factory.stop());
 
 test("N-557 a machine cannot read its owner's money, orders or files, or the jobs of other machines", async () => {
   const { sibling, rival, order, file } = ids;
-  for (const command of ["pay balance mia", `order show ${order}`, `file show ${file}`, `job show ${sibling}`]) {
+  for (const command of ["pay balance mia", `order show ${order}`, `file show ${file}`]) {
     await factory.run(`${command} --as mia`);
     expect((await factory.attempt(`${command} --as mia-printer`)).code, command).toBe(EXIT.denied);
   }
-  expect((await factory.attempt(`job show ${rival} --as mia-printer`)).code).toBe(EXIT.denied);
   const api = await factory.apiOf("mia-printer");
+  const prove = (job: string) => api.proofs([storeKey(jobs, parseId("job", job))]);
+  expect(await prove(ids.own)).toHaveLength(1);
+  for (const job of [sibling, rival]) await expect(prove(job)).rejects.toMatchObject({ code: "ACCESS_DENIED" });
   for (const entity of [orders, lots, files, units])
     await expect(api.list<unknown, unknown>(entity)).rejects.toMatchObject({ code: "ACCESS_DENIED" });
   expect((await api.list(jobs)).items.map((it) => idToText("job", it.id))).toEqual([ids.own]);
@@ -49,6 +52,7 @@ test("N-557 a machine fetches its licensed file, and starts and finishes its job
 test("N-168 N-557 a machine's token ends when its key is replaced", async () => {
   const api = await factory.apiOf("second");
   expect((await api.list(jobs)).items).toHaveLength(1);
+  await factory.run(`job abort ${ids.sibling} --as mia`);
   await factory.run("machine rotate second --as mia");
   await expect(api.list(jobs)).rejects.toMatchObject({ code: "SIGN_IN_DENIED" });
 });

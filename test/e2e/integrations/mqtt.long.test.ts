@@ -28,9 +28,9 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await brokerLink.stop();
-  await broker.stop();
   await factory.stop();
+  await broker.stop();
+  await brokerLink.stop();
 });
 
 /** Each name has its own buffer, session and topics. */

@@ -48,7 +48,8 @@ keyfile ${key}
     if (!existsSync(MOSQUITTO))
       throw new Error(`${MOSQUITTO} does not exist. Install Mosquitto, or set MOSQUITTO to its path.`);
     mkdirSync(directory, { recursive: true });
-    const broker = new Mosquitto(directory, await claimPorts());
+    // The first port of a range holds its reservation.
+    const broker = new Mosquitto(directory, (await claimPorts()) + 1);
     await broker.restart();
     return broker;
   }
