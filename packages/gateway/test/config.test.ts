@@ -14,7 +14,7 @@ test.each([
   [`meters: [${METER}, ${METER}]`, "another rule already has"],
   ["ca-file: ca.pem", "needs an mqtts:// URL"],
   ["username: u\npassword-file: missing", "cannot read missing"],
-])("N-545 the configuration `%s` is rejected with its cause", async (keys, error) => {
+])("N-545 an invalid configuration is rejected with its cause (%#)", async (keys, error) => {
   await expect(configWith(keys)).rejects.toThrow(error);
 });
 

@@ -19,7 +19,7 @@ function start(base: GatewayConfig, input: Pick<Input, "run" | "isFinite">, chai
     config,
     client: {
       apis: [new Api({ url: "http://127.0.0.1:1" })],
-      trusted: { chainId, epoch: Epoch.of(0), validators: validatorsOf(keysOf(1)) },
+      trusted: { chainId, epoch: Epoch.of(0), validators: keysOf(validatorsOf(1)) },
       key: signerOf(newKey()),
     },
     meterKeys: new Map(),

@@ -2,18 +2,19 @@
 import { createHash } from "node:crypto";
 import { integer, list, text, tuple, type ValueOf } from "@touchmark/client";
 import { fromStored, toStored } from "../../buffer/stored-json.ts";
+import { FILTER_BYTES_MAX, FILTERS_MAX } from "./settings.ts";
 
 /** The unacknowledged messages that the gateway allows an MQTT 5 broker to send. */
 export const IN_FLIGHT_MAX = 20;
 /** Exceeds the number of messages in flight, also at the defaults of common MQTT 3.1.1 brokers. */
 const RECENT_MAX = 128;
-const TWO_BYTES_MAX = 65_535;
+const PACKET_ID_MAX = 65_535;
 const DIGEST_DIGITS = 16;
 
 const sessionSchema = tuple({
-  topics: list(text(1, TWO_BYTES_MAX), 0, TWO_BYTES_MAX),
+  topics: list(text(1, FILTER_BYTES_MAX), 0, FILTERS_MAX),
   /** The latest stored messages. Their acknowledgements may not have reached the broker. */
-  recent: list(tuple({ id: integer(0, TWO_BYTES_MAX), digest: text(1, DIGEST_DIGITS) }), 0, RECENT_MAX),
+  recent: list(tuple({ id: integer(0, PACKET_ID_MAX), digest: text(1, DIGEST_DIGITS) }), 0, RECENT_MAX),
 });
 export type Session = ValueOf<typeof sessionSchema>;
 type MessageKey = Session["recent"][number];

@@ -2,6 +2,9 @@
 import type { ConfigSection } from "@touchmark/client";
 import { readSecret, readSettingFile } from "../../setting-files.ts";
 
+export const FILTERS_MAX = 128;
+export const FILTER_BYTES_MAX = 512;
+
 export interface Subscription {
   /** A topic filter, which may have wildcards. */
   readonly topic: string;
@@ -34,7 +37,7 @@ function parseFilter(text: string): string | undefined {
     (it, at) => !/[+#]/.test(it) || it === "+" || (it === "#" && at === levels.length - 1),
   );
   // A shared subscription would spread the machine's messages over several clients.
-  return isValid && levels[0] !== "$share" ? text : undefined;
+  return isValid && Buffer.byteLength(text) <= FILTER_BYTES_MAX && levels[0] !== "$share" ? text : undefined;
 }
 
 /** Whether a filter matches a topic or, if `topic` is a filter too, whether some topic matches both. */
@@ -67,6 +70,8 @@ function readSubscriptions(input: ConfigSection): readonly Subscription[] {
       timeField: section.text("time-field") ?? "time",
     });
   }
+  if (subscriptions.length > FILTERS_MAX)
+    input.fail("topics", `expected at most ${FILTERS_MAX} filters`, "Combine some with wildcards.");
   return subscriptions.length > 0 ? subscriptions : input.missing("topics");
 }
 
