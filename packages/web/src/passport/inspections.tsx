@@ -63,7 +63,7 @@ function Results({ results }: Pick<PassportInspection, "results">) {
       {passed.length <= PASSED_SHOWN_MAX ? (
         passed
       ) : (
-        <details class="small">
+        <details class="small passed-measurements">
           <summary>{countOf(passed.length, "measurement")} within tolerance</summary>
           <div class="stack inspection-details">{passed}</div>
         </details>

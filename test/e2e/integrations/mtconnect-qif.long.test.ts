@@ -1,0 +1,241 @@
+import { execFile, spawn } from "node:child_process";
+import { createHash } from "node:crypto";
+import { once } from "node:events";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { Actors, existingDevnet } from "@touchmark/cli";
+import {
+  bytesToHex,
+  NodePassportSource,
+  passportUrl,
+  readInspections,
+  readPassport,
+  readVerifiedEvents,
+  resolveUnit,
+  type WorkflowClient,
+} from "@touchmark/client";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { launchChromium } from "../../support/chromium.ts";
+import { COVER_RESULTS, hasMachineData, machineData, PLATE_RESULTS } from "../../support/machine-data.ts";
+import { SimulatedAgent } from "../../support/mtconnect-agent.ts";
+import { type RunningDevnet, startDevnet } from "../devnet-process.ts";
+
+const ROOT = join(import.meta.dirname, "../../..");
+const directory = mkdtempSync(join(tmpdir(), "touchmark-mtconnect-"));
+const home = join(directory, "net");
+const options = { cwd: directory, env: { ...process.env, TOUCHMARK_HOME: home } };
+const hasData = hasMachineData();
+let devnet: RunningDevnet;
+let mia: WorkflowClient;
+
+beforeAll(async () => {
+  for (const name of ["mtconnect", "qif"]) cpSync(join(ROOT, "examples/integrations", name), directory, { recursive: true });
+  devnet = await startDevnet(home);
+  mia = await new Actors(existingDevnet(home), new AbortController().signal).client("mia");
+});
+
+afterAll(async () => {
+  await devnet?.stop();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+async function runPage(path: string): Promise<string> {
+  const runner = join(ROOT, "test/e2e/guides/run-page.ts");
+  const { stdout } = await promisify(execFile)(process.execPath, [runner, path], options).catch((cause) => {
+    throw new Error(`${cause.stdout}${cause.stderr}`, { cause });
+  });
+  return stdout;
+}
+
+/** Runs commands as a guide does, and returns their output. One that ends in `# fails` must fail. */
+function touchmark(...commands: readonly string[]): Promise<string> {
+  const page = join(directory, "page.md");
+  writeFileSync(page, ["```sh", ...commands.map((it) => `touchmark ${it}`), "```", ""].join("\n"));
+  return runPage(page);
+}
+
+/** Publishes a design, and starts a job for it. Returns the job's id. */
+async function startJob(title: string, qty: number, flags = ""): Promise<string> {
+  const output = await touchmark(
+    `design publish ${title}.stl --title ${title} --price 0 --currency EUR --policy open ${flags} --as ben`,
+    `job start ${title} --stock --qty ${qty} --as mia`,
+  );
+  return /job1\w+/.exec(output)?.[0] ?? "";
+}
+
+/** The proven events from the opening of a finished job to its end. */
+async function eventsDuring(job: string) {
+  const { apis, trusted } = mia.options;
+  const events: Readonly<Record<string, unknown>>[] = [];
+  for await (const { event } of readVerifiedEvents({ apis, trusted, from: "0.0" })) {
+    if (event["job"] === job || events.length > 0) events.push(event);
+    if (event["job"] === job && event.kind === "job.completed") break;
+  }
+  return (kind: string) => events.filter((it) => it["kind"] === kind);
+}
+
+function sha256(path: string): string {
+  return createHash("sha256").update(readFileSync(path)).digest("hex");
+}
+
+async function download(file: unknown): Promise<string> {
+  await touchmark(`file get ${file} --out ${file} --as mia`);
+  return join(directory, `${file}`);
+}
+
+async function inspectionsOf(serial: string) {
+  return await readInspections(mia, (await resolveUnit(mia, serial, { maker: await mia.me() })).id);
+}
+
+function writeConfig(name: string, inputs: readonly object[]): string {
+  const config = { buffer: { directory: `${name}-buffer` }, inputs: inputs.map((it) => ({ type: "mtconnect", ...it })) };
+  writeFileSync(join(directory, `${name}.yaml`), JSON.stringify(config));
+  return `--config ${name}.yaml --as mia-printer`;
+}
+
+function timeText(nanos: unknown): string {
+  return new Date(Number(BigInt(`${nanos}`) / 1_000_000n)).toISOString().slice(5, 19);
+}
+
+test.each(["mtconnect", "qif"])("the commands in %s.md succeed and print the output shown", async (name) => {
+  expect(await runPage(join(ROOT, `docs/guide/integrations/${name}.md`))).toContain("$ touchmark");
+});
+
+test.skipIf(!hasData)("N-566 NIST's two cover logs become job steps, and its results give 20 covers with one failure", async () => {
+  const job = await startJob("Cover", 20, `--step milling --qif "${COVER_RESULTS}"`);
+  const logs = ["01", "06"].map((it) => ({ name: `cover-${it}`, file: machineData(`mtconnect-nist/Cover-Hurco04-${it}of20.txt`), steps: { name: "milling" } }));
+  const replay = `gateway ${writeConfig("covers", logs)} --until-done`;
+  const inspect = `job inspect Cover --qif "${COVER_RESULTS}" --as ivo`;
+  const output = await touchmark(replay, replay, "job finish Cover --as mia", inspect, inspect, "unit show COVER-20");
+  expect(output).toMatch(/Recorded 20 inspections: 19 passed and 1 failed.*already recorded/s);
+  expect(output).toMatch(/failed because +Flatness 1 0.078mm \(0mm to 0.05mm\)/);
+
+  const steps = (await eventsDuring(job))("job.stepRecorded");
+  expect(steps.map((it) => `${timeText(it["from"])} ${timeText(it["to"])} ${it["step"]}`).sort()).toEqual([
+    "02-07T16:02:39 02-07T16:20:21 milling",
+    "02-07T18:46:49 02-07T18:53:00 milling:interrupted",
+    "02-07T19:01:21 02-07T19:02:54 milling",
+    "02-10T10:07:42 02-10T10:26:06 milling",
+    "02-10T11:52:58 02-10T12:09:04 milling",
+    "02-10T18:33:01 02-10T18:34:21 milling",
+    "02-10T18:47:09 02-10T18:48:30 milling",
+  ]);
+
+  const digest = sha256(COVER_RESULTS);
+  expect(sha256(await download(/Recorded 20.*?(file1\w+)/s.exec(output)?.[1]))).toBe(digest);
+  for (let number = 1; number <= 20; number++) {
+    const inspections = await inspectionsOf(`COVER-${number}`);
+    expect(inspections.map((it) => [it.verdict, bytesToHex(it.digest)])).toEqual([[number === 20 ? "FAIL" : "PASS", digest]]);
+  }
+  await expectFailureInPassport("COVER-20");
+});
+
+async function expectFailureInPassport(serial: string): Promise<void> {
+  const { id: unit } = await resolveUnit(mia, serial);
+  const { product } = await readPassport(new NodePassportSource(mia.api, mia.light), { unit });
+  expect(product?.inspections[0]?.results.filter((it) => !it.isWithin)).toEqual([
+    { code: "Flatness 1", value: 78_000, nominal: 0, lower: 0, upper: 50_000, unit: "nm", isWithin: false },
+  ]);
+  const browser = await launchChromium();
+  onTestFinished(() => browser.close());
+  const page = await browser.newPage();
+  await page.goto(passportUrl(devnet.url, unit));
+  const shown = page.locator(".tolerance:visible");
+  expect(await shown.innerText({ timeout: 60_000 })).toMatch(/^Flatness 1\s+Out of tolerance\s+0.078 mm/);
+  await page.emulateMedia({ media: "print" });
+  expect(await shown.count()).toBe(28);
+}
+
+test.skipIf(!hasData)("N-562 NIST's plates, with 38 characteristics each, get the file's verdicts", async () => {
+  await startJob("Plate", 20, `--qif "${PLATE_RESULTS}"`);
+  const output = await touchmark("job finish Plate --as mia", `job inspect --qif "${PLATE_RESULTS}" --maker mia --prefix PLATE --as ivo`);
+  const verdicts = readFileSync(PLATE_RESULTS, "utf8").match(/(?<=<InspectionStatus>\s*<InspectionStatusEnum>)\w+/g);
+  expect(output.match(/PASS(?= +now)|FAIL(?= +now)/g)).toEqual(verdicts);
+  expect(output).not.toContain("in the file, but");
+});
+
+test("N-562 a mismatch records nothing, and a partial import is completed later without a duplicate", async () => {
+  await startJob("Ring", 2, "--tolerance Bore=12.7mm+-0.1mm");
+  const inspect = "job inspect Ring --qif flange.qif --as ivo";
+  const refused = await touchmark("job finish Ring --qty 1 --as mia", `${inspect} # fails`);
+  expect(refused).toContain("Serial number 2: the job made no such unit with the prefix RING.");
+  expect(await inspectionsOf("RING-1")).toEqual([]);
+  const output = await touchmark(`${inspect} --partial`, "job finish Ring --as mia", inspect);
+  expect(output).toContain("RING-2 is a FAIL in the file, but a PASS by the design's tolerances.");
+  expect(output).toMatch(/RING-2 +PASS, but the report says FAIL/);
+  expect(await inspectionsOf("RING-1")).toMatchObject([{ values: [12_710] }]);
+  expect(await inspectionsOf("RING-2")).toMatchObject([{ values: [12_779] }]);
+});
+
+test("N-562 the units of another job do not match, and a failed unit is not inspected again", async () => {
+  await startJob("Disc", 2, "--qif flange.qif");
+  writeFileSync(join(directory, "again.qif"), `${readFileSync(join(directory, "flange.qif"))}\n`);
+  const output = await touchmark(
+    "job finish Disc --as mia",
+    "job inspect Disc --qif flange.qif --prefix RING --as ivo # fails",
+    "job inspect Disc --qif flange.qif --as ivo",
+    "job inspect Disc --qif again.qif --as ivo # fails",
+  );
+  expect(output).toMatch(/2 of 2 results.*Serial number 2: the unit has failed another inspection/s);
+  expect(await inspectionsOf("DISC-1")).toHaveLength(1);
+});
+
+/** Runs a gateway until the agent's data is in its buffer and `during` has finished, and then kills it. */
+async function runAndKill(flags: string, agent: SimulatedAgent, during?: (output: () => string) => Promise<unknown>) {
+  agent.requested.length = 0;
+  const child = spawn(process.execPath, [join(ROOT, "scripts/touchmark.ts"), "gateway", ...flags.split(" ")], options);
+  const ended = once(child, "close");
+  let output = "";
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => (output += text));
+  try {
+    await waitUntil(() => agent.isCaughtUp);
+    await during?.(() => output);
+    await waitUntil(() => agent.isCaughtUp);
+  } catch (cause) {
+    throw new Error(`the gateway printed:\n${output}`, { cause });
+  } finally {
+    child.kill("SIGKILL");
+    await ended;
+  }
+}
+
+function waitUntil(isDone: () => boolean): Promise<unknown> {
+  return vi.waitUntil(isDone, { timeout: 120_000 });
+}
+
+test("N-565 an agent's data survives kill -9 and outages of the agent and the ledger, and only real losses are gaps", async () => {
+  const job = await startJob("Shaft", 1);
+  const agent = await new SimulatedAgent(8).start();
+  onTestFinished(() => agent.stop());
+  const input = { agent: agent.url, device: "Mill", interval: "50ms", steps: { name: "turning" } };
+  const flags = writeConfig("agent", [input]);
+  await runAndKill(flags, agent, async (output) => {
+    agent.add("state", "ACTIVE");
+    agent.add("load", "1", "2");
+    await waitUntil(() => agent.isCaughtUp);
+    agent.corrupt = () => undefined;
+    agent.add("load", "3");
+    await waitUntil(() => output().includes("cannot read"));
+    agent.corrupt = (xml) => xml;
+  });
+  await devnet.stop();
+  agent.add("load", "4");
+  agent.add("system", "Fault 7", "Normal");
+  agent.add("state", "READY", "ACTIVE");
+  await runAndKill(flags, agent);
+  agent.restart();
+  devnet = await startDevnet(home);
+  await runAndKill(flags, agent, (output) => waitUntil(() => output().includes("recorded interrupted step")));
+
+  await touchmark("job finish Shaft --as mia");
+  const events = await eventsDuring(job);
+  const steps = events("job.stepRecorded");
+  expect(steps.map((it) => it["step"])).toEqual(["turning", "turning:interrupted"]);
+  const conditions = events("machine.conditionReported").map((it) => `${it["code"]} ${it["level"]}`);
+  expect(conditions).toEqual(["system:7 fault", "system:7 normal", "DATA_GAP warning"]);
+  const telemetry = await download(events("file.registered")[0]?.["file"]);
+  expect(sha256(telemetry)).toBe(steps[0]?.["telemetryRoot"]);
+  expect(readFileSync(telemetry, "utf8").match(/(?<="load","value":")\d/g)).toEqual(["1", "2", "3", "4"]);
+});
