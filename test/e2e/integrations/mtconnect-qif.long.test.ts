@@ -13,7 +13,9 @@ import {
   readInspections,
   readPassport,
   readVerifiedEvents,
+  registry,
   resolveUnit,
+  toJson,
   type WorkflowClient,
 } from "@touchmark/client";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
@@ -33,7 +35,7 @@ let mia: WorkflowClient;
 beforeAll(async () => {
   for (const name of ["mtconnect", "qif"]) cpSync(join(ROOT, "examples/integrations", name), directory, { recursive: true });
   devnet = await startDevnet(home);
-  mia = await new Actors(existingDevnet(home), new AbortController().signal).client("mia");
+  mia = await new Actors(existingDevnet(home), new AbortController().signal).as("mia");
 });
 
 afterAll(async () => {
@@ -69,9 +71,10 @@ async function startJob(title: string, qty: number, flags = ""): Promise<string>
 async function eventsDuring(job: string) {
   const { apis, trusted } = mia.options;
   const events: Readonly<Record<string, unknown>>[] = [];
-  for await (const { event } of readVerifiedEvents({ apis, trusted, from: "0.0" })) {
+  for await (const item of readVerifiedEvents({ apis, trusted, from: "0.0" })) {
+    const event: Readonly<Record<string, unknown>> = Object(toJson(registry.eventSchema, item.event));
     if (event["job"] === job || events.length > 0) events.push(event);
-    if (event["job"] === job && event.kind === "job.completed") break;
+    if (event["job"] === job && event["kind"] === "job.completed") break;
   }
   return (kind: string) => events.filter((it) => it["kind"] === kind);
 }
