@@ -86,7 +86,8 @@ export class SimulatedAgent {
 
   private respond(path: string, response: ServerResponse): void {
     const { pathname, searchParams } = new URL(path, this.url);
-    const xml = pathname === "/Mill/sample" ? this.corrupt(this.sample(searchParams)) : this.document(pathname);
+    const xml =
+      pathname === "/Mill/sample" ? this.corrupt(this.sample(searchParams)) : this.document(pathname);
     if (xml === undefined) response.destroy();
     else response.writeHead(xml.startsWith("<MTConnectError") ? 400 : 200).end(xml);
   }

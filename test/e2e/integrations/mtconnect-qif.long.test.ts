@@ -8,6 +8,7 @@ import { promisify } from "node:util";
 import { Actors, existingDevnet } from "@touchmark/cli";
 import {
   bytesToHex,
+  idToText,
   NodePassportSource,
   passportUrl,
   readInspections,
@@ -22,7 +23,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { launchChromium } from "../../support/chromium.ts";
 import { COVER_RESULTS, hasMachineData, machineData, PLATE_RESULTS } from "../../support/machine-data.ts";
 import { SimulatedAgent } from "../../support/mtconnect-agent.ts";
-import { type RunningDevnet, startDevnet } from "../devnet-process.ts";
+import { type RunningDevnet, startMembersDevnet } from "../devnet-process.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const directory = mkdtempSync(join(tmpdir(), "touchmark-mtconnect-"));
@@ -33,8 +34,9 @@ let devnet: RunningDevnet;
 let mia: WorkflowClient;
 
 beforeAll(async () => {
-  for (const name of ["mtconnect", "qif"]) cpSync(join(ROOT, "examples/integrations", name), directory, { recursive: true });
-  devnet = await startDevnet(home);
+  for (const name of ["mtconnect", "qif"])
+    cpSync(join(ROOT, "examples/integrations", name), directory, { recursive: true });
+  devnet = await startMembersDevnet(home);
   mia = await new Actors(existingDevnet(home), new AbortController().signal).as("mia");
 });
 
@@ -71,7 +73,7 @@ async function startJob(title: string, qty: number, flags = ""): Promise<string>
 async function eventsDuring(job: string) {
   const { apis, trusted } = mia.options;
   const events: Readonly<Record<string, unknown>>[] = [];
-  for await (const item of readVerifiedEvents({ apis, trusted, from: "0.0" })) {
+  for await (const item of readVerifiedEvents({ apis, trusted, from: "0.0", onWithheld: () => undefined })) {
     const event: Readonly<Record<string, unknown>> = Object(toJson(registry.eventSchema, item.event));
     if (event["job"] === job || events.length > 0) events.push(event);
     if (event["job"] === job && event["kind"] === "job.completed") break;
@@ -93,7 +95,10 @@ async function inspectionsOf(serial: string) {
 }
 
 function writeConfig(name: string, inputs: readonly object[]): string {
-  const config = { buffer: { directory: `${name}-buffer` }, inputs: inputs.map((it) => ({ type: "mtconnect", ...it })) };
+  const config = {
+    buffer: { directory: `${name}-buffer` },
+    inputs: inputs.map((it) => ({ type: "mtconnect", ...it })),
+  };
   writeFileSync(join(directory, `${name}.yaml`), JSON.stringify(config));
   return `--config ${name}.yaml --as mia-printer`;
 }
@@ -106,34 +111,50 @@ test.each(["mtconnect", "qif"])("the commands in %s.md succeed and print the out
   expect(await runPage(join(ROOT, `docs/guide/integrations/${name}.md`))).toContain("$ touchmark");
 });
 
-test.skipIf(!hasData)("N-566 NIST's two cover logs become job steps, and its results give 20 covers with one failure", async () => {
-  const job = await startJob("Cover", 20, `--step milling --qif "${COVER_RESULTS}"`);
-  const logs = ["01", "06"].map((it) => ({ name: `cover-${it}`, file: machineData(`mtconnect-nist/Cover-Hurco04-${it}of20.txt`), steps: { name: "milling" } }));
-  const replay = `gateway ${writeConfig("covers", logs)} --until-done`;
-  const inspect = `job inspect Cover --qif "${COVER_RESULTS}" --as ivo`;
-  const output = await touchmark(replay, replay, "job finish Cover --as mia", inspect, inspect, "unit show COVER-20");
-  expect(output).toMatch(/Recorded 20 inspections: 19 passed and 1 failed.*already recorded/s);
-  expect(output).toMatch(/failed because +Flatness 1 0.078mm \(0mm to 0.05mm\)/);
+test.skipIf(!hasData)(
+  "N-566 NIST's two cover logs become job steps, and its results give 20 covers with one failure",
+  async () => {
+    const job = await startJob("Cover", 20, `--step milling --qif "${COVER_RESULTS}"`);
+    const logs = ["01", "06"].map((it) => ({
+      name: `cover-${it}`,
+      file: machineData(`mtconnect-nist/Cover-Hurco04-${it}of20.txt`),
+      steps: { name: "milling" },
+    }));
+    const replay = `gateway ${writeConfig("covers", logs)} --until-done`;
+    const inspect = `job inspect Cover --qif "${COVER_RESULTS}" --as ivo`;
+    const output = await touchmark(
+      replay,
+      replay,
+      "job finish Cover --as mia",
+      inspect,
+      inspect,
+      "unit show COVER-20",
+    );
+    expect(output).toMatch(/Recorded 20 inspections: 19 passed and 1 failed.*already recorded/s);
+    expect(output).toMatch(/failed because +Flatness 1 0.078mm \(0mm to 0.05mm\)/);
 
-  const steps = (await eventsDuring(job))("job.stepRecorded");
-  expect(steps.map((it) => `${timeText(it["from"])} ${timeText(it["to"])} ${it["step"]}`).sort()).toEqual([
-    "02-07T16:02:39 02-07T16:20:21 milling",
-    "02-07T18:46:49 02-07T18:53:00 milling:interrupted",
-    "02-07T19:01:21 02-07T19:02:54 milling",
-    "02-10T10:07:42 02-10T10:26:06 milling",
-    "02-10T11:52:58 02-10T12:09:04 milling",
-    "02-10T18:33:01 02-10T18:34:21 milling",
-    "02-10T18:47:09 02-10T18:48:30 milling",
-  ]);
+    const steps = (await eventsDuring(job))("job.stepRecorded");
+    expect(steps.map((it) => `${timeText(it["from"])} ${timeText(it["to"])} ${it["step"]}`).sort()).toEqual([
+      "02-07T16:02:39 02-07T16:20:21 milling",
+      "02-07T18:46:49 02-07T18:53:00 milling:interrupted",
+      "02-07T19:01:21 02-07T19:02:54 milling",
+      "02-10T10:07:42 02-10T10:26:06 milling",
+      "02-10T11:52:58 02-10T12:09:04 milling",
+      "02-10T18:33:01 02-10T18:34:21 milling",
+      "02-10T18:47:09 02-10T18:48:30 milling",
+    ]);
 
-  const digest = sha256(COVER_RESULTS);
-  expect(sha256(await download(/Recorded 20.*?(file1\w+)/s.exec(output)?.[1]))).toBe(digest);
-  for (let number = 1; number <= 20; number++) {
-    const inspections = await inspectionsOf(`COVER-${number}`);
-    expect(inspections.map((it) => [it.verdict, bytesToHex(it.digest)])).toEqual([[number === 20 ? "FAIL" : "PASS", digest]]);
-  }
-  await expectFailureInPassport("COVER-20");
-});
+    const digest = sha256(COVER_RESULTS);
+    expect(sha256(await download(/Recorded 20.*?(file1\w+)/s.exec(output)?.[1]))).toBe(digest);
+    for (let number = 1; number <= 20; number++) {
+      const inspections = await inspectionsOf(`COVER-${number}`);
+      expect(inspections.map((it) => [it.verdict, bytesToHex(it.digest)])).toEqual([
+        [number === 20 ? "FAIL" : "PASS", digest],
+      ]);
+    }
+    await expectFailureInPassport("COVER-20");
+  },
+);
 
 async function expectFailureInPassport(serial: string): Promise<void> {
   const { id: unit } = await resolveUnit(mia, serial);
@@ -151,13 +172,21 @@ async function expectFailureInPassport(serial: string): Promise<void> {
   expect(await shown.count()).toBe(28);
 }
 
-test.skipIf(!hasData)("N-562 NIST's plates, with 38 characteristics each, get the file's verdicts", async () => {
-  await startJob("Plate", 20, `--qif "${PLATE_RESULTS}"`);
-  const output = await touchmark("job finish Plate --as mia", `job inspect --qif "${PLATE_RESULTS}" --maker mia --prefix PLATE --as ivo`);
-  const verdicts = readFileSync(PLATE_RESULTS, "utf8").match(/(?<=<InspectionStatus>\s*<InspectionStatusEnum>)\w+/g);
-  expect(output.match(/PASS(?= +now)|FAIL(?= +now)/g)).toEqual(verdicts);
-  expect(output).not.toContain("in the file, but");
-});
+test.skipIf(!hasData)(
+  "N-562 NIST's plates, with 38 characteristics each, get the file's verdicts",
+  async () => {
+    await startJob("Plate", 20, `--qif "${PLATE_RESULTS}"`);
+    const output = await touchmark(
+      "job finish Plate --as mia",
+      `job inspect --qif "${PLATE_RESULTS}" --maker mia --prefix PLATE --as ivo`,
+    );
+    const verdicts = readFileSync(PLATE_RESULTS, "utf8").match(
+      /(?<=<InspectionStatus>\s*<InspectionStatusEnum>)\w+/g,
+    );
+    expect(output.match(/PASS(?= +now)|FAIL(?= +now)/g)).toEqual(verdicts);
+    expect(output).not.toContain("in the file, but");
+  },
+);
 
 test("N-562 a mismatch records nothing, and a partial import is completed later without a duplicate", async () => {
   await startJob("Ring", 2, "--tolerance Bore=12.7mm+-0.1mm");
@@ -185,10 +214,41 @@ test("N-562 the units of another job do not match, and a failed unit is not insp
   expect(await inspectionsOf("DISC-1")).toHaveLength(1);
 });
 
+test("N-563 a data item feeds a meter, and a malformed line is kept without losing the others", async () => {
+  await startJob("Spindle", 1);
+  await touchmark(
+    "job finish Spindle --as mia",
+    "service plan Spindle --max-rate hours=100000/1s --as ben",
+    "key new spindle-meter --insecure-plain-keys",
+    "service authorise SPINDLE-1 --to certifier --as mia",
+    "meter bind SPINDLE-1 --device spindle-meter --as certifier",
+  );
+  const unit = idToText("unit", (await resolveUnit(mia, "SPINDLE-1")).id);
+  const time = new Date().toISOString();
+  writeFileSync(join(directory, "hours.txt"), `yesterday|Spindle_Time|1\n${time}|Spindle_Time|25300\n`);
+  const values = { hours: { observation: "Spindle_Time", "divide-by": 3_600 } };
+  const flags = writeConfig("hours", [
+    { file: "hours.txt", meters: [{ unit, key: "spindle-meter", values }] },
+  ]);
+  await touchmark(`gateway ${flags} --until-done`);
+  expect(await touchmark("meter show SPINDLE-1")).toMatch(/hours.*\b7\b/);
+  expect(await touchmark("gateway status --config hours.yaml")).toMatch(
+    /hours.txt:1: expected a timestamp.*\n +yesterday\|Spindle_Time\|1/,
+  );
+});
+
 /** Runs a gateway until the agent's data is in its buffer and `during` has finished, and then kills it. */
-async function runAndKill(flags: string, agent: SimulatedAgent, during?: (output: () => string) => Promise<unknown>) {
+async function runAndKill(
+  flags: string,
+  agent: SimulatedAgent,
+  during?: (output: () => string) => Promise<unknown>,
+) {
   agent.requested.length = 0;
-  const child = spawn(process.execPath, [join(ROOT, "scripts/touchmark.ts"), "gateway", ...flags.split(" ")], options);
+  const child = spawn(
+    process.execPath,
+    [join(ROOT, "scripts/touchmark.ts"), "gateway", ...flags.split(" ")],
+    options,
+  );
   const ended = once(child, "close");
   let output = "";
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => (output += text));
@@ -205,7 +265,7 @@ async function runAndKill(flags: string, agent: SimulatedAgent, during?: (output
 }
 
 function waitUntil(isDone: () => boolean): Promise<unknown> {
-  return vi.waitUntil(isDone, { timeout: 120_000 });
+  return vi.waitUntil(isDone, { timeout: 60_000 });
 }
 
 test("N-565 an agent's data survives kill -9 and outages of the agent and the ledger, and only real losses are gaps", async () => {
@@ -229,7 +289,7 @@ test("N-565 an agent's data survives kill -9 and outages of the agent and the le
   agent.add("state", "READY", "ACTIVE");
   await runAndKill(flags, agent);
   agent.restart();
-  devnet = await startDevnet(home);
+  devnet = await startMembersDevnet(home);
   await runAndKill(flags, agent, (output) => waitUntil(() => output().includes("recorded interrupted step")));
 
   await touchmark("job finish Shaft --as mia");

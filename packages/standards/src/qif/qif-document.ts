@@ -166,7 +166,9 @@ class QifReader {
   /** Some exporters list an extra component without a serial number. */
   private serialOf(results: XmlElement): string | undefined {
     const ids = childAt(results, "ActualComponentIds")?.children ?? [];
-    const [serial, other] = new Set(ids.flatMap((it) => childAt(this.target(it), "SerialNumber")?.text || []));
+    const [serial, other] = new Set(
+      ids.flatMap((it) => childAt(this.target(it), "SerialNumber")?.text || []),
+    );
     return other === undefined ? serial : undefined;
   }
 

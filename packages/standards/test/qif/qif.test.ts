@@ -7,7 +7,10 @@ import { qifTolerances, readQif } from "../../src/index.ts";
 import { compareWithDesign } from "../../src/qif/qif-comparison.ts";
 
 /** In inches. The bore is 0.5 ± 0.002, and that of serial number 1 measures 0.5004. */
-const FLANGE = readFileSync(join(import.meta.dirname, "../../../../examples/integrations/qif/flange.qif"), "utf8");
+const FLANGE = readFileSync(
+  join(import.meta.dirname, "../../../../examples/integrations/qif/flange.qif"),
+  "utf8",
+);
 const NO_UNITS = FLANGE.replace(/<FileUnits>.*<\/FileUnits>/s, "");
 const BORE = { code: "Bore", nominal: 12_700_000, lower: 12_649_200, upper: 12_750_800, unit: "nm" };
 const FACE = { code: "Face", nominal: 0, lower: 0, upper: 25_400, unit: "nm" };
@@ -26,10 +29,17 @@ async function tolerancesOf(text: string, units?: readonly string[]) {
 }
 
 test("N-561 inches become nanometres exactly, in QIF 2 and with the element names of QIF 3", async () => {
-  const renamed = FLANGE.replaceAll("MeasurementsResults", "Results").replaceAll("CharacteristicActual", "CharacteristicMeasurement");
+  const renamed = FLANGE.replaceAll("MeasurementsResults", "Results").replaceAll(
+    "CharacteristicActual",
+    "CharacteristicMeasurement",
+  );
   for (const text of [FLANGE, renamed]) {
     expect(await tolerancesOf(text)).toEqual({ tolerances: [BORE, FACE], warnings: [] });
-    expect(await compare(text)).toMatchObject({ results: [{ value: 12_710_160 }, { value: 10_160 }], problems: [], warnings: [] });
+    expect(await compare(text)).toMatchObject({
+      results: [{ value: 12_710_160 }, { value: 10_160 }],
+      problems: [],
+      warnings: [],
+    });
   }
 });
 
@@ -37,8 +47,16 @@ test.each([
   ["a unit of its own", FLANGE.replace("<Value>0.5004", '<Value linearUnit="mm">12.7'), 12_700_000],
   ["an exponent", FLANGE.replace("0.5004", "5.004E-1"), 12_710_160],
   ["floating-point noise at the limit", FLANGE.replace("0.5004", "0.50200000000000011"), BORE.upper],
-  ["a unit that only a factor defines", FLANGE.replace(">inch<", ">foot<").replace("0.0254", "0.3048"), 152_521_920],
-  ["a PMI unit", FLANGE.replace("</PrimaryUnits>", "<PMILinearUnit><UnitName>cm</UnitName></PMILinearUnit>$&"), 5_004_000],
+  [
+    "a unit that only a factor defines",
+    FLANGE.replace(">inch<", ">foot<").replace("0.0254", "0.3048"),
+    152_521_920,
+  ],
+  [
+    "a PMI unit",
+    FLANGE.replace("</PrimaryUnits>", "<PMILinearUnit><UnitName>cm</UnitName></PMILinearUnit>$&"),
+    5_004_000,
+  ],
 ])("N-561 a value with %s is converted", async (_, text, value) => {
   expect((await compare(text)).results[0]?.value).toBe(value);
 });
@@ -55,7 +73,13 @@ test("N-561 a file without units is read as millimetres with a warning, unless t
 
 test("N-561 radians become millidegrees, and the limits are rounded inwards", async () => {
   const { tolerances } = await tolerancesOf(FLANGE.replaceAll("Diameter", "Angle"), ["rad"]);
-  expect(tolerances[0]).toEqual({ code: "Bore", nominal: 28_648, lower: 28_534, upper: 28_762, unit: "mdeg" });
+  expect(tolerances[0]).toEqual({
+    code: "Bore",
+    nominal: 28_648,
+    lower: 28_534,
+    upper: 28_762,
+    unit: "mdeg",
+  });
 });
 
 test("N-561 a point's profile tolerance lies on both sides of the surface", async () => {
@@ -70,7 +94,10 @@ test.each([
   ["-7.6", -8, true],
 ])("N-561 %s um is recorded as %d um for a tolerance of ±100 um", async (text, value, isWithin) => {
   const design = [{ code: "Bore", nominal: 0, lower: -100, upper: 100, unit: "um" }];
-  const { results, warnings } = await compare(FLANGE.replace("<Value>0.5004", `<Value linearUnit="um">${text}`), design);
+  const { results, warnings } = await compare(
+    FLANGE.replace("<Value>0.5004", `<Value linearUnit="um">${text}`),
+    design,
+  );
   expect(results).toMatchObject([{ value, isWithin }]);
   expect(warnings).toEqual([
     "The design does not have these characteristics, so they are only in the report: Face.",
@@ -95,7 +122,9 @@ test("N-562 long and repeated names get distinct codes, which match the file aga
   const { tolerances } = await tolerancesOf(text);
   expect(new Set(tolerances.map((it) => it.code)).size).toBe(2);
   expect(tolerances.map((it) => Buffer.byteLength(it.code))).toEqual([31, 31]);
-  expect(await compare(text, tolerances)).toMatchObject({ results: [{ value: 12_710_160 }, { value: 10_160 }] });
+  expect(await compare(text, tolerances)).toMatchObject({
+    results: [{ value: 12_710_160 }, { value: 10_160 }],
+  });
 });
 
 test("N-561 a characteristic with one limit is left out with a warning", async () => {
@@ -106,8 +135,14 @@ test("N-561 a characteristic with one limit is left out with a warning", async (
 });
 
 test("N-562 a missing value and a value of another quantity are problems", async () => {
-  const { problems } = await compare(FLANGE, [{ ...BORE, unit: "mg" }, { ...FACE, code: "Rim" }]);
-  expect(problems).toEqual(["the file has no value for: Rim", "the design and the file measure different quantities for: Bore"]);
+  const { problems } = await compare(FLANGE, [
+    { ...BORE, unit: "mg" },
+    { ...FACE, code: "Rim" },
+  ]);
+  expect(problems).toEqual([
+    "the file has no value for: Rim",
+    "the design and the file measure different quantities for: Bore",
+  ]);
 });
 
 test.each([

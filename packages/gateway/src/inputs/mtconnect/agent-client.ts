@@ -34,7 +34,9 @@ async function download(
     return { status: response.status, body: Buffer.concat(chunks) };
   } catch (error) {
     const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-    throw new Error(`cannot read ${url}: ${cause instanceof Error ? cause.message : cause}`, { cause: error });
+    throw new Error(`cannot read ${url}: ${cause instanceof Error ? cause.message : cause}`, {
+      cause: error,
+    });
   }
 }
 

@@ -28,13 +28,16 @@ test("N-565 the first run starts at the current values, and a restart continues 
   expect(await read()).toEqual(["system=NORMAL", "normal system:7"]);
 });
 
-test.each([false, true])("N-565 a full buffer is read in pages without a gap (strict agent: %s)", async (isStrict) => {
-  const { agent, read } = await connect(4);
-  agent.isStrict = isStrict;
-  await read();
-  agent.add("load", "1", "2", "3", "4");
-  expect(await read()).toEqual(["load=1", "load=2", "load=3", "load=4"]);
-});
+test.each([false, true])(
+  "N-565 a full buffer is read in pages without a gap (strict agent: %s)",
+  async (isStrict) => {
+    const { agent, read } = await connect(4);
+    agent.isStrict = isStrict;
+    await read();
+    agent.add("load", "1", "2", "3", "4");
+    expect(await read()).toEqual(["load=1", "load=2", "load=3", "load=4"]);
+  },
+);
 
 test("N-565 an overrun is reported as a gap, and an alarm that was raised during it is recovered", async () => {
   const { agent, read } = await connect(3);
@@ -51,40 +54,54 @@ test.each([
   ["has passed the old sequence number", ["7", "8", "9"], false, "restarted (instance 1 is now 2)"],
   ["is behind the old sequence number", [], false, "restarted (instance 1 is now 2)"],
   ["keeps its instance id", [], true, "sequence went back from 3 to 1"],
-])("N-565 a restarted agent that %s is a gap, and is read from its start", async (_, loads, keepsInstanceId, reason) => {
-  const { agent, read } = await connect();
-  agent.add("load", "1", "2");
-  await read();
-  agent.restart({ keepsInstanceId });
-  agent.add("load", ...loads);
-  expect(await read()).toEqual([
-    expect.stringContaining(reason),
-    ...["run=UNAVAILABLE", "execution=UNAVAILABLE", ...loads.map((it) => `load=${it}`)],
-  ]);
-});
+])(
+  "N-565 a restarted agent that %s is a gap, and is read from its start",
+  async (_, loads, keepsInstanceId, reason) => {
+    const { agent, read } = await connect();
+    agent.add("load", "1", "2");
+    await read();
+    agent.restart({ keepsInstanceId });
+    agent.add("load", ...loads);
+    expect(await read()).toEqual([
+      expect.stringContaining(reason),
+      ...["run=UNAVAILABLE", "execution=UNAVAILABLE", ...loads.map((it) => `load=${it}`)],
+    ]);
+  },
+);
 
 test.each([
   ["is cut off", (xml: string) => xml.slice(0, -30), /sample\?from=2&count=99, line \d+: malformed XML/],
   ["never arrives", () => undefined, /cannot read http.*sample/],
   ["is a web page", () => "<html/>", /line 1: expected <MTConnectStreams>/],
-  ["lacks a sequence number", (xml: string) => xml.replace(' sequence="3"', ""), /line 4: <Load> has no valid sequence/],
-])("N-565 a response that %s is an error, and the next attempt loses nothing", async (_, corrupt, message) => {
-  const { agent, recorder, read } = await connect();
-  await read();
-  agent.add("load", "1", "2");
-  agent.corrupt = corrupt;
-  await expect(recorder.run()).rejects.toThrow(message);
-  agent.corrupt = (xml) => xml;
-  expect(await read()).toEqual(["load=1", "load=2"]);
-});
+  [
+    "lacks a sequence number",
+    (xml: string) => xml.replace(' sequence="3"', ""),
+    /line 4: <Load> has no valid sequence/,
+  ],
+])(
+  "N-565 a response that %s is an error, and the next attempt loses nothing",
+  async (_, corrupt, message) => {
+    const { agent, recorder, read } = await connect();
+    await read();
+    agent.add("load", "1", "2");
+    agent.corrupt = corrupt;
+    await expect(recorder.run()).rejects.toThrow(message);
+    agent.corrupt = (xml) => xml;
+    expect(await read()).toEqual(["load=1", "load=2"]);
+  },
+);
 
 test("N-565 an observation that the agent sends again is dropped, and one with a bad timestamp is set aside", async () => {
   const { agent, read } = await connect();
   await read();
   agent.add("load", "1", "2");
   const repeated = '<Load dataItemId="load" sequence="1" timestamp="2024-05-01T08:00:00Z">0</Load>';
-  agent.corrupt = (xml) => xml.replace("2024-05-01T08:00:01.000Z", "noon").replace("</Samples>", `${repeated}$&`);
-  expect(await read()).toEqual([expect.stringMatching(/^malformed: .*line 3: .* timestamp "noon"/), "load=2"]);
+  agent.corrupt = (xml) =>
+    xml.replace("2024-05-01T08:00:01.000Z", "noon").replace("</Samples>", `${repeated}$&`);
+  expect(await read()).toEqual([
+    expect.stringMatching(/^malformed: .*line 3: .* timestamp "noon"/),
+    "load=2",
+  ]);
 });
 
 test("an agent with several devices needs the device's name", async () => {

@@ -28,14 +28,25 @@ test.each([
   ["a final pipe and a duration", [`${T}@1.5|a|1|`], ["a=1"]],
   ["a quoted pipe", [`${T}|a|"x\\|y"|dir|C:\\|b|2`], ["a=x|y", "dir=C:\\", "b=2"]],
   ["values that look like a condition", [`${T}|a|UNAVAILABLE|b|1|c|2`], ["a=UNAVAILABLE", "b=1", "c=2"]],
-  ["a condition after a value", [`${T}|a|1|oil|Warning|7||LOW|Add|oil`], ["a=1", "oil=WARNING", "warning oil:7 Add|oil"]],
-  ["commands and assets", ["* PONG 10", `${T}|@ASSET@|1|Tool|--multiline--A`, "<a/>", "--multiline--A", `${T}|a|1`], ["a=1"]],
+  [
+    "a condition after a value",
+    [`${T}|a|1|oil|Warning|7||LOW|Add|oil`],
+    ["a=1", "oil=WARNING", "warning oil:7 Add|oil"],
+  ],
+  [
+    "commands and assets",
+    ["* PONG 10", `${T}|@ASSET@|1|Tool|--multiline--A`, "<a/>", "--multiline--A", `${T}|a|1`],
+    ["a=1"],
+  ],
 ])("N-563 a log with %s is read", async (_, lines, expected) => {
   expect((await replay(lines)).texts).toEqual(expected);
 });
 
 test("N-563 a Devices file identifies keys by id, name and source, and gives their form", async () => {
-  const lines = [`${T}|e1|ACTIVE|Sload|4|note|12|Door open|amps|2|100|1 2|Mill:load|5|Lathe:load|6`, `${T}|c1|BROKEN||||`];
+  const lines = [
+    `${T}|e1|ACTIVE|Sload|4|note|12|Door open|amps|2|100|1 2|Mill:load|5|Lathe:load|6`,
+    `${T}|c1|BROKEN||||`,
+  ];
   expect((await replay(lines, DEVICES)).texts).toEqual([
     ...["run=ACTIVE", "execution=ACTIVE", "load=4", "note=Door open", "amps=1 2", "load=5"],
     'malformed: mill.txt:2: the condition "c1" is "BROKEN", not NORMAL, WARNING, FAULT or UNAVAILABLE',
@@ -43,15 +54,21 @@ test("N-563 a Devices file identifies keys by id, name and source, and gives the
 });
 
 test.each([
-  ["2024-02-30T08:00:00Z|a|1", '2: expected a timestamp such as 2024-05-01T08:00:00Z, got "2024-02-30T08:00:00Z"'],
+  [
+    "2024-02-30T08:00:00Z|a|1",
+    '2: expected a timestamp such as 2024-05-01T08:00:00Z, got "2024-02-30T08:00:00Z"',
+  ],
   [`${T}|speed`, '2: the key "speed" has no value'],
   [`${T}||1`, "2: field 2 should be a key, but is empty"],
   [T, "2: the timestamp is not followed by a key and a value"],
-])("N-563 the malformed line %s is kept with its place, and the other lines are read", async (line, reason) => {
-  const { texts, recorder } = await replay([`${T}|a|1`, line, `${T}|a|2`]);
-  expect(texts).toEqual(["a=1", `malformed: mill.txt:${reason}`, "a=2"]);
-  expect(recorder.items[1]).toMatchObject({ data: line });
-});
+])(
+  "N-563 the malformed line %s is kept with its place, and the other lines are read",
+  async (line, reason) => {
+    const { texts, recorder } = await replay([`${T}|a|1`, line, `${T}|a|2`]);
+    expect(texts).toEqual(["a=1", `malformed: mill.txt:${reason}`, "a=2"]);
+    expect(recorder.items[1]).toMatchObject({ data: line });
+  },
+);
 
 test("N-563 an asset without its end does not hide the rest of the log", async () => {
   const { texts } = await replay([`${T}|@ASSET@|1|Tool|--multiline--A`, "<a", `${T}|a|1`]);
@@ -87,7 +104,9 @@ function follow() {
   const recorder = new Recorder({ file, follow: "true", interval: "10ms" });
   const write = (value: number, path = file) => appendFileSync(path, `${T}|a|${value}\n`);
   const readTo = (value: number) =>
-    recorder.runUntil(() => recorder.items.some((it) => it.kind === "observation" && it.value === `${value}`));
+    recorder.runUntil(() =>
+      recorder.items.some((it) => it.kind === "observation" && it.value === `${value}`),
+    );
   return { file, write, readTo };
 }
 

@@ -11,7 +11,9 @@ const NIST = "mtconnect-nist";
 function countValues(log: string): number {
   const lines = log.split("\n").filter((it) => /^20[^|]*\|[^@]/.test(it));
   const count = (line: string) =>
-    /^[^|]*\|[^|]*\|(?:normal|warning|fault|unavailable)\|\d*\|\|\|/i.test(line) ? 1 : (line.split("|").length - 1) / 2;
+    /^[^|]*\|[^|]*\|(?:normal|warning|fault|unavailable)\|\d*\|\|\|/i.test(line)
+      ? 1
+      : (line.split("|").length - 1) / 2;
   return lines.reduce((sum, it) => sum + count(it), 0);
 }
 
@@ -60,7 +62,9 @@ describe.skipIf(!hasMachineData())("real machines", () => {
     ["mtconnect-okuma/Devices.xml", 2],
   ])("%s has %d devices, each with an execution item", (path, count) => {
     const devices = readDevices(path, parseXml(path, readFileSync(machineData(path))));
-    const usable = devices.filter(({ items }) => [...items.values()].some((it) => (it.alias ?? it.name) === "execution"));
+    const usable = devices.filter(({ items }) =>
+      [...items.values()].some((it) => (it.alias ?? it.name) === "execution"),
+    );
     expect([devices.length, usable.length]).toEqual([count, count]);
   });
 });
