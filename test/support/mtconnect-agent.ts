@@ -11,7 +11,6 @@ const DEVICES = `<Devices><Agent name="Agent" uuid="a"/>
 <Device name="Lathe" uuid="l"><DataItems><DataItem id="lathe" type="EXECUTION" category="EVENT"/></DataItems></Device>
 </Devices>`;
 const GROUPS = { load: "Samples", state: "Events", system: "Condition" } as const;
-const START_MS = Date.parse("2024-05-01T08:00:00Z");
 
 interface Entry {
   readonly sequence: number;
@@ -39,7 +38,7 @@ export class SimulatedAgent {
   readonly requested: number[] = [];
   private next = 1;
   private instance = 1;
-  private seconds = 0;
+  private timeMs = Date.now();
   private buffer: Entry[] = [];
   private readonly latest = new Map<string, Entry>();
   private readonly bufferSize: number;
@@ -65,10 +64,10 @@ export class SimulatedAgent {
     this.server.close().closeAllConnections();
   }
 
-  /** Each value is one second after the one before. */
+  /** Each value is one millisecond after the one before. */
   add(id: Entry["id"], ...values: readonly string[]): void {
     for (const value of values) {
-      const time = new Date(START_MS + 1_000 * this.seconds++).toISOString();
+      const time = new Date(this.timeMs++).toISOString();
       const entry = { sequence: this.next++, id, value, time };
       this.buffer = [...this.buffer, entry].slice(-this.bufferSize);
       this.latest.set(id, entry);

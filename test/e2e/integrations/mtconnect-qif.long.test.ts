@@ -121,7 +121,7 @@ test.skipIf(!hasData)(
       steps: { name: "milling" },
     }));
     const replay = `gateway ${writeConfig("covers", logs)} --until-done`;
-    const inspect = `job inspect Cover --qif "${COVER_RESULTS}" --as ivo`;
+    const inspect = `job inspect ${job} --qif "${COVER_RESULTS}" --as ivo`;
     const output = await touchmark(
       replay,
       replay,
@@ -189,9 +189,12 @@ test.skipIf(!hasData)(
 );
 
 test("N-562 a mismatch records nothing, and a partial import is completed later without a duplicate", async () => {
-  await startJob("Ring", 2, "--tolerance Bore=12.7mm+-0.1mm");
-  const inspect = "job inspect Ring --qif flange.qif --as ivo";
-  const refused = await touchmark("job finish Ring --qty 1 --as mia", `${inspect} # fails`);
+  const job = await startJob("Ring", 2, "--tolerance Bore=12.7mm+-0.1mm");
+  const inspect = `job inspect ${job} --qif flange.qif --as ivo`;
+  const refused = await touchmark(
+    "job finish Ring --qty 1 --as mia",
+    "job inspect Ring --qif flange.qif --as mia # fails",
+  );
   expect(refused).toContain("Serial number 2: the job made no such unit with the prefix RING.");
   expect(await inspectionsOf("RING-1")).toEqual([]);
   const output = await touchmark(`${inspect} --partial`, "job finish Ring --as mia", inspect);
@@ -202,13 +205,13 @@ test("N-562 a mismatch records nothing, and a partial import is completed later 
 });
 
 test("N-562 the units of another job do not match, and a failed unit is not inspected again", async () => {
-  await startJob("Disc", 2, "--qif flange.qif");
+  const job = await startJob("Disc", 2, "--qif flange.qif");
   writeFileSync(join(directory, "again.qif"), `${readFileSync(join(directory, "flange.qif"))}\n`);
   const output = await touchmark(
     "job finish Disc --as mia",
-    "job inspect Disc --qif flange.qif --prefix RING --as ivo # fails",
-    "job inspect Disc --qif flange.qif --as ivo",
-    "job inspect Disc --qif again.qif --as ivo # fails",
+    `job inspect ${job} --qif flange.qif --prefix RING --as ivo # fails`,
+    `job inspect ${job} --qif flange.qif --as ivo`,
+    `job inspect ${job} --qif again.qif --as ivo # fails`,
   );
   expect(output).toMatch(/2 of 2 results.*Serial number 2: the unit has failed another inspection/s);
   expect(await inspectionsOf("DISC-1")).toHaveLength(1);
@@ -290,7 +293,7 @@ test("N-565 an agent's data survives kill -9 and outages of the agent and the le
   await runAndKill(flags, agent);
   agent.restart();
   devnet = await startMembersDevnet(home);
-  await runAndKill(flags, agent, (output) => waitUntil(() => output().includes("recorded interrupted step")));
+  await runAndKill(flags, agent, (output) => waitUntil(() => /recorded event \d+ \(interrupted step/.test(output())));
 
   await touchmark("job finish Shaft --as mia");
   const events = await eventsDuring(job);

@@ -4,6 +4,7 @@ import {
   type Characteristic,
   formatFailures,
   type Id,
+  InputError,
   idToText,
   jobs,
   publicJobs,
@@ -54,7 +55,12 @@ interface InspectFlags extends QifFlags {
 /** Uses the public record, because a laboratory may not read the rest of the job. */
 async function findPublicJob({ client }: Task, text: string): Promise<Id<"job">> {
   const { noun, path, idKind } = jobs;
-  return (await resolve(client, { ...publicJobs, noun, path, idKind }, text)).id;
+  const found = await resolve(client, { ...publicJobs, noun, path, idKind }, text).catch((error: unknown) => {
+    if (!(error instanceof InputError) || error.code !== "NOT_FOUND") throw error;
+    const advice = `${error.advice}\nIf the node restricts reading, give the job's full id, or --maker and --prefix instead of the job.`;
+    throw new InputError(error.message, advice, error.code);
+  });
+  return found.id;
 }
 
 function printImport(task: Task, { inspections, problems, digest, ...stored }: QifImport): void {

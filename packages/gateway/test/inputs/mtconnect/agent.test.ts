@@ -97,7 +97,7 @@ test("N-565 an observation that the agent sends again is dropped, and one with a
   agent.add("load", "1", "2");
   const repeated = '<Load dataItemId="load" sequence="1" timestamp="2024-05-01T08:00:00Z">0</Load>';
   agent.corrupt = (xml) =>
-    xml.replace("2024-05-01T08:00:01.000Z", "noon").replace("</Samples>", `${repeated}$&`);
+    xml.replace(/(?<=sequence="2" timestamp=")[^"]*/, "noon").replace("</Samples>", `${repeated}$&`);
   expect(await read()).toEqual([
     expect.stringMatching(/^malformed: .*line 3: .* timestamp "noon"/),
     "load=2",
