@@ -293,7 +293,9 @@ test("N-565 an agent's data survives kill -9 and outages of the agent and the le
   await runAndKill(flags, agent);
   agent.restart();
   devnet = await startMembersDevnet(home);
-  await runAndKill(flags, agent, (output) => waitUntil(() => /recorded event \d+ \(interrupted step/.test(output())));
+  await runAndKill(flags, agent, (output) =>
+    waitUntil(() => /recorded event \d+ \(interrupted step/.test(output())),
+  );
 
   await touchmark("job finish Shaft --as mia");
   const events = await eventsDuring(job);
