@@ -1,0 +1,2 @@
+invoices:
+  parties: parties.yaml

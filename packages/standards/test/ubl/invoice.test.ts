@@ -1,0 +1,159 @@
+import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
+import { Prng } from "../../../core/src/index.ts";
+import { type Charge, parseParties, ublInvoice } from "../../src/index.ts";
+import { COUNTRY_CODES, CURRENCY_CODES } from "../../src/ubl/iso-codes.ts";
+import { CATEGORIES, CHARGE, randomInvoice } from "./random-invoice.ts";
+import { brokenRules, exampleNames, isAbsent, readOfficial, siblingOrder, textsAt } from "./schematron.ts";
+
+const PARTIES = `
+parties:
+  mia: { name: Mia GmbH, country: DE, vat-id: DE123456789 }
+  cy: { name: Cy BV, country: NL }
+vat: { category: S, rate: 19 }
+`;
+
+function invoice(change: Partial<Charge> = {}, parties = PARTIES): string {
+  return ublInvoice({ ...CHARGE, ...change }, parseParties("parties.yaml", parties));
+}
+
+function randomInvoices(count: number) {
+  return Array.from({ length: count }, (_, seed) => {
+    const { charge, parties } = randomInvoice(new Prng(seed), CATEGORIES[seed % CATEGORIES.length] ?? "S");
+    return { seed, charge, xml: invoice(charge, parties) };
+  });
+}
+
+describe.skipIf(isAbsent)("the official Schematron", () => {
+  const examples = exampleNames().toSorted((a, b) => readOfficial(a).length - readOfficial(b).length);
+
+  test("the evaluator accepts the official examples", () => {
+    expect(examples).toHaveLength(11);
+    for (const name of examples.slice(0, sampleSize({ quick: 2, full: 11 })))
+      expect(brokenRules(readOfficial(name)), name).toEqual([]);
+  });
+
+  test.each([
+    ["BR-CO-16", /(?<=PayableAmount[^>]*>)100.00/, "100.01"],
+    ["BR-CL-04", "<cbc:DocumentCurrencyCode>EUR", "<cbc:DocumentCurrencyCode>DEM"],
+    ["BR-S-02", /<cac:PartyTaxScheme>.*?<\/cac:PartyTaxScheme>/s, ""],
+    ["UBL-DT-01", /(?<=PayableAmount[^>]*>)100.00/, "100.000"],
+  ])("the evaluator catches an invoice that breaks %s", (rule, from, to) => {
+    expect(brokenRules(invoice().replace(from, to))).toContain(rule);
+  });
+
+  test("N-628 random invoices in every VAT category break no fatal rule", () => {
+    for (const { seed, xml } of randomInvoices(sampleSize({ quick: 7, full: 350 })))
+      expect(brokenRules(xml), `seed ${seed}`).toEqual([]);
+  }, 900_000);
+
+  test("N-628 random invoices cause no warning", () => {
+    for (const { seed, xml } of randomInvoices(sampleSize({ quick: 0, full: 14 }) + 1))
+      expect(brokenRules(xml, "warning"), `seed ${seed}`).toEqual([]);
+  });
+
+  test("N-628 every two sibling elements are in the order in which an official example has them", () => {
+    const official = new Set(examples.flatMap((it) => siblingOrder(readOfficial(it))));
+    const ours = new Set(randomInvoices(28).flatMap((it) => siblingOrder(it.xml)));
+    expect([...ours].filter((it) => !official.has(it))).toEqual([]);
+  });
+
+  test("N-626 the Schematron knows every currency and country that a parties file accepts", () => {
+    const text = readOfficial("EN16931-UBL-validation-preprocessed.sch");
+    const unknown = (rule: string, codes: ReadonlySet<string>) => {
+      const [assertion = ""] = new RegExp(`id="${rule}".*`).exec(text) ?? [];
+      return [...codes].filter((it) => !assertion.includes(` ${it} `));
+    };
+    expect([
+      unknown("BR-CL-04", CURRENCY_CODES),
+      unknown("BR-CL-14", COUNTRY_CODES),
+      unknown("BR-CO-09", COUNTRY_CODES),
+    ]).toEqual([[], [], []]);
+  });
+});
+
+test("N-627 the total and the amount due equal the ledger's exactly, and the parts add up", () => {
+  const largest = { ...CHARGE, total: Number.MAX_SAFE_INTEGER, paid: 1 };
+  for (const { charge, xml } of [
+    ...randomInvoices(sampleSize({ quick: 40, full: 3_000 })),
+    { charge: largest, xml: invoice(largest) },
+  ]) {
+    const sum = (path: string) =>
+      textsAt(xml, path).reduce((total, text) => {
+        const [whole, fraction = ""] = text.split(".");
+        return total + BigInt(`${whole}${fraction.padEnd(charge.currency.decimals, "0")}`);
+      }, 0n);
+    const net = sum("InvoiceLine/LineExtensionAmount") - sum("AllowanceCharge/Amount");
+    expect(sum("LegalMonetaryTotal/TaxInclusiveAmount")).toBe(BigInt(charge.total));
+    expect(sum("LegalMonetaryTotal/PayableAmount")).toBe(BigInt(charge.total - charge.paid));
+    expect(net + sum("TaxTotal/TaxAmount")).toBe(BigInt(charge.total));
+    expect(sum("InvoiceLine/Price/PriceAmount") * BigInt(charge.item.quantity)).toBe(
+      sum("InvoiceLine/LineExtensionAmount") * BigInt(textsAt(xml, "InvoiceLine/Price/BaseQuantity").join()),
+    );
+  }
+});
+
+test.each([
+  [{ code: "EUR", decimals: 2 }, 10_000, ["84.03", "15.97"]],
+  [{ code: "JPY", decimals: 0 }, 10_000, ["8403", "1597"]],
+  [{ code: "KWD", decimals: 3 }, 10_000, ["8.40", "1.60"]],
+  [{ code: "EUR", decimals: 2 }, 1, ["0.01", "0.00"]],
+])("N-627 19 percent VAT is taken out of an amount in %j of %i minor units", (currency, total, expected) => {
+  const xml = invoice({ currency, total });
+  expect(["TaxableAmount", "TaxAmount"].flatMap((it) => textsAt(xml, `TaxTotal/TaxSubtotal/${it}`))).toEqual(
+    expected,
+  );
+});
+
+test("N-627 an amount with a third decimal place is rejected, not rounded", () => {
+  const currency = { code: "KWD", decimals: 3 };
+  expect(() => invoice({ currency, total: 10_005 })).toThrow(
+    "the total 10.005 KWD has more than 2 decimal places",
+  );
+  expect(() => invoice({ currency, paid: 5 })).toThrow("the paid amount 0.005 KWD");
+});
+
+test("N-628 a title cannot inject markup or characters that XML forbids", () => {
+  const name = '</cbc:Name><x a="1"/>&lt;]]>';
+  const xml = invoice({ item: { ...CHARGE.item, name: `${name}\u0000\ud800` } });
+  expect(textsAt(xml, "InvoiceLine/Item/Name")).toEqual([`${name}\ufffd\ufffd`]);
+});
+
+test.each([
+  ["  cy: { name: Cy BV, country: NL }\n", "", "the buyer cy is not listed"],
+  ["vat: { category: S, rate: 19 }", "", "there is no VAT category"],
+  [", rate: 19", "", "vat.rate: this key is required"],
+  ["rate: 19", "rate: 0", "expected a percentage from 0.5 to 50"],
+  ["category: S", "category: Z", "only category S has this key"],
+  ["S, rate: 19", "E", "vat.reason: this key is required"],
+  ["S, rate: 19", "AE", "requires the vat-id or registration-id of Cy BV"],
+  ["S, rate: 19", "K, deliver-to: NL", "requires the vat-id of Cy BV"],
+  [", vat-id: DE123456789", "", "requires the vat-id of Mia GmbH"],
+  ["DE123456789", "123456789", "parties.yaml:3: parties.mia.vat-id: expected a VAT number"],
+  ["country: NL", "country: UK", "expected an ISO 3166-1 country code"],
+  ["country: NL", "country: NL, stret: x", "unknown key"],
+  ["  cy:", "  MIA:", "listed twice"],
+])("N-626 a parties file with %j replaced by %j is rejected", (from, to, message) => {
+  expect(() => invoice({}, PARTIES.replace(from, to))).toThrow(message);
+});
+
+test("N-626 a currency outside ISO 4217 and a financial debt need entries of their own", () => {
+  const currency = { code: "EUR.B", decimals: 2 };
+  expect(() => invoice({ currency })).toThrow("EUR.B is not an ISO 4217 currency code");
+  expect(
+    textsAt(invoice({ currency }, `${PARTIES}currencies: { EUR.B: EUR }`), "DocumentCurrencyCode"),
+  ).toEqual(["EUR"]);
+  expect(() => invoice({ isFinancial: true })).toThrow("financial debt");
+  const xml = invoice({ isFinancial: true }, `${PARTIES}finance-vat: { category: O }`);
+  expect(textsAt(xml, "TaxTotal/TaxAmount")).toEqual(["0.00"]);
+});
+
+test("N-626 a buyer's own VAT section replaces the default", () => {
+  const xml = invoice({}, PARTIES.replace("country: NL", "country: US, vat: { category: G }"));
+  expect(textsAt(xml, "TaxTotal/TaxSubtotal/TaxCategory/ID")).toEqual(["G"]);
+});
+
+test("N-626 a participant that is named after another's id does not get its details", () => {
+  const buyer = { id: "acct1attacker", name: "acct1buyer" };
+  expect(() => invoice({ buyer }, PARTIES.replace("cy:", "acct1buyer:"))).toThrow("is not listed");
+});

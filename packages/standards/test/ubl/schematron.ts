@@ -1,0 +1,81 @@
+/** Evaluates the official EN 16931 Schematron, which is not in this repository. */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import fontoxpath from "fontoxpath";
+import { type Element, type Node, parseXmlDocument } from "slimdom";
+
+const DATA = join(import.meta.dirname, "../../../../../shared/outside/invoices");
+export const isAbsent = !existsSync(DATA);
+if (isAbsent) process.stdout.write(`\nInvoices were NOT checked against EN 16931: ${DATA} does not exist.\n`);
+
+export function exampleNames(): readonly string[] {
+  return isAbsent ? [] : readdirSync(DATA).filter((it) => it.endsWith(".xml"));
+}
+
+export function readOfficial(name: string): string {
+  return readFileSync(join(DATA, name), "utf8");
+}
+
+function childrenNamed(parent: Element | null, name: string): readonly Element[] {
+  return parent?.children.filter((it) => it.localName === name) ?? [];
+}
+
+function attribute(element: Element, name: string): string {
+  return element.getAttribute(name) ?? "";
+}
+
+let schema: Element | null = null;
+
+/** The ids of the rules with this flag that a document breaks. In each pattern, a node's first matching rule applies. */
+export function brokenRules(xml: string, flag: "fatal" | "warning" = "fatal"): readonly string[] {
+  schema ??= parseXmlDocument(readOfficial("EN16931-UBL-validation-preprocessed.sch")).documentElement;
+  const uris = new Map(
+    childrenNamed(schema, "ns").map((it) => [attribute(it, "prefix"), attribute(it, "uri")]),
+  );
+  const options = { namespaceResolver: (prefix: string) => uris.get(prefix) ?? null };
+  const document = parseXmlDocument(xml);
+  const broken = new Set<string>();
+  for (const pattern of childrenNamed(schema, "pattern")) {
+    const seen = new Set<Node>();
+    for (const rule of childrenNamed(pattern, "rule")) {
+      const context = `//(${attribute(rule, "context")})`;
+      const nodes = fontoxpath
+        .evaluateXPathToNodes<Node>(context, document, null, null, options)
+        .filter((it) => !seen.has(it));
+      for (const node of nodes) seen.add(node);
+      for (const check of childrenNamed(rule, "assert").filter((it) => attribute(it, "flag") === flag)) {
+        const holds = (node: Node) =>
+          fontoxpath.evaluateXPathToBoolean(attribute(check, "test"), node, null, null, options);
+        if (!nodes.every(holds)) broken.add(attribute(check, "id"));
+      }
+    }
+  }
+  return [...broken].sort();
+}
+
+/** The text of each element at a path of local names below the root, such as `TaxTotal/TaxAmount`. */
+export function textsAt(xml: string, path: string): readonly string[] {
+  const root = parseXmlDocument(xml).documentElement;
+  return path
+    .split("/")
+    .reduce<readonly (Element | null)[]>(
+      (parents, name) => parents.flatMap((it) => childrenNamed(it, name)),
+      [root],
+    )
+    .map((it) => it?.textContent ?? "");
+}
+
+/** Every pair of sibling elements, as `Parent: First < Second`. */
+export function siblingOrder(xml: string): readonly string[] {
+  const pairsOf = ({ localName, children }: Element): readonly string[] => [
+    ...children.flatMap((first, at) =>
+      children
+        .slice(at + 1)
+        .filter((it) => it.localName !== first.localName)
+        .map((it) => `${localName}: ${first.localName} < ${it.localName}`),
+    ),
+    ...children.flatMap(pairsOf),
+  ];
+  const root = parseXmlDocument(xml).documentElement;
+  return root === null ? [] : [...new Set(pairsOf(root))];
+}

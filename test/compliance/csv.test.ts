@@ -1,0 +1,143 @@
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { csvColumns, csvLines, eachPage } from "@touchmark/client";
+import { list, Nanos, optional, Prng, text, tuple, variant } from "@touchmark/core";
+import { parse } from "csv-parse/sync";
+import { expect, test } from "vitest";
+import { prefersCsv } from "../../packages/node/src/api/csv.ts";
+import { ROUTES } from "../../packages/node/src/api/routes/table.ts";
+import { call, payment, startNode } from "../../packages/node/test/api/node.ts";
+import { commandsThatList, csvCommandPaths } from "../support/csv-commands.ts";
+
+const PACKAGES = join(import.meta.dirname, "../../packages");
+
+function filesWith(directory: string, has: RegExp, lacks: RegExp): readonly string[] {
+  const cwd = join(PACKAGES, directory);
+  const matches = (source: string) => has.test(source) && !lacks.test(source);
+  return globSync("**/*.{ts,tsx}", { cwd })
+    .filter((it) => matches(readFileSync(join(cwd, it), "utf8")))
+    .sort();
+}
+
+test.each(["=1+1", "+1", "-1+1", "@SUM(A1)", "\t=1", "\r=1", "  =cmd|' /C calc'!A0", "\uff1d1", "'=1"])(
+  "N-620 a spreadsheet reads %j as text",
+  (value) => expect(parse(csvLines([[value, "x"]]))).toEqual([[`'${value}`, "x"]]),
+);
+
+test("N-620 numbers stay numbers, absent values are empty, and terminal escapes are removed", () => {
+  expect(csvLines([[-5, "-12.50", 2n ** 64n, undefined, false, ["a"], "\u001b[2J"], [""]])).toBe(
+    '-5,-12.50,18446744073709551616,,false,"[""a""]",\ufffd[2J\r\n""\r\n',
+  );
+});
+
+test("N-620 a parser that removes one leading apostrophe recovers random text", () => {
+  const prng = new Prng(1);
+  const alphabet = [..."\"',;\r\n\t =-+@a1é🏭"];
+  const field = () =>
+    Array.from({ length: prng.below(6) }, () => alphabet[prng.below(alphabet.length)]).join("");
+  const rows = Array.from({ length: 500 }, () => [field(), field(), field()]);
+  const parsed = parse(csvLines(rows), { record_delimiter: "\r\n" });
+  expect(parsed.map((row) => row.map((it) => it.replace(/^'/, "")))).toEqual(rows);
+});
+
+test("N-621 nested fields get columns, times keep their nanoseconds, and text that looks like a time stays text", () => {
+  const name = text(0, 32);
+  const action = variant({ set: [1, { name }] });
+  const { shape } = tuple({
+    serial: name,
+    offer: optional(tuple({ until: Nanos.schema })),
+    tags: list(name, 0, 2),
+    action,
+  });
+  const json = {
+    serial: "1800000000000000001",
+    offer: { until: "1800000000000000001" },
+    tags: ["a"],
+    action: { kind: "set", name: "x" },
+  };
+  expect(csvColumns(shape).map((it) => [it.name, it.read(json), it.read({})])).toEqual([
+    ["serial", "1800000000000000001", undefined],
+    ["offer.until", "2027-01-15T08:00:00.000000001Z", undefined],
+    ["tags", ["a"], undefined],
+    ["action.kind", "set", undefined],
+    ["action.fields", { name: "x" }, undefined],
+  ]);
+});
+
+test("N-623 a node that repeats a page cannot make an export endless", async () => {
+  const pages = eachPage(() => Promise.resolve({ items: [1], next: "same" }));
+  await expect(Array.fromAsync(pages)).rejects.toThrow("the same page twice");
+});
+
+test("N-622 every route whose response has a list returns CSV, except those that return one record or proof", () => {
+  const hasList = ({ responses }: (typeof ROUTES)[number]) => {
+    const shape = responses[200]?.schema?.shape;
+    return (
+      shape?.kind === "list" ||
+      (shape?.kind === "tuple" && Object.values(shape.fields).some((it) => it.kind === "list"))
+    );
+  };
+  const without = ROUTES.filter((it) => it.method === "GET" && hasList(it) && !it.hasCsv).map(
+    (it) => it.path,
+  );
+  expect(without.sort()).toEqual([
+    "/v1/blocks/{height}",
+    "/v1/proofs/events",
+    "/v1/proofs/receipts/{txid}",
+    "/v1/proofs/txids",
+    "/v1/recalls/{id}/steps",
+    "/v1/transactions/{txid}",
+  ]);
+});
+
+test.each([
+  ["text/csv", true],
+  ["TEXT/CSV; charset=utf-8, */*", true],
+  ["application/json;q=0.5, text/csv", true],
+  ["application/json, text/csv", false],
+  ["text/csv;q=0", false],
+  ["text/html,*/*;q=0.8", false],
+])("N-622 Accept: %s selects CSV: %s", (accept, expected) => expect(prefersCsv(accept)).toBe(expected));
+
+test("N-622 the Link headers lead through every row of the JSON list", async () => {
+  const { url, loop } = await startNode();
+  for (let count = 0; count < 3; count++) await loop.commit([payment(loop)]);
+  for (const [path, key] of [
+    ["/v1/participants", "id"],
+    ["/v1/blocks", "height"],
+    ["/v1/transactions", "txid"],
+  ] as const) {
+    const items = (await call(url, path)).body["items"] as readonly Record<string, unknown>[];
+    const rows: Record<string, string>[] = [];
+    let response = await fetch(`${url}${path}?limit=2`, { headers: { accept: "text/csv" } });
+    for (;;) {
+      expect(response.headers.get("content-type")).toMatch(/^text\/csv/);
+      rows.push(...parse<Record<string, string>>(await response.text(), { columns: true }));
+      const [, next] = /^<(.*)>; rel="next"$/.exec(response.headers.get("link") ?? "") ?? [];
+      if (next === undefined) break;
+      response = await fetch(new URL(next, url));
+    }
+    expect(items.length).toBeGreaterThan(2);
+    expect(rows.map((it) => it[key])).toEqual(items.map((it) => `${it[key]}`));
+  }
+  for (const path of ["/v1/participants?format=xml", "/v1/status?format=csv"])
+    expect((await call(url, path)).status).toBe(400);
+});
+
+test("N-623 every command that lists or prints a table accepts --csv", () => {
+  expect(commandsThatList().length).toBeGreaterThan(40);
+  const accepted = csvCommandPaths();
+  expect(commandsThatList().filter((it) => !accepted.includes(it))).toEqual([]);
+  const undeclared = filesWith("cli/src", /\bout\.list\(/, /\bwithCsv\(/).filter(
+    (it) => !it.startsWith("devnet/demo/"),
+  );
+  // These print for commands that are declared in other files.
+  expect(undeclared).toEqual(["commands/list-csv.ts", "tasks/order-parts.ts"]);
+});
+
+test("N-624 every table and every paged list of the web app exports all of its rows", () => {
+  expect(filesWith("web/src", /<table\b/, /<DownloadCsv\b/)).toEqual([]);
+  expect(
+    filesWith("web/src", /<(?:Paged|PagedRows|Pager)\b/, /<DownloadCsv\b|\ball(?:Rows|Designs)=/),
+  ).toEqual([]);
+});
