@@ -20,7 +20,9 @@ import {
   valueHashOf,
   ZERO_SECRET,
 } from "@touchmark/state";
+import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { ROUTES } from "../../../packages/node/src/api/routes/table.ts";
 import { ROUTE_NAMES } from "../../../packages/node/test/api/handlers.ts";
 import { balanceKeyOf, type Case, casesOf, proofPath } from "./cases.ts";
 import { ANONYMOUS, DESIGN_PRICE, idOf, OPERATOR, PAYMENT, World } from "./world.ts";
@@ -120,6 +122,21 @@ test("N-173 the access matrix: every route as anonymous, an unrelated member, a 
       return status === 200 && !JSON.stringify(json).includes(evidence) ? "without" : status;
     });
     expect.soft(await Promise.all(cells), route).toEqual(expected);
+  }
+});
+
+test("N-622 every list route gives each caller the same status and as many rows in CSV as in JSON", async () => {
+  for (const { path: template } of ROUTES.filter((it) => it.hasCsv)) {
+    const { party, path } = must(cases.get(`GET ${template}`), template);
+    for (const caller of [ANONYMOUS, UNRELATED, party, OPERATOR]) {
+      const { status, json } = await world.get(caller, path);
+      const csv = await world.get(caller, path, { headers: { accept: "text/csv" } });
+      expect.soft(csv.status, `${path} as ${caller}`).toBe(status);
+      // New blocks lengthen these lists between the two requests.
+      if (status !== 200 || ["/v1/blocks", "/v1/activity"].includes(template)) continue;
+      const items = Array.isArray(json) ? json : (json as { readonly items: readonly unknown[] }).items;
+      expect.soft(parse(csv.json as string).length, `${path} as ${caller}`).toBe(items.length + 1);
+    }
   }
 });
 

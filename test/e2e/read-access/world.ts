@@ -144,7 +144,7 @@ export class World {
     const token =
       caller === ANONYMOUS ? {} : { authorization: `Bearer ${must(this.tokens.get(caller), caller)}` };
     const response = await fetch(`${this.url}${path}`, { ...init, headers: { ...init.headers, ...token } });
-    if (response.headers.get("content-type") === "application/octet-stream")
+    if (/^(?:application\/octet-stream|text\/csv)/.test(response.headers.get("content-type") ?? ""))
       return { status: response.status, json: await response.text() };
     const isFeed = response.headers.get("content-type") === "text/event-stream";
     return { status: response.status, json: await (isFeed ? this.readFeed(response) : response.json()) };

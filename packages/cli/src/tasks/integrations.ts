@@ -1,6 +1,7 @@
 /** N-521, N-522: runs the integration server and manages its API keys. */
 import { once } from "node:events";
 import type { Command } from "commander";
+import { withCsv } from "../common/csv.ts";
 import { usageError } from "../common/errors.ts";
 import { collect } from "../common/flags.ts";
 import {
@@ -84,7 +85,7 @@ function addKeyTasks(parent: Command, sessionOf: SessionOf): void {
     summary: "List the API keys",
     examples: ["integrations key list --as mia"],
   });
-  onRead(withIntegrationFlags(list), sessionOf, ({ session, out }, flags: IntegrationFlags) =>
+  onRead(withIntegrationFlags(withCsv(list)), sessionOf, ({ session, out }, flags: IntegrationFlags) =>
     withDatabase(session, flags, (db, { library }) =>
       out.list(
         ["name", "scopes", "created"],

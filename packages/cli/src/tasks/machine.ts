@@ -22,6 +22,7 @@ import {
   updateMachine,
 } from "@touchmark/client";
 import { type Command, Option } from "commander";
+import { withCsv } from "../common/csv.ts";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { collect, requiredOption, subcommand } from "../common/flags.ts";
 import { fileField, findMachine, optionalFile, optionalStandard } from "../common/production.ts";
@@ -287,13 +288,14 @@ function addConditionsTask(noun: Command, sessionOf: SessionOf): void {
     details: "The newest report comes first. `touchmark events` lists older ones.",
     examples: ["machine conditions mia-printer --as mia"],
   });
-  onRead(command, sessionOf, async (task, name: string) => {
+  onRead(withCsv(command), sessionOf, async (task, name: string) => {
     const { id: machine, record } = await findMachine(task, name);
     const reports = (await task.client.get(machineConditions, { machine, owner: record.owner })) ?? [];
     task.out.list(
       ["observedAt", "level", "code", "text"],
       reports.toReversed().map((it) => ({ ...it, observedAt: `${it.observedAt}` })),
       `${record.serial} has reported no conditions.`,
+      { times: ["observedAt"] },
     );
   });
 }

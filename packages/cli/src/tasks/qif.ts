@@ -13,6 +13,7 @@ import {
 } from "@touchmark/client";
 import type { QifImport } from "@touchmark/standards";
 import { type Command, Option } from "commander";
+import { withCsv } from "../common/csv.ts";
 import { fileInput } from "../common/files.ts";
 import { requiredOption } from "../common/flags.ts";
 import { fileField, findMachine, optionalStandard } from "../common/production.ts";
@@ -82,7 +83,8 @@ function printImport(task: Task, { inspections, problems, digest, ...stored }: Q
         : `Recorded ${count}: ${added.length - failed.length} passed and ${failed.length} failed.`,
     fields: { ...fileField(stored), digest: bytesToHex(digest), ...(isJson && { units: rows, problems }) },
   });
-  if (!isJson) task.out.list(["serial", "verdict", "recorded", "out of tolerance"], rows, "");
+  if (!isJson)
+    task.out.list(["serial", "verdict", "recorded", "out of tolerance"], rows, "", { csvColumns: ["unit"] });
   task.hint(...failed.slice(0, 1).map((it) => `unit show ${shellQuote(it.serial)}`));
 }
 
@@ -109,7 +111,7 @@ export function addQifInspectTask(noun: Command, sessionOf: SessionOf): void {
       "--standard <code>",
       "For a laboratory, its standard (default: the only one that you are accredited for)",
     );
-  onWrite(inspect, sessionOf, async (task, job: string | undefined, flags: InspectFlags) => {
+  onWrite(withCsv(inspect), sessionOf, async (task, job: string | undefined, flags: InspectFlags) => {
     const { importQif } = await import("@touchmark/standards");
     const imported = await importQif(task.client, {
       file: await fileInput(flags.qif),

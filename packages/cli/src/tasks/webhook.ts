@@ -1,6 +1,7 @@
 /** N-535: manages the webhooks of the integration server. The commands work whether or not it is running. */
 import type { Webhook, WebhookStore } from "@touchmark/integrations";
 import type { Command } from "commander";
+import { withCsv } from "../common/csv.ts";
 import { collect } from "../common/flags.ts";
 import { type IntegrationFlags, withDatabase, withIntegrationFlags } from "../common/integrations.ts";
 import type { SessionOf } from "../common/session.ts";
@@ -59,7 +60,7 @@ export function addWebhookTasks(integrations: Command, sessionOf: SessionOf): vo
     summary: "List the webhooks with their delivery status",
     examples: ["integrations webhook list --as mia"],
   });
-  onRead(withIntegrationFlags(list), sessionOf, ({ session, out }, flags: IntegrationFlags) =>
+  onRead(withIntegrationFlags(withCsv(list)), sessionOf, ({ session, out }, flags: IntegrationFlags) =>
     withDatabase(session, flags, (db, { library }) => {
       const rows = new library.WebhookStore(db).list().map((it) => ({ ...it }));
       out.list(COLUMNS, rows, "No webhooks. Add one with `touchmark integrations webhook add`.");

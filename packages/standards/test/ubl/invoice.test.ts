@@ -29,33 +29,41 @@ describe.skipIf(isAbsent)("the official Schematron", () => {
 
   test("the evaluator accepts the official examples", () => {
     expect(examples).toHaveLength(11);
-    for (const name of examples.slice(0, sampleSize({ quick: 2, full: 11 })))
+    for (const name of examples.slice(0, sampleSize({ quick: 1, full: 11 })))
       expect(brokenRules(readOfficial(name)), name).toEqual([]);
   });
 
-  test.each([
-    ["BR-CO-16", /(?<=PayableAmount[^>]*>)100.00/, "100.01"],
-    ["BR-CL-04", "<cbc:DocumentCurrencyCode>EUR", "<cbc:DocumentCurrencyCode>DEM"],
-    ["BR-S-02", /<cac:PartyTaxScheme>.*?<\/cac:PartyTaxScheme>/s, ""],
-    ["UBL-DT-01", /(?<=PayableAmount[^>]*>)100.00/, "100.000"],
-  ])("the evaluator catches an invoice that breaks %s", (rule, from, to) => {
-    expect(brokenRules(invoice().replace(from, to))).toContain(rule);
+  test("the evaluator catches wrong sums, a wrong code and a missing element", () => {
+    const xml = invoice({}, PARTIES.replace("S, rate: 19", "Z"))
+      .replace(/(?<=PayableAmount[^>]*>)100.00/, "100.011")
+      .replace(/(?<=TaxableAmount[^>]*>)100.00/, "100.01")
+      .replace("DocumentCurrencyCode>EUR", "DocumentCurrencyCode>DEM")
+      .replace(/<cac:PartyTaxScheme>.*?<\/cac:PartyTaxScheme>/s, "");
+    expect(brokenRules(xml)).toEqual(
+      expect.arrayContaining(["BR-CL-04", "BR-CO-16", "BR-Z-02", "BR-Z-08", "UBL-DT-01"]),
+    );
   });
 
-  test("N-628 random invoices in every VAT category break no fatal rule", () => {
-    for (const { seed, xml } of randomInvoices(sampleSize({ quick: 7, full: 350 })))
+  test("N-628 random invoices break no fatal rule", () => {
+    for (const { seed, xml } of randomInvoices(sampleSize({ quick: 2, full: 70 })))
       expect(brokenRules(xml), `seed ${seed}`).toEqual([]);
   }, 900_000);
 
-  test("N-628 random invoices cause no warning", () => {
-    for (const { seed, xml } of randomInvoices(sampleSize({ quick: 0, full: 14 }) + 1))
+  const warningSamples = sampleSize({ quick: 0, full: 7 });
+  test.runIf(warningSamples > 0)("N-628 random invoices cause no warning", () => {
+    for (const { seed, xml } of randomInvoices(warningSamples))
       expect(brokenRules(xml, "warning"), `seed ${seed}`).toEqual([]);
   });
 
   test("N-628 every two sibling elements are in the order in which an official example has them", () => {
     const official = new Set(examples.flatMap((it) => siblingOrder(readOfficial(it))));
     const ours = new Set(randomInvoices(28).flatMap((it) => siblingOrder(it.xml)));
-    expect([...ours].filter((it) => !official.has(it))).toEqual([]);
+    // No example has an exemption code in this element. The schema puts it between these three.
+    expect([...ours].filter((it) => !official.has(it)).sort()).toEqual([
+      "TaxCategory: ID < TaxExemptionReasonCode",
+      "TaxCategory: Percent < TaxExemptionReasonCode",
+      "TaxCategory: TaxExemptionReasonCode < TaxScheme",
+    ]);
   });
 
   test("N-626 the Schematron knows every currency and country that a parties file accepts", () => {

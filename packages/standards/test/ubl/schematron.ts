@@ -24,6 +24,17 @@ function attribute(element: Element, name: string): string {
   return element.getAttribute(name) ?? "";
 }
 
+/**
+ * The XPath library stores `xs:decimal` as floating point. Most rules round their sums to cents, but those that
+ * compare a sum of amounts directly would fail on an error of 10^-12. They get the same rounding.
+ */
+function withExactSums(expression: string): string {
+  return expression.replaceAll(
+    "TaxableAmount) = (sum(",
+    "TaxableAmount) = (function($sum) { round($sum * 100) div 100 })(sum(",
+  );
+}
+
 let schema: Element | null = null;
 
 /** The ids of the rules with this flag that a document breaks. In each pattern, a node's first matching rule applies. */
@@ -45,7 +56,13 @@ export function brokenRules(xml: string, flag: "fatal" | "warning" = "fatal"): r
       for (const node of nodes) seen.add(node);
       for (const check of childrenNamed(rule, "assert").filter((it) => attribute(it, "flag") === flag)) {
         const holds = (node: Node) =>
-          fontoxpath.evaluateXPathToBoolean(attribute(check, "test"), node, null, null, options);
+          fontoxpath.evaluateXPathToBoolean(
+            withExactSums(attribute(check, "test")),
+            node,
+            null,
+            null,
+            options,
+          );
         if (!nodes.every(holds)) broken.add(attribute(check, "id"));
       }
     }

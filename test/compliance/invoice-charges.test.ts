@@ -1,0 +1,108 @@
+/** Compares the totals of exported invoices with the money that the ledger moves. */
+import type { WorkflowClient } from "@touchmark/client";
+import { DAY, idToText } from "@touchmark/core";
+import { nativeHasher as hasher } from "@touchmark/core/native";
+import { readInvoiceCharge, readOrderCharge } from "@touchmark/standards";
+import { type Keyspace, PAY_IN_FULL } from "@touchmark/state";
+import { expect, test } from "vitest";
+import { FinanceFixture, NET_60, SHARE } from "../../packages/state/test/modules/finance/finance-fixture.ts";
+import { amount } from "../../packages/state/test/support/money.ts";
+
+/** Reads the fixture's state directly. */
+function readerOf({ ledger }: FinanceFixture): WorkflowClient {
+  const get = <K, V>(space: Keyspace<K, V>, key: K) => Promise.resolve(ledger.view.get(space, key));
+  const currency = (code: string) => Promise.resolve({ code, decimals: 2 });
+  const money = (minorUnits: number) => Promise.resolve(`${minorUnits} cents`);
+  return { get, require: get, currency, money, light: { chain: { hasher } } } as unknown as WorkflowClient;
+}
+
+test.each([
+  ["in full", 0, 0, 0n, []],
+  ["late", 0, 0, 12n * DAY, ["Penalty for late delivery"]],
+  [
+    "late, for fewer units and with a reduction",
+    1,
+    2_500,
+    12n * DAY,
+    ["Penalty for late delivery", "Price reduction by ruling or agreement"],
+  ],
+])(
+  "N-625 an order that settles %s is invoiced for what the buyer loses",
+  async (_, voided, buyerBps, delay, reasons) => {
+    const fixture = new FinanceFixture();
+    const [before = 0] = fixture.free("Cy");
+    const order = fixture.ready();
+    const { units, terms } = fixture.order(order);
+    const proposal = {
+      kind: "settle",
+      ruling: { ...PAY_IN_FULL, voidUnits: units.slice(0, voided), buyerBps },
+    } as const;
+    fixture.mustSend("Mia", { kind: "order.propose", order, proposal });
+    await expect(readOrderCharge(readerOf(fixture), order)).rejects.toThrow("is READY, not SETTLED");
+    expect(
+      fixture.codeAt(fixture.after(delay + 1_000_000_000n), "Cy", { kind: "order.approve", order, proposal }),
+    ).toBe("ok");
+
+    const { total, paid, allowances, item } = await readOrderCharge(readerOf(fixture), order);
+    const inspection = fixture.order(order).isInspectionPaid ? terms.inspectionFee : 0;
+    expect([before - total - inspection]).toEqual(fixture.free("Cy"));
+    expect({ paid, quantity: item.quantity, reasons: allowances.map((it) => it.reason) }).toEqual({
+      paid: total,
+      quantity: terms.qty - voided,
+      reasons,
+    });
+    expect(allowances.reduce((sum, it) => sum + it.amount, total)).toBe(item.quantity * terms.unitPrice);
+  },
+);
+
+test("N-625 with payment terms, the totals of the order and its invoice add up to the price of the goods", async () => {
+  const fixture = new FinanceFixture();
+  const { invoice } = fixture.invoiced(NET_60);
+  const { order } = fixture.invoice(invoice);
+  const { qty, unitPrice } = fixture.terms(order);
+  const [escrow, credit] = [
+    await readOrderCharge(readerOf(fixture), order),
+    await readInvoiceCharge(readerOf(fixture), invoice),
+  ];
+  expect(credit).toMatchObject({ total: SHARE, paid: 0, payee: undefined, notes: [] });
+  expect(escrow.total + credit.total).toBe(qty * unitPrice);
+});
+
+test("N-625 a buyer of the whole invoice is its payee, and a buyer of a part is not", async () => {
+  const fixture = new FinanceFixture();
+  const [whole, split] = [fixture.invoiced(), fixture.invoiced()];
+  fixture.passed(whole.receivable, "Mia", "Cert", { price: 1_000 });
+  fixture.passed(split.receivable, "Mia", "Cert", { amount: 5_000, price: 1_000 });
+  expect((await readInvoiceCharge(readerOf(fixture), whole.invoice)).payee?.id).toBe(
+    idToText("acct", fixture.ledger.id("Cert")),
+  );
+  expect(await readInvoiceCharge(readerOf(fixture), split.invoice)).toMatchObject({
+    payee: undefined,
+    notes: [expect.stringContaining("assigned")],
+  });
+});
+
+test("N-625 payments before and after a default count as paid, and interest does not", async () => {
+  const fixture = new FinanceFixture();
+  const { invoice } = fixture.invoiced();
+  const paid = async () => (await readInvoiceCharge(readerOf(fixture), invoice)).paid;
+  fixture.mustSend("Cy", { kind: "invoice.pay", invoice, amount: amount(1_000) });
+  expect(await paid()).toBe(1_000);
+  fixture.defaulted(invoice, 500);
+  expect(await paid()).toBe(1_500);
+  fixture.mustSend("Cert", {
+    kind: "pay.transfer",
+    to: fixture.ledger.id("Cy"),
+    currency: "EUR",
+    amount: amount(20_000),
+  });
+  expect(
+    fixture.codeAt(fixture.after(10n * DAY), "Cy", {
+      kind: "invoice.pay",
+      invoice,
+      amount: amount(2 * SHARE),
+    }),
+  ).toBe("ok");
+  expect(fixture.invoice(invoice).paid).toBeGreaterThan(SHARE);
+  expect(await paid()).toBe(SHARE);
+});
