@@ -29,7 +29,11 @@ function makeUnits() {
   const units = { sound: sealed(), recalled: sealed(), stolen: sealed(), failed: sealed() };
   const prefix = { prefix: "9521234", holder: world.ledger.id("Mia"), predecessors: [] };
   world.mustSend("Reg", { kind: "gtin.confirmPrefix", ...prefix });
-  world.mustSend("Mia", { kind: "gtin.assignUnits", gtin: GTIN, units: [{ unit: units.sound, serial: "A/1" }] });
+  world.mustSend("Mia", {
+    kind: "gtin.assignUnits",
+    gtin: GTIN,
+    units: [{ unit: units.sound, serial: "A/1" }],
+  });
   world.mustSend("Mia", world.inspectOp(units.sound, 100));
   world.sell(units.sound, "Mia", "Cy");
   const recall = { reason: "May crack", notice: undefined, certificates: [] };
@@ -233,11 +237,17 @@ describe("a nameplate", () => {
     const shapeOf = ({ modelType, valueType, semanticId }: Untyped) => ({ modelType, valueType, semanticId });
     const mandatory = template.submodelElements.filter((it: Untyped) => it.qualifiers[0].value === "One");
     expect(mandatory).toHaveLength(5);
-    const arbitrary = named(named(template.submodelElements, "AssetSpecificProperties").value, "ArbitraryProperty");
+    const arbitrary = named(
+      named(template.submodelElements, "AssetSpecificProperties").value,
+      "ArbitraryProperty",
+    );
     for (const unit of [units.sound, units.recalled]) {
       const [submodel] = (await nameplateOf(unit)).submodels;
       const elements = submodel.submodelElements;
-      expect(submodel).toMatchObject({ semanticId: template.semanticId, administration: template.administration });
+      expect(submodel).toMatchObject({
+        semanticId: template.semanticId,
+        administration: template.administration,
+      });
       for (const { idShort } of mandatory) expect(named(elements, idShort)?.value, idShort).toBeTruthy();
       for (const it of elements)
         expect(shapeOf(it)).toEqual(shapeOf(must(named(template.submodelElements, it.idShort), it.idShort)));

@@ -72,7 +72,10 @@ function verifyCredential(jwt: string) {
 }
 
 test.each(["digital-link", "product-passport"])("N-599 N-600 the commands in %s.md work", (name) => {
-  const { status, output } = runScript("test/e2e/guides/run-page.ts", join(ROOT, `docs/guide/integrations/${name}.md`));
+  const { status, output } = runScript(
+    "test/e2e/guides/run-page.ts",
+    join(ROOT, `docs/guide/integrations/${name}.md`),
+  );
   expect(status, output).toBe(0);
 });
 
@@ -82,7 +85,11 @@ test("N-596 a Digital Link redirects to the best link, with the request's query"
     [UNIT, {}, passport],
     [`/01/9521234000013/10/OTHER/21/${SERIAL}/?17=270101&a=%2F`, {}, `${passport}?17=270101&a=%2F`],
     [UNIT, CREDENTIAL, `${urlOf()}/passports/${unit}/untp`],
-    [`${UNIT}?linkType=gs1:pip`, { "accept-language": "de" }, "https://mia.example/de/scharnier?linkType=gs1:pip"],
+    [
+      `${UNIT}?linkType=gs1:pip`,
+      { "accept-language": "de" },
+      "https://mia.example/de/scharnier?linkType=gs1:pip",
+    ],
     [PRODUCT, {}, "https://mia.example/en/hinge"],
     [BATCH, {}, expect.stringContaining(`${devnet.url}/explorer/records/lot1`)],
     [`/p/${unit}`, {}, passport],
@@ -117,15 +124,18 @@ test("N-598 the resolver describes itself, and answers HEAD and OPTIONS for any 
   });
 });
 
-test.runIf(hasPassportSchemas())("N-597 N-601 the served linksets and credential match their schemas", async () => {
-  for (const path of [UNIT, BATCH, PRODUCT]) {
-    const response = await get(path, { accept: "application/linkset+json" });
-    expect(response.headers.get("content-type")).toContain("application/linkset+json");
-    expect(schemaErrors("linkset", await response.json())).toEqual([]);
-  }
-  const credential = decodeJwt(await textOf(urlOf() + UNIT, CREDENTIAL));
-  expect([...schemaErrors("untp", credential), ...schemaErrors("credential", credential)]).toEqual([]);
-});
+test.runIf(hasPassportSchemas())(
+  "N-597 N-601 the served linksets and credential match their schemas",
+  async () => {
+    for (const path of [UNIT, BATCH, PRODUCT]) {
+      const response = await get(path, { accept: "application/linkset+json" });
+      expect(response.headers.get("content-type")).toContain("application/linkset+json");
+      expect(schemaErrors("linkset", await response.json())).toEqual([]);
+    }
+    const credential = decodeJwt(await textOf(urlOf() + UNIT, CREDENTIAL));
+    expect([...schemaErrors("untp", credential), ...schemaErrors("credential", credential)]).toEqual([]);
+  },
+);
 
 test("N-604 N-607 jose accepts the served credential with the served key, and aas-core the nameplate", async () => {
   const document = JSON.parse(await textOf(`${urlOf()}/.well-known/did.json`));
@@ -164,7 +174,10 @@ test("N-598 the public routes do not reveal the owner or the private events", as
 });
 
 test("N-602 N-606 the next credential after a recall states it, and verification exits with code 11", async () => {
-  await openRecall(await actors.as("mia"), { source: { kind: "units", ids: [hinge.id] }, reason: "May crack" });
+  await openRecall(await actors.as("mia"), {
+    source: { kind: "units", ids: [hinge.id] },
+    reason: "May crack",
+  });
   const { status, output } = verifyCredential(await textOf(urlOf() + UNIT, CREDENTIAL));
   expect(status, output).toBe(11);
   expect(output).toMatch(/claims agree.*RECALLED.*May crack.*issuerRole +maker/s);

@@ -128,7 +128,9 @@ test("N-501, N-502, N-507 every page works in the channel, and the main-chain no
   await button(page, "Account menu for mia").waitFor();
   const patterns = [
     // A Digital Link leads to the main chain.
-    ...Object.values(PAGES).flat().filter((it) => !it.startsWith("/01/")),
+    ...Object.values(PAGES)
+      .flat()
+      .filter((it) => !it.startsWith("/01/")),
     ...CHANNEL_PAGES,
     `/explorer/search?q=${encodeURIComponent(demo.title)}`,
   ];

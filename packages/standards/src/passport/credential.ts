@@ -12,8 +12,9 @@ import {
   timeToText,
 } from "@touchmark/client";
 import { base64url } from "jose";
+import { recordUri } from "../record-uri.ts";
 import { keyIdOf } from "./did-web.ts";
-import { type ProvenPassport, readProvenPassport, recordUri } from "./proven-passport.ts";
+import { type ProvenPassport, readProvenPassport } from "./proven-passport.ts";
 import { CLAIMS_VERSION, untpParty, untpSubject } from "./untp.ts";
 import { warningCodes, warningText } from "./warnings.ts";
 

@@ -1,7 +1,8 @@
 /** N-607: a unit as an Asset Administration Shell (AAS) 3.0 with a Digital Nameplate (IDTA 02006-3-0). */
 import { designTitle, idToText, timeToText } from "@touchmark/client";
 import { unitUrl } from "../digital-link/uri.ts";
-import { dateOf, type ProvenPassport, recordUri } from "./proven-passport.ts";
+import { recordUri } from "../record-uri.ts";
+import { dateOf, type ProvenPassport } from "./proven-passport.ts";
 import { warningCodes, warningText } from "./warnings.ts";
 
 /** The template requires the maker's address. The ledger has only its country. */

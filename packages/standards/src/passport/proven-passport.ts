@@ -2,7 +2,6 @@
 import {
   type Authenticity,
   type Id,
-  type IdKind,
   InputError,
   idToText,
   type Nanos,
@@ -28,11 +27,6 @@ export async function readProvenPassport(source: PassportSource, unit: Id<"unit"
   if (product === undefined || time === undefined)
     throw new InputError(`the ledger has no unit ${idToText("unit", unit)}`, "Check the id.", "NOT_FOUND");
   return { product, authenticity, time, chainId: source.chain.chainId };
-}
-
-/** A URI for a ledger record. Ids are derived from the chain id, so they are unique across chains. */
-export function recordUri<Kind extends IdKind>(kind: Kind, id: Id<Kind>): string {
-  return `urn:touchmark:${idToText(kind, id)}`;
 }
 
 /** The date in UTC, such as 2027-01-31. */

@@ -14,7 +14,8 @@ import {
   type Product,
 } from "@touchmark/client";
 import { unitUrl } from "../digital-link/uri.ts";
-import { dateOf, type ProvenPassport, recordUri } from "./proven-passport.ts";
+import { recordUri } from "../record-uri.ts";
+import { dateOf, type ProvenPassport } from "./proven-passport.ts";
 import { warningCodes, warningText } from "./warnings.ts";
 
 export const CLAIMS_VERSION = 1;
