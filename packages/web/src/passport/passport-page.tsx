@@ -43,7 +43,7 @@ export function PassportPage({ site, request }: { readonly site: Site; readonly 
             isFromFile={"file" in request}
             checkHref={checkHref}
           >
-            {site.kind === "node" && "subject" in request && (
+            {site.kind === "node" && "subject" in request && "seal" in request.subject && (
               <TapNote subject={request.subject} authenticity={authenticity} />
             )}
           </Result>
