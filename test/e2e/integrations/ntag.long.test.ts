@@ -4,12 +4,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Actors, existingDevnet } from "@touchmark/cli";
 import {
+  buildTransaction,
   checkTap,
   findTappedSeal,
   type Id,
   newTapSalt,
+  type Op,
+  op,
   publicSeals,
   requestPeerAttestation,
+  Submitter,
+  seals as sealRecords,
   submitTap,
   systemTimer,
   type TapRequest,
@@ -26,7 +31,7 @@ import { guidePart, TagWorkshop } from "./ntag-fixture.ts";
 import type { ServerProcess } from "./server-process.ts";
 
 const home = mkdtempSync(join(tmpdir(), "touchmark-ntag-"));
-/** Either verifier can attest the taps of the first tag. The second tag needs both. */
+/** Two tags on one unit. Either verifier can attest the taps of the first, and the second needs both. */
 const [EITHER, BOTH] = ["either.json", "both.json"];
 let devnet: RunningDevnet;
 let workshop: TagWorkshop;
@@ -38,11 +43,11 @@ function clientOf(name: string): Promise<WorkflowClient> {
   return new Actors(existingDevnet(home), new AbortController().signal).as(name);
 }
 
-function tagCommands(file: string, uid: string, unit: string, threshold: number): readonly string[] {
+function tagCommands(file: string, uid: string, threshold: number): readonly string[] {
   return [
     `ntag new ${file} --uid ${uid} --master-key master.key --url ${verifier.url}/ntag`,
     `ntag register ${uid} --verifier auditor --verifier certifier --threshold ${threshold} --maker mia --as sealer`,
-    `ntag attach ${uid} ${unit} --as mia`,
+    `ntag attach ${uid} KNOB-1 --slot slot${threshold} --as mia`,
   ];
 }
 
@@ -55,10 +60,10 @@ beforeAll(async () => {
   cy = await clientOf("cy");
   await workshop.commands(
     "design publish knob.stl --title Knob --price 1 --currency EUR --policy licensed --material PLA=5g..20g --as ada",
-    "job start Knob --stock --qty 2 --as mia",
+    "job start Knob --stock --qty 1 --as mia",
     "job finish Knob --as mia",
-    ...tagCommands(EITHER, "04000000000001", "KNOB-1", 1),
-    ...tagCommands(BOTH, "04000000000002", "KNOB-2", 2),
+    ...tagCommands(EITHER, "04000000000001", 1),
+    ...tagCommands(BOTH, "04000000000002", 2),
     `ntag tap ${EITHER} > tap.txt`,
     "ntag activate tap.txt --as ivo",
   );
@@ -217,6 +222,30 @@ test("N-613 a fake verifier cannot pass off another request's, seal's or incompl
   const alone = await fakeVerifier(await askPeer(incomplete, "certifier"));
   const request = { ...incomplete, url: at(alone, incomplete.url) };
   await expect(submitTap(ledger, otherSeal, request)).rejects.toMatchObject(unproven);
+});
+
+test("N-613 one of two verifiers cannot borrow the event of a second operation", async () => {
+  const certifier = await clientOf("certifier");
+  const request = unsigned(workshop.tap(BOTH));
+  const seals = [await findTappedSeal(request.url), await findTappedSeal(workshop.tap(EITHER))] as const;
+  const { height } = (await certifier.light.readHead()).header;
+  const { salt, purpose } = request;
+  const fields = { height, salt, purpose, by: await certifier.me(), tampered: false };
+  const ops: Op[] = [];
+  for (const seal of seals)
+    ops.push(
+      op("seal.attest", {
+        ...fields,
+        seal,
+        counter: (await certifier.require(sealRecords, seal)).counter + 1,
+      }),
+    );
+  const transaction = await buildTransaction({ chainId: cy.chainId, signer: await certifier.signer() }, ops);
+  expect((await new Submitter({ apis: [certifier.api] }).submit(transaction)).kind).toBe("ok");
+  const fake = await fakeVerifier({ kind: "attested", transaction: transaction.bytes });
+  await expect(submitTap(cy, seals[0], { ...request, url: at(fake, request.url) })).rejects.toMatchObject({
+    code: "TAP_UNPROVEN",
+  });
 });
 
 test("N-612 a tap during a node outage is reported as not checked, and remains unused", async () => {

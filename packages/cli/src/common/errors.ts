@@ -116,6 +116,9 @@ const INPUT_EXITS: ReadonlyMap<string, ExitCode> = new Map([
   ["CANCELLED", EXIT.usage],
   ["NOT_FOUND", EXIT.notFound],
   ["OUTCOME_PENDING", EXIT.pending],
+  ["VERIFIER_UNAVAILABLE", EXIT.unreachable],
+  ["TAP_INVALID", EXIT.notGenuine],
+  ["TAP_UNPROVEN", EXIT.notGenuine],
 ]);
 
 /** Converts an expected failure for display. Returns undefined for an internal error. */

@@ -24,7 +24,10 @@ export const PARTICIPANTS: Readonly<Record<string, DevnetParticipant>> = {
   sue: { roles: ["supplier"], about: "supplies certified PLA" },
   bureau: { roles: ["standards"], about: "publishes standards, such as DEV-1" },
   certifier: { roles: ["certifier", "sealVerifier"], about: "certifies under DEV-1" },
-  auditor: { roles: ["auditor", "sealVerifier"], about: "audits and calibrates under DEV-1, and verifies NFC tags" },
+  auditor: {
+    roles: ["auditor", "sealVerifier"],
+    about: "audits and calibrates under DEV-1, and verifies NFC tags",
+  },
   bank: { roles: ["issuer"], about: "issues EUR" },
   attestor: { roles: ["attestor"], about: "attests the bank's reserves" },
   fund: { roles: [] },

@@ -99,7 +99,7 @@ export function addNtagTasks(program: Command, sessionOf: SessionOf): void {
 
   const check = defineTask(noun, "check <tap>", {
     summary: "Use a tap to check that an item is genuine",
-    details: `${TAP_DETAILS} It needs no key. Exits with code 11 unless the result is genuine.`,
+    details: `${TAP_DETAILS} It needs no key. The exit code is 0 only if the item is genuine.`,
     examples: ["ntag check tap.txt"],
   });
   onRead(check, sessionOf, async (task, text: string, _: object) => {
