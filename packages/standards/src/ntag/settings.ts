@@ -14,7 +14,7 @@ export interface TagOptions {
 
 /** Offsets are in bytes from the start of the NDEF file. */
 export interface TagSettings {
-  /** The URL with placeholders, which the tag replaces on every tap. */
+  /** The URL with zeros for the fields that the tag replaces on every tap. */
   readonly template: string;
   readonly ndefFile: Uint8Array;
   /** The offset of the template's first character, as if the file had the whole URL. */
@@ -35,7 +35,7 @@ const SHORT_RECORD_HEADER = 0xd1;
 const URI_RECORD_TYPE = 0x55;
 const SCHEME_CODES: Readonly<Record<string, number>> = { "http:": 0x03, "https:": 0x04 };
 
-function placeholder(bytes: number): string {
+function zeros(bytes: number): string {
   return "0".repeat(2 * bytes);
 }
 
@@ -58,10 +58,10 @@ export function tagSettings({ url, isPlain, hasTamperLoop }: TagOptions): TagSet
     );
   const query = [
     isPlain
-      ? `uid=${placeholder(UID_BYTES)}&ctr=${placeholder(COUNTER_BYTES)}`
-      : `picc_data=${placeholder(BLOCK_BYTES)}`,
-    ...(hasTamperLoop ? [`enc=${placeholder(BLOCK_BYTES)}`] : []),
-    `cmac=${placeholder(MAC_BYTES)}`,
+      ? `uid=${zeros(UID_BYTES)}&ctr=${zeros(COUNTER_BYTES)}`
+      : `picc_data=${zeros(BLOCK_BYTES)}`,
+    ...(hasTamperLoop ? [`enc=${zeros(BLOCK_BYTES)}`] : []),
+    `cmac=${zeros(MAC_BYTES)}`,
   ];
   const template = `${parsed.href}?${query.join("&")}`;
   const scheme = `${parsed.protocol}//`;

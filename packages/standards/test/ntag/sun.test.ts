@@ -125,7 +125,7 @@ test("N-611 two tags share only key 1, so the keys of one tag cannot forge the t
   expect(verifyTapUrl(tapSoftwareTag({ ...tag, uid: otherUid }).url, KEYS)).toBeUndefined();
 });
 
-test.each(LAYOUTS)("N-611 every offset points at its placeholder in the NDEF file: %j", (options) => {
+test.each(LAYOUTS)("N-611 every offset points at its field in the NDEF file: %j", (options) => {
   const { ndefFile, picc, fileData, macOffset } = tagSettings(options);
   const before = (offset: number) => new TextDecoder().decode(ndefFile.subarray(0, offset));
   expect([...ndefFile.subarray(0, 7)]).toEqual([

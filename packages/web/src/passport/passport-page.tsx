@@ -44,7 +44,7 @@ export function PassportPage({ site, request }: { readonly site: Site; readonly 
             checkHref={checkHref}
           >
             {site.kind === "node" && "subject" in request && "seal" in request.subject && (
-              <TapNote subject={request.subject} authenticity={authenticity} />
+              <TapNote seal={request.subject.seal} authenticity={authenticity} />
             )}
           </Result>
         )}
