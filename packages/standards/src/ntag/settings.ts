@@ -57,9 +57,7 @@ export function tagSettings({ url, isPlain, hasTamperLoop }: TagOptions): TagSet
       "Expected an HTTP or HTTPS URL without a query, such as https://tags.example.com/ntag.",
     );
   const query = [
-    isPlain
-      ? `uid=${zeros(UID_BYTES)}&ctr=${zeros(COUNTER_BYTES)}`
-      : `picc_data=${zeros(BLOCK_BYTES)}`,
+    isPlain ? `uid=${zeros(UID_BYTES)}&ctr=${zeros(COUNTER_BYTES)}` : `picc_data=${zeros(BLOCK_BYTES)}`,
     ...(hasTamperLoop ? [`enc=${zeros(BLOCK_BYTES)}`] : []),
     `cmac=${zeros(MAC_BYTES)}`,
   ];
