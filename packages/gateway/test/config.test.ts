@@ -19,8 +19,11 @@ test.each([
 });
 
 test("N-555 overlapping topic filters are rejected, and a password in the URL is not printed", async () => {
-  const read = (keys: string) => readGatewayConfig("g.yaml", `inputs: [{ type: mqtt, client-id: c, ${keys} }]`);
-  await expect(read("url: mqtt://b, topics: [{ topic: a/+/c }, { topic: a/b/# }]")).rejects.toThrow("overlaps a/+/c");
+  const read = (keys: string) =>
+    readGatewayConfig("g.yaml", `inputs: [{ type: mqtt, client-id: c, ${keys} }]`);
+  await expect(read("url: mqtt://b, topics: [{ topic: a/+/c }, { topic: a/b/# }]")).rejects.toThrow(
+    "overlaps a/+/c",
+  );
   await expect(read("url: mqtt://b, topics: [{ topic: a/+/c }, { topic: a/b }]")).resolves.toBeDefined();
   await expect(read("url: mqtt://me:secret@b")).rejects.toThrow(/^(?!.*secret).*without a user name/);
 });

@@ -1,12 +1,12 @@
 /** The gateway while no node is reachable. */
 import { Api, InputError, newKey, signerOf } from "@touchmark/client";
-import { Epoch } from "../../core/src/index.ts";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { keysOf, validatorsOf } from "../../client/test/light/signed-chain.ts";
+import { Epoch } from "../../core/src/index.ts";
 import { discardEvents, readBufferStatus, retryEvents } from "../src/buffer-admin.ts";
 import type { GatewayConfig } from "../src/config.ts";
 import { runGateway } from "../src/gateway.ts";
 import type { Input } from "../src/input.ts";
-import { keysOf, validatorsOf } from "../../client/test/light/signed-chain.ts";
 import { at, configWith, openIntake } from "./support.ts";
 
 const WAIT = { timeout: 60_000, interval: 10 };
@@ -40,7 +40,13 @@ const FAULTS: Pick<Input, "run" | "isFinite"> = {
   isFinite: false,
   async run({ position = "0", commit }) {
     for (let next = Number(position) + 1; ; next++) {
-      const item = { kind: "condition", time: at(next), code: `E${next}`, level: "fault", message: "" } as const;
+      const item = {
+        kind: "condition",
+        time: at(next),
+        code: `E${next}`,
+        level: "fault",
+        message: "",
+      } as const;
       await commit({ items: [item], position: `${next}` });
     }
   },
@@ -50,13 +56,19 @@ test("N-545 N-546 an input fills the buffer without a node, pauses, and resumes 
   const config = await configWith("", "4KiB");
   const first = start(config, FAULTS);
   await vi.waitFor(() => expect(first.warnings.join()).toMatch(/reading has paused.*cannot connect/), WAIT);
-  expect(readBufferStatus(config.buffer)).toMatchObject({ pending: 4, problems: [expect.stringContaining("cannot connect")] });
+  expect(readBufferStatus(config.buffer)).toMatchObject({
+    pending: 4,
+    problems: [expect.stringContaining("cannot connect")],
+  });
   await first.stop();
 
   const second = start(config, FAULTS);
   await vi.waitFor(() => expect(second.warnings.join()).toContain("reading has paused"), WAIT);
   discardEvents(config.buffer, [1, 2, 3, 4]);
-  await vi.waitFor(() => expect(readBufferStatus(config.buffer).next?.description).toBe("condition E5: fault"), WAIT);
+  await vi.waitFor(
+    () => expect(readBufferStatus(config.buffer).next?.description).toBe("condition E5: fault"),
+    WAIT,
+  );
   await second.stop();
 });
 
@@ -65,7 +77,9 @@ test("N-546 a buffer rejects a second gateway, and a gateway for another chain",
   const first = start(config, FAULTS);
   await expect(start(config, FAULTS).done).rejects.toThrow("another gateway is using the buffer");
   await first.stop();
-  await expect(start(config, FAULTS, "other").done).rejects.toThrow("belongs to the chain test, not to other");
+  await expect(start(config, FAULTS, "other").done).rejects.toThrow(
+    "belongs to the chain test, not to other",
+  );
 });
 
 test("N-545 a failed input is run again, but a finite input with an invalid source stops the gateway", async () => {

@@ -18,7 +18,15 @@ test("N-547 a step lasts through a pause, and has the observations between its s
   feed(state(8, "running"), state(9, "aborted"));
   const [first, second] = events();
   expect(first).toMatchObject({ outcome: "completed", period: [2, 6] });
-  expect(first?.lines.map((it) => it.parameters ?? it.value)).toEqual([{ program: "A" }, "RUNNING", "A", "paused", "running", "B", "idle"]);
+  expect(first?.lines.map((it) => it.parameters ?? it.value)).toEqual([
+    { program: "A" },
+    "RUNNING",
+    "A",
+    "paused",
+    "running",
+    "B",
+    "idle",
+  ]);
   expect(second).toMatchObject({ outcome: "interrupted", period: [8, 9] });
   expect(second?.lines[0].parameters).toEqual({ program: "B" });
 });
@@ -41,7 +49,11 @@ test("N-546 a step that outgrows the file size continues in parts, and keeps eve
   const loads = Array.from({ length: 60 }, (_, i) => observed(2 + i, "load", i));
   intake.commit({ items: [state(1, "running"), ...loads, state(70, "idle")] });
   expect(events().length).toBeGreaterThan(2);
-  expect(events().map((it) => it.kind === "step" && it.outcome).join()).toMatch(/^(partial,)+completed$/);
+  expect(
+    events()
+      .map((it) => it.kind === "step" && it.outcome)
+      .join(),
+  ).toMatch(/^(partial,)+completed$/);
   const samples = events().flatMap((it) => it.lines.filter((line) => line.name === "load"));
   expect(samples.map((it) => it.value)).toEqual(loads.map((it) => it.value));
 });
@@ -50,7 +62,10 @@ test("N-549 a redelivered start or end of an earlier step does not affect the ne
   const { feed, events } = await openIntake();
   feed(state(1, "running"), state(2, "idle"), state(1, "running"), state(5, "running"), state(2, "idle"));
   feed(observed(6, "load", 1), observed(6, "load", 1), state(7, "idle"));
-  expect(events().map((it) => [it.period, it.lines.length])).toEqual([[[1, 2], 3], [[5, 7], 4]]);
+  expect(events().map((it) => [it.period, it.lines.length])).toEqual([
+    [[1, 2], 3],
+    [[5, 7], 4],
+  ]);
 });
 
 test("N-549 a log that is replayed adds no event of any kind", async () => {
@@ -58,13 +73,19 @@ test("N-549 a log that is replayed adds no event of any kind", async () => {
   const log: readonly Item[] = [
     ...[state(1, "running"), observed(1, "run", 60), observed(1, "parts", 1), observed(2, "temp", 20)],
     ...[observed(3, "temp", 90), state(4, "idle"), state(4, "running"), observed(30, "temp", 20)],
-    ...[observed(31, "parts", 2), { kind: "gap", time: at(32), reason: "lost" } as const, observed(33, "temp", 99)],
+    ...[
+      observed(31, "parts", 2),
+      { kind: "gap", time: at(32), reason: "lost" } as const,
+      observed(33, "temp", 99),
+    ],
     state(34, "running"),
   ];
   feed(...log);
   intake.flush(true);
   const first = events();
-  expect(new Set(first.map((it) => it.kind))).toEqual(new Set(["step", "condition", "reading", "unitCondition"]));
+  expect(new Set(first.map((it) => it.kind))).toEqual(
+    new Set(["step", "condition", "reading", "unitCondition"]),
+  );
   feed(...log);
   intake.flush(true);
   expect(events()).toEqual(first);
@@ -73,14 +94,22 @@ test("N-549 a log that is replayed adds no event of any kind", async () => {
 test("N-549 an older log that is read after a newer one is recorded", async () => {
   const { feed, events } = await openIntake(HOT);
   for (const start of [100, 10])
-    feed(state(start, "running"), observed(start, "temp", 90), observed(start + 1, "temp", 9), state(start + 2, "idle"));
+    feed(
+      state(start, "running"),
+      observed(start, "temp", 90),
+      observed(start + 1, "temp", 9),
+      state(start + 2, "idle"),
+    );
   expect(events().map((it) => it.period[0])).toEqual([100, 101, 100, 10, 11, 10]);
 });
 
 test("N-548 a condition is queued only when its level changes", async () => {
   const { feed, events, database } = await openIntake(HOT);
   feed(...[80, 81, 95, "UNAVAILABLE", "n/a", 90, "12.5", 3].map((it, i) => observed(i, "temp", it)));
-  expect(events()).toMatchObject([{ level: "fault", message: "temp is 81" }, { level: "normal", period: [6, 6] }]);
+  expect(events()).toMatchObject([
+    { level: "fault", message: "temp is 81" },
+    { level: "normal", period: [6, 6] },
+  ]);
   expect(listMalformed(database)).toMatchObject([{ reason: "temp is not a number" }]);
 });
 
@@ -88,11 +117,15 @@ test("N-548 a reading has all meters, and the last value of a quiet machine foll
   vi.useFakeTimers({ toFake: ["Date"] });
   onTestFinished(() => void vi.useRealTimers());
   const { feed, intake, events } = await openIntake(METER);
-  const readings = () => events().map((it) => it.kind === "reading" && [it.period[0], ...it.values.map((v) => v.value)]);
+  const readings = () =>
+    events().map((it) => it.kind === "reading" && [it.period[0], ...it.values.map((v) => v.value)]);
   feed(observed(1, "run", 119), observed(2, "parts", 5), observed(3, "parts", 6));
   feed(observed(12, "run", 120), observed(12, "parts", 7), observed(13, "parts", 8));
   intake.flush(false);
-  expect(readings()).toEqual([[2, 1, 5], [12, 2, 7]]);
+  expect(readings()).toEqual([
+    [2, 1, 5],
+    [12, 2, 7],
+  ]);
   vi.setSystemTime(Date.now() + 10_000);
   intake.flush(false);
   expect(readings().at(-1)).toEqual([13, 2, 8]);
@@ -100,15 +133,25 @@ test("N-548 a reading has all meters, and the last value of a quiet machine foll
 
 test("N-548 a unit's condition has the extremes of each interval", async () => {
   const { feed, intake, events } = await openIntake(TEMPERATURE);
-  feed(observed(0, "temp", 4), observed(5, "temp", -1.26), observed(9, "temp", 7), observed(10, "temp", -0.01));
+  feed(
+    observed(0, "temp", 4),
+    observed(5, "temp", -1.26),
+    observed(9, "temp", 7),
+    observed(10, "temp", -0.01),
+  );
   intake.flush(true);
-  expect(events()).toMatchObject([{ min: -13, max: 70, period: [0, 9] }, { min: 0, max: 0, period: [10, 10] }]);
+  expect(events()).toMatchObject([
+    { min: -13, max: 70, period: [0, 9] },
+    { min: 0, max: 0, period: [10, 10] },
+  ]);
 });
 
 test("N-545 a batch that fails leaves neither its events nor its position", async () => {
   const { intake, queue, database } = await openIntake();
   intake.commit({ items: [], position: "1" });
-  database.run("CREATE TRIGGER fail BEFORE INSERT ON settings WHEN NEW.name LIKE 'rule %' BEGIN SELECT RAISE(FAIL, 'disk full'); END");
+  database.run(
+    "CREATE TRIGGER fail BEFORE INSERT ON settings WHEN NEW.name LIKE 'rule %' BEGIN SELECT RAISE(FAIL, 'disk full'); END",
+  );
   const items = [observed(1, "program", "A"), state(1, "running"), state(2, "idle")];
   expect(() => intake.commit({ items, position: "2" })).toThrow("disk full");
   expect([intake.position, queue.next()]).toEqual(["1", undefined]);
@@ -116,7 +159,10 @@ test("N-545 a batch that fails leaves neither its events nor its position", asyn
 
 test("N-554 malformed input is kept within limits, and the rest of its batch counts", async () => {
   const { intake, database, events } = await openIntake();
-  const flood = Array.from({ length: 1_000 }, () => ({ kind: "malformed", reason: "empty", data: "" }) as const);
+  const flood = Array.from(
+    { length: 1_000 },
+    () => ({ kind: "malformed", reason: "empty", data: "" }) as const,
+  );
   const large = { kind: "malformed", reason: "large", data: new Uint8Array(100_000) } as const;
   intake.commit({ items: [state(1, "running"), ...flood, large, state(2, "idle")] });
   expect(events()).toHaveLength(1);

@@ -41,7 +41,10 @@ export async function openIntake(keys = "", bufferSize?: string) {
   const database = new Database(buffer.directory);
   onTestFinished(() => database.close());
   const warnings: string[] = [];
-  const intake = new Intake(database, buffer, input, { info: () => undefined, warn: (it) => warnings.push(it) });
+  const intake = new Intake(database, buffer, input, {
+    info: () => undefined,
+    warn: (it) => warnings.push(it),
+  });
   const queue = new Queue(database);
   return {
     buffer,
@@ -61,7 +64,11 @@ export async function openIntake(keys = "", bufferSize?: string) {
         .map(({ id, from, to, body }) => ({
           ...body,
           period: [Number(from / SECOND), Number(to / SECOND)],
-          lines: new TextDecoder().decode(queue.telemetry(id)).split("\n").slice(0, -1).map((it) => JSON.parse(it)),
+          lines: new TextDecoder()
+            .decode(queue.telemetry(id))
+            .split("\n")
+            .slice(0, -1)
+            .map((it) => JSON.parse(it)),
         })),
   };
 }

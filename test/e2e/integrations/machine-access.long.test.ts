@@ -34,7 +34,8 @@ test("N-557 a machine cannot read its owner's money, orders or files, or the job
   const api = await factory.apiOf("mia-printer");
   const prove = (job: string) => api.proofs([storeKey(jobs, parseId("job", job))]);
   expect(await prove(ids.own)).toHaveLength(1);
-  for (const job of [sibling, rival]) await expect(prove(job)).rejects.toMatchObject({ code: "ACCESS_DENIED" });
+  for (const job of [sibling, rival])
+    await expect(prove(job)).rejects.toMatchObject({ code: "ACCESS_DENIED" });
   for (const entity of [orders, lots, files, units])
     await expect(api.list<unknown, unknown>(entity)).rejects.toMatchObject({ code: "ACCESS_DENIED" });
   expect((await api.list(jobs)).items.map((it) => idToText("job", it.id))).toEqual([ids.own]);

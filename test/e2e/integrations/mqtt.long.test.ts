@@ -83,7 +83,9 @@ test("N-553 the example records a step with its telemetry and a warning", async 
   expect(steps.map((it) => it.step)).toEqual(["mill"]);
   const [header, ...samples] = await factory.telemetry(steps[0]?.telemetryRoot);
   expect(header).toMatchObject({ outcome: "completed", parameters: { program: "BRACKET.NC" } });
-  expect(samples.filter((it) => it["name"] === "spindle.temperature").map((it) => it["value"])).toEqual([41, 63, 84, 58]);
+  expect(samples.filter((it) => it["name"] === "spindle.temperature").map((it) => it["value"])).toEqual([
+    41, 63, 84, 58,
+  ]);
   await expect(factory.telemetry(steps[0]?.telemetryRoot, "max")).rejects.toThrow("no file");
   expect((await conditionsWith("SPINDLE_HOT")).map((it) => it.level)).toEqual(["warning", "normal"]);
 
@@ -111,7 +113,11 @@ test("N-545 N-550 N-555 kill -9 at random points and outages leave no gap and no
     return seed % max;
   };
   for (let round = 0; messages.length > 0; round++) {
-    const published = Promise.all(messages.splice(0, 20 + random(30)).map(([topic, value]) => broker.publish(`chaos/text/${topic}`, `${value}`)));
+    const published = Promise.all(
+      messages
+        .splice(0, 20 + random(30))
+        .map(([topic, value]) => broker.publish(`chaos/text/${topic}`, `${value}`)),
+    );
     await sleep(random(2) === 0 ? random(40) : random(900));
     if (round % 3 === 2) brokerLink.cut();
     else await gateway.kill();
@@ -128,7 +134,8 @@ test("N-545 N-550 N-555 kill -9 at random points and outages leave no gap and no
   const steps = await stepsOf(job);
   const counts: unknown[] = [];
   for (const { telemetryRoot } of steps)
-    for (const it of await factory.telemetry(telemetryRoot)) if (it["name"] === "count") counts.push(Number(it["value"]));
+    for (const it of await factory.telemetry(telemetryRoot))
+      if (it["name"] === "count") counts.push(Number(it["value"]));
   expect(steps, `SEED=${SEED}`).toHaveLength(stepCount);
   expect(counts, `SEED=${SEED}`).toEqual([...new Array(stepCount * samplesPerStep).keys()]);
   const digests = (await factory.events("file.registered")).flatMap((it) => it.plainDigest ?? []);
@@ -139,22 +146,25 @@ test("N-545 N-550 N-555 kill -9 at random points and outages leave no gap and no
 test.each([
   { code: "EXECUTED", isDelivered: true },
   { code: "LOST", isDelivered: false },
-])("N-550 a transaction that is $code before an outage longer than its validity is recorded once", async ({ code, isDelivered }) => {
-  const config = configure(code, `conditions: [{ code: ${code}, observation: door, is: open }]`);
-  const first = factory.startGateway(config);
-  await first.logged("subscribed to");
-  const cut = factory.network.cutAt("POST /v1/transactions", { isDelivered });
-  await broker.publish(`${code}/text/door`, "open");
-  await cut;
-  await first.kill();
-  await sleep(PAST_VALIDITY_MS);
-  expect(await conditionsWith(code)).toHaveLength(isDelivered ? 1 : 0);
-  factory.network.restore();
-  const second = factory.startGateway(config);
-  await waitForStatus(config, { recorded: 1, pending: 0 });
-  await second.kill();
-  expect(await conditionsWith(code)).toHaveLength(1);
-});
+])(
+  "N-550 a transaction that is $code before an outage longer than its validity is recorded once",
+  async ({ code, isDelivered }) => {
+    const config = configure(code, `conditions: [{ code: ${code}, observation: door, is: open }]`);
+    const first = factory.startGateway(config);
+    await first.logged("subscribed to");
+    const cut = factory.network.cutAt("POST /v1/transactions", { isDelivered });
+    await broker.publish(`${code}/text/door`, "open");
+    await cut;
+    await first.kill();
+    await sleep(PAST_VALIDITY_MS);
+    expect(await conditionsWith(code)).toHaveLength(isDelivered ? 1 : 0);
+    factory.network.restore();
+    const second = factory.startGateway(config);
+    await waitForStatus(config, { recorded: 1, pending: 0 });
+    await second.kill();
+    expect(await conditionsWith(code)).toHaveLength(1);
+  },
+);
 
 test("N-551 N-552 N-554 work without a certain job and malformed input are set aside, and block nothing", async () => {
   const config = configure("aside");
@@ -198,7 +208,7 @@ test("N-551 N-552 N-554 work without a certain job and malformed input are set a
   await factory.run(`job abort ${job} --as mia`);
 });
 
-test("N-548 a reader records meter readings and a unit's temperature, over TLS with a password", async () => {
+test("N-548 a reader records meter readings and a unit's temperature, over TLS with credentials", async () => {
   await factory.publish("Pump");
   for (const line of [
     "service plan Pump --max-rate hours=100000/1s --as ada",
@@ -212,6 +222,8 @@ test("N-548 a reader records meter readings and a unit's temperature, over TLS w
     await factory.run(line);
   const unit = (await factory.events("meter.bound")).at(-1)?.unit;
   const settings = (tls: string) => `${tls}
+cert-file: ${broker.certificate}
+key-file: ${broker.key}
 protocol: 3.1.1
 username: ${BROKER_USER.username}
 password-file: password
@@ -219,10 +231,17 @@ meters: [{ unit: ${unit}, key: counter, every: 1s, values: { hours: { observatio
 unit-conditions: [{ unit: ${unit}, every: 1s, observation: temp, measured: temperature, in: mC, multiply-by: 1000 }]`;
   const start = (tls: string, password: string) => {
     factory.write("tls/password", `${password}\n`);
-    return factory.startGateway(configure("tls", settings(tls), `mqtts://localhost:${broker.tlsPort}`), [], ["logger", "counter"]);
+    return factory.startGateway(
+      configure("tls", settings(tls), `mqtts://localhost:${broker.tlsPort}`),
+      [],
+      ["logger", "counter"],
+    );
   };
   const trusted = `ca-file: ${broker.certificate}`;
-  for (const [tls, password, error] of [["", BROKER_USER.password, "self-signed certificate"], [trusted, "wrong", "Not authorized"]] as const) {
+  for (const [tls, password, error] of [
+    ["", BROKER_USER.password, "self-signed certificate"],
+    [trusted, "wrong", "Not authorized"],
+  ] as const) {
     const denied = start(tls, password);
     await denied.logged(error);
     await denied.kill();
@@ -234,8 +253,12 @@ unit-conditions: [{ unit: ${unit}, every: 1s, observation: temp, measured: tempe
   await broker.publish("tls/json", { time, temp: -2.5 });
   await gateway.logged("(reading hours=2 ");
   await gateway.logged("(temperature from");
-  expect(await factory.events("unit.conditionReported")).toMatchObject([{ min: -2_500, max: -2_500, in: "mC" }]);
-  expect(await factory.run("meter show PUMP-1")).toMatch(/hours.*\b2\b/);
+  expect(await factory.events("unit.conditionReported")).toMatchObject([
+    { min: -2_500, max: -2_500, in: "mC" },
+  ]);
+  expect(await factory.events("meter.read"), gateway.output).toMatchObject([
+    { unit, totals: [{ meter: "hours", value: 2 }] },
+  ]);
 
   // N-555: the broker restarts without its sessions.
   await broker.restart();

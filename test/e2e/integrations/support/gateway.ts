@@ -37,7 +37,9 @@ export class GatewayProcess {
 
   /** Waits for a line of the log. It fails at once if the process has exited. */
   async logged(text: string): Promise<void> {
-    await vi.waitUntil(() => this.output.includes(text) || this.child.exitCode !== null, { ...WAIT, interval: 20 }).catch(() => undefined);
+    await vi
+      .waitUntil(() => this.output.includes(text) || this.child.exitCode !== null, { ...WAIT, interval: 20 })
+      .catch(() => undefined);
     expect(this.output).toContain(text);
   }
 
@@ -120,8 +122,22 @@ export class Factory {
     mkdirSync(join(home, "keys"), { recursive: true });
     for (const file of keys.map((it) => `keys/${it}.json`))
       if (!existsSync(join(home, file))) copyFileSync(join(this.home, file), join(home, file));
-    const network = ["--node", `http://127.0.0.1:${this.network.port}`, "--trust", join(this.home, "genesis.json")];
-    const gateway = new GatewayProcess(["--config", config, "--as", `${keys[0]}`, "--home", home, ...network, ...flags]);
+    const network = [
+      "--node",
+      `http://127.0.0.1:${this.network.port}`,
+      "--trust",
+      join(this.home, "genesis.json"),
+    ];
+    const gateway = new GatewayProcess([
+      "--config",
+      config,
+      "--as",
+      `${keys[0]}`,
+      "--home",
+      home,
+      ...network,
+      ...flags,
+    ]);
     this.gateways.push(gateway);
     return gateway;
   }
@@ -135,7 +151,9 @@ export class Factory {
   async events(kind: string, reader = "mia") {
     const api = await this.apiOf(reader);
     // The feed never ends, so a new event marks where to stop.
-    const { file } = await this.json(`file put ${this.write("marker.txt", crypto.randomUUID())} --public --as ${reader}`);
+    const { file } = await this.json(
+      `file put ${this.write("marker.txt", crypto.randomUUID())} --public --as ${reader}`,
+    );
     const found = [];
     for await (const { event } of readEvents({ apis: [api], from: "0.0" })) {
       const json = JSON.parse(JSON.stringify(toJson(registry.eventSchema, event)));
@@ -149,6 +167,9 @@ export class Factory {
   async telemetry(digest: string, owner = "mia"): Promise<readonly Record<string, unknown>[]> {
     const path = join(this.directory, "telemetry.jsonl");
     await this.run(`file get ${digest} --out ${path} --as ${owner}`);
-    return readFileSync(path, "utf8").trimEnd().split("\n").map((it) => JSON.parse(it));
+    return readFileSync(path, "utf8")
+      .trimEnd()
+      .split("\n")
+      .map((it) => JSON.parse(it));
   }
 }

@@ -1,4 +1,4 @@
-/** A real Mosquitto broker, with an open listener and one that needs TLS and a password. */
+/** A real Mosquitto broker, with an open listener and one that needs TLS, a client certificate and a password. */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
@@ -14,8 +14,9 @@ export const BROKER_USER = { username: "gateway", password: "correct horse" } as
 export class Mosquitto {
   readonly port: number;
   readonly tlsPort: number;
-  /** The broker's self-signed certificate, for `localhost`. */
+  /** The broker's self-signed certificate, for `localhost`. Clients present it too. */
   readonly certificate: string;
+  readonly key: string;
   private readonly config: string;
   private running: { readonly process: ChildProcess; readonly publisher: MqttClient } | undefined;
 
@@ -24,10 +25,15 @@ export class Mosquitto {
     this.tlsPort = port + 1;
     this.certificate = join(directory, "cert.pem");
     this.config = join(directory, "mosquitto.conf");
-    const [key, passwords] = [join(directory, "key.pem"), join(directory, "passwords")];
-    const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost".split(" ");
-    const files = ["-keyout", key, "-out", this.certificate];
-    execFileSync("openssl", [...request, "-addext", "subjectAltName=DNS:localhost", ...files], { stdio: "pipe" });
+    this.key = join(directory, "key.pem");
+    const passwords = join(directory, "passwords");
+    const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost".split(
+      " ",
+    );
+    const files = ["-keyout", this.key, "-out", this.certificate];
+    execFileSync("openssl", [...request, "-addext", "subjectAltName=DNS:localhost", ...files], {
+      stdio: "pipe",
+    });
     execFileSync("mosquitto_passwd", ["-b", "-c", passwords, BROKER_USER.username, BROKER_USER.password]);
     writeFileSync(
       this.config,
@@ -39,7 +45,9 @@ allow_anonymous true
 listener ${this.tlsPort} 127.0.0.1
 password_file ${passwords}
 certfile ${this.certificate}
-keyfile ${key}
+keyfile ${this.key}
+cafile ${this.certificate}
+require_certificate true
 `,
     );
   }
@@ -59,7 +67,10 @@ keyfile ${key}
     await this.stop();
     const child = spawn(MOSQUITTO, ["-c", this.config], { stdio: "ignore" });
     const url = `mqtt://127.0.0.1:${this.port}`;
-    this.running = { process: child, publisher: await eventually(() => connectAsync(url, { reconnectPeriod: 0 }, false)) };
+    this.running = {
+      process: child,
+      publisher: await eventually(() => connectAsync(url, { reconnectPeriod: 0 }, false)),
+    };
   }
 
   /** Resolves once the broker has the message. */

@@ -53,12 +53,16 @@ export class OctoPrint {
 
   async waitForState(state: string, file = ""): Promise<void> {
     const job = { file: file === "" ? {} : { name: expect.stringContaining(file) } };
-    await eventually(async () => expect(await (await this.request("job")).json()).toMatchObject({ state, job }));
+    await eventually(async () =>
+      expect(await (await this.request("job")).json()).toMatchObject({ state, job }),
+    );
   }
 
   /** Waits until the gateway asks for a confirmation. */
   confirmBedIsClear(): Promise<void> {
-    return eventually(() => this.post(`files/local/${CONFIRMATION_FILE}`, { command: "select", print: true }));
+    return eventually(() =>
+      this.post(`files/local/${CONFIRMATION_FILE}`, { command: "select", print: true }),
+    );
   }
 
   /** The gateway's G-code files on OctoPrint's disk. */

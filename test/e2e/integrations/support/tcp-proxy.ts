@@ -64,7 +64,8 @@ export class TcpProxy {
     let fired: Trigger | undefined;
     this.clients.add(client);
     client.on("data", (chunk) => {
-      if (this.trigger !== undefined && chunk.includes(this.trigger.text)) [fired, this.trigger] = [this.trigger, undefined];
+      if (this.trigger !== undefined && chunk.includes(this.trigger.text))
+        [fired, this.trigger] = [this.trigger, undefined];
       if (fired?.isDelivered === false) cutOff(fired);
       else upstream.write(chunk);
     });
