@@ -1,7 +1,7 @@
 /** Reads `gateway.yaml`. See docs/guide/integrations/gateway.md. */
 import { dirname, join } from "node:path";
 import { ConfigSection } from "@touchmark/client";
-import type { Input } from "./input.ts";
+import type { Input } from "./common/input.ts";
 import { INPUT_TYPES } from "./input-types.ts";
 import { readConditionRule, reportedConditions } from "./rules/conditions.ts";
 import { type MeterRule, readMeterRule } from "./rules/meters.ts";

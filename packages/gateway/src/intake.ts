@@ -2,8 +2,8 @@
 import type { Database } from "./buffer/database.ts";
 import { keepMalformed } from "./buffer/malformed.ts";
 import { Queue } from "./buffer/queue.ts";
+import type { Batch, Log } from "./common/input.ts";
 import type { BufferConfig, InputConfig } from "./config.ts";
-import type { Batch, Log } from "./input.ts";
 import type { RuleContext, RuleRun } from "./rules/rule.ts";
 
 const TELEMETRY_BYTES_MAX = 16 * 2 ** 20;

@@ -1,15 +1,29 @@
 /** The gateway while no node is reachable. */
-import { Api, InputError, newKey, signerOf } from "@touchmark/client";
+import {
+  Api,
+  bytesToHex,
+  fromJson,
+  InputError,
+  isRejection,
+  newKey,
+  signerOf,
+  trustPoint,
+} from "@touchmark/client";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { keysOf, validatorsOf } from "../../client/test/light/signed-chain.ts";
-import { Epoch } from "../../core/src/index.ts";
 import { discardEvents, readBufferStatus, retryEvents } from "../src/buffer-admin.ts";
+import type { Input } from "../src/common/input.ts";
 import type { GatewayConfig } from "../src/config.ts";
 import { runGateway } from "../src/gateway.ts";
-import type { Input } from "../src/input.ts";
 import { at, configWith, openIntake } from "./support.ts";
 
 const WAIT = { timeout: 60_000, interval: 10 };
+
+function trustPointOf(chainId: string) {
+  const validators = [bytesToHex(signerOf(newKey()).publicKey)];
+  const trusted = fromJson(trustPoint, { chainId, epoch: 0, validators });
+  if (isRejection(trusted)) throw new Error(`${trusted}`);
+  return trusted;
+}
 
 function start(base: GatewayConfig, input: Pick<Input, "run" | "isFinite">, chainId = "test") {
   const config = { ...base, inputs: base.inputs.map((it) => ({ ...it, input: { ...it.input, ...input } })) };
@@ -19,7 +33,7 @@ function start(base: GatewayConfig, input: Pick<Input, "run" | "isFinite">, chai
     config,
     client: {
       apis: [new Api({ url: "http://127.0.0.1:1" })],
-      trusted: { chainId, epoch: Epoch.of(0), validators: keysOf(validatorsOf(1)) },
+      trusted: trustPointOf(chainId),
       key: signerOf(newKey()),
     },
     meterKeys: new Map(),

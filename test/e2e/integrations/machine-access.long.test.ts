@@ -1,8 +1,19 @@
 /** What a machine's key can read on a node in members mode. */
 import { join } from "node:path";
-import { files, idToText, jobs, licences, lots, machines, orders, storeKey, units } from "@touchmark/client";
+import {
+  files,
+  idFromText,
+  idToText,
+  isRejection,
+  jobs,
+  licences,
+  lots,
+  machines,
+  orders,
+  storeKey,
+  units,
+} from "@touchmark/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { parseId } from "../../../packages/cli/src/common/flags.ts";
 import { EXIT } from "../../../packages/cli/test/support/test-io.ts";
 import { Factory } from "./support/gateway.ts";
 
@@ -32,7 +43,10 @@ test("N-557 a machine cannot read its owner's money, orders or files, or the job
     expect((await factory.attempt(`${command} --as mia-printer`)).code, command).toBe(EXIT.denied);
   }
   const api = await factory.apiOf("mia-printer");
-  const prove = (job: string) => api.proofs([storeKey(jobs, parseId("job", job))]);
+  const prove = (job: string) => {
+    const id = idFromText("job", job);
+    return api.proofs(isRejection(id) ? [] : [storeKey(jobs, id)]);
+  };
   expect(await prove(ids.own)).toHaveLength(1);
   for (const job of [sibling, rival])
     await expect(prove(job)).rejects.toMatchObject({ code: "ACCESS_DENIED" });

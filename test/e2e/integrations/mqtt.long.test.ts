@@ -104,7 +104,7 @@ test("N-545 N-550 N-555 kill -9 at random points and outages leave no gap and no
   // Plain messages have no timestamp, so only the session can tell a redelivery from a new message.
   const messages = Array.from({ length: stepCount }, (_, step) => [
     ["state", "running"],
-    ...Array.from({ length: samplesPerStep }, (_, at) => ["count", `${step * samplesPerStep + at}`]),
+    ...Array.from({ length: samplesPerStep }, (__, at) => ["count", `${step * samplesPerStep + at}`]),
     ["state", "idle"],
   ]).flat();
   let seed = SEED;

@@ -1,7 +1,7 @@
 /** N-554: input that could not be parsed, kept for the operator. */
 import { Nanos } from "@touchmark/client";
-import type { Malformed } from "../input.ts";
-import { now } from "../time.ts";
+import type { Malformed } from "../common/input.ts";
+import { now } from "../common/time.ts";
 import type { Database } from "./database.ts";
 
 /** Older entries are removed, so that a faulty source cannot fill the disk. */

@@ -1,7 +1,7 @@
 /** N-553: the observations of a period, which become one file in the JSON Lines format. */
 import type { Nanos } from "@touchmark/client";
-import type { Value } from "../input.ts";
-import { formatTimestamp } from "../time.ts";
+import type { Value } from "../common/input.ts";
+import { formatTimestamp } from "../common/time.ts";
 import type { Database } from "./database.ts";
 import type { Period } from "./queue.ts";
 

@@ -16,7 +16,7 @@ import {
 } from "@touchmark/client";
 import type { BodyOf } from "../buffer/event.ts";
 import type { QueuedEvent } from "../buffer/queue.ts";
-import type { MachineJob } from "../input.ts";
+import type { MachineJob } from "../common/input.ts";
 
 /** Allows for a machine's clock that is slightly behind the validators' clocks. */
 const CLOCK_TOLERANCE = 10n * SECOND;

@@ -14,9 +14,9 @@ import type { Database } from "../buffer/database.ts";
 import { describeEvent } from "../buffer/event.ts";
 import { openOutbox } from "../buffer/outbox.ts";
 import { outboxNameOf, Queue, type QueuedEvent } from "../buffer/queue.ts";
-import { errorText } from "../error-text.ts";
-import type { Log } from "../input.ts";
-import { formatTimestamp } from "../time.ts";
+import { errorText } from "../common/error-text.ts";
+import type { Log } from "../common/input.ts";
+import { formatTimestamp } from "../common/time.ts";
 import { recordEvent } from "./record-event.ts";
 
 /** Machines can store files and report their condition from this version. */

@@ -1,7 +1,7 @@
 /** N-548: the machine's condition, from its own alarms, from thresholds and from gaps in its data. */
 import type { ConfigSection } from "@touchmark/client";
 import { CODE_BYTES_MAX, MESSAGE_BYTES_MAX, truncate } from "../buffer/event.ts";
-import type { Condition, Observation } from "../input.ts";
+import type { Condition, Observation } from "../common/input.ts";
 import { isOneOf, numberOf, parseNumber, type Rule, type RuleContext, readName } from "./rule.ts";
 
 const GAP_CODE = "DATA_GAP";

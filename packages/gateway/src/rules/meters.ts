@@ -9,8 +9,8 @@ import {
   tuple,
 } from "@touchmark/client";
 import { meterValues } from "../buffer/event.ts";
-import type { Observation } from "../input.ts";
-import { now } from "../time.ts";
+import type { Observation } from "../common/input.ts";
+import { now } from "../common/time.ts";
 import {
   isOneOf,
   loadState,

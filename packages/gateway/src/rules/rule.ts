@@ -3,7 +3,7 @@ import type { ConfigSection, Schema } from "@touchmark/client";
 import type { Database } from "../buffer/database.ts";
 import type { Queue } from "../buffer/queue.ts";
 import { fromStored, toStored } from "../buffer/stored-json.ts";
-import type { Item, Malformed, Observation, Value } from "../input.ts";
+import type { Item, Malformed, Observation, Value } from "../common/input.ts";
 
 export interface RuleContext {
   readonly input: string;

@@ -18,8 +18,8 @@ import {
 import { JOB_TEXT_BYTES_MAX, STEP_NAME_BYTES_MAX, truncate } from "../buffer/event.ts";
 import type { QueuedEvent } from "../buffer/queue.ts";
 import { type Sample, Telemetry } from "../buffer/telemetry.ts";
-import type { Item, Observation, StepDefaults, StepStart } from "../input.ts";
-import { formatTimestamp } from "../time.ts";
+import type { Item, Observation, StepDefaults, StepStart } from "../common/input.ts";
+import { formatTimestamp } from "../common/time.ts";
 import {
   isOneOf,
   loadState,

@@ -2,8 +2,8 @@
 import { type ConfigSection, idToText, integer, Nanos, tuple } from "@touchmark/client";
 import { MEASURED_BYTES_MAX, MEASURED_IN_BYTES_MAX, measure } from "../buffer/event.ts";
 import { Telemetry } from "../buffer/telemetry.ts";
-import type { Observation } from "../input.ts";
-import { now } from "../time.ts";
+import type { Observation } from "../common/input.ts";
+import { now } from "../common/time.ts";
 import {
   isOneOf,
   loadState,

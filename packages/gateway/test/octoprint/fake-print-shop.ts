@@ -1,12 +1,12 @@
 /** OctoPrint, the ledger and the gateway's buffer in memory. The gateway can be made to crash at any call. */
 import { Amount, DAY, InputError, Nanos, portableHasher, toId } from "@touchmark/client";
 import { vi } from "vitest";
-import type { Batch, Item, MachineJob } from "../../src/input.ts";
+import type { Batch, Item, MachineJob } from "../../src/common/input.ts";
+import { now } from "../../src/common/time.ts";
 import type { Printer, StoredFile, TemperatureSample } from "../../src/inputs/octoprint/api.ts";
 import { CONFIRMATION_FILE } from "../../src/inputs/octoprint/bed-confirmation.ts";
 import type { JobSource } from "../../src/inputs/octoprint/job-source.ts";
 import { PrintController, type PrintOptions } from "../../src/inputs/octoprint/print-controller.ts";
-import { now } from "../../src/time.ts";
 
 const POLL_MS = 2_000;
 const DIGEST = portableHasher.sha256(new Uint8Array());

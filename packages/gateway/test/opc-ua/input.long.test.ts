@@ -6,7 +6,7 @@ import { ConfigSection, idToText, MILLISECOND, toId } from "@touchmark/client";
 import { DataType, type ServerSession, VariantArrayType } from "node-opcua";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import { claimPorts } from "../../../../test/support/ports.ts";
-import type { Batch, InputContext, Item } from "../../src/input.ts";
+import type { Batch, InputContext, Item } from "../../src/common/input.ts";
 import { configureOpcUa } from "../../src/inputs/opc-ua/input.ts";
 import { MILL_USER, type Mill, startMill } from "./mill-server.ts";
 

@@ -154,13 +154,13 @@ export class Factory {
     const { file } = await this.json(
       `file put ${this.write("marker.txt", crypto.randomUUID())} --public --as ${reader}`,
     );
-    const found = [];
+    const found: string[] = [];
     for await (const { event } of readEvents({ apis: [api], from: "0.0" })) {
-      const json = JSON.parse(JSON.stringify(toJson(registry.eventSchema, event)));
-      if (json.file === file) break;
+      const json = JSON.stringify(toJson(registry.eventSchema, event));
+      if (json.includes(file)) break;
       if (event.kind === kind) found.push(json);
     }
-    return found;
+    return found.map((it) => JSON.parse(it));
   }
 
   /** Downloads telemetry by its digest on the ledger, as its owner. The first line is the header. */

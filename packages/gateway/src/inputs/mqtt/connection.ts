@@ -1,9 +1,9 @@
 /** N-555: one connection to a broker. A message is acknowledged only after it is on disk. */
 import { InputError, Nanos } from "@touchmark/client";
 import { connect, type IConnackPacket, type IPublishPacket, type MqttClient } from "mqtt";
-import { errorText } from "../../error-text.ts";
-import type { InputContext, Item } from "../../input.ts";
-import { now } from "../../time.ts";
+import { errorText } from "../../common/error-text.ts";
+import type { InputContext, Item } from "../../common/input.ts";
+import { now } from "../../common/time.ts";
 import { itemsOf } from "./payload.ts";
 import {
   hasMessage,

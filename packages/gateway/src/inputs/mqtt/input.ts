@@ -1,4 +1,4 @@
-import type { ConfigureInput, StepDefaults } from "../../input.ts";
+import type { ConfigureInput, StepDefaults } from "../../common/input.ts";
 import { Connection } from "./connection.ts";
 import { readMqttSettings } from "./settings.ts";
 

@@ -1,7 +1,7 @@
 /** N-556: turns the payload of a message into observations. */
 import type { Nanos } from "@touchmark/client";
-import type { Item, Observation } from "../../input.ts";
-import { parseTimestamp, timeFromMs } from "../../time.ts";
+import type { Item, Observation } from "../../common/input.ts";
+import { parseTimestamp, timeFromMs } from "../../common/time.ts";
 import type { Subscription } from "./settings.ts";
 
 const PAYLOAD_BYTES_MAX = 64 * 1_024;

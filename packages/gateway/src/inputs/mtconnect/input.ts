@@ -2,7 +2,7 @@
 import { statSync } from "node:fs";
 import { type ConfigSection, Duration, HOUR, MILLISECOND } from "@touchmark/client";
 import { parseXml } from "@touchmark/standards";
-import type { Input } from "../../input.ts";
+import type { Input } from "../../common/input.ts";
 import { readAgent } from "./agent-input.ts";
 import { chooseDevice, readDevices } from "./devices.ts";
 import { readDocument, readLog, readSavedStreams } from "./file-input.ts";

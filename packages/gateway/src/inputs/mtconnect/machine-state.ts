@@ -1,5 +1,5 @@
 /** N-566: turns MTConnect readings into the gateway's items. Its state is saved with the input's position. */
-import type { Item, StepDefaults } from "../../input.ts";
+import type { Item, StepDefaults } from "../../common/input.ts";
 import type { ConditionReading, Reading, ValueReading } from "./reading.ts";
 
 /** Beyond this many active alarms, the oldest is no longer cleared by a NORMAL without a code. */

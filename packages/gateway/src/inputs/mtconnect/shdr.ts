@@ -1,6 +1,6 @@
 /** N-563: parses the lines that an MTConnect adapter sends (SHDR), such as `TIME|execution|ACTIVE|line|412`. */
 import type { Nanos } from "@touchmark/client";
-import { parseTimestamp } from "../../time.ts";
+import { parseTimestamp } from "../../common/time.ts";
 import type { DataItem, Device } from "./devices.ts";
 import { conditionStateOf, excerpt, type Reading } from "./reading.ts";
 

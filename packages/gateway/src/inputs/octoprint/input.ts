@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ConfigSection, Duration, JOB_UNITS_MAX, MILLISECOND, MINUTE, SECOND } from "@touchmark/client";
 import { readEncryptionKeys } from "@touchmark/client/native";
-import type { ConfigureInput } from "../../input.ts";
-import { readSecret } from "../../setting-files.ts";
+import type { ConfigureInput } from "../../common/input.ts";
+import { readSecret } from "../../common/setting-files.ts";
 import { OctoPrintApi } from "./api.ts";
 import { ledgerJobSource } from "./job-source.ts";
 import { PrintController, type PrintOptions } from "./print-controller.ts";

@@ -14,7 +14,7 @@ import {
   startJob,
   WorkflowClient,
 } from "@touchmark/client";
-import type { Ledger, MachineJob } from "../../input.ts";
+import type { Ledger, MachineJob } from "../../common/input.ts";
 
 export interface GcodeFile {
   readonly id: Id<"file">;

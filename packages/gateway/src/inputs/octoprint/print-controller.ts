@@ -1,8 +1,8 @@
 /** Prints the machine's jobs one piece at a time, and records each print. */
 import { equalBytes, type Id, InputError, idToText, shortId } from "@touchmark/client";
-import { errorText } from "../../error-text.ts";
-import type { InputContext, Item, MachineJob } from "../../input.ts";
-import { now } from "../../time.ts";
+import { errorText } from "../../common/error-text.ts";
+import type { InputContext, Item, MachineJob } from "../../common/input.ts";
+import { now } from "../../common/time.ts";
 import type { Printer } from "./api.ts";
 import { CONFIRMATION_FILE, isBedConfirmed } from "./bed-confirmation.ts";
 import type { GcodeFile, JobSource } from "./job-source.ts";
@@ -181,7 +181,8 @@ export class PrintController {
     const sampledTo = (await this.printer.temperatures(1)).at(-1)?.time ?? Math.floor(Date.now() / 1000);
     await this.save({ print: { ...print, sampledTo, requestedAt: now(), isStepOpen: false } });
     // A commit waits for as long as the buffer is full.
-    if ((await this.printer.status()).selectedFile !== print.file) throw new Error("another file was selected");
+    if ((await this.printer.status()).selectedFile !== print.file)
+      throw new Error("another file was selected");
     await this.printer.select(print.file, { print: true });
   }
 

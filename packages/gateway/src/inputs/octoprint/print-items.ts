@@ -1,7 +1,7 @@
 /** The steps, telemetry and conditions that record a print. */
 import { bytesToHex, Nanos } from "@touchmark/client";
-import type { Condition, Item } from "../../input.ts";
-import { now, timeFromMs } from "../../time.ts";
+import type { Condition, Item } from "../../common/input.ts";
+import { now, timeFromMs } from "../../common/time.ts";
 import type { Printer } from "./api.ts";
 import type { PrintResult } from "./print-result.ts";
 import type { Print } from "./state.ts";

@@ -1,7 +1,7 @@
 /** Turns the values of a subscription into the gateway's items, and commits them with their position. */
 import { type Nanos, timeToText } from "@touchmark/client";
 import type { ClientSession, DataValue } from "node-opcua-client";
-import type { InputContext, Item } from "../../input.ts";
+import type { InputContext, Item } from "../../common/input.ts";
 import { catchUp, type PossibleGap, withShortChanges } from "./catch-up.ts";
 import { historyOf } from "./history.ts";
 import { followJobOrders } from "./job-orders.ts";

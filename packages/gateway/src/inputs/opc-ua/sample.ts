@@ -1,8 +1,8 @@
 /** Converts OPC UA data values to the gateway's values. */
 import { Nanos } from "@touchmark/client";
 import { DataType, type DataValue, LocalizedText, type Variant, VariantArrayType } from "node-opcua-client";
-import type { Value } from "../../input.ts";
-import { now, timeFromMs } from "../../time.ts";
+import type { Value } from "../../common/input.ts";
+import { now, timeFromMs } from "../../common/time.ts";
 import { type JobOrder, readJobOrders } from "./job-orders.ts";
 
 export interface Sample {
