@@ -10,11 +10,11 @@ import {
 } from "@touchmark/client";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import type { CredentialContents, ProvenPassport } from "@touchmark/standards";
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import { authenticityJson, authenticityLines, requireGenuine } from "../common/authenticity-output.ts";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { readJson, saveOutput } from "../common/files.ts";
-import { checkBaseUrl, subcommand } from "../common/flags.ts";
+import { checkBaseUrl, requiredOption, subcommand } from "../common/flags.ts";
 import type { Row } from "../common/output.ts";
 import { findUnit, makerOption, type UnitFlags } from "../common/production.ts";
 import type { Session, SessionOf } from "../common/session.ts";
@@ -93,7 +93,7 @@ function addExport(noun: Command, sessionOf: SessionOf): void {
       'unit export WHEEL-HUB-1 --format aas --street "Werkstrasse 1" --postcode 70173 --city Stuttgart',
     ],
   })
-    .addOption(new Option("--format <format>", "The format").choices(["untp", "aas"]).makeOptionMandatory())
+    .addOption(requiredOption("--format <format>", "The format").choices(["untp", "aas"]))
     .addOption(makerOption())
     .option("-o, --out <path>", "Where to save it (default: SERIAL.jwt or SERIAL.aas.json)")
     .option("--url <url>", "The public URL of your resolver, a node or a static passport (default: --node)")

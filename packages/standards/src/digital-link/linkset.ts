@@ -3,7 +3,7 @@ import type { Json } from "@touchmark/client";
 
 export const LINKSET_MEDIA_TYPE = "application/linkset+json";
 export const GS1_VOCABULARY = "https://ref.gs1.org/voc/";
-/** Clients write the vocabulary as a prefix, or as any address that it has had. */
+/** Clients name the vocabulary with a prefix, or with its current or an earlier address. */
 const VOCABULARY_PREFIX = /^(?:gs1:|https?:\/\/(?:www\.|ref\.)?gs1\.org\/voc\/)/;
 const PREFERENCES_MAX = 32;
 
