@@ -111,9 +111,8 @@ test.each(["mtconnect", "qif"])("the commands in %s.md succeed and print the out
   expect(await runPage(join(ROOT, `docs/guide/integrations/${name}.md`))).toContain("$ touchmark");
 });
 
-test.skipIf(!hasData)(
-  "N-566 NIST's two cover logs become job steps, and its results give 20 covers with one failure",
-  async () => {
+if (hasData)
+  test("N-566 NIST's two cover logs become job steps, and its results give 20 covers with one failure", async () => {
     const job = await startJob("Cover", 20, `--step milling --qif "${COVER_RESULTS}"`);
     const logs = ["01", "06"].map((it) => ({
       name: `cover-${it}`,
@@ -153,8 +152,7 @@ test.skipIf(!hasData)(
       ]);
     }
     await expectFailureInPassport("COVER-20");
-  },
-);
+  });
 
 async function expectFailureInPassport(serial: string): Promise<void> {
   const { id: unit } = await resolveUnit(mia, serial);
@@ -172,9 +170,8 @@ async function expectFailureInPassport(serial: string): Promise<void> {
   expect(await shown.count()).toBe(28);
 }
 
-test.skipIf(!hasData)(
-  "N-562 NIST's plates, with 38 characteristics each, get the file's verdicts",
-  async () => {
+if (hasData)
+  test("N-562 NIST's plates, with 38 characteristics each, get the file's verdicts", async () => {
     await startJob("Plate", 20, `--qif "${PLATE_RESULTS}"`);
     const output = await touchmark(
       "job finish Plate --as mia",
@@ -185,8 +182,7 @@ test.skipIf(!hasData)(
     );
     expect(output.match(/PASS(?= +now)|FAIL(?= +now)/g)).toEqual(verdicts);
     expect(output).not.toContain("in the file, but");
-  },
-);
+  });
 
 test("N-562 a mismatch records nothing, and a partial import is completed later without a duplicate", async () => {
   const job = await startJob("Ring", 2, "--tolerance Bore=12.7mm+-0.1mm");

@@ -112,6 +112,7 @@ function exitCodeFor(error: ApiError): ExitCode {
 
 const INPUT_EXITS: ReadonlyMap<string, ExitCode> = new Map([
   ["USAGE", EXIT.usage],
+  ["MALFORMED_INPUT", EXIT.usage],
   ["AMBIGUOUS", EXIT.usage],
   ["CANCELLED", EXIT.usage],
   ["NOT_FOUND", EXIT.notFound],

@@ -156,19 +156,20 @@ test.each([
   await expect(read(FLANGE.replace(from, to))).rejects.toThrow(`flange.qif, line ${line}: ${message}`);
 });
 
-describe.skipIf(!hasMachineData())("NIST's results", () => {
-  test.each([
-    ["covers", COVER_RESULTS, 28],
-    ["plates", PLATE_RESULTS, 38],
-  ])("N-561 each measurement of the 20 %s gets the status that the file states", async (_, path, count) => {
-    const text = readFileSync(path, "utf8");
-    const document = await read(text);
-    const { tolerances } = qifTolerances(document);
-    expect([document.results.length, tolerances.length]).toEqual([20, count]);
-    const compared = document.results.map((it) => compareWithDesign(document, it, tolerances));
-    expect(compared.flatMap((it) => [...it.problems, ...it.warnings])).toEqual([]);
-    const statuses = compared.flatMap((it) => it.results.map((result) => verdictOf([result])));
-    expect(statuses).toEqual(text.match(/(?<=<CharacteristicStatusEnum>)\w+/g));
-    expect(compared.map((it) => verdictOf(it.results))).toEqual(document.results.map((it) => it.verdict));
+if (hasMachineData())
+  describe("NIST's results", () => {
+    test.each([
+      ["covers", COVER_RESULTS, 28],
+      ["plates", PLATE_RESULTS, 38],
+    ])("N-561 each measurement of the 20 %s gets the status that the file states", async (_, path, count) => {
+      const text = readFileSync(path, "utf8");
+      const document = await read(text);
+      const { tolerances } = qifTolerances(document);
+      expect([document.results.length, tolerances.length]).toEqual([20, count]);
+      const compared = document.results.map((it) => compareWithDesign(document, it, tolerances));
+      expect(compared.flatMap((it) => [...it.problems, ...it.warnings])).toEqual([]);
+      const statuses = compared.flatMap((it) => it.results.map((result) => verdictOf([result])));
+      expect(statuses).toEqual(text.match(/(?<=<CharacteristicStatusEnum>)\w+/g));
+      expect(compared.map((it) => verdictOf(it.results))).toEqual(document.results.map((it) => it.verdict));
+    });
   });
-});

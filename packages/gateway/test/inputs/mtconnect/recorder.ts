@@ -45,7 +45,7 @@ export class Recorder {
   }
 
   /** Starts from the saved position, as after a restart. */
-  async run(signal = new AbortController().signal): Promise<readonly string[]> {
+  async run(signal: AbortSignal = new AbortController().signal): Promise<readonly string[]> {
     const context: InputContext = {
       position: this.position,
       commit: ({ items, position }) => {
