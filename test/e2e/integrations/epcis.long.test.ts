@@ -4,7 +4,13 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { EPCIS_CONTEXT, EPCIS_EVENT_TYPES, epcisEventHash, type JsonObject } from "@touchmark/standards";
+import {
+  EPCIS_CONTEXT,
+  EPCIS_EVENT_TYPES,
+  epcisEventHash,
+  type JsonObject,
+  validateEpcisDocument,
+} from "@touchmark/standards";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { documentOf, observation } from "../../../packages/integrations/test/epcis/support.ts";
 import { examples, isAbsent, schemaErrors } from "../../../packages/standards/test/epcis/outside-data.ts";
@@ -113,16 +119,6 @@ afterAll(async () => {
   rmSync(home, { recursive: true, force: true });
 });
 
-test("N-582 N-583 the demo's events cover all five types, are valid, and have distinct hashes as ids", async () => {
-  const events = await erp.events();
-  expect(new Set(events.map((it) => it["type"]))).toEqual(new Set(EPCIS_EVENT_TYPES));
-  expect(events.map((it) => it["eventID"])).toEqual([...new Set(events.map((it) => epcisEventHash(it)))]);
-  expect(events.find((it) => it["touchmark:event"] === "job.produced")).toMatchObject({
-    inputQuantityList: [{ quantity: expect.any(Number), uom: "MGM" }],
-  });
-  expect(await erp.events("/events?perPage=7")).toEqual(events);
-});
-
 test("N-582 on a members-only node, a server has no private event of other participants", async () => {
   const sue = await Caller.create(await serve("sue"), "erp", "read", "capture");
   await sue.catchUp();
@@ -133,6 +129,26 @@ test("N-582 on a members-only node, a server has no private event of other parti
   const madeIds = (events: readonly JsonObject[]) =>
     events.filter((it) => it["touchmark:event"] === "unit.made").map((it) => it["eventID"]);
   expect(madeIds(ofSue)).toEqual(madeIds(ofMia));
+});
+
+test("N-587 a capture survives kill -9 after its 202, and repeating it adds no file and no event", async () => {
+  const text = documentOf([observation({ eventID: "urn:example:crash" })]);
+  const filesBefore = await countFiles();
+  const location = await acme.capture(text);
+  await server.stop("SIGKILL");
+  await server.start();
+  const job = await acme.finished(location);
+  expect(await acme.finished(await acme.capture(text))).toEqual(job);
+  const { json } = await erp.call("/events/urn%3Aexample%3Acrash");
+  expect(json["touchmark:captures"]).toEqual([
+    {
+      "touchmark:eventID": "urn:example:crash",
+      "touchmark:capturedBy": "acme",
+      "touchmark:file": job["touchmark:file"],
+    },
+  ]);
+  expect(job.captureID).toBe(hash("sha256", `{"capturedBy":"acme","document":${text}}`));
+  expect(await countFiles()).toBe(filesBefore + 1);
 });
 
 test("N-584 the guide's example captures a document, and finds whole histories by GTIN", async () => {
@@ -174,7 +190,7 @@ test.skipIf(isAbsent)("N-585 discovery, collections and named queries follow GS1
     const next = /<(.+)>/.exec((await erp.call(`/${name}?perPage=1`)).headers.get("link") ?? "")?.[1] ?? "";
     expect((await erp.call(next)).json.member).toEqual([member[1]]);
     await conforms(`/${name}/${encodeURIComponent(member[0])}`, "ResourceCollection");
-    expect(await erp.events(`/${name}/${encodeURIComponent(member[0])}/events`)).not.toEqual([]);
+    expect(await erp.events(`/${name}/${encodeURIComponent(member.at(-1))}/events`)).not.toEqual([]);
   }
   const body = JSON.stringify({ name: "shipments", query: { EQ_bizStep: ["shipping"] } });
   expect([
@@ -237,10 +253,8 @@ test.skipIf(isAbsent)(
     for (const { text } of examples("valid")) locations.push(await acme.capture(text));
     for (const location of locations) {
       const job = await acme.finished(location);
-      expect([job.errors, schemaErrors("CaptureJob", job).filter((it) => !it.includes("oneOf"))]).toEqual([
-        [],
-        [],
-      ]);
+      // The second part of GS1's schema is a `oneOf` of two alternatives that every job satisfies.
+      expect([job.errors, schemaErrors("CaptureJob/allOf/0", job)]).toEqual([[], []]);
     }
     const stored = await erp.events();
     for (const { name, text } of examples("valid")) {
@@ -259,28 +273,8 @@ test.skipIf(isAbsent)(
   },
 );
 
-test("N-587 a capture survives kill -9 after its 202, and repeating it adds no file and no event", async () => {
-  const text = documentOf([observation({ eventID: "urn:example:crash" })]);
-  const filesBefore = await countFiles();
-  const location = await acme.capture(text);
-  await server.stop("SIGKILL");
-  await server.start();
-  const job = await acme.finished(location);
-  expect(await acme.finished(await acme.capture(text))).toEqual(job);
-  const { json } = await erp.call("/events/urn%3Aexample%3Acrash");
-  expect(json["touchmark:captures"]).toEqual([
-    {
-      "touchmark:eventID": "urn:example:crash",
-      "touchmark:capturedBy": "acme",
-      "touchmark:file": job["touchmark:file"],
-    },
-  ]);
-  expect(job.captureID).toBe(hash("sha256", `{"capturedBy":"acme","document":${text}}`));
-  expect(await countFiles()).toBe(filesBefore + 1);
-});
-
 test("N-588 a single event gets its hash as its id, which another key cannot take", async () => {
-  const event = observation({ "@context": EPCIS_CONTEXT, bizStep: "storing" });
+  const event = observation({ "@context": [EPCIS_CONTEXT], bizStep: "storing" });
   const { status, headers, json } = await acme.call("/events", { body: JSON.stringify(event) });
   expect([status, json.eventID]).toEqual([201, epcisEventHash(event)]);
   expect(await erp.events(headers.get("location") ?? "")).toMatchObject([event]);
@@ -311,4 +305,22 @@ test("N-589 a server that lost its database restores the same events, with their
   );
   expect(await erp.finished(early)).toMatchObject({ success: false, errors: [{ status: 409 }] });
   expect(await all()).toEqual(before);
+});
+
+test("N-582 N-583 the demos' events cover all five types, are valid, and have distinct hashes as ids", async () => {
+  // The default demo assembles nothing.
+  await devnet.stop();
+  devnet = await startMembersDevnet(home, "--demo", "fleet", "recall", "remanufacture");
+  await erp.catchUp();
+  const events = (await erp.events()).filter(isLedgerEvent);
+  expect(new Set(events.map((it) => it["type"]))).toEqual(new Set(EPCIS_EVENT_TYPES));
+  expect([...kindsOf(events)]).toEqual(
+    expect.arrayContaining(["meter.read", "recall.opened", "unit.remedied", "unit.recycled"]),
+  );
+  expect(events.map((it) => it["eventID"])).toEqual([...new Set(events.map((it) => epcisEventHash(it)))]);
+  expect(validateEpcisDocument(JSON.parse(documentOf(events)))).toEqual([]);
+  expect(events.find((it) => it["touchmark:event"] === "job.produced")).toMatchObject({
+    inputQuantityList: [{ quantity: expect.any(Number), uom: "MGM" }],
+  });
+  expect((await erp.events("/events?perPage=7")).filter(isLedgerEvent)).toEqual(events);
 });

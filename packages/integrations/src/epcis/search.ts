@@ -5,6 +5,8 @@ import { HttpError } from "../server/http-error.ts";
 
 /** A page ends early once it has this much JSON. */
 const PAGE_CHARS_MAX = 4 * 1_024 * 1_024;
+/** A longer value would not fit in a path or a page token, and would end paging there. */
+const LISTED_CHARS_MAX = 2_048;
 const COLUMNS = new Map([
   ["eventTime", "event_time"],
   ["recordTime", "record_time"],
@@ -120,6 +122,7 @@ export function listValues(
   limit: number,
 ): readonly string[] {
   const ofField = `SELECT * FROM (SELECT DISTINCT value FROM epcis_terms WHERE field = ? AND value > ?
+    AND length(value) <= ${LISTED_CHARS_MAX}
     AND NOT EXISTS (SELECT * FROM epcis_valid_gtins WHERE record = value) ORDER BY value LIMIT ?)`;
   const sql = `${fields.map(() => ofField).join(" UNION ")} ORDER BY value LIMIT ?`;
   return db.all(sql, [...fields.flatMap((it) => [it, after, limit]), limit]).map((it) => String(it["value"]));

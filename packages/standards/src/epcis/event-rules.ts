@@ -172,8 +172,16 @@ const RULES = new Map([
 ]);
 export const EPCIS_EVENT_TYPES: readonly string[] = [...RULES.keys()];
 
+/** Queries treat the standard fields of a custom event type like any others, so they have the same rules. */
 const customEvent = object(
-  { ...COMMON_FIELDS, type: stringThat(`${EPCIS_EVENT_TYPES.join(", ")} or a URI`, isUri) },
+  {
+    ...COMMON_FIELDS,
+    ...BUSINESS_FIELDS,
+    ...CHILD_FIELDS,
+    ...TRANSACTION_FIELDS,
+    ...TRANSFORMATION_FIELDS,
+    type: stringThat(`${EPCIS_EVENT_TYPES.join(", ")} or a URI`, isUri),
+  },
   { required: REQUIRED },
 );
 

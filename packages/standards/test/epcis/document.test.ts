@@ -104,6 +104,7 @@ test.each<[string, Json, string]>([
     "eventList[0].eventTime must",
   ],
   ["deep nesting", JSON.parse(`${"[".repeat(50_000)}${"]".repeat(50_000)}`), "more than 32 levels"],
+  ["a bad field in a custom event", { ...EVENT, type: "example:Event", bizStep: "x" }, "bizStep must be"],
   ["a number out of range", { ...EVENT, "a:b": JSON.parse("1e999") }, "out of range"],
   ["a very long name", { ...EVENT, [`a:${"b".repeat(300)}`]: 1 }, "field name of more than 256"],
   ["a very long namespace", { ...EVENT, "@context": { a: `urn:${"b".repeat(300)}` } }, "namespace of more"],
