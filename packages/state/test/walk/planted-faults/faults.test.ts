@@ -11,7 +11,7 @@ test.each([
   ["materials-capacity", "Q-3", 30],
   ["payments-mint", "L-22", 3],
   ["orders-amend", "A-8", 1],
-  ["governance-open", "G-1", 30],
+  ["governance-open", "G-1", 15],
   ["channels-once", "H-8", 13],
   ["engine-revert", "L-5", 1],
   ["engine-timers", "L-10", 2],
