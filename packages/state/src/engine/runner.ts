@@ -13,7 +13,7 @@ import {
 import { REFUSALS, type RefusalCode } from "../records/all.ts";
 import { keys } from "../records/identity.ts";
 import type { Overlay } from "../store/overlay.ts";
-import { type Actor, checkPermission, payerOf, resolveActor } from "./actor.ts";
+import { type Actor, checkPermission, machineKeySince, payerOf, resolveActor } from "./actor.ts";
 import { RunContext } from "./context.ts";
 import type { Chain, Operation, TimerDefinition } from "./module.ts";
 import type { Charged } from "./quota.ts";
@@ -209,6 +209,7 @@ export class Runner {
       return "KIND_NOT_ACTIVE";
     // L-18: a vote cannot disable the always-allowed operations, which let participants recover their money.
     if (operation.alwaysAllowed !== true && isWithdrawn(overlay, operation.number)) return "KIND_WITHDRAWN";
+    if (actor.via === "machine" && context.version < machineKeySince(operation)) return "NOT_PERMITTED";
     return checkPermission(overlay, actor, operation, op);
   }
 

@@ -119,6 +119,7 @@ test("L-7 an active machine's key can sign only the machine operations", () => {
     "file.request",
     "file.registerTelemetry",
     "machine.reportCondition",
+    "meter.submit",
   ]);
 });
 

@@ -127,11 +127,12 @@ export const submit = operation({
   name: "meter.submit",
   number: 1202,
   fields: signedReadingFields,
-  who: "Anyone who has the device's signature",
+  who: "Anyone who has the device's signature, including a machine from ledger version 4",
   description:
     "Submit a reading that the unit's device signed. The device time must be later than the previous one and not in the future, allowing for clock skew. No value may fall, or rise faster than its maximum rate.",
   codes: ["METER_NOT_BOUND", "READING_UNSIGNED", "METER_MISMATCH", "METER_ROLLBACK", "METER_TOO_FAST"],
   events: [meterRead],
+  by: ["key", "session", "delegation", "machine"],
   // The device's signature is the authority, and a suspended customer must still be able to report its usage.
   alwaysAllowed: true,
   verifiesChip: true,
