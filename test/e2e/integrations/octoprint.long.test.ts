@@ -59,7 +59,9 @@ async function restartGateway(extraKey = ""): Promise<GatewayProcess> {
 }
 
 async function publish(title: string, gcode: string): Promise<void> {
-  await factory.run(`design publish ${factory.write(`${title}.gcode`, gcode)} --title ${title} --price 0.10 --as ada`);
+  await factory.run(
+    `design publish ${factory.write(`${title}.gcode`, gcode)} --title ${title} --price 0.10 --as ada`,
+  );
 }
 
 async function stepsOf(job: string) {
@@ -72,7 +74,9 @@ async function problems(): Promise<readonly string[]> {
 }
 
 async function waitUntilIdle(): Promise<void> {
-  await eventually(() => expect(gateway?.output).toMatch(/no job is ready to print(?![\s\S]*(?:ready for|started) print)/));
+  await eventually(() =>
+    expect(gateway?.output).toMatch(/no job is ready to print(?![\s\S]*(?:ready for|started) print)/),
+  );
   const status = `gateway status --config ${join(directory, "gateway.yaml")}`;
   await eventually(async () => expect(await factory.json(status)).toMatchObject({ pending: 0, refused: [] }));
   expect(octoPrint.jobFiles()).toEqual([]);
@@ -80,14 +84,19 @@ async function waitUntilIdle(): Promise<void> {
 
 /** The files of the gateway and of OctoPrint that contain this text. */
 function filesWith(text: string): readonly string[] {
-  return [join(directory, "buffer"), join(directory, "virtual-printer"), join(factory.directory, "host-mia-printer")]
+  return [
+    join(directory, "buffer"),
+    join(directory, "virtual-printer"),
+    join(factory.directory, "host-mia-printer"),
+  ]
     .flatMap((it) => readdirSync(it, { recursive: true, withFileTypes: true }))
     .filter((it) => it.isFile() && readFileSync(join(it.parentPath, it.name)).includes(text))
     .map((it) => it.name);
 }
 
 test("N-574 to N-577: the guide's job is printed and recorded exactly twice, despite kill -9 and outages", async () => {
-  const fromGuide = (start: string) => guideCommand("octoprint.md", start).replace("printer/", `${directory}/`);
+  const fromGuide = (start: string) =>
+    guideCommand("octoprint.md", start).replace("printer/", `${directory}/`);
   await factory.run(fromGuide("design publish"));
   const { job } = await factory.json(fromGuide("job open"));
   await (await restartGateway()).logged("ready for print 1");

@@ -49,7 +49,10 @@ test("N-572: kill -9 and outages of the server's and the node's network leave no
   onTestFinished(async () => void (await Promise.all([link.stop(), mill.stop()])));
   factory.write("chaos/password.txt", MILL_USER.password);
   const example = EXAMPLE.replace(":4840", `:${link.port}`).replace("above: 80", "below: 0");
-  const settings = example.replace("    nodes:\n", "    sampling-interval: 0s\n$&      feed: nsu=urn:example:mill;s=FeedOverride\n");
+  const settings = example.replace(
+    "    nodes:\n",
+    "    sampling-interval: 0s\n$&      feed: nsu=urn:example:mill;s=FeedOverride\n",
+  );
   const config = factory.write("chaos/gateway.yaml", settings);
   let gateway = factory.startGateway(config);
   await gateway.logged("subscribed to");
@@ -89,7 +92,8 @@ test("N-572: kill -9 and outages of the server's and the node's network leave no
   expect(steps.map((it) => [it.step, it.from])).toEqual(starts.map((it) => ["milling", `${it}`]));
   const values: unknown[] = [];
   for (const { telemetryRoot } of steps)
-    for (const it of await factory.telemetry(telemetryRoot)) if (it["name"] === "temperature") values.push(it["value"]);
+    for (const it of await factory.telemetry(telemetryRoot))
+      if (it["name"] === "temperature") values.push(it["value"]);
   expect(values).toEqual(Array.from({ length: starts.length * SAMPLES_PER_CYCLE }, (_, at) => 100 + at));
   expect(await factory.events("machine.conditionReported")).toEqual([]);
 

@@ -1,12 +1,13 @@
 /** The `opc-ua` input against real OPC UA servers, without a ledger. */
-import { existsSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ConfigSection, idToText, MILLISECOND, toId } from "@touchmark/client";
-import { DataType, type ServerSession, VariantArrayType } from "node-opcua";
+import { DataType, MessageSecurityMode, type ServerSession, StatusCodes, VariantArrayType } from "node-opcua";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import { claimPorts } from "../../../../test/support/ports.ts";
 import type { Batch, InputContext, Item } from "../../src/common/input.ts";
+import { ownIdentity } from "../../src/inputs/opc-ua/identity.ts";
 import { configureOpcUa } from "../../src/inputs/opc-ua/input.ts";
 import { MILL_USER, type Mill, startMill } from "./mill-server.ts";
 
@@ -15,6 +16,7 @@ const NODE_SETS = ["opc.ua.isa95-jobcontrol.nodeset2.xml", "Opc.Ua.Machinery.Job
 const hasNodeSets = existsSync(DATA);
 if (!hasNodeSets) process.stdout.write(`\nOPC UA job orders were NOT tested: ${DATA} does not exist.\n`);
 const HISTORY_VALUES = 5_000;
+const SILENT_LOG = { info: () => undefined, warn: () => undefined };
 const WAIT = { timeout: 120_000 };
 
 const directory = mkdtempSync(join(tmpdir(), "touchmark-opc-ua-"));
@@ -52,7 +54,7 @@ class Reader {
       commit: (batch) => this.commit(batch),
       directory,
       signal: this.stopping.signal,
-      log: { info: () => undefined, warn: () => undefined },
+      log: SILENT_LOG,
       get ledger(): never {
         throw new Error("the input must not use the ledger");
       },
@@ -165,28 +167,55 @@ test("N-570: a server with another certificate gets no session, and a server mus
   }
 });
 
-test("N-570: the gateway connects without security only if it is configured to, and then without a password", async () => {
-  const open = await startMill({
-    port: port + 2,
-    directory: join(directory, "open"),
-    allowsOnlyUnsecured: true,
+test.each([
+  ["none", MessageSecurityMode.None],
+  ["sign", MessageSecurityMode.Sign],
+])(
+  "N-570: security %s is used only if it is configured, and never with a password",
+  async (security, weakMode) => {
+    const weak = await startMill({ port: port + 2, directory: join(directory, "weak"), weakMode });
+    try {
+      const settings = {
+        ...STATE,
+        url: `opc.tcp://127.0.0.1:${port + 2}`,
+        "server-certificate": "weak/server.pem",
+      };
+      await expect(new Reader({ ...settings, ...ANONYMOUS }).run()).rejects.toThrow("cannot connect");
+      await expect(new Reader({ ...settings, security }).run()).rejects.toThrow("only over an encrypted");
+      const reader = await new Reader({ ...settings, ...ANONYMOUS, security }).start();
+      await reader.stop();
+      expect(reader.values("state")).toEqual(["NotExecuting"]);
+    } finally {
+      await weak.stop();
+    }
+  },
+);
+
+test("N-570: the gateway presents a configured certificate instead of its own", async () => {
+  const issued = join(directory, "issued");
+  mkdirSync(issued);
+  const { certificate } = await ownIdentity(issued, SILENT_LOG);
+  await new Reader({
+    ...STATE,
+    certificate: "issued/certificate.pem",
+    "private-key-file": "issued/private-key.pem",
+  }).start();
+  expect(lastSession?.channel?.clientCertificate).toEqual(certificate.raw);
+});
+
+test("N-571: booleans and times are read, and a value with a Bad status is UNAVAILABLE", async () => {
+  mill.addVariable("Door", "Boolean", { dataType: DataType.Boolean, value: true });
+  mill.addVariable("Due", "DateTime", {
+    dataType: DataType.DateTime,
+    value: new Date("2027-01-31T12:00:00Z"),
   });
-  try {
-    const settings = {
-      ...STATE,
-      url: `opc.tcp://127.0.0.1:${port + 2}`,
-      "server-certificate": "open/server.pem",
-    };
-    await expect(new Reader({ ...settings, ...ANONYMOUS }).run()).rejects.toThrow("cannot connect");
-    await expect(new Reader({ ...settings, security: "none" }).run()).rejects.toThrow(
-      "only over an encrypted",
-    );
-    const reader = await new Reader({ ...settings, ...ANONYMOUS, security: "none" }).start();
-    await reader.stop();
-    expect(reader.values("state")).toEqual(["NotExecuting"]);
-  } finally {
-    await open.stop();
-  }
+  const setLoad = mill.addVariable("Load", "Double", { dataType: DataType.Double, value: 5 });
+  const reader = await new Reader({
+    nodes: { door: node("Door"), due: node("Due"), load: node("Load") },
+  }).start();
+  expect(reader.items).toMatchObject([{ value: true }, { value: "2027-01-31T12:00:00.000Z" }, { value: 5 }]);
+  setLoad({ dataType: DataType.Double, value: 6 }, StatusCodes.BadSensorFailure);
+  await reader.waitForValue("load", "UNAVAILABLE");
 });
 
 test.each([

@@ -8,6 +8,7 @@ import {
   OPCUACertificateManager,
   OPCUAServer,
   SecurityPolicy,
+  type StatusCode,
   StatusCodes,
   type UAVariable,
   Variant,
@@ -24,7 +25,8 @@ interface MillOptions {
   /** How many values of each variable the history keeps. */
   readonly historyValues?: number;
   readonly trustsEveryClient?: boolean;
-  readonly allowsOnlyUnsecured?: boolean;
+  /** Offers only this mode, to anonymous users. */
+  readonly weakMode?: MessageSecurityMode;
   readonly nodeSets?: readonly string[];
 }
 
@@ -44,22 +46,23 @@ export interface Mill {
     name: string,
     dataType: string | UAVariable["dataType"],
     initial: VariantLike,
-  ): (value: VariantLike) => Date;
+  ): (value: VariantLike, status?: StatusCode) => Date;
   stop(): Promise<void>;
 }
 
 function createServer({ port, directory, trustsEveryClient = true, ...options }: MillOptions): OPCUAServer {
-  const isUnsecured = options.allowsOnlyUnsecured === true;
+  const isUnsecured = options.weakMode === MessageSecurityMode.None;
   const { Basic256Sha256, Aes128_Sha256_RsaOaep, Aes256_Sha256_RsaPss } = SecurityPolicy;
   return new OPCUAServer({
     port,
     host: "127.0.0.1",
+    hostname: "127.0.0.1",
     nodeset_filename: [nodesets.standard, ...(options.nodeSets ?? [])],
-    securityModes: [isUnsecured ? MessageSecurityMode.None : MessageSecurityMode.SignAndEncrypt],
+    securityModes: [options.weakMode ?? MessageSecurityMode.SignAndEncrypt],
     securityPolicies: isUnsecured
       ? [SecurityPolicy.None]
       : [Basic256Sha256, Aes128_Sha256_RsaOaep, Aes256_Sha256_RsaPss],
-    allowAnonymous: isUnsecured,
+    allowAnonymous: options.weakMode !== undefined,
     userManager: {
       isValidUser: (name, password) => name === MILL_USER.name && password === MILL_USER.password,
     },
@@ -94,9 +97,9 @@ export async function startMill(options: MillOptions): Promise<Mill> {
     });
     if (name !== "FeedOverride")
       addressSpace.installHistoricalDataNode(variable, { maxOnlineValues: historyValues });
-    const set = (value: VariantLike) => {
+    const set = (value: VariantLike, status: StatusCode = StatusCodes.Good) => {
       lastMs = Math.max(Date.now(), lastMs + 1);
-      variable.setValueFromSource(new Variant(value), StatusCodes.Good, new Date(lastMs));
+      variable.setValueFromSource(new Variant(value), status, new Date(lastMs));
       return new Date(lastMs);
     };
     set(initial);

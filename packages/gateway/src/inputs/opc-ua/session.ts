@@ -1,4 +1,5 @@
 /** Opens a secure channel and a session. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { inputErrorFrom } from "@touchmark/client";
 import {
   type ClientSession,
@@ -16,6 +17,9 @@ const MODES = { "sign-and-encrypt": MessageSecurityMode.SignAndEncrypt, sign: Me
 const REQUEST_TIMEOUT_MS = 30_000;
 /** A server allows few sessions, and keeps that of a crashed gateway for this long. */
 const SESSION_TIMEOUT_MS = 60_000;
+
+/** A server that has gone silent does not answer the request to close the session either. */
+const DISCONNECT_WAIT_MS = 2_000;
 
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/BadUserAccessDenied|BadIdentityToken|user token policy/i, "Check username and password-file."],
@@ -76,6 +80,6 @@ export async function withSession(
   try {
     await use(await openSession(client, settings), lost.signal);
   } finally {
-    await client.disconnect();
+    await Promise.race([client.disconnect(), sleep(DISCONNECT_WAIT_MS, undefined, { ref: false })]);
   }
 }
