@@ -191,7 +191,7 @@ export class FakePrintShop {
         this.call(() => {
           this.fetches++;
           if (id[0] === this.corruptJob) throw new InputError("wrong digest", "", "FILE_MISMATCH");
-          return new Blob();
+          return new Blob([]);
         }),
       start: (job) =>
         this.call(() => {

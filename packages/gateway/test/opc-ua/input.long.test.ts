@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ConfigSection, idToText, MILLISECOND, toId } from "@touchmark/client";
 import { DataType, MessageSecurityMode, type ServerSession, StatusCodes, VariantArrayType } from "node-opcua";
-import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { claimPorts } from "../../../../test/support/ports.ts";
 import type { Batch, InputContext, Item } from "../../src/common/input.ts";
 import { ownIdentity } from "../../src/inputs/opc-ua/identity.ts";
@@ -304,9 +304,8 @@ test("N-572: a variable without history, or with too little, has a gap only if i
   ]);
 });
 
-test.skipIf(!hasNodeSets)(
-  "N-573: job orders become steps, also those that ran during an outage",
-  async () => {
+describe.skipIf(!hasNodeSets)("the ISA-95 and Machinery Jobs node sets", () => {
+  test("N-573: job orders become steps, also those that ran during an outage", async () => {
     const { addressSpace } = mill.server.engine;
     const namespace = addressSpace?.getNamespaceIndex("http://opcfoundation.org/UA/ISA95-JOBCONTROL_V2/");
     const type = addressSpace?.findDataType("ISA95JobOrderAndStateDataType", namespace);
@@ -343,5 +342,5 @@ test.skipIf(!hasNodeSets)(
       { kind: "step-start", parameters: { "job-order": "WO-3" } },
       { kind: "step-end", outcome: "interrupted" },
     ]);
-  },
-);
+  });
+});

@@ -64,7 +64,8 @@ function createServer({ port, directory, trustsEveryClient = true, ...options }:
       : [Basic256Sha256, Aes128_Sha256_RsaOaep, Aes256_Sha256_RsaPss],
     allowAnonymous: options.weakMode !== undefined,
     userManager: {
-      isValidUser: (name, password) => name === MILL_USER.name && password === MILL_USER.password,
+      isValidUser: (name: string, password: string) =>
+        name === MILL_USER.name && password === MILL_USER.password,
     },
     // A killed gateway leaves its session open until that times out.
     serverCapabilities: { maxSessions: 100, minSupportedSampleRate: 0 },
