@@ -38,11 +38,12 @@ test("N-624 every list on every page downloads as CSV, with complete ids and no 
       await page.goto(pathOf(pattern));
       await settled(page);
       const buttons = await button(page, "Download CSV").all();
-      expect.soft(buttons.length, pattern).toBeGreaterThanOrEqual(await page.getByRole("table").count());
+      expect
+        .soft(buttons.length, pattern)
+        .toBeGreaterThanOrEqual(await page.locator("table.table:visible").count());
       for (const it of buttons) {
         const text = await downloaded(it);
         await button(page, "Preparing CSV…").waitFor({ state: "detached" });
-        process.stdout.write(`## ${name} ${pattern}\n${text.split("\n").slice(0, 2).join("\n")}\n`); // DEBUG
         expect.soft(parse(text, { bom: true }).length, pattern).toBeGreaterThan(1);
         expect
           .soft(text, pattern)
@@ -66,10 +67,6 @@ test("N-624 a download has the rows of all pages, and signed amounts that add up
   const { free = 0, held = 0 } =
     (await client.get(balances, { account: await client.me(), currency: "EUR" })) ?? {};
   expect(payments.reduce((sum, it) => sum + Number(it["Amount"]?.replace(".", "")), 0)).toBe(free + held);
-  await page.screenshot({ path: "/tmp/exports-balances.png", fullPage: true }); // DEBUG
-  await page.goto("/orders");
-  await settled(page);
-  await page.screenshot({ path: "/tmp/exports-orders.png" }); // DEBUG
 });
 
 test("N-625 a settled order is exported with a parties file, and an unfilled template is rejected", async () => {
@@ -86,7 +83,6 @@ test("N-625 a settled order is exported with a parties file, and an unfilled tem
   await button(page, "Download XML").click();
   await page.getByRole("alert").getByText("parties.yaml:4").waitFor();
   expect(await seriousViolations(page)).toEqual([]);
-  await page.screenshot({ path: "/tmp/exports-dialog.png" }); // DEBUG
 
   await choose(readFileSync(PARTIES, "utf8").replace("  mia:", "  max:"));
   await page.getByLabel("Invoice number").fill("2027-1");

@@ -24,7 +24,7 @@ import { StatusBadge } from "./status-badge.tsx";
 
 const BLOCK_COLUMNS: readonly Column<BlockSummary>[] = [
   { header: "Block", cell: (it) => <BlockLink height={it.height} /> },
-  { header: "Age", cell: (it) => <Time relative value={it.horizon} /> },
+  { header: "Age", csvHeader: "Time", cell: (it) => <Time relative value={it.horizon} /> },
   {
     header: "Hash",
     wideOnly: true,
@@ -57,7 +57,7 @@ function TransactionCell({ txid, operations: [first, ...others], participant }: 
 const TRANSACTION_COLUMNS: readonly Column<TransactionSummary>[] = [
   { header: "Transaction", cell: (it) => <TransactionCell {...it} /> },
   { header: "Block", wideOnly: true, cell: (it) => <BlockLink height={it.height} /> },
-  { header: "Age", wideOnly: true, cell: (it) => <Time relative value={it.time} /> },
+  { header: "Age", csvHeader: "Time", wideOnly: true, cell: (it) => <Time relative value={it.time} /> },
   { header: "Status", number: true, cell: (it) => <StatusBadge status={it.status} /> },
 ];
 

@@ -2,6 +2,8 @@ import type { ComponentChildren } from "preact";
 
 export interface Column<Row> {
   readonly header: string;
+  /** Replaces `header` in CSV. */
+  readonly csvHeader?: string;
   readonly cell: (row: Row) => ComponentChildren;
   /** Aligns the column to the right. */
   readonly number?: boolean;

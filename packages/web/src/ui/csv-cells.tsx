@@ -20,6 +20,7 @@ const SEPARATED = "div, p, li, dd, .badge";
 const FULL_ID = /\b(?:[a-z]{3,5}1[02-9ac-hj-np-z]{32,}|[0-9a-f]{64})\b/g;
 const MONEY = /^([+−-]?)(\d+(?:\.\d+)?) (\S+)$/;
 const GROUPED_NUMBER = /^\d{1,3}(?:,\d{3})+(?:\.\d+)?$/;
+const NO_VALUE = "–";
 /** Marks the edge of a block until the text is joined. */
 const BREAK = "\u2029";
 
@@ -45,7 +46,7 @@ function readCell(cell: Element, rowIds: readonly string[], isNumber: boolean): 
   const blocks = textOf(cell)
     .split(BREAK)
     .map((it) => it.replaceAll(/\s+/g, " ").trim())
-    .filter((it) => it !== "");
+    .filter((it) => it !== "" && it !== NO_VALUE);
   const text = withFullIds(blocks.join("; "), [...rowIds, ...links]);
   const [, sign, amount, currency] = (cell.querySelector(".money") && MONEY.exec(text)) ?? [];
   if (currency !== undefined) return { text: `${sign === "" || sign === "+" ? "" : "-"}${amount}`, currency };
