@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { csvColumns, csvLines, eachPage } from "@touchmark/client";
 import { list, Nanos, optional, Prng, text, tuple, variant } from "@touchmark/core";
 import { parse } from "csv-parse/sync";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
+import { TestUser } from "../../packages/cli/test/support/test-io.ts";
 import { prefersCsv } from "../../packages/node/src/api/csv.ts";
 import { ROUTES } from "../../packages/node/src/api/routes/table.ts";
 import { call, payment, startNode } from "../../packages/node/test/api/node.ts";
@@ -133,6 +134,19 @@ test("N-623 every command that lists or prints a table accepts --csv", () => {
   );
   // These print for commands that are declared in other files.
   expect(undeclared).toEqual(["commands/list-csv.ts", "tasks/order-parts.ts"]);
+});
+
+test("N-623 --table selects one table, which has a header even if it is empty", async () => {
+  const user = await new TestUser().start();
+  onTestFinished(() => user.stop());
+  expect(parse((await user.run("peers", "--csv")).out)[0]).toContain("address");
+  expect(parse((await user.run("peers", "--csv", "--table", "bans")).out)[0]).toEqual([
+    "target",
+    "reason",
+    "until",
+  ]);
+  expect((await user.run("key", "list", "--csv")).out).toBe("name,publicKey\r\n");
+  expect((await user.run("key", "list", "--csv", "--json")).err).toContain("cannot be combined");
 });
 
 test("N-624 every table and every paged list of the web app exports all of its rows", () => {

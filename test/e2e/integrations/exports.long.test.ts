@@ -67,7 +67,7 @@ test.skipIf(isAbsent)("N-628 the invoices of the guide break no fatal rule", asy
     expect(brokenRules(xml)).toEqual([]);
 });
 
-/** These commands sign, or need records or settings that this devnet lacks. */
+/** These commands sign, need the operator's API key, or need records that this devnet lacks. */
 const NOT_RUN = [
   "code issue",
   "contract show",
@@ -80,6 +80,8 @@ const NOT_RUN = [
   "reward show",
   "unit inspect",
   "admin api-key list",
+  "clocks",
+  "peers",
 ];
 
 async function argumentsByCommand(): Promise<Readonly<Record<string, readonly (readonly string[])[]>>> {
@@ -87,7 +89,7 @@ async function argumentsByCommand(): Promise<Readonly<Record<string, readonly (r
   const [order, rfq, unit, lot] = [
     await first("order"),
     await first("rfq"),
-    await first("unit"),
+    (await rows("cy", "unit", "list"))[0]?.["id"] ?? "",
     await first("lot"),
   ];
   const block = (await rows("mia", "block")).find((it) => it["transactionCount"] !== "0")?.["height"] ?? "";
@@ -104,7 +106,6 @@ async function argumentsByCommand(): Promise<Readonly<Record<string, readonly (r
     "order show": ["parts", "sub-orders", "documents"].map((it) => [order, "--table", it]),
     "participant reputation": [["mia"]],
     "pay balance": [["mia"]],
-    peers: [[], ["--table", "bans"]],
     "rfq match": [[rfq]],
     "rfq show": [[rfq], [rfq, "--table", "documents"]],
     search: [[], ["--makers"]],

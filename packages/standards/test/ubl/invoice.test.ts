@@ -6,6 +6,8 @@ import { COUNTRY_CODES, CURRENCY_CODES } from "../../src/ubl/iso-codes.ts";
 import { CATEGORIES, CHARGE, randomInvoice } from "./random-invoice.ts";
 import { brokenRules, exampleNames, isAbsent, readOfficial, siblingOrder, textsAt } from "./schematron.ts";
 
+/** The evaluator needs seconds for a large invoice. */
+const FULL_TIMEOUT_MS = 900_000;
 const PARTIES = `
 parties:
   mia: { name: Mia GmbH, country: DE, vat-id: DE123456789 }
@@ -27,11 +29,15 @@ function randomInvoices(count: number) {
 describe.skipIf(isAbsent)("the official Schematron", () => {
   const examples = exampleNames().toSorted((a, b) => readOfficial(a).length - readOfficial(b).length);
 
-  test("the evaluator accepts the official examples", () => {
-    expect(examples).toHaveLength(11);
-    for (const name of examples.slice(0, sampleSize({ quick: 1, full: 11 })))
-      expect(brokenRules(readOfficial(name)), name).toEqual([]);
-  });
+  test(
+    "the evaluator accepts the official examples",
+    () => {
+      expect(examples).toHaveLength(11);
+      for (const name of examples.slice(0, sampleSize({ quick: 1, full: 11 })))
+        expect(brokenRules(readOfficial(name)), name).toEqual([]);
+    },
+    FULL_TIMEOUT_MS,
+  );
 
   test("the evaluator catches wrong sums, a wrong code and a missing element", () => {
     const xml = invoice({}, PARTIES.replace("S, rate: 19", "Z"))
@@ -44,10 +50,14 @@ describe.skipIf(isAbsent)("the official Schematron", () => {
     );
   });
 
-  test("N-628 random invoices break no fatal rule", () => {
-    for (const { seed, xml } of randomInvoices(sampleSize({ quick: 2, full: 70 })))
-      expect(brokenRules(xml), `seed ${seed}`).toEqual([]);
-  }, 900_000);
+  test(
+    "N-628 random invoices break no fatal rule",
+    () => {
+      for (const { seed, xml } of randomInvoices(sampleSize({ quick: 2, full: 70 })))
+        expect(brokenRules(xml), `seed ${seed}`).toEqual([]);
+    },
+    FULL_TIMEOUT_MS,
+  );
 
   const warningSamples = sampleSize({ quick: 0, full: 7 });
   test.runIf(warningSamples > 0)("N-628 random invoices cause no warning", () => {
