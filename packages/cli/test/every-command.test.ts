@@ -111,8 +111,9 @@ test("N-90 every command suggests a correction for a mistyped flag", async () =>
 });
 
 test("N-90 every noun suggests a correction for a mistyped verb", async () => {
-  // `devnet` is also a command by itself, so an unknown word after it is an extra argument.
-  for (const noun of program.commands.filter((it) => it.commands.length > 0 && it.name() !== "devnet")) {
+  // These are also commands by themselves, so an unknown word after them is an extra argument.
+  const exempt = ["devnet", "gateway"];
+  for (const noun of program.commands.filter((it) => it.commands.length > 0 && !exempt.includes(it.name()))) {
     const verb = noun.commands[0]?.name() ?? "";
     const { code, err } = await user.run(noun.name(), `${verb}x`);
     expect({ noun: noun.name(), code }).toEqual({ noun: noun.name(), code: EXIT.usage });

@@ -60,7 +60,8 @@ function currentJob(active: readonly MachineJob[]): MachineJob {
       "NOT_FOUND",
     );
   if (others.length === 0) return job;
-  const names = [job, ...others].map((it) => shortId("job", it.id)).join(", ");
+  // A machine's key cannot search by the prefix of an id.
+  const names = [job, ...others].map((it) => idToText("job", it.id)).join(", ");
   throw new InputError(`the machine has several jobs: ${names}`, CHOOSE_ADVICE, "AMBIGUOUS");
 }
 

@@ -12,7 +12,7 @@ import { TcpProxy } from "./tcp-proxy.ts";
 
 const TOUCHMARK = join(import.meta.dirname, "../../../../scripts/touchmark.ts");
 /** Generous, so that the speed of the host never decides a test. */
-const WAIT = { timeout: 100_000, interval: 200 };
+const WAIT = { timeout: 240_000, interval: 200 };
 
 /** Repeats `check` until it no longer throws. */
 export function eventually<T>(check: () => T | Promise<T>): Promise<T> {
