@@ -51,14 +51,14 @@ export function parseGtinReference(
   return digits === undefined || number === undefined ? undefined : { gtin: parseGtin(digits), number };
 }
 
-/** The serial number that comes `offset` places after `first`, such as A-0100 for A-0099 and 1. */
+/** The serial number that comes `offset` places after `first`, such as SN0100 for SN0099 and 1. */
 export function serialAfter(first: string, offset: number): string {
   if (offset === 0) return first;
   const [, stem, digits] = /^(.*?)([0-9]+)$/.exec(first) ?? [];
   if (digits === undefined)
     throw new InputError(
       `the serial number ${JSON.stringify(first)} does not end in a number`,
-      "For several units, give the first serial number of a series, such as A-0001.",
+      "For several units, give the first serial number of a series, such as SN0001.",
     );
   return `${stem}${`${BigInt(digits) + BigInt(offset)}`.padStart(digits.length, "0")}`;
 }

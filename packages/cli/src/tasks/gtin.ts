@@ -191,7 +191,7 @@ function addAssignmentTasks(noun: Command, sessionOf: SessionOf): void {
       "The GTIN must be under your company prefix, or its brand must have authorised you. Units that already have it are skipped.",
     examples: [
       'gtin assign 9521234000020 --job "Wheel hub" --as mia',
-      "gtin assign 9521234000020 WHEEL-HUB-1 --serial A-0001 --as mia",
+      "gtin assign 9521234000020 WHEEL-HUB-1 --serial SN0001 --as mia",
     ],
   })
     .option("--job <job>", "Use all units of this job, by its design's title or id")
@@ -218,7 +218,7 @@ function addRemovalTasks(noun: Command, sessionOf: SessionOf): void {
   const unassign = defineTask(noun, "unassign <unit>", {
     summary: "Remove your GTIN from a unit",
     details: "Labels with the GTIN and this serial number stop resolving, until you assign it again.",
-    examples: ["gtin unassign 9521234000020/A-0001 --as mia"],
+    examples: ["gtin unassign 9521234000020/SN0001 --as mia"],
   }).addOption(makerOption());
   onWrite(unassign, sessionOf, async (task, name: string, flags: UnitFlags) => {
     const { id: unit, record } = await findUnit(task, name, flags);

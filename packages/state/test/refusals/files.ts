@@ -1,4 +1,5 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
+import type { Op } from "../../src/modules/all.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import {
   FILE_BYTES_MAX,
@@ -24,7 +25,7 @@ function publicFile(it: FileFixture): Id<"file"> {
 
 function storeTelemetry(
   { ledger }: FileFixture,
-  ...stored: readonly ReturnType<FileFixture["storeOp"]>[]
+  ...stored: readonly Extract<Op, { kind: "file.register" }>[]
 ): void {
   ledger.send("Cy", machineRegistration(ledger, "Cy", "logger"));
   ledger.send("logger", ...stored.map((it) => ({ ...it, kind: "file.registerTelemetry" }) as const));
