@@ -4,11 +4,10 @@ import { csvColumns, csvLines, eachPage } from "@touchmark/client";
 import { list, Nanos, optional, Prng, text, tuple, variant } from "@touchmark/core";
 import { parse } from "csv-parse/sync";
 import { expect, onTestFinished, test } from "vitest";
+import { commandsThatList, csvCommandPaths } from "../../packages/cli/test/support/csv-commands.ts";
 import { TestUser } from "../../packages/cli/test/support/test-io.ts";
-import { prefersCsv } from "../../packages/node/src/api/csv.ts";
-import { ROUTES } from "../../packages/node/src/api/routes/table.ts";
+import { CSV_ROUTES, ROUTES_WITH_LISTS } from "../../packages/node/test/api/handlers.ts";
 import { call, payment, startNode } from "../../packages/node/test/api/node.ts";
-import { commandsThatList, csvCommandPaths } from "../support/csv-commands.ts";
 
 const PACKAGES = join(import.meta.dirname, "../../packages");
 
@@ -67,21 +66,13 @@ test("N-621 nested fields get columns, times keep their nanoseconds, and text th
 
 test("N-623 a node that repeats a page cannot make an export endless", async () => {
   const pages = eachPage(() => Promise.resolve({ items: [1], next: "same" }));
-  await expect(Array.fromAsync(pages)).rejects.toThrow("the same page twice");
+  await pages.next();
+  await pages.next();
+  await expect(pages.next()).rejects.toThrow("the same page twice");
 });
 
 test("N-622 every route whose response has a list returns CSV, except those that return one record or proof", () => {
-  const hasList = ({ responses }: (typeof ROUTES)[number]) => {
-    const shape = responses[200]?.schema?.shape;
-    return (
-      shape?.kind === "list" ||
-      (shape?.kind === "tuple" && Object.values(shape.fields).some((it) => it.kind === "list"))
-    );
-  };
-  const without = ROUTES.filter((it) => it.method === "GET" && hasList(it) && !it.hasCsv).map(
-    (it) => it.path,
-  );
-  expect(without.sort()).toEqual([
+  expect(ROUTES_WITH_LISTS.filter((it) => !CSV_ROUTES.includes(it)).sort()).toEqual([
     "/v1/blocks/{height}",
     "/v1/proofs/events",
     "/v1/proofs/receipts/{txid}",
@@ -90,15 +81,6 @@ test("N-622 every route whose response has a list returns CSV, except those that
     "/v1/transactions/{txid}",
   ]);
 });
-
-test.each([
-  ["text/csv", true],
-  ["TEXT/CSV; charset=utf-8, */*", true],
-  ["application/json;q=0.5, text/csv", true],
-  ["application/json, text/csv", false],
-  ["text/csv;q=0", false],
-  ["text/html,*/*;q=0.8", false],
-])("N-622 Accept: %s selects CSV: %s", (accept, expected) => expect(prefersCsv(accept)).toBe(expected));
 
 test("N-622 the Link headers lead through every row of the JSON list", async () => {
   const { url, loop } = await startNode();

@@ -1,5 +1,5 @@
 /** Compares the totals of exported invoices with the money that the ledger moves. */
-import type { WorkflowClient } from "@touchmark/client";
+import { WorkflowClient } from "@touchmark/client";
 import { DAY, idToText } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import { readInvoiceCharge, readOrderCharge } from "@touchmark/standards";
@@ -12,8 +12,11 @@ import { amount } from "../../packages/state/test/support/money.ts";
 function readerOf({ ledger }: FinanceFixture): WorkflowClient {
   const get = <K, V>(space: Keyspace<K, V>, key: K) => Promise.resolve(ledger.view.get(space, key));
   const currency = (code: string) => Promise.resolve({ code, decimals: 2 });
-  const money = (minorUnits: number) => Promise.resolve(`${minorUnits} cents`);
-  return { get, require: get, currency, money, light: { chain: { hasher } } } as unknown as WorkflowClient;
+  return Object.assign(Object.create(WorkflowClient.prototype), {
+    get,
+    currency,
+    light: { chain: { hasher } },
+  });
 }
 
 test.each([

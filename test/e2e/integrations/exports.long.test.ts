@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { csvCommandPaths } from "../../../packages/cli/test/support/csv-commands.ts";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { brokenRules, isAbsent, textsAt } from "../../../packages/standards/test/ubl/schematron.ts";
-import { csvCommandPaths } from "../../support/csv-commands.ts";
 import { type RunningDevnet, startMembersDevnet } from "../devnet-process.ts";
 import { ServerProcess } from "./server-process.ts";
 
@@ -54,7 +54,7 @@ test.each(["invoices", "csv"])(
   },
 );
 
-test.skipIf(isAbsent)("N-628 the invoices of the guide break no fatal rule", async () => {
+test("N-628 the invoices of the guide have the ledger's totals and break no fatal rule", async () => {
   const { out } = await touchmark(
     "mia",
     "order",
@@ -63,8 +63,12 @@ test.skipIf(isAbsent)("N-628 the invoices of the guide break no fatal rule", asy
     "--parties",
     join(EXAMPLE, "parties.yaml"),
   );
-  for (const xml of [out, readFileSync(join(directory, "invoice.xml"), "utf8")])
-    expect(brokenRules(xml)).toEqual([]);
+  const documents = [out, readFileSync(join(directory, "invoice.xml"), "utf8")];
+  expect(documents.flatMap((it) => textsAt(it, "LegalMonetaryTotal/TaxInclusiveAmount"))).toEqual([
+    "5.00",
+    "195.00",
+  ]);
+  if (!isAbsent) expect(documents.flatMap((it) => brokenRules(it))).toEqual([]);
 });
 
 /** These commands sign, need the operator's API key, or need records that this devnet lacks. */

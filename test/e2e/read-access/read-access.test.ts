@@ -22,8 +22,7 @@ import {
 } from "@touchmark/state";
 import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ROUTES } from "../../../packages/node/src/api/routes/table.ts";
-import { ROUTE_NAMES } from "../../../packages/node/test/api/handlers.ts";
+import { CSV_ROUTES, ROUTE_NAMES } from "../../../packages/node/test/api/handlers.ts";
 import { balanceKeyOf, type Case, casesOf, proofPath } from "./cases.ts";
 import { ANONYMOUS, DESIGN_PRICE, idOf, OPERATOR, PAYMENT, World } from "./world.ts";
 
@@ -126,7 +125,7 @@ test("N-173 the access matrix: every route as anonymous, an unrelated member, a 
 });
 
 test("N-622 every list route gives each caller the same status and as many rows in CSV as in JSON", async () => {
-  for (const { path: template } of ROUTES.filter((it) => it.hasCsv)) {
+  for (const template of CSV_ROUTES) {
     const { party, path } = must(cases.get(`GET ${template}`), template);
     for (const caller of [ANONYMOUS, UNRELATED, party, OPERATOR]) {
       const { status, json } = await world.get(caller, path);

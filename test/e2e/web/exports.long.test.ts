@@ -29,7 +29,7 @@ async function rowsOf(page: Page, path: string): Promise<readonly Record<string,
   });
 }
 
-test("N-624 every list on every page downloads as CSV, with complete ids and no placeholder", async () => {
+test("N-624 every list on every page downloads as CSV, with complete ids and loaded values", async () => {
   const pathOf = await demoPaths();
   let count = 0;
   for (const [name, patterns] of Object.entries(PAGES)) {

@@ -17,6 +17,16 @@ type Json = Readonly<Record<string, unknown>>;
 /** The method and path template of every route. */
 export const ROUTE_NAMES = ROUTES.map(({ method, path }) => `${method} ${path}`);
 
+/** The path templates of the routes that also return CSV. */
+export const CSV_ROUTES = ROUTES.filter((it) => it.hasCsv).map((it) => it.path);
+
+/** The path templates of the GET routes whose response is a list, or has one as a field. */
+export const ROUTES_WITH_LISTS = ROUTES.filter(({ method, responses }) => {
+  const shape = responses[200]?.schema?.shape;
+  const shapes = shape?.kind === "tuple" ? Object.values(shape.fields) : [shape];
+  return method === "GET" && shapes.some((it) => it?.kind === "list");
+}).map((it) => it.path);
+
 export const OPERATOR: Caller = { kind: "operator" };
 
 export function member(participant: Id<"acct">): Caller {

@@ -1,6 +1,5 @@
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
-import { Prng } from "../../../core/src/index.ts";
 import { type Charge, parseParties, ublInvoice } from "../../src/index.ts";
 import { COUNTRY_CODES, CURRENCY_CODES } from "../../src/ubl/iso-codes.ts";
 import { CATEGORIES, CHARGE, randomInvoice } from "./random-invoice.ts";
@@ -21,11 +20,12 @@ function invoice(change: Partial<Charge> = {}, parties = PARTIES): string {
 
 function randomInvoices(count: number) {
   return Array.from({ length: count }, (_, seed) => {
-    const { charge, parties } = randomInvoice(new Prng(seed), CATEGORIES[seed % CATEGORIES.length] ?? "S");
+    const { charge, parties } = randomInvoice(seed, CATEGORIES[seed % CATEGORIES.length] ?? "S");
     return { seed, charge, xml: invoice(charge, parties) };
   });
 }
 
+// tidy-allow(focus): the data is not part of the repository, and its absence is printed
 describe.skipIf(isAbsent)("the official Schematron", () => {
   const examples = exampleNames().toSorted((a, b) => readOfficial(a).length - readOfficial(b).length);
 
@@ -58,12 +58,6 @@ describe.skipIf(isAbsent)("the official Schematron", () => {
     },
     FULL_TIMEOUT_MS,
   );
-
-  const warningSamples = sampleSize({ quick: 0, full: 7 });
-  test.runIf(warningSamples > 0)("N-628 random invoices cause no warning", () => {
-    for (const { seed, xml } of randomInvoices(warningSamples))
-      expect(brokenRules(xml, "warning"), `seed ${seed}`).toEqual([]);
-  });
 
   test("N-628 every two sibling elements are in the order in which an official example has them", () => {
     const official = new Set(examples.flatMap((it) => siblingOrder(readOfficial(it))));

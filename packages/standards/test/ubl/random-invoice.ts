@@ -1,5 +1,5 @@
+import { createHash } from "node:crypto";
 import { Nanos } from "@touchmark/client";
-import type { Prng } from "../../../core/src/index.ts";
 import type { Charge } from "../../src/index.ts";
 import { COUNTRY_CODES, CURRENCY_CODES } from "../../src/ubl/iso-codes.ts";
 
@@ -34,11 +34,19 @@ export const CHARGE: Charge = {
   notes: [],
 };
 
+function seeded(seed: number) {
+  let draws = 0;
+  const below = (end: number) =>
+    createHash("sha256").update(`${seed} ${draws++}`).digest().readUIntBE(0, 6) % end;
+  return { below, between: (min: number, max: number) => min + below(max - min + 1) };
+}
+
 /** A charge and the text of a parties file. JSON is valid YAML. */
 export function randomInvoice(
-  prng: Prng,
+  seed: number,
   category: string,
 ): { readonly charge: Charge; readonly parties: string } {
+  const prng = seeded(seed);
   const pick = <T>(items: readonly T[]) => items[prng.below(items.length)] as T;
   const maybe = <T>(value: T) => (prng.below(2) === 0 ? value : undefined);
   const decimals = pick([0, 1, 2, 2, 3, 6]);

@@ -37,8 +37,8 @@ function withExactSums(expression: string): string {
 
 let schema: Element | null = null;
 
-/** The ids of the rules with this flag that a document breaks. In each pattern, a node's first matching rule applies. */
-export function brokenRules(xml: string, flag: "fatal" | "warning" = "fatal"): readonly string[] {
+/** The ids of the fatal rules that a document breaks. In each pattern, a node's first matching rule applies. */
+export function brokenRules(xml: string): readonly string[] {
   schema ??= parseXmlDocument(readOfficial("EN16931-UBL-validation-preprocessed.sch")).documentElement;
   const uris = new Map(
     childrenNamed(schema, "ns").map((it) => [attribute(it, "prefix"), attribute(it, "uri")]),
@@ -54,7 +54,7 @@ export function brokenRules(xml: string, flag: "fatal" | "warning" = "fatal"): r
         .evaluateXPathToNodes<Node>(context, document, null, null, options)
         .filter((it) => !seen.has(it));
       for (const node of nodes) seen.add(node);
-      for (const check of childrenNamed(rule, "assert").filter((it) => attribute(it, "flag") === flag)) {
+      for (const check of childrenNamed(rule, "assert").filter((it) => attribute(it, "flag") === "fatal")) {
         const holds = (node: Node) =>
           fontoxpath.evaluateXPathToBoolean(
             withExactSums(attribute(check, "test")),

@@ -1,7 +1,7 @@
 /** Enumerates the CLI's commands for the CSV tests. */
-import { hasCsv } from "../../packages/cli/src/common/csv.ts";
-import { commandPath } from "../../packages/cli/src/common/flags.ts";
-import { parser } from "../../packages/cli/test/support/parser.ts";
+import { hasCsv } from "../../src/common/csv.ts";
+import { commandPath } from "../../src/common/flags.ts";
+import { parser } from "./parser.ts";
 
 type Command = ReturnType<typeof parser>;
 
