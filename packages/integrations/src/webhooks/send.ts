@@ -74,7 +74,12 @@ export class Sender {
       target.protocol === "https:" ? [https, this.httpsAgent] : [http, this.httpAgent];
     const options = { method: "POST", headers, agent, signal, lookup: this.policy.lookupFor(target) };
     return new Promise((resolve, reject) =>
-      protocol.request(target, options, resolve).on("error", reject).end(body),
+      protocol
+        .request(target, options, resolve)
+        .on("error", reject)
+        // After status 101, Node closes the request without a response or an error.
+        .on("close", () => reject(new Error("the connection closed without a valid response")))
+        .end(body),
     );
   }
 }

@@ -196,3 +196,16 @@ test("N-535 revoking an API key stops its webhooks", async () => {
   expect(received).toHaveLength(1);
   expect(() => keys.create("partner", ["webhooks"])).toThrow("is taken");
 });
+
+test("N-533 a receiver that switches protocols fails the attempt instead of blocking it", async () => {
+  const receiver = createServer((_, response) => {
+    response.writeHead(101, { connection: "upgrade", upgrade: "other" }).end();
+  });
+  await once(receiver.listen(0, "127.0.0.1"), "listening");
+  cleanups.push(() => receiver.close());
+  const url = `http://127.0.0.1:${Object(receiver.address()).port}`;
+  const sender = new Sender(new TargetPolicy([url]));
+  expect(await sender.send({ url, headers: {}, body: "{}" }, new AbortController().signal)).toEqual({
+    reason: "the connection closed without a valid response",
+  });
+});
