@@ -32,6 +32,10 @@ export function captureContent(partner: string, document: string): string {
   return `{"capturedBy":${JSON.stringify(partner)},"document":${document}}`;
 }
 
+function digestOf(text: string): string {
+  return createHash("sha256").update(text).digest("hex");
+}
+
 function checkedEvents(document: Json): readonly JsonObject[] {
   const problems = validateEpcisDocument(document);
   if (problems.length > 0)
@@ -59,8 +63,10 @@ export function parseCapture(content: string): Capture {
   const ignored = ignoredFieldsOf(document);
   const events = checked.map((event) => {
     const { eventID, errorDeclaration } = event;
-    const id = typeof eventID === "string" ? eventID : epcisEventHash(event, ignored);
-    return { event, id, hash: epcisEventHash(event), declaration: JSON.stringify(errorDeclaration) ?? "" };
+    const hash = epcisEventHash(event);
+    const declaration = errorDeclaration === undefined ? "" : digestOf(JSON.stringify(errorDeclaration));
+    if (typeof eventID === "string") return { event, id: eventID, hash, declaration };
+    return { event, id: ignored.size === 0 ? hash : epcisEventHash(event, ignored), hash, declaration };
   });
-  return { id: createHash("sha256").update(content).digest("hex"), partner, content, events };
+  return { id: digestOf(content), partner, content, events };
 }

@@ -8,20 +8,25 @@ const TABLES = `
     seq INTEGER PRIMARY KEY AUTOINCREMENT, id TEXT NOT NULL, hash TEXT NOT NULL, declaration TEXT NOT NULL,
     partner TEXT, file TEXT, event_time INTEGER NOT NULL, record_time INTEGER NOT NULL, json TEXT NOT NULL);
   CREATE INDEX IF NOT EXISTS epcis_events_id ON epcis_events (id);
-  CREATE INDEX IF NOT EXISTS epcis_events_hash ON epcis_events (hash);
+  CREATE INDEX IF NOT EXISTS epcis_events_hash ON epcis_events (hash, partner);
   CREATE INDEX IF NOT EXISTS epcis_events_event_time ON epcis_events (event_time);
   CREATE INDEX IF NOT EXISTS epcis_events_record_time ON epcis_events (record_time);
   CREATE TABLE IF NOT EXISTS epcis_terms (
     field TEXT NOT NULL, value NOT NULL, seq INTEGER NOT NULL, PRIMARY KEY (field, value, seq)) WITHOUT ROWID`;
 
 const CONFLICTS_MAX = 10;
+/** Every capture of an id reads all of its earlier uses. */
+const DECLARATIONS_PER_ID_MAX = 16;
+/** Unlike `partner != ?`, the two ranges skip the partner's own events in the index. */
+const OTHERS_EVENT = `SELECT 1 FROM epcis_events WHERE hash = ? AND partner < ?
+  UNION ALL SELECT 1 FROM epcis_events WHERE hash = ? AND partner > ? LIMIT 1`;
 
 export interface IdentifiedEvent {
   readonly event: JsonObject;
   readonly id: string;
   /** The event hash, which ignores the id and the error declaration. */
   readonly hash: string;
-  /** The error declaration as JSON, or an empty string. */
+  /** The digest of the error declaration, or an empty string. */
   readonly declaration: string;
 }
 
@@ -59,8 +64,9 @@ export class EventStore {
     const uses = new Map<string, readonly Use[]>();
     const problems = events.flatMap((event) => {
       const earlier = uses.get(event.id) ?? this.usesOf(event.id);
-      uses.set(event.id, [...earlier, { ...event, partner }]);
       const problem = this.conflict(partner, event, earlier);
+      const isAdded = problem === undefined && !earlier.some((it) => isSame(it, event));
+      uses.set(event.id, isAdded ? [...earlier, { ...event, partner }] : earlier);
       return problem === undefined ? [] : [`The event ${event.id} ${problem}.`];
     });
     return problems.slice(0, CONFLICTS_MAX);
@@ -81,9 +87,12 @@ export class EventStore {
       return earlier.some((it) => it.declaration === "")
         ? "already exists with other content. Declare an error, and capture the correction with a new eventID"
         : undefined;
+    if (earlier.filter((it) => it.declaration !== "").length >= DECLARATIONS_PER_ID_MAX)
+      return `already has ${DECLARATIONS_PER_ID_MAX} error declarations, which is the limit`;
     // An error declaration also identifies its original by content.
-    const statement = "SELECT 1 FROM epcis_events WHERE hash = ? AND partner IS NOT ?";
-    const isOthers = earlier.length === 0 && this.db.get(statement, [event.hash, partner]) !== undefined;
+    const isOwn = earlier.some((it) => it.hash === event.hash);
+    const isOthers =
+      !isOwn && this.db.get(OTHERS_EVENT, [event.hash, partner, event.hash, partner]) !== undefined;
     return isOthers ? "declares an error in an event that was captured with another API key" : undefined;
   }
 

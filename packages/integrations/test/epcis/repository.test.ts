@@ -1,3 +1,4 @@
+import type { Json } from "@touchmark/client";
 import { expect, test } from "vitest";
 import { type Position, searchEvents, selectionOf } from "../../src/epcis/search.ts";
 import { documentOf, observation, queryOf, TestRepository } from "./support.ts";
@@ -34,6 +35,39 @@ test("N-588 a partner corrects its own event only with an error declaration, and
       repository.capture("acme", documentOf([shipped, shipped, { ...shipped, errorDeclaration }])),
     ).toEqual([]);
   expect(repository.values("errorDeclaration")).toEqual([undefined, errorDeclaration]);
+});
+
+test("N-588 a partner cannot retract another partner's event under an id of its own", () => {
+  const repository = new TestRepository();
+  repository.capture("acme", documentOf([shipped]));
+  const eventID = "urn:example:rival";
+  const events = [observation({ eventID }), { ...shipped, eventID, errorDeclaration }];
+  expect(repository.capture("rival", documentOf(events))).toEqual([
+    expect.stringContaining("another API key"),
+  ]);
+});
+
+test("N-588 an event id has at most 16 error declarations", () => {
+  const repository = new TestRepository();
+  const declared = (number: number) => ({
+    ...shipped,
+    errorDeclaration: { ...errorDeclaration, "example:number": number },
+  });
+  const allowed = Array.from({ length: 16 }, (_, number) => declared(number));
+  expect(repository.capture("acme", documentOf([shipped, ...allowed, ...allowed]))).toEqual([]);
+  expect(repository.capture("acme", documentOf([declared(16)]))).toEqual([expect.stringContaining("limit")]);
+});
+
+test("N-580 a small document that expands to many megabytes is rejected", () => {
+  const capture = (context: Json, events: readonly Json[]) => () =>
+    new TestRepository().capture(
+      "acme",
+      JSON.stringify({ ...JSON.parse(documentOf(events)), "@context": context }),
+    );
+  const prefixes = Object.fromEntries(Array.from({ length: 200 }, (_, number) => [`p${number}`, "urn:a"]));
+  expect(capture(prefixes, Array(1_000).fill(observation({})))).toThrow("allows at most");
+  const repeated = observation({ "a:b": Array(20_000).fill(0) });
+  expect(capture({ a: `urn:${"a".repeat(250)}` }, [repeated])).toThrow("characters of field names");
 });
 
 const SAMPLES = [

@@ -3,7 +3,7 @@
  * name for every item of a list, so a small document could otherwise take gigabytes to process.
  */
 import type { Json } from "@touchmark/client";
-import { isJsonObject, valuesAt } from "./json.ts";
+import { isJsonArray, isJsonObject, valuesAt } from "./json.ts";
 import { namespacesOf } from "./namespaces.ts";
 
 const DEPTH_MAX = 32;
@@ -11,6 +11,15 @@ const VALUES_MAX = 100_000;
 /** For a field name, and for a namespace. */
 const NAME_CHARS_MAX = 256;
 const CONTEXT_CHARS_MAX = 8_192;
+const COPIED_CONTEXT_CHARS_MAX = 1_000_000;
+const EXPANDED_NAME_CHARS_MAX = 4_000_000;
+
+interface Visit {
+  readonly value: Json;
+  /** The name of its field. The items of a list have the list's name. */
+  readonly name: string;
+  readonly depth: number;
+}
 
 function problemOf(value: Json, depth: number): string | undefined {
   if (depth > DEPTH_MAX) return `is nested more than ${DEPTH_MAX} levels deep`;
@@ -29,16 +38,38 @@ function contextProblemOf(value: Json): string | undefined {
   return hasLongNamespace ? `has a namespace of more than ${NAME_CHARS_MAX} characters` : undefined;
 }
 
+/** Any prefix may stand for the longest namespace. */
+function namesProblemOf(values: readonly Visit[]): string | undefined {
+  const longest = values
+    .flatMap(({ value }) =>
+      isJsonObject(value) && "@context" in value ? [...namespacesOf(value).values()] : [],
+    )
+    .reduce((max, it) => Math.max(max, it.length), 0);
+  const chars = values.reduce((sum, { name }) => sum + name.length + (name.includes(":") ? longest : 0), 0);
+  return chars > EXPANDED_NAME_CHARS_MAX
+    ? `has more than ${EXPANDED_NAME_CHARS_MAX} characters of field names, counted with their namespaces`
+    : undefined;
+}
+
+export function copiedContextProblem(document: Json, eventCount: number): string | undefined {
+  const chars = JSON.stringify(valuesAt(document, "@context")).length;
+  const eventsMax = Math.floor(COPIED_CONTEXT_CHARS_MAX / chars);
+  return eventCount > eventsMax
+    ? `the document has a @context of ${chars} characters, which allows at most ${eventsMax} events`
+    : undefined;
+}
+
 export function boundsProblem(document: Json): string | undefined {
-  const values = [{ value: document, depth: 0 }];
+  const values: Visit[] = [{ value: document, name: "", depth: 0 }];
   // The loop also visits the values that it appends.
-  for (const { value, depth } of values) {
+  for (const { value, name, depth } of values) {
     const problem = problemOf(value, depth);
     if (problem !== undefined) return `the document ${problem}`;
-    for (const child of typeof value === "object" && value !== null ? Object.values(value) : [])
-      if (values.push({ value: child, depth: depth + 1 }) > VALUES_MAX)
+    for (const [key, child] of typeof value === "object" && value !== null ? Object.entries(value) : [])
+      if (values.push({ value: child, name: isJsonArray(value) ? name : key, depth: depth + 1 }) > VALUES_MAX)
         return `the document has more than ${VALUES_MAX} values`;
   }
-  const problem = values.map((it) => contextProblemOf(it.value)).find((it) => it !== undefined);
+  const problem =
+    values.map((it) => contextProblemOf(it.value)).find((it) => it !== undefined) ?? namesProblemOf(values);
   return problem && `the document ${problem}`;
 }

@@ -1,6 +1,6 @@
 /** N-580: validates EPCIS 2.0 documents in JSON, and lists their events. */
 import type { Json } from "@touchmark/client";
-import { boundsProblem } from "./bounds.ts";
+import { boundsProblem, copiedContextProblem } from "./bounds.ts";
 import { anyEvent, context } from "./event-rules.ts";
 import { isJsonObject, itemsOf, type JsonObject, valuesAt } from "./json.ts";
 import { isEpcisContext } from "./namespaces.ts";
@@ -56,9 +56,14 @@ function isQueryDocument(document: Json): boolean {
   return isJsonObject(document) && document["type"] === "EPCISQueryDocument";
 }
 
+function eventListOf(document: Json): readonly Json[] {
+  const body = isQueryDocument(document) ? ["queryResults", "resultsBody"] : [];
+  return valuesAt(document, "epcisBody", ...body, "eventList");
+}
+
 /** Returns the first few problems, each with the path of its field. The list is empty for a valid document. */
 export function validateEpcisDocument(document: Json): readonly string[] {
-  const outOfBounds = boundsProblem(document);
+  const outOfBounds = boundsProblem(document) ?? copiedContextProblem(document, eventListOf(document).length);
   if (outOfBounds !== undefined) return [outOfBounds];
   const problems: string[] = [];
   for (const problem of (isQueryDocument(document) ? queryDocument : captureDocument)(document, ""))
@@ -68,9 +73,8 @@ export function validateEpcisDocument(document: Json): readonly string[] {
 
 /** The events of a valid document. Each gets the document's namespaces, so that it can stand alone. */
 export function epcisEventsOf(document: Json): readonly JsonObject[] {
-  const body = isQueryDocument(document) ? ["queryResults", "resultsBody"] : [];
   const inherited = valuesAt(document, "@context").filter((it) => !isEpcisContext(it));
-  return valuesAt(document, "epcisBody", ...body, "eventList")
+  return eventListOf(document)
     .filter(isJsonObject)
     .map(({ "@context": own, ...fields }) => {
       const contexts = [...inherited, ...itemsOf(own)];
