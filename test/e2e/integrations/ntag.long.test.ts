@@ -95,9 +95,15 @@ function unsigned(url: string, kind: "check" | "activate" = "check"): TapRequest
   return { url, salt: newTapSalt(), purpose: { kind }, requester: undefined };
 }
 
-async function activation(url: string, participant: string, signer = participant): Promise<TapRequest> {
+async function activation(
+  url: string,
+  participant: string,
+  signer = participant,
+  seal?: Id<"seal">,
+): Promise<TapRequest> {
   const request = unsigned(url, "activate");
-  const signature = await (await (await clientOf(signer)).signer()).sign(tapDigest(cy.chainId, request));
+  const digest = tapDigest(cy.chainId, seal ?? (await findTappedSeal(url)), request);
+  const signature = await (await (await clientOf(signer)).signer()).sign(digest);
   return { ...request, requester: { participant: await (await clientOf(participant)).me(), signature } };
 }
 
@@ -186,6 +192,8 @@ test("N-614 nobody can activate a seal without the signature of a participant wh
     unsigned(url, "activate"),
     await activation(url, "ivo", "mia"),
     { ...signed, url: workshop.tap(BOTH) },
+    // The inspector means another seal, but the item relays the URL of this one.
+    await activation(url, "ivo", "ivo", await findTappedSeal(workshop.tap(EITHER))),
   ];
   const unproven = { code: "REQUESTER_UNPROVEN" };
   for (const request of forgeries) {

@@ -4,6 +4,7 @@ import {
   type Digest,
   encode,
   Height,
+  type Id,
   idSchema,
   optional,
   portableHasher,
@@ -26,8 +27,9 @@ const tapFields = {
   salt: binary(SALT_BYTES),
   purpose: purposeSchema,
 } as const;
-const tapStatement = tuple(tapFields);
-export type TapStatement = ValueOf<typeof tapStatement>;
+/** The signer cannot tell which seal a URL belongs to, so it names the seal that it means. */
+const tapStatement = tuple({ seal: idSchema("seal"), ...tapFields });
+type TapStatement = Omit<ValueOf<typeof tapStatement>, "seal">;
 
 export const tapRequest = tuple({
   ...tapFields,
@@ -56,14 +58,19 @@ export function newTapSalt(): Uint8Array {
 }
 
 /** The digest that a participant signs to activate a seal or to prove receipt with a tap. */
-export function tapDigest(chainId: string, { url, salt, purpose }: TapStatement): Digest {
-  const bytes = encode(tapStatement, { url, salt, purpose });
+export function tapDigest(chainId: string, seal: Id<"seal">, { url, salt, purpose }: TapStatement): Digest {
+  const bytes = encode(tapStatement, { seal, url, salt, purpose });
   return chainDigest({ chainId, hasher: portableHasher }, "seal-tap", bytes);
 }
 
-export function isTapSignedBy(chainId: string, request: TapRequest, publicKey: Uint8Array): boolean {
+export function isTapSignedBy(
+  chainId: string,
+  seal: Id<"seal">,
+  request: TapRequest,
+  publicKey: Uint8Array,
+): boolean {
   const signature = request.requester?.signature;
-  const message = tapDigest(chainId, request);
+  const message = tapDigest(chainId, seal, request);
   return (
     signature !== undefined &&
     portableVerifier.verify({ algorithm: "ed25519", publicKey, message, signature })

@@ -91,7 +91,7 @@ async function submitSignedTap(client: WorkflowClient, { seal, url }: SealTap, p
   const step = { ops: [], signer: undefined, refusal: undefined, isAuthorization: true };
   const signer = (await client.options.review?.(step)) ?? (await client.signer());
   const statement = { url, salt: newTapSalt(), purpose };
-  const signature = await signer.sign(tapDigest(client.chainId, statement));
+  const signature = await signer.sign(tapDigest(client.chainId, seal, statement));
   const requester = { participant: await client.me(), signature };
   const outcome = await submitTap(client, seal, { ...statement, requester });
   if (outcome.kind === "replayed")

@@ -117,7 +117,7 @@ export class TapVerifier {
     const { chip, counter, status } = await client.require(seals, tap.seal);
     if (chip.kind !== "attested" || !includes(chip.verifiers, organisation))
       throw new HttpError(403, "NOT_A_VERIFIER", "This server is not one of the seal's verifiers.");
-    await this.checkRequester(challenge, chip.verifiers);
+    await this.checkRequester(tap.seal, challenge, chip.verifiers);
     const name = idToText("seal", tap.seal);
     if (tap.counter <= Math.max(counter, this.attempted.get(name) ?? 0)) return { kind: "replayed" };
     const needed = challenge.tap.purpose.kind === "activate" ? "BOUND" : "ACTIVE";
@@ -128,18 +128,22 @@ export class TapVerifier {
   }
 
   /** N-614: the ledger takes the verifiers' word for who made a proof, and a proof of receipt releases money. */
-  private async checkRequester({ tap, by }: PeerTapRequest, verifiers: readonly Id<"acct">[]): Promise<void> {
+  private async checkRequester(
+    seal: Id<"seal">,
+    { tap, by }: PeerTapRequest,
+    verifiers: readonly Id<"acct">[],
+  ): Promise<void> {
     const { client } = this.server;
     const { requester, purpose } = tap;
     if (requester === undefined && purpose.kind === "check" && includes(verifiers, by)) return;
     const isNamed = requester !== undefined && equalBytes(requester.participant, by);
     const record = isNamed ? await client.get(participants, by) : undefined;
     const mayAct = record?.status === "VERIFIED" || record?.status === "UNVERIFIED";
-    if (mayAct && isTapSignedBy(client.chainId, tap, record.key)) return;
+    if (mayAct && isTapSignedBy(client.chainId, seal, tap, record.key)) return;
     throw new HttpError(
       403,
       "REQUESTER_UNPROVEN",
-      "Sign the request with the current key of a participant that is not suspended. Session keys and delegations are not accepted.",
+      "Tap the tag of the seal that you named, and sign with the current key of a participant that is not suspended. Session keys and delegations are not accepted.",
     );
   }
 
