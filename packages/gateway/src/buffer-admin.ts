@@ -13,7 +13,7 @@ import type { BufferConfig } from "./config.ts";
 /** SQLite reads a negative limit as no limit. */
 const ALL = -1;
 
-export interface EventSummary {
+interface EventSummary {
   readonly event: number;
   readonly time: string;
   readonly description: string;

@@ -51,7 +51,7 @@ export function addWebhookTasks(integrations: Command, sessionOf: SessionOf): vo
     return onRead(command, sessionOf, (task, id: string, flags: WebhookFlags) =>
       withDatabase(task.session, flags, (db, { library }) => {
         const store = new library.WebhookStore(db);
-        change(task, store, store.require(id), flags);
+        change(task, store, store.getOrThrow(id), flags);
       }),
     );
   };

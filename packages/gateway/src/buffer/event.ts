@@ -32,7 +32,7 @@ export const meterValues = list(
   METERS.length,
 );
 
-export const jobFields = {
+const jobFields = {
   /** The id that the machine reported. It is checked when the event is recorded. */
   job: optional(text(0, JOB_TEXT_BYTES_MAX)),
   content: optional(digestSchema),

@@ -25,14 +25,14 @@ export interface StepStart {
 }
 
 /** Only a completed step counts towards the design's required steps. */
-export interface StepEnd {
+interface StepEnd {
   readonly kind: "step-end";
   readonly time: Nanos;
   readonly outcome: "completed" | "interrupted";
 }
 
 export const CONDITION_LEVELS = ["normal", "warning", "fault"] as const;
-export type ConditionLevel = (typeof CONDITION_LEVELS)[number];
+type ConditionLevel = (typeof CONDITION_LEVELS)[number];
 
 /** The state of one of the machine's alarms. The gateway records it if the level of `code` has changed. */
 export interface Condition {
@@ -44,7 +44,7 @@ export interface Condition {
 }
 
 /** The source has lost data up to `time`. The gateway records a warning, and notes it in the open step. */
-export interface Gap {
+interface Gap {
   readonly kind: "gap";
   readonly time: Nanos;
   readonly reason: string;

@@ -22,7 +22,7 @@ export interface ServerPlan {
   readonly features: readonly ReturnType<Integration["configure"]>[];
 }
 
-export interface RunningServer {
+interface RunningServer {
   stop(): Promise<void>;
 }
 

@@ -59,7 +59,7 @@ function routesOf(store: WebhookStore, policy: TargetPolicy): readonly Route[] {
     access: { scope: SCOPE },
     handle,
   });
-  const own = (call: Call, caller: ApiKey) => store.require(call.param("id"), caller.name);
+  const own = (call: Call, caller: ApiKey) => store.getOrThrow(call.param("id"), caller.name);
   return [
     route("GET", "", (_, caller) => ({ items: store.list().filter((it) => it.owner === caller.name) })),
     route("POST", "", async (call, caller) => {

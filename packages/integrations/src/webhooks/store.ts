@@ -83,7 +83,7 @@ export class WebhookStore {
       "INSERT INTO webhooks (id, url, owner, events, about, secret, cursor) VALUES (?, ?, ?, ?, ?, ?, ?)",
       [id, url, owner ?? null, events.join(" "), about.join(" "), secret, cursor],
     );
-    return { ...this.require(id), secret };
+    return { ...this.getOrThrow(id), secret };
   }
 
   list(): readonly Webhook[] {
@@ -96,7 +96,7 @@ export class WebhookStore {
   }
 
   /** With `owner`, another owner's webhook gets the same error as a missing one. */
-  require(id: string, owner?: string): Webhook {
+  getOrThrow(id: string, owner?: string): Webhook {
     const webhook = this.get(id);
     if (webhook !== undefined && (owner === undefined || owner === webhook.owner)) return webhook;
     throw new InputError(
@@ -117,7 +117,7 @@ export class WebhookStore {
       cursor ?? null,
       id,
     ]);
-    return this.require(id);
+    return this.getOrThrow(id);
   }
 
   /** Messages carry both signatures for a day, so that the receiver can switch without a gap. */

@@ -119,7 +119,7 @@ test("N-530 a webhook gets only the selected events after its cursor, also if th
     add({ events: ["order.placed"] }).id,
   ];
   events.append(Array.from({ length: 500 }, (_, at) => transfer(at + 1, [0, 1, 449].includes(at) ? 3 : 2)));
-  await until(() => ids.every((it) => store.require(it).cursor === "500.1"));
+  await until(() => ids.every((it) => store.getOrThrow(it).cursor === "500.1"));
   expect(cursors()).toEqual(["2.1", "450.1"]);
   expect(() => add({ events: ["oder.*"] })).toThrow("no event matches");
   expect(() => add({ about: ["unit1"] })).toThrow("is not an id");
@@ -131,10 +131,10 @@ test("N-532 N-533 a failed event is retried with the same id, and blocks the lat
   state.statuses = [500, 429, 307];
   events.append([transfer(1), transfer(2)]);
   for (const [at, delayMs] of [1_000, 30_000, 4_000].entries()) {
-    await until(() => store.require(id).attempts === at + 1);
+    await until(() => store.getOrThrow(id).attempts === at + 1);
     await idle();
     const nextAttempt = new Date(state.nowMs + delayMs).toISOString();
-    expect(store.require(id)).toMatchObject({
+    expect(store.getOrThrow(id)).toMatchObject({
       status: "retrying",
       cursor: "0.0",
       attempts: at + 1,
@@ -142,11 +142,11 @@ test("N-532 N-533 a failed event is retried with the same id, and blocks the lat
     });
     state.nowMs += delayMs;
   }
-  await until(() => store.require(id).delivered === 2);
+  await until(() => store.getOrThrow(id).delivered === 2);
   expect(cursors()).toEqual(["1.1", "1.1", "1.1", "1.1", "2.1"]);
   expect(new Set(received.map((it) => it.headers["webhook-id"])).size).toBe(2);
   expect(received.filter((it) => it.path !== "/")).toEqual([]);
-  expect(store.require(id)).toMatchObject({ status: "active", error: undefined });
+  expect(store.getOrThrow(id)).toMatchObject({ status: "active", error: undefined });
 });
 
 test.each([[[410]], [[500, 500]]])(
@@ -157,16 +157,16 @@ test.each([[[410]], [[500, 500]]])(
     state.statuses = [...statuses];
     events.append([transfer(1), transfer(2)]);
     for (const at of statuses.keys()) {
-      await until(() => store.require(webhook.id).attempts === at + 1);
+      await until(() => store.getOrThrow(webhook.id).attempts === at + 1);
       state.nowMs += RETRY_FOR_MS;
     }
     await idle();
     const error = `event 1.1: the receiver returned HTTP ${statuses[0]}`;
-    expect(store.require(webhook.id)).toMatchObject({ status: "failed", error, delivered: 0 });
+    expect(store.getOrThrow(webhook.id)).toMatchObject({ status: "failed", error, delivered: 0 });
     store.resume(webhook, undefined);
-    await until(() => store.require(webhook.id).delivered === 2);
+    await until(() => store.getOrThrow(webhook.id).delivered === 2);
     store.resume(webhook, "1.1");
-    await until(() => store.require(webhook.id).delivered === 3);
+    await until(() => store.getOrThrow(webhook.id).delivered === 3);
     expect(cursors().slice(statuses.length)).toEqual(["1.1", "2.1", "2.1"]);
   },
 );
@@ -175,8 +175,8 @@ test("N-534 a name that later resolves to an internal address gets no connection
   const { add, store, events, state, port } = await setUp(() => Promise.resolve(["127.0.0.1"]));
   const ids = ["rebound.example", "127.0.0.1"].map((host) => add({ url: `https://${host}:${port}/` }).id);
   events.append([transfer(1)]);
-  await until(() => ids.every((it) => store.require(it).status === "retrying"));
-  expect(ids.map((it) => store.require(it).error)).toEqual([
+  await until(() => ids.every((it) => store.getOrThrow(it).status === "retrying"));
+  expect(ids.map((it) => store.getOrThrow(it).error)).toEqual([
     "event 1.1: rebound.example does not resolve to public addresses only",
     "event 1.1: 127.0.0.1 is not a public address",
   ]);

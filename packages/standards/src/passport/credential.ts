@@ -29,7 +29,7 @@ const CONTEXTS = [
 ];
 
 /** N-605: what the ledger proves about the key that signs a credential. */
-export type IssuerRole = "maker" | "designer" | "third party";
+type IssuerRole = "maker" | "designer" | "third party";
 
 const ROLE_TEXT: Readonly<Record<IssuerRole, string>> = {
   maker: "Issued by the unit's maker.",

@@ -12,7 +12,7 @@ const ANGLE_TYPE = /^(?:Angle|AngleFrom|AngleBetween|AngularCoordinate|UserDefin
 const UNSUPPORTED_TYPE = /^(?:UserDefined(?!Linear$|Angular$)|Thread|SurfaceTexture|Weld)/;
 
 /** All values are in the base unit of their dimension. */
-export interface QifLimits {
+interface QifLimits {
   readonly nominal: Fraction;
   readonly lower: Fraction;
   readonly upper: Fraction;

@@ -47,7 +47,7 @@ export interface QifImportInput {
   readonly standard?: Id<"stnd"> | undefined;
 }
 
-export interface ImportedInspection extends UnitInspection {
+interface ImportedInspection extends UnitInspection {
   readonly serial: string;
   /** False if the caller had already recorded this file for the unit. */
   readonly isNew: boolean;

@@ -12,7 +12,7 @@ export interface SequencedReading {
   readonly reading: Reading;
 }
 
-export interface DeviceStream {
+interface DeviceStream {
   readonly name: string;
   readonly uuid: string;
   /** In the order of their sequence numbers. The document groups them by component instead. */

@@ -11,7 +11,7 @@ const VARIABLES_MAX = 500;
 const DEFAULT_SAMPLING_INTERVAL = Duration.of(100n * MILLISECOND);
 const JOB_ORDER_LIST = "job-order-list";
 
-export interface Security {
+interface Security {
   readonly mode: Exclude<(typeof SECURITY_MODES)[number], "none">;
   readonly policy: (typeof SECURITY_POLICIES)[number];
   readonly serverCertificate: X509Certificate;
