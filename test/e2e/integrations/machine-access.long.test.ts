@@ -1,6 +1,7 @@
 /** What a machine's key can read on a node in members mode. */
 import { join } from "node:path";
 import {
+  designVersions,
   files,
   idFromText,
   idToText,
@@ -55,6 +56,16 @@ test("N-557 a machine cannot read its owner's money, orders or files, or the job
   expect((await api.list(jobs)).items.map((it) => idToText("job", it.id))).toEqual([ids.own]);
   expect((await api.list(machines)).items.map((it) => it.record.serial)).toEqual(["mia-printer"]);
   expect((await api.list(licences)).items).toHaveLength(1);
+});
+
+test("N-557 a machine cannot list the designs that its owner is privately linked to", async () => {
+  const [owner, machine] = [await factory.apiOf("mia"), await factory.apiOf("mia-printer")];
+  // A client signs in only when a route requires it, and the list of versions is public.
+  await owner.list(machines);
+  const [own] = (await machine.list(machines)).items;
+  const of = own === undefined ? "" : idToText("acct", own.record.owner);
+  expect((await owner.list(designVersions, { of })).items).not.toEqual([]);
+  expect((await machine.list(designVersions, { of })).items).toEqual([]);
 });
 
 test("N-557 a machine fetches its licensed file, and starts and finishes its job, with its own key only", async () => {

@@ -73,12 +73,13 @@ function sourceOf(
     throw new Problem("PARAMETER_INVALID", "`of` must be a valid id.");
   const of = parsed.bytes;
   const everyLink = { of, audiences: LINK_AUDIENCES };
-  if (viewer.seesEverything || viewer.is(of) || viewer.isMachineOf(of))
-    return { links: everyLink, mentions: undefined };
+  if (viewer.seesEverything || viewer.is(of)) return { links: everyLink, mentions: undefined };
   if (viewer.canSeeAll(entity.visibility)) {
     const audiences = LINK_AUDIENCES.filter((it) => it !== "private" && viewer.canSeeAll(it));
     return { links: { of, audiences }, mentions: undefined };
   }
+  // N-557: not for public entities, whose private links would show a machine what its owner has ordered.
+  if (viewer.isMachineOf(of)) return { links: everyLink, mentions: undefined };
   return { links: isPartyTo(chain, viewer, of, parsed.prefix) ? everyLink : undefined, mentions: of };
 }
 
