@@ -6,13 +6,14 @@ import {
   type FileRecord,
   files,
   keys,
-  type Op,
   storageUsage,
 } from "@touchmark/state";
 import { encryptStream } from "../custody/age.ts";
 import { newEncryptionKeyPair } from "../custody/encryption-keys.ts";
 import { InputError } from "../errors.ts";
 import { formatSize, mediaTypeOf } from "../file-text.ts";
+import { TransactionError } from "../submission/failure.ts";
+import { isSafeToSignAgain } from "../submission/submit.ts";
 import { op } from "../transaction.ts";
 import { waitForCopies } from "../transfer/copies.ts";
 import { digestOfSource, type FileSource } from "../transfer/file-source.ts";
@@ -112,17 +113,33 @@ function spoolName(ciphertext: Digest): string {
 /** Registers the file again only if the user has removed the record of an earlier attempt. */
 async function registerOnce(client: WorkflowClient, run: Run, step: string, upload: Upload) {
   for (let attempt = 0; ; attempt++) {
-    const receipt = await run.submit(`${step} ${attempt}`, () => registration(client, upload));
+    const receipt = await register(client, run, `${step} ${attempt}`, upload);
     const id = receipt.id("file", "file.registered", "file");
     const record = await client.require(files, id);
     if (record.status === "LIVE") return { id, record };
   }
 }
 
+/** A later attempt encrypts the file again, so the ciphertext of a failed registration would only fill the spool. */
+async function register(client: WorkflowClient, run: Run, step: string, upload: Upload) {
+  let digest: Digest | undefined;
+  try {
+    return await run.submit(step, async () => {
+      const built = await registration(client, upload);
+      digest = built.digest;
+      return built;
+    });
+  } catch (error) {
+    if (digest !== undefined && error instanceof TransactionError && isSafeToSignAgain(error.outcome))
+      await client.spool.remove(spoolName(digest));
+    throw error;
+  }
+}
+
 /** The file's key is not saved: once this operation is signed, the shares in it hold the key. */
-async function registration(client: WorkflowClient, upload: Upload): Promise<Op> {
+async function registration(client: WorkflowClient, upload: Upload) {
   const { name, source, mediaType, digest: plainDigest } = upload;
-  // F-9: a machine key has its own operation and limits, and may not read its owner's usage.
+  // F-9: a machine key has its own operation and limits.
   const isMachine = (await client.get(keys, await client.publicKey()))?.kind === "machine";
   const kind = isMachine ? "file.registerTelemetry" : "file.register";
   if (!isMachine) await checkQuota(client, name, source.size);
