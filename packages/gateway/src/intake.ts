@@ -2,11 +2,11 @@
 import type { Database } from "./buffer/database.ts";
 import { keepMalformed } from "./buffer/malformed.ts";
 import { Queue } from "./buffer/queue.ts";
+import { TELEMETRY_BYTES_MAX } from "./buffer/telemetry.ts";
 import type { Batch, Log } from "./common/input.ts";
 import type { BufferConfig, InputConfig } from "./config.ts";
 import type { RuleContext, RuleRun } from "./rules/rule.ts";
 
-const TELEMETRY_BYTES_MAX = 16 * 2 ** 20;
 /** A smaller buffer has smaller files, so that it holds at least this many. */
 const FILES_PER_BUFFER_MIN = 4;
 const WARNINGS_PER_BATCH_MAX = 20;

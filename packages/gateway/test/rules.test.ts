@@ -6,6 +6,8 @@ import { at, observed, openIntake, UNIT } from "./support.ts";
 const METER = `meters: [{ unit: ${UNIT}, key: k, every: 10s, values: { hours: { observation: run, divide-by: 60 }, cycles: { observation: parts } } }]`;
 const TEMPERATURE = `unit-conditions: [{ unit: ${UNIT}, every: 10s, observation: temp, measured: temperature, multiply-by: 10 }]`;
 const HOT = "conditions: [{ code: HOT, observation: temp, above: 80, level: fault }]";
+/** In the year 2191. */
+const FUTURE = 7_000_000_000;
 
 function state(seconds: number, value: string) {
   return observed(seconds, "State", value);
@@ -101,6 +103,44 @@ test("N-549 an older log that is read after a newer one is recorded", async () =
       state(start + 2, "idle"),
     );
   expect(events().map((it) => it.period[0])).toEqual([100, 101, 100, 10, 11, 10]);
+});
+
+test("N-549 a time in the far future does not hide the steps after it", async () => {
+  const { feed, events } = await openIntake();
+  feed(state(FUTURE, "running"), state(1, "running"), state(FUTURE + 1, "idle"));
+  feed(state(5, "running"), observed(FUTURE, "load", 1), state(6, "idle"));
+  expect(events().map((it) => it.period)).toEqual([
+    [FUTURE, FUTURE],
+    [1, FUTURE + 1],
+    [5, 6],
+  ]);
+});
+
+test("N-549 a time in the far future does not hide the readings and unit conditions after it", async () => {
+  const { feed, intake, events } = await openIntake([METER, TEMPERATURE].join("\n"));
+  const report = (time: number) => feed(...["run", "parts", "temp"].map((it) => observed(time, it, 1)));
+  report(FUTURE);
+  intake.flush(true);
+  report(FUTURE + 1);
+  for (const time of [1, 20]) {
+    report(time);
+    intake.flush(true);
+  }
+  const plausible = events().filter((it) => it.period.every((time) => time < FUTURE));
+  expect(plausible.map((it) => `${it.kind} ${it.period[0]}`)).toEqual([
+    "reading 1",
+    "unitCondition 1",
+    "reading 20",
+    "unitCondition 20",
+  ]);
+});
+
+test("N-546 a step cannot fill the disk while the machine's clock stands still", async () => {
+  const { intake, database } = await openIntake();
+  const images = Array.from({ length: 18 }, (_, i) => observed(1, `image ${i}`, "x".repeat(2 ** 20)));
+  intake.commit({ items: [state(1, "running"), ...images] });
+  expect(database.all("SELECT id FROM samples")).toHaveLength(1 + 16);
+  expect(listMalformed(database)).toHaveLength(2);
 });
 
 test("N-548 a condition is queued only when its level changes", async () => {

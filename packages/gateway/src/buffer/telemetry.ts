@@ -6,6 +6,7 @@ import type { Database } from "./database.ts";
 import type { Period } from "./queue.ts";
 
 export const TELEMETRY_MEDIA_TYPE = "application/jsonl";
+export const TELEMETRY_BYTES_MAX = 16 * 2 ** 20;
 const FORMAT = "touchmark-telemetry/1";
 
 export type Sample = { readonly time: Nanos } & (

@@ -1,4 +1,4 @@
-import { MILLISECOND, Nanos, SECOND } from "@touchmark/client";
+import { DAY, MILLISECOND, Nanos, SECOND } from "@touchmark/client";
 
 const TIMESTAMP = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,12}))?(Z|[+-]\d\d:\d\d)?$/;
 const NANOSECOND_DIGITS = 9;
@@ -12,6 +12,16 @@ export function timeFromMs(ms: number): Nanos | undefined {
 
 export function now(): Nanos {
   return Nanos.of(BigInt(Date.now()) * MILLISECOND);
+}
+
+/**
+ * N-549: whether `suspect` is over a day ahead of both `time` and the gateway's clock. A rule must not wait for
+ * the machine's clock to reach it. If `time` is also that far ahead, the gateway's clock may be the wrong one.
+ */
+export function isClockError(suspect: Nanos, time: Nanos): boolean {
+  if (suspect <= time + DAY) return false;
+  const limit = now() + DAY;
+  return suspect > limit && time <= limit;
 }
 
 /** Parses an RFC 3339 timestamp to the nanosecond. A timestamp without a zone is in UTC. */

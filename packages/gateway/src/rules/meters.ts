@@ -10,7 +10,7 @@ import {
 } from "@touchmark/client";
 import { meterValues } from "../buffer/event.ts";
 import type { Observation } from "../common/input.ts";
-import { now } from "../common/time.ts";
+import { isClockError, now } from "../common/time.ts";
 import {
   isOneOf,
   loadState,
@@ -52,7 +52,7 @@ function startRun({ unit, every, sources }: MeterSettings, context: RuleContext)
   const queueReading = (interval: bigint) => {
     const { at } = state;
     const values = sources.flatMap(({ meter }) => state.values.filter((it) => it.meter === meter));
-    const last = context.queue.latest(series);
+    const last = context.queue.latest(series, at);
     if (values.length < sources.length || (last !== undefined && at - last.from < interval)) return;
     context.queue.add({ series, from: at, to: at, body: { kind: "reading", unit, values } });
     state = { ...state, waitingSince: undefined };
@@ -72,8 +72,9 @@ function startRun({ unit, every, sources }: MeterSettings, context: RuleContext)
   };
   return {
     apply(item) {
+      if (item.kind !== "observation") return;
       // N-549: the ledger accepts only readings that are later than the last one.
-      if (item.kind !== "observation" || item.time < state.at) return;
+      if (item.time < state.at && !isClockError(state.at, item.time)) return;
       for (const source of sources) if (isOneOf(item.name, [source.observation])) update(source, item);
     },
     flush(isEnd) {

@@ -17,9 +17,9 @@ import {
 } from "@touchmark/client";
 import { JOB_TEXT_BYTES_MAX, STEP_NAME_BYTES_MAX, truncate } from "../buffer/event.ts";
 import type { QueuedEvent } from "../buffer/queue.ts";
-import { type Sample, Telemetry } from "../buffer/telemetry.ts";
+import { type Sample, TELEMETRY_BYTES_MAX, Telemetry } from "../buffer/telemetry.ts";
 import type { Item, Observation, StepDefaults, StepStart } from "../common/input.ts";
-import { formatTimestamp } from "../common/time.ts";
+import { formatTimestamp, isClockError } from "../common/time.ts";
 import {
   isOneOf,
   loadState,
@@ -97,6 +97,8 @@ class StepRun implements RuleRun {
   }
 
   apply(item: Exclude<Item, { readonly kind: "malformed" }>): void {
+    if (this.open !== undefined && isClockError(this.open.from, item.time))
+      this.end(this.open.to, "interrupted");
     // N-549: a redelivered end of the previous step must not end this one.
     if (this.open !== undefined && item.time < this.open.from) this.hasLateItems = true;
     else if (item.kind === "observation") this.observe(item);
@@ -148,8 +150,7 @@ class StepRun implements RuleRun {
     const { context, settings } = this;
     const earlier = context.queue.latest(this.series, time);
     // N-549: this time belongs to a step that was found before.
-    if (this.open?.from === time || (earlier !== undefined && (time < earlier.to || time === earlier.from)))
-      return;
+    if (this.open?.from === time || (earlier !== undefined && isWithin(earlier, time))) return;
     this.end(time, "interrupted");
     this.open = {
       from: time,
@@ -178,7 +179,13 @@ class StepRun implements RuleRun {
     }
     const { open } = this;
     if (open === undefined) return;
-    const to = sample.time > open.to ? sample.time : open.to;
+    const to = sample.time > open.to && !isClockError(sample.time, open.to) ? sample.time : open.to;
+    // N-546: a part is identified by its start time, so a file cannot end while the machine's clock stands still.
+    if (to === open.from && open.bytes >= TELEMETRY_BYTES_MAX) {
+      const data = JSON.stringify({ ...sample, time: formatTimestamp(sample.time) });
+      this.context.reject({ reason: "too much data has the same time. Check the machine's clock", data });
+      return;
+    }
     this.open = { ...open, to, bytes: open.bytes + this.telemetry.add(sample) };
   }
 
@@ -211,6 +218,11 @@ class StepRun implements RuleRun {
     context.warn(`skipped the step of ${formatTimestamp(from)}, which is shorter than min-duration`);
     context.queue.add({ series, from, to, body }, "skipped");
   }
+}
+
+/** `time` must not be before the step's start. */
+function isWithin({ from, to }: QueuedEvent, time: Nanos): boolean {
+  return time === from || (time < to && !isClockError(to, time));
 }
 
 function isPartial({ body }: QueuedEvent): boolean {

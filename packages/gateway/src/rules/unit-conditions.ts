@@ -3,7 +3,7 @@ import { type ConfigSection, idToText, integer, Nanos, tuple } from "@touchmark/
 import { MEASURED_BYTES_MAX, MEASURED_IN_BYTES_MAX, measure } from "../buffer/event.ts";
 import { Telemetry } from "../buffer/telemetry.ts";
 import type { Observation } from "../common/input.ts";
-import { now } from "../common/time.ts";
+import { isClockError, now } from "../common/time.ts";
 import {
   isOneOf,
   loadState,
@@ -49,6 +49,7 @@ function startRun(settings: Settings, context: RuleContext): RuleRun {
     open = undefined;
   };
   const add = ({ time, name, value }: Observation, scaled: number) => {
+    if (open !== undefined && isClockError(open.to, time)) close();
     if (
       open !== undefined &&
       time > open.to &&
