@@ -2,6 +2,6 @@ export { INTEGRATIONS } from "./all.ts";
 export { ApiKeys } from "./server/api-keys.ts";
 export { Database } from "./server/database.ts";
 export { planServer, type ServerPlan, startServer } from "./server/server.ts";
-export { currentCursor } from "./webhooks/integration.ts";
+export { startCursor } from "./webhooks/cursor.ts";
 export { readWebhookSettings } from "./webhooks/settings.ts";
 export { type Webhook, WebhookStore } from "./webhooks/store.ts";

@@ -209,6 +209,8 @@ test("N-629 the server exports the organisation's records to a key with the scop
   const own = `/invoices/${invoice}/ubl`;
   const statuses = [get(own), get(own, other), get(foreign, erp), get(`/invoices/${order}/ubl`, erp)];
   expect((await Promise.all(statuses)).map((it) => it.status)).toEqual([401, 403, 404, 400]);
+  for (const query of ["number=%00", "number=%ff", "numbr=1", "number=1&number=2"])
+    expect((await get(`${own}?${query}`, erp)).status, query).toBe(400);
 
   writeFileSync(partiesFile, parties.replace("  cy:", "  somebody:"));
   const incomplete = await get(own, erp);

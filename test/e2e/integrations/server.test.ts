@@ -98,6 +98,10 @@ test("N-525 N-534 an invalid request gets problem details, and a webhook cannot 
     code: "REQUEST_INVALID",
   });
   expect(await call("POST", "/webhooks", erp, "a".repeat(70_000))).toMatchObject({ http: 413 });
+  expect(await call("GET", "/01/09521234000013/21/%ff")).toMatchObject({
+    status: 400,
+    code: "REQUEST_INVALID",
+  });
   const statuses: number[] = [];
   for (let count = 0; count < 5; count++)
     statuses.push((await call("GET", "/health", { "x-forwarded-for": "192.0.2.1" })).http);

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { bytesToHex, fromJson, isRejection, toJson } from "@touchmark/client";
 import type { SoftwareTag, TagOptions, TagSettings } from "@touchmark/standards";
 import type { Command } from "commander";
-import { usageError } from "../common/errors.ts";
+import { hasCode, usageError } from "../common/errors.ts";
 import { readJson, readText, writeDurably } from "../common/files.ts";
 import { requiredOption } from "../common/flags.ts";
 import type { Session, SessionOf } from "../common/session.ts";
@@ -32,11 +32,9 @@ function createSecretFile(path: string, text: string): void {
   try {
     writeFileSync(path, text, { flag: "wx", mode: OWNER_ONLY, flush: true });
   } catch (cause) {
-    throw usageError(
-      `cannot create ${path}`,
-      "Choose a file that does not exist, in a directory that does.",
-      cause,
-    );
+    if (hasCode(cause, "EEXIST"))
+      throw usageError(`${path} already exists`, "Choose another file name.", cause);
+    throw usageError(`cannot create ${path}`, "Check that the directory exists and is writable.", cause);
   }
 }
 

@@ -123,7 +123,7 @@ const ADVICE: Readonly<Partial<Record<Authenticity["reasons"][number]["code"], s
   CHALLENGE_FAILED: "Scan the chip again. If the ledger refuses the proof again, do not accept the item.",
   NO_SEAL: "Its owner can attach one with `touchmark seal attach`. Until then, do not rely on this record.",
   SEAL_NOT_ACTIVATED:
-    "The order's inspector or buyer, or an independent participant, must run `touchmark seal activate`.",
+    "The order's inspector or buyer, or an independent participant, must run `touchmark seal activate`, or `touchmark ntag activate` for an NFC tag.",
   NO_GENESIS: "Pass the network's genesis file with --trust GENESIS.",
   NOT_PROVEN: "Check the genesis file, or choose another node with --node URL.",
   NOT_FOUND: "Check the id, and that you are using the right network.",

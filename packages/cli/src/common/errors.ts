@@ -50,6 +50,10 @@ export function usageError(message: string, advice: string, cause?: unknown): Cl
   return new CliError("USAGE", EXIT.usage, message, advice, cause);
 }
 
+export function hasCode(error: unknown, code: string): boolean {
+  return error instanceof Error && "code" in error && error.code === code;
+}
+
 const CLIENT_EXITS: Readonly<Record<ClientErrorCode, ExitCode>> = {
   NODE_UNREACHABLE: EXIT.unreachable,
   NODE_TIMEOUT: EXIT.unreachable,

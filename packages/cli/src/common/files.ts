@@ -14,7 +14,7 @@ import {
 import { basename, dirname } from "node:path";
 import type { FileInput, Json } from "@touchmark/client";
 import { createDirectory, pathSource } from "@touchmark/client/native";
-import { usageError } from "./errors.ts";
+import { hasCode, usageError } from "./errors.ts";
 import type { Io } from "./io.ts";
 
 const FILE_BYTES_MAX = 1_048_576;
@@ -80,11 +80,13 @@ export function writeDurably(path: string, text: string): void {
   }
 }
 
-/** Writes the file that --out names. */
+/** Writes the file that --out names. Never overwrites one, because it could be a key. */
 export function saveOutput(path: string, text: string): void {
   try {
-    writeFileSync(path, text);
+    writeFileSync(path, text, { flag: "wx" });
   } catch (cause) {
+    if (hasCode(cause, "EEXIST"))
+      throw usageError(`${path} already exists`, "Choose another file name with --out.", cause);
     throw usageError(`cannot write ${path}`, "Choose another file with --out.", cause);
   }
 }

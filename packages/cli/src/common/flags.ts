@@ -92,3 +92,7 @@ export function checkBaseUrl(url: string | undefined): void {
   if (url !== undefined && !/^https?:\/\/[^\s/?#]+(?:\/[^\s?#]*)?$/.test(url))
     throw usageError(`invalid --url ${url}`, "Use an http or https URL without ? and #.");
 }
+
+export function isLoopbackUrl(url: string): boolean {
+  return /^(?:localhost|\[::1\]|127(?:\.\d+){3})$/.test(URL.parse(url)?.hostname ?? "");
+}

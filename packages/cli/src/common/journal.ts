@@ -20,7 +20,7 @@ import {
   type WorkflowOptions,
 } from "@touchmark/client";
 import { createDirectory } from "@touchmark/client/native";
-import { usageError } from "./errors.ts";
+import { hasCode, usageError } from "./errors.ts";
 import { writeDurably } from "./files.ts";
 import { objectOf } from "./output.ts";
 
@@ -28,10 +28,6 @@ const EXTENSION = ".json";
 /** A process holds a lock for one disk write, so a lock that lasts 10 seconds was left by a crash. */
 const LOCK_ATTEMPTS = 500;
 const LOCK_RETRY_MS = 20;
-
-function hasCode(error: unknown, code: string): boolean {
-  return error instanceof Error && "code" in error && error.code === code;
-}
 
 function hexOf(entry: OutboxEntry | undefined): string | undefined {
   return entry && bytesToHex(entry.bytes);

@@ -14,7 +14,7 @@ import type { Command } from "commander";
 import { authenticityJson, authenticityLines, requireGenuine } from "../common/authenticity-output.ts";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { readJson, saveOutput } from "../common/files.ts";
-import { checkBaseUrl, requiredOption, subcommand } from "../common/flags.ts";
+import { checkBaseUrl, isLoopbackUrl, requiredOption, subcommand } from "../common/flags.ts";
 import type { Row } from "../common/output.ts";
 import { findUnit, makerOption, type UnitFlags } from "../common/production.ts";
 import type { Session, SessionOf } from "../common/session.ts";
@@ -89,7 +89,7 @@ function addExport(noun: Command, sessionOf: SessionOf): void {
     details:
       "The format untp is a UN Transparency Protocol passport: a W3C Verifiable Credential that you sign with your key, and that carries the ledger's proof. The format aas is an Asset Administration Shell nameplate.",
     examples: [
-      "unit export WHEEL-HUB-1 --format untp --did did:web:mia.example --as mia",
+      "unit export WHEEL-HUB-1 --format untp --did did:web:mia.example --url https://id.mia.example --as mia",
       'unit export WHEEL-HUB-1 --format aas --street "Werkstrasse 1" --postcode 70173 --city Stuttgart',
     ],
   })
@@ -117,6 +117,11 @@ function addExport(noun: Command, sessionOf: SessionOf): void {
     const { serial } = passport.product.unit;
     const { out: file = `${serial.replace(/[^\w-]/g, "_")}.${extension}` } = flags;
     saveOutput(file, text);
+    const { url = task.client.api.url } = flags;
+    if (isLoopbackUrl(url))
+      task.warn(
+        `The product's id starts with ${url}, which only this computer can reach. Before you share the file, export it again with --url and a public address.`,
+      );
     const warnings = warningCodes(passport);
     task.done({
       message: `Exported ${serial}.`,

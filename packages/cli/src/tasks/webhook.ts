@@ -30,7 +30,7 @@ function addAdd(parent: Command, sessionOf: SessionOf): void {
     withDatabase(task.session, flags, async (db, { library, config }) => {
       const { policy } = library.readWebhookSettings(config.section("webhooks"));
       const { href: url } = await policy.check(target);
-      const cursor = flags.from ?? (await library.currentCursor(task.client));
+      const cursor = await library.startCursor(task.client, flags.from);
       const filter = { events: flags.event ?? [], about: flags.about ?? [] };
       const { id, secret } = new library.WebhookStore(db).add({ ...filter, url, cursor, owner: undefined });
       task.done({
@@ -44,14 +44,14 @@ function addAdd(parent: Command, sessionOf: SessionOf): void {
 
 export function addWebhookTasks(integrations: Command, sessionOf: SessionOf): void {
   const parent = integrations.command("webhook").description("Send ledger events to other systems");
-  type Change = (task: Task, store: WebhookStore, webhook: Webhook, flags: WebhookFlags) => void;
+  type Change = (task: Task, store: WebhookStore, webhook: Webhook, flags: WebhookFlags) => unknown;
   const define = (verb: string, summary: string, change: Change) => {
     const examples = [`integrations webhook ${verb} ${EXAMPLE_ID} --as mia`] as const;
     const command = withIntegrationFlags(defineTask(parent, `${verb} <id>`, { summary, examples }));
     return onRead(command, sessionOf, (task, id: string, flags: WebhookFlags) =>
-      withDatabase(task.session, flags, (db, { library }) => {
+      withDatabase(task.session, flags, async (db, { library }) => {
         const store = new library.WebhookStore(db);
-        change(task, store, store.getOrThrow(id), flags);
+        await change(task, store, store.getOrThrow(id), flags);
       }),
     );
   };
@@ -69,8 +69,9 @@ export function addWebhookTasks(integrations: Command, sessionOf: SessionOf): vo
   define("show", "Show a webhook's filter and delivery status", ({ out }, _, webhook) =>
     out.record({ ...webhook }),
   );
-  define("resume", "Retry a webhook now, also if it has failed", (task, store, webhook, { from }) => {
-    const { id, cursor } = store.resume(webhook, from);
+  define("resume", "Retry a webhook now, also if it has failed", async (task, store, webhook, { from }) => {
+    const { startCursor } = await import("@touchmark/integrations");
+    const { id, cursor } = store.resume(webhook, from && (await startCursor(task.client, from)));
     task.done({ message: `Delivery continues after ${cursor}.`, fields: { id, cursor } });
   }).option("--from <cursor>", "Continue after this cursor, to repeat or skip events");
   define("rotate-secret", "Replace a webhook's signing secret", (task, store, webhook) =>

@@ -50,6 +50,18 @@ function idOf<Kind extends IdKind>(kind: Kind, call: Call): Id<Kind> {
   return id;
 }
 
+function numberOf({ query }: Call): string | undefined {
+  const unknown = [...query.keys()].find((it) => it !== "number");
+  if (unknown !== undefined)
+    throw new HttpError(
+      400,
+      "REQUEST_INVALID",
+      `Unknown parameter ${JSON.stringify(unknown)}. The only parameter is "number".`,
+    );
+  if (query.size > 1) throw new HttpError(400, "REQUEST_INVALID", 'Pass "number" only once.');
+  return query.get("number") ?? undefined;
+}
+
 /** The request is valid, but the record or the parties file does not allow an invoice. */
 function withStatus(error: unknown): unknown {
   if (!(error instanceof InputError) || error.code === "NOT_FOUND" || error.code === "USAGE") return error;
@@ -68,9 +80,10 @@ function addRoute(
     path,
     access: { scope: SCOPE },
     async handle(call: Call) {
+      const number = numberOf(call);
       const parties = currentParties(server, file);
       try {
-        const xml = ublInvoice(await read(call), parties, call.query.get("number") ?? undefined);
+        const xml = ublInvoice(await read(call), parties, number);
         call.reply.type("application/xml; charset=utf-8");
         return xml;
       } catch (error) {

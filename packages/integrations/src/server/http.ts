@@ -16,6 +16,7 @@ const CONNECTIONS_MAX = 2_048;
 const PATH_PARAMETER_MAX = 2_048;
 /** Above this, public requests get 503, so that they cannot use up the server's rate limit at the node. */
 const PUBLIC_REQUESTS_MAX = 64;
+const NO_SNIFF = { "x-content-type-options": "nosniff" };
 
 export interface HttpOptions {
   readonly settings: ServerSettings;
@@ -66,13 +67,15 @@ export class HttpServer {
       requestTimeout: REQUEST_TIMEOUT_MS,
       connectionTimeout: IDLE_TIMEOUT_MS,
       forceCloseConnections: true,
+      // Hooks do not run for a URL that the router rejects.
+      frameworkErrors: (error, _, reply) => this.sendError(reply.headers(NO_SNIFF), error),
       routerOptions: { maxParamLength: PATH_PARAMETER_MAX, ignoreTrailingSlash: true },
     });
     this.app.server.maxConnections = CONNECTIONS_MAX;
     this.app.removeAllContentTypeParsers();
     this.app.addContentTypeParser("*", { parseAs: "buffer" }, (_, body, done) => done(null, body));
     this.app.addHook("onRequest", (_, reply, done) => {
-      reply.header("x-content-type-options", "nosniff");
+      reply.headers(NO_SNIFF);
       done();
     });
     this.app.setNotFoundHandler(({ method }, reply) =>

@@ -1,7 +1,8 @@
 /** N-535: the routes with which a subscriber manages its own webhooks. */
-import { InputError, inputErrorFrom, systemTimer, type WorkflowClient } from "@touchmark/client";
+import { InputError, inputErrorFrom, systemTimer } from "@touchmark/client";
 import type { ApiKey } from "../server/api-keys.ts";
 import type { Call, Integration, Route } from "../server/integration.ts";
+import { startCursor } from "./cursor.ts";
 import { deliverWebhooks } from "./delivery.ts";
 import { Sender } from "./send.ts";
 import { readWebhookSettings } from "./settings.ts";
@@ -10,11 +11,6 @@ import type { TargetPolicy } from "./targets.ts";
 
 const SCOPE = "webhooks";
 const BODY_ADVICE = "See docs/guide/integrations/webhooks.md for the request format.";
-
-/** The cursor just before the next block. The event log is not used, because it may still be catching up. */
-export async function currentCursor(client: WorkflowClient): Promise<string> {
-  return `${(await client.light.readHead()).header.height + 1}.0`;
-}
 
 function parseJson(body: Uint8Array): unknown {
   try {
@@ -66,7 +62,7 @@ function routesOf(store: WebhookStore, policy: TargetPolicy): readonly Route[] {
       const body = readBody(call, ["url", "events", "about", "from"]);
       const filter = { events: body.texts("events"), about: body.texts("about") };
       const { href: url } = await policy.check(body.text("url") ?? "");
-      const cursor = body.text("from") ?? (await currentCursor(call.client));
+      const cursor = await startCursor(call.client, body.text("from"));
       const webhook = store.add({ ...filter, url, cursor, owner: caller.name });
       call.reply.code(201).header("location", `/webhooks/${webhook.id}`);
       return webhook;
@@ -76,9 +72,11 @@ function routesOf(store: WebhookStore, policy: TargetPolicy): readonly Route[] {
       store.remove(own(call, caller));
       call.reply.code(204);
     }),
-    route("POST", "/:id/resume", (call, caller) =>
-      store.resume(own(call, caller), readBody(call, ["from"]).text("from")),
-    ),
+    route("POST", "/:id/resume", async (call, caller) => {
+      const webhook = own(call, caller);
+      const from = readBody(call, ["from"]).text("from");
+      return store.resume(webhook, from && (await startCursor(call.client, from)));
+    }),
     route("POST", "/:id/rotate-secret", (call, caller) => ({
       secret: store.rotateSecret(own(call, caller), Date.now()),
     })),

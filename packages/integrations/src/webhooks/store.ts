@@ -1,8 +1,9 @@
 /** N-530, N-532, N-533: webhooks with their cursors and failure states. */
 import { randomBytes } from "node:crypto";
-import { InputError, parseCursor } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
 import { API_KEYS_TABLE } from "../server/api-keys.ts";
 import type { Database, Row } from "../server/database.ts";
+import { checkCursor } from "./cursor.ts";
 import { checkFilter, type Filter } from "./filter.ts";
 import { newSecret } from "./message.ts";
 
@@ -51,14 +52,6 @@ function webhookOf(row: Row): Webhook {
     failingSince: optional("failing_since"),
     nextAttempt: optional("next_attempt"),
   };
-}
-
-function checkCursor(cursor: string): void {
-  if (parseCursor(cursor) === undefined)
-    throw new InputError(
-      `invalid cursor ${JSON.stringify(cursor)}`,
-      "A cursor has the form height.index, such as 12.1. Use 0.0 for all events.",
-    );
 }
 
 export class WebhookStore {

@@ -38,10 +38,10 @@ const SEMANTIC_IDS = {
 } as const;
 type ElementName = keyof typeof SEMANTIC_IDS;
 
-/** The metamodel's limit for a text in one language. */
+/** The metamodel's maximum length of a string in one language. */
 const TEXT_CHARACTERS_MAX = 1_023;
 
-/** Participants choose the texts, and the metamodel allows only the characters that XML can hold. */
+/** Participants choose these strings, and the metamodel allows only the characters that XML can hold. */
 function xmlText(text: string): string {
   return text.replace(/[\p{Cc}\p{Cs}\ufffe\uffff]/gu, "\ufffd");
 }

@@ -26,6 +26,8 @@ const EXEMPTION_CODES: Readonly<Partial<Record<VatCategory, string>>> = {
 };
 const RATE_DECIMALS = 2;
 const NUMBER_CHARACTERS_MAX = 100;
+/** Control characters, characters that XML cannot hold, and U+FFFD, which results from invalid UTF-8. */
+const UNPRINTABLE = /[\p{Cc}\p{Cs}\uFFFD-\uFFFF]/u;
 const VAT_SCHEME = element("cac:TaxScheme", leaf("cbc:ID", "VAT"));
 
 type Money = (name: string, amount: bigint) => XmlChild;
@@ -144,10 +146,10 @@ function invoiceLine({ item }: Charge, line: bigint, vat: Vat, money: Money): Xm
 
 /** `number` is the invoice number. The default is the id of the ledger's record. */
 export function ublInvoice(charge: Charge, parties: Parties, number = charge.id): string {
-  if (number.trim() === "" || number.length > NUMBER_CHARACTERS_MAX)
+  if (number.trim() === "" || number.length > NUMBER_CHARACTERS_MAX || UNPRINTABLE.test(number))
     throw new InputError(
       "invalid invoice number",
-      `Use 1 to ${NUMBER_CHARACTERS_MAX} characters, such as 2027-0042.`,
+      `Use 1 to ${NUMBER_CHARACTERS_MAX} printable characters, such as 2027-0042.`,
     );
   const { seller, buyer, payee, vat, currency } = detailsOf(charge, parties);
   const totals = totalsOf(charge, vat.rateBps);

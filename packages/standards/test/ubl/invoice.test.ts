@@ -169,3 +169,8 @@ test("N-626 a participant that is named after another's id does not get its deta
   const buyer = { id: "acct1attacker", name: "acct1buyer" };
   expect(() => invoice({ buyer }, PARTIES.replace("cy:", "acct1buyer:"))).toThrow("is not listed");
 });
+
+test.each(["\0", "7\n8", "7\u0085", "\uFFFD"])("the invoice number %j is rejected", (number) => {
+  const parties = parseParties("parties.yaml", PARTIES);
+  expect(() => ublInvoice(CHARGE, parties, number)).toThrow("invalid invoice number");
+});
