@@ -159,6 +159,7 @@ export {
   licences,
   lotGtins,
   lots,
+  MACHINE_CONDITIONS_MAX,
   MANIFESTS,
   type Machine,
   type MachineCondition,

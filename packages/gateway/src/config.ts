@@ -26,6 +26,8 @@ export interface InputConfig {
   readonly input: Input;
   readonly rules: readonly Rule[];
   readonly meters: readonly MeterRule[];
+  /** The observations that the rules name explicitly, each with its alternative names. */
+  readonly observations: readonly (readonly string[])[];
 }
 
 export interface GatewayConfig {
@@ -77,9 +79,14 @@ async function readInput(section: ConfigSection): Promise<InputConfig> {
     ...meters.map((it) => it.rule),
     ...unitConditions.map(readUnitConditionRule),
   ];
+  const observations = [
+    steps === undefined ? [] : (section.section("steps").texts("state") ?? []),
+    ...[...conditions, ...unitConditions].map((it) => [it.text("observation") ?? it.missing("observation")]),
+    ...meters.flatMap((it) => it.observations.map((observation) => [observation])),
+  ].filter((it) => it.length > 0);
   requireDistinct(conditions, "code");
   requireDistinct(unitConditions, "unit", "measured");
-  return { name: name ?? type, type, input, rules, meters };
+  return { name: name ?? type, type, input, rules, meters, observations };
 }
 
 /** Reads only the `buffer` section, which needs neither the inputs' libraries nor their secrets. */

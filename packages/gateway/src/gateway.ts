@@ -41,7 +41,17 @@ export interface GatewayOptions {
   readonly signal: AbortSignal;
 }
 
+/** What one run did. */
+export interface GatewayResult {
+  readonly recorded: number;
+  readonly malformed: number;
+  /** For each finite input that lacked the data that its rules need, a sentence without a full stop. */
+  readonly unusable: readonly string[];
+}
+
 class Gateway {
+  private readonly intakes: Intake[] = [];
+  private readonly unusable: string[] = [];
   private readonly options: GatewayOptions;
   private readonly database: Database;
   private readonly queue: Queue;
@@ -74,7 +84,7 @@ class Gateway {
     };
   }
 
-  async run(): Promise<void> {
+  async run(): Promise<GatewayResult> {
     const { config, untilDone } = this.options;
     const inputs = config.inputs.filter((it) => it.input.isFinite || !untilDone).map((it) => this.read(it));
     const done = Promise.all(inputs).then(async () => {
@@ -91,6 +101,8 @@ class Gateway {
       this.stopped.abort();
       await Promise.allSettled([...tasks, ...inputs]);
     }
+    const malformed = this.intakes.reduce((sum, it) => sum + it.malformed, 0);
+    return { recorded: this.recorder.recorded, malformed, unusable: this.unusable };
   }
 
   private async waitUntil(isMet: () => boolean): Promise<void> {
@@ -143,6 +155,7 @@ class Gateway {
     const { buffer } = this.options.config;
     const log = this.options.logOf(name);
     const intake = new Intake(database, buffer, config, log);
+    this.intakes.push(intake);
     const directory = join(buffer.directory, "inputs", name);
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     const commit = async (batch: Batch) => {
@@ -155,8 +168,11 @@ class Gateway {
       await input.run(context);
       signal.throwIfAborted();
       if (!input.isFinite) throw new Error(`${input.source} closed the connection`);
-      intake.flush(true);
+      const problem = intake.finish();
       log.info(`finished reading ${input.source}`);
+      if (problem === undefined) return;
+      log.warn(problem);
+      this.unusable.push(problem);
     };
     log.info(`reading ${input.source}`);
     const timer = input.isFinite ? undefined : setInterval(() => flushDue(intake, log), FLUSH_INTERVAL_MS);
@@ -189,7 +205,7 @@ function flushDue(intake: Intake, log: Log): void {
 }
 
 /** Resolves when the signal aborts or, with `untilDone`, when the work is done. */
-export async function runGateway(options: GatewayOptions): Promise<void> {
+export async function runGateway(options: GatewayOptions): Promise<GatewayResult> {
   const { directory } = options.config.buffer;
   const lock = lockBuffer(directory);
   let database: Database | undefined;
@@ -197,7 +213,7 @@ export async function runGateway(options: GatewayOptions): Promise<void> {
     database = new Database(directory);
     bindBuffer(database, "chain", options.client.trusted.chainId);
     new Problems(database).clearAll();
-    await new Gateway(options, database).run();
+    return await new Gateway(options, database).run();
   } finally {
     database?.close();
     lock.release();

@@ -5,6 +5,7 @@ import { Queue } from "./buffer/queue.ts";
 import { TELEMETRY_BYTES_MAX } from "./buffer/telemetry.ts";
 import type { Batch, Log } from "./common/input.ts";
 import type { BufferConfig, InputConfig } from "./config.ts";
+import { ImportCheck } from "./import-check.ts";
 import type { RuleContext, RuleRun } from "./rules/rule.ts";
 
 /** A smaller buffer has smaller files, so that it holds at least this many. */
@@ -12,6 +13,9 @@ const FILES_PER_BUFFER_MIN = 4;
 const WARNINGS_PER_BATCH_MAX = 20;
 
 export class Intake {
+  /** The malformed items of this run. */
+  malformed = 0;
+  private readonly check: ImportCheck;
   private readonly database: Database;
   private readonly config: InputConfig;
   private readonly log: Log;
@@ -21,6 +25,7 @@ export class Intake {
     this.database = database;
     this.config = config;
     this.log = log;
+    this.check = new ImportCheck(database, config);
     this.telemetryBytesMax = Math.min(TELEMETRY_BYTES_MAX, buffer.bytesMax / FILES_PER_BUFFER_MIN);
   }
 
@@ -33,6 +38,7 @@ export class Intake {
       for (const item of items)
         if (item.kind === "malformed") context.reject(item);
         else for (const run of runs) run.apply(item);
+      if (this.config.input.isFinite) this.check.note(items);
       if (position !== undefined) this.database.setSetting(this.positionName, position);
     });
   }
@@ -44,6 +50,14 @@ export class Intake {
     });
   }
 
+  /** Ends a finite input. If it was not usable, returns why, and the next run reads it from its start. */
+  finish(): string | undefined {
+    this.flush(true);
+    const problem = this.check.problem();
+    if (problem !== undefined) this.database.setSetting(this.positionName, undefined);
+    return problem && `${this.config.input.source} ${problem}`;
+  }
+
   /** Another type of input could not parse the position. */
   private get positionName(): string {
     return `position ${this.config.type} ${this.config.name}`;
@@ -52,6 +66,7 @@ export class Intake {
   private withRules(body: (runs: readonly RuleRun[], context: RuleContext) => void): void {
     const { database, config, telemetryBytesMax } = this;
     const warnings: string[] = [];
+    let malformed = 0;
     const context: RuleContext = {
       input: config.name,
       isFinite: config.input.isFinite,
@@ -60,6 +75,7 @@ export class Intake {
       telemetryBytesMax,
       warn: (message) => warnings.push(message),
       reject(item) {
+        malformed++;
         keepMalformed(database, config.name, { kind: "malformed", ...item });
         warnings.push(`malformed input: ${item.reason}`);
       },
@@ -69,6 +85,7 @@ export class Intake {
       body(runs, context);
       for (const run of runs) run.save?.();
     });
+    this.malformed += malformed;
     for (const message of warnings.slice(0, WARNINGS_PER_BATCH_MAX)) this.log.warn(message);
     if (warnings.length > WARNINGS_PER_BATCH_MAX)
       this.log.warn(

@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
+import { Database } from "../src/buffer/database.ts";
 import { listMalformed } from "../src/buffer/malformed.ts";
 import type { Item } from "../src/common/input.ts";
 import { at, observed, openIntake, UNIT } from "./support.ts";
@@ -151,6 +152,68 @@ test("N-548 a condition is queued only when its level changes", async () => {
     { level: "normal", period: [6, 6] },
   ]);
   expect(listMalformed(database)).toMatchObject([{ reason: "temp is not a number" }]);
+});
+
+test("N-549 a fault that returns at the same time is queued again, but not by a replay", async () => {
+  const { intake, events } = await openIntake(HOT);
+  const items = [90, 91, 20, 92, 93, 21, 94].map((it) => observed(1, "temp", it));
+  for (const batch of [items, items, items.slice(2)]) {
+    intake.commit({ items: batch });
+    expect(
+      events()
+        .map((it) => it.kind === "condition" && it.level)
+        .join(),
+    ).toBe("fault,normal,fault,normal,fault");
+  }
+});
+
+test("N-547 a log that lacks a named observation is reported, and is read again", async () => {
+  const { intake } = await openIntake(`steps: { state: exce }\n${HOT}`, undefined, true);
+  intake.commit({ items: [observed(1, "exec", "running"), observed(1, "TEMP", 1)], position: "1" });
+  expect(intake.finish()).toMatch(/has no observation named exce$/);
+  expect(intake.position).toBeUndefined();
+  intake.commit({ items: [observed(2, "exce", "idle")], position: "2" });
+  expect([intake.finish(), intake.position]).toEqual([undefined, "2"]);
+});
+
+test("N-547 a log is reported if all of it is malformed, but not if a part is", async () => {
+  const { feed, intake } = await openIntake("", undefined, true);
+  expect(intake.finish()).toBeUndefined();
+  feed({ kind: "malformed", reason: "no timestamp", data: "x" });
+  expect(intake.finish()).toContain("has only malformed data");
+  feed(observed(1, "load", 1));
+  expect([intake.finish(), intake.malformed]).toEqual([undefined, 1]);
+});
+
+test("N-546 the queue's size counts pending and refused events, also after an upgrade of the buffer", async () => {
+  const { feed, queue, database, buffer } = await openIntake();
+  feed(...[1, 2, 3].map((it) => ({ kind: "gap", time: at(it), reason: "lost" }) as const));
+  for (const id of [1, 2]) queue.refuse(id, "refused");
+  queue.retry(1, undefined);
+  expect(queue.size()).toBe(3_072);
+  queue.finish(1, "recorded");
+  expect(queue.size()).toBe(2_048);
+  for (const sql of [
+    "DROP TRIGGER event_added",
+    "DROP TRIGGER event_finished",
+    "DROP TABLE queue_size",
+    "PRAGMA user_version = 1",
+  ])
+    database.run(sql);
+  new Database(buffer.directory).close();
+  queue.finish(2, "discarded");
+  expect(queue.size()).toBe(1_024);
+});
+
+test("N-549 the buffer forgets the oldest condition codes, but not the latest step", async () => {
+  const { feed, database } = await openIntake();
+  database.run(`WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 10100)
+    INSERT INTO events (series, starts, ends, tag, status, size, body)
+    SELECT iif(i = 1, 'step mqtt', 'condition mqtt E' || i), 0, 0, '', 'recorded', 0, '' FROM n`);
+  database.run("UPDATE sqlite_sequence SET seq = 199999 WHERE name = 'events'");
+  feed({ kind: "gap", time: at(1), reason: "lost" });
+  const oldest = database.all("SELECT series FROM events ORDER BY id LIMIT 2");
+  expect(oldest.map((it) => it.text("series"))).toEqual(["step mqtt", "condition mqtt E101"]);
 });
 
 test("N-548 a reading has all meters, and the last value of a quiet machine follows after the interval", async () => {

@@ -34,17 +34,22 @@ ${keys.replaceAll(/^/gm, "    ")}`;
 }
 
 /** The rules of one input, on a real buffer. */
-export async function openIntake(keys = "", bufferSize?: string) {
+export async function openIntake(keys = "", bufferSize?: string, isLog = false) {
   const { buffer, inputs } = await configWith(keys, bufferSize);
   const [input] = inputs;
   if (input === undefined) throw new Error("expected an input");
   const database = new Database(buffer.directory);
   onTestFinished(() => database.close());
   const warnings: string[] = [];
-  const intake = new Intake(database, buffer, input, {
-    info: () => undefined,
-    warn: (it) => warnings.push(it),
-  });
+  const intake = new Intake(
+    database,
+    buffer,
+    { ...input, input: { ...input.input, isFinite: isLog } },
+    {
+      info: () => undefined,
+      warn: (it) => warnings.push(it),
+    },
+  );
   const queue = new Queue(database);
   return {
     buffer,

@@ -1,6 +1,14 @@
 /** N-545: runs the machine gateway, and manages its buffer. */
-import { type AsyncSigner, formatSize, idToText, jobs, resolve, timeToText } from "@touchmark/client";
-import type { BufferStatus, GatewayConfig } from "@touchmark/gateway";
+import {
+  type AsyncSigner,
+  ClientError,
+  formatSize,
+  idToText,
+  jobs,
+  resolve,
+  timeToText,
+} from "@touchmark/client";
+import type { BufferStatus, GatewayConfig, GatewayResult } from "@touchmark/gateway";
 import type { Command } from "commander";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { readText } from "../common/files.ts";
@@ -45,6 +53,19 @@ async function unlockMeterKeys(task: Task, { inputs }: GatewayConfig) {
   return keys;
 }
 
+/** Returns the result of `--check`. A gateway can start without a node, so the check can too. */
+async function checkKey({ client }: Task): Promise<string> {
+  try {
+    await (await loadPackage()).requireMachine(client);
+    return "The configuration is valid, and the key belongs to a machine.";
+  } catch (error) {
+    const isOffline =
+      error instanceof ClientError && ["NODE_UNREACHABLE", "NODE_TIMEOUT"].includes(error.code);
+    if (!isOffline) throw error;
+    return "The configuration is valid. No node is reachable, so it was not checked that the key belongs to a machine.";
+  }
+}
+
 async function run(task: Task, flags: GatewayFlags): Promise<void> {
   const { session, client } = task;
   const { readGatewayConfig, readBufferStatus, runGateway } = await loadPackage();
@@ -54,12 +75,12 @@ async function run(task: Task, flags: GatewayFlags): Promise<void> {
   if (flags.check) {
     const inputs = config.inputs.map(({ name, input }) => `${name}: ${input.source}`);
     return task.done({
-      message: "The configuration is valid.",
+      message: await checkKey(task),
       fields: { inputs, buffer: config.buffer.directory },
     });
   }
   const { apis, trusted, crypto, timeoutMs } = client.options;
-  await runGateway({
+  const result = await runGateway({
     config,
     client: { apis, trusted, crypto, timeoutMs, key },
     meterKeys,
@@ -67,16 +88,25 @@ async function run(task: Task, flags: GatewayFlags): Promise<void> {
     untilDone: flags.untilDone === true,
     signal: session.io.interrupted,
   });
-  if (flags.untilDone) reportDone(task, readBufferStatus(config.buffer));
+  if (flags.untilDone) reportDone(task, result, readBufferStatus(config.buffer));
 }
 
-function reportDone(task: Task, { recorded, refused, malformed }: BufferStatus): void {
+function reportDone(
+  task: Task,
+  { recorded, malformed, unusable }: GatewayResult,
+  { refused }: BufferStatus,
+): void {
   if (task.session.io.interrupted.aborted)
     throw new CliError(
       "INTERRUPTED",
       EXIT.pending,
       "the gateway was stopped",
       "Repeat the command to continue.",
+    );
+  if (unusable.length > 0)
+    throw usageError(
+      unusable.join("; "),
+      "Check the file and the observation names in the configuration, and repeat the command. `touchmark gateway status` shows malformed input.",
     );
   if (refused.length > 0)
     throw new CliError(
@@ -85,7 +115,8 @@ function reportDone(task: Task, { recorded, refused, malformed }: BufferStatus):
       `${refused.length === 1 ? "1 event was" : `${refused.length} events were`} refused`,
       "`touchmark gateway status` shows why. Then run `touchmark gateway retry` or `touchmark gateway discard`.",
     );
-  task.done({ message: "All events are on the ledger.", fields: { recorded, malformed: malformed.length } });
+  const message = recorded > 0 ? "All events are on the ledger." : "There were no new events to record.";
+  task.done({ message, fields: { recorded, malformed } });
 }
 
 async function showStatus(session: Session, flags: GatewayFlags): Promise<void> {

@@ -6,6 +6,7 @@ import {
   idToText,
   issueCertificate,
   keys,
+  MACHINE_CONDITIONS_MAX,
   type Machine,
   type MachineProfile,
   machineConditions,
@@ -285,7 +286,7 @@ function addAssessmentTasks(noun: Command, sessionOf: SessionOf): void {
 function addConditionsTask(noun: Command, sessionOf: SessionOf): void {
   const command = defineTask(noun, "conditions <machine>", {
     summary: "Show the latest warnings and faults that your machine reported",
-    details: "The newest report comes first. `touchmark events` lists older ones.",
+    details: `The ledger keeps the last ${MACHINE_CONDITIONS_MAX} reports. The one that was recorded last comes first, whatever its time of observation. \`touchmark events --from 0.0\` streams older ones.`,
     examples: ["machine conditions mia-printer --as mia"],
   });
   onRead(withCsv(command), sessionOf, async (task, name: string) => {
@@ -297,6 +298,10 @@ function addConditionsTask(noun: Command, sessionOf: SessionOf): void {
       `${record.serial} has reported no conditions.`,
       { times: ["observedAt"] },
     );
+    if (reports.length === MACHINE_CONDITIONS_MAX && !task.session.isCsv)
+      task.out.note(
+        `These are the last ${MACHINE_CONDITIONS_MAX} reports that were recorded. \`touchmark events --from 0.0\` streams older ones.`,
+      );
   });
 }
 

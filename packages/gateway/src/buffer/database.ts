@@ -6,11 +6,12 @@ import { type InputError, inputErrorFrom } from "@touchmark/client";
 
 export const DATABASE_FILE = "buffer.db";
 const LOCK_FILE = "lock.db";
-const FORMAT_VERSION = 1;
+const FORMAT_VERSION = 2;
 /** `gateway retry` and `gateway discard` write while the gateway runs. */
 const BUSY_TIMEOUT_MS = 10_000;
 const SQLITE_BUSY = 5;
 
+/** It also upgrades a buffer of an earlier format. */
 const SCHEMA = `
   CREATE TABLE IF NOT EXISTS settings (name TEXT PRIMARY KEY, value TEXT NOT NULL) STRICT;
   CREATE TABLE IF NOT EXISTS problems (source TEXT PRIMARY KEY, text TEXT NOT NULL) STRICT;
@@ -25,6 +26,14 @@ const SCHEMA = `
     UNIQUE (series, starts, tag)
   ) STRICT;
   CREATE INDEX IF NOT EXISTS events_by_status ON events (status, id, size);
+  CREATE TABLE IF NOT EXISTS queue_size (id INTEGER PRIMARY KEY, bytes INTEGER NOT NULL) STRICT;
+  INSERT OR REPLACE INTO queue_size
+    SELECT 1, coalesce(sum(size), 0) FROM events WHERE status IN ('pending', 'refused');
+  CREATE TRIGGER IF NOT EXISTS event_added AFTER INSERT ON events WHEN NEW.status = 'pending'
+    BEGIN UPDATE queue_size SET bytes = bytes + NEW.size; END;
+  CREATE TRIGGER IF NOT EXISTS event_finished AFTER UPDATE OF status ON events
+    WHEN OLD.status IN ('pending', 'refused') AND NEW.status NOT IN ('pending', 'refused')
+    BEGIN UPDATE queue_size SET bytes = bytes - OLD.size; END;
   CREATE TABLE IF NOT EXISTS outbox (
     name TEXT NOT NULL, key TEXT NOT NULL, fingerprint TEXT NOT NULL, bytes BLOB NOT NULL, PRIMARY KEY (name, key)
   ) STRICT;
@@ -115,7 +124,7 @@ export class Database {
       );
       const version = this.get("PRAGMA user_version")?.number("user_version") ?? 0;
       if (version > FORMAT_VERSION) throw new Error("it was written by a newer release");
-      if (version === 0) this.transaction(() => this.sqlite.exec(SCHEMA));
+      if (version < FORMAT_VERSION) this.transaction(() => this.sqlite.exec(SCHEMA));
     } catch (error) {
       throw unusable(directory, error);
     }

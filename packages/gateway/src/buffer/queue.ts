@@ -7,6 +7,9 @@ import { fromStored, toStored } from "./stored-json.ts";
 
 /** N-549: how many finished events are remembered, besides the latest one of each series. */
 const FINISHED_EVENTS_MAX = 100_000;
+/** A machine can report any number of condition codes, and each one is a series. */
+const CONDITION_SERIES_MAX = 10_000;
+export const CONDITION_SERIES_PREFIX = "condition ";
 const PRUNE_EVERY = 1_000;
 /** Covers the row, its indexes and its signed transactions. */
 const EVENT_OVERHEAD_BYTES = 1_024;
@@ -98,10 +101,9 @@ export class Queue {
     return this.database.get("SELECT count(*) AS n FROM events WHERE status = ?", status)?.number("n") ?? 0;
   }
 
-  /** The bytes of all events that are pending or refused. */
+  /** The bytes of all events that are pending or refused. Triggers keep the total, because every batch needs it. */
   size(): number {
-    const sql = "SELECT coalesce(sum(size), 0) AS n FROM events WHERE status IN ('pending', 'refused')";
-    return this.database.get(sql)?.number("n") ?? 0;
+    return this.database.get("SELECT bytes FROM queue_size")?.number("bytes") ?? 0;
   }
 
   telemetry(id: number): Uint8Array | undefined {
@@ -132,11 +134,15 @@ export class Queue {
     return this.database.run(sql, job ?? null, id) > 0;
   }
 
+  /** A series with an unfinished event keeps its latest one, or the unfinished one would pass for the latest. */
   private prune(): void {
+    const conditions = `${CONDITION_SERIES_PREFIX}%`;
     this.database.run(
       `DELETE FROM events WHERE status NOT IN ('pending', 'refused') AND id <= last_insert_rowid() - ?
-        AND id NOT IN (SELECT max(id) FROM events GROUP BY series)`,
-      FINISHED_EVENTS_MAX,
+        AND id NOT IN (SELECT max(id) FROM events GROUP BY series
+          HAVING series NOT LIKE ? OR max(status IN ('pending', 'refused')))
+        AND id NOT IN (SELECT max(id) FROM events WHERE series LIKE ? GROUP BY series ORDER BY 1 DESC LIMIT ?)`,
+      ...[FINISHED_EVENTS_MAX, conditions, conditions, CONDITION_SERIES_MAX],
     );
   }
 }

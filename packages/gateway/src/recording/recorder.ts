@@ -52,7 +52,22 @@ export function bindBuffer(database: Database, name: "chain" | "machine", value:
   database.setSetting(name, value);
 }
 
+/** Returns the machine of the client's key. Throws if there is none, or if the chain cannot run a gateway. */
+export async function requireMachine(client: WorkflowClient): Promise<Id<"mach">> {
+  await client.requireVersion({ subject: "the gateway", version: LEDGER_VERSION_MIN });
+  const machine = await actingMachine(client);
+  if (machine === undefined)
+    throw new InputError(
+      "the key does not belong to a machine",
+      "Pass --as with the key that `touchmark machine register` created.",
+      "UNKNOWN_SENDER",
+    );
+  return machine;
+}
+
 export class Recorder {
+  /** The events that this run has recorded. */
+  recorded = 0;
   private readonly database: Database;
   private readonly queue: Queue;
   private readonly client: WorkflowClient;
@@ -83,14 +98,7 @@ export class Recorder {
   /** Throws while the network is unreachable, or if the key is not that of the buffer's machine. */
   async machine(): Promise<Id<"mach">> {
     if (this.knownMachine !== undefined) return this.knownMachine;
-    await this.client.requireVersion({ subject: "the gateway", version: LEDGER_VERSION_MIN });
-    const machine = await actingMachine(this.client);
-    if (machine === undefined)
-      throw new InputError(
-        "the key does not belong to a machine",
-        "Pass --as with the key that `touchmark machine register` created.",
-        "UNKNOWN_SENDER",
-      );
+    const machine = await requireMachine(this.client);
     bindBuffer(this.database, "machine", idToText("mach", machine));
     this.knownMachine = machine;
     return machine;
@@ -113,7 +121,9 @@ export class Recorder {
       return;
     }
     queue.finish(event.id, event.body.kind === "jobStart" ? "skipped" : "recorded");
-    if (event.body.kind !== "jobStart") log.info(`recorded ${name}`);
+    if (event.body.kind === "jobStart") return;
+    this.recorded++;
+    log.info(`recorded ${name}`);
   }
 
   private setAside({ id, body }: QueuedEvent, name: string, reason: string): void {

@@ -89,6 +89,7 @@ export interface MeterRule extends Pick<UnitSettings, "unit"> {
   readonly rule: Rule;
   /** The name of the meter device's key in the key store. */
   readonly key: string;
+  readonly observations: readonly string[];
 }
 
 export function readMeterRule(section: ConfigSection): MeterRule {
@@ -101,5 +102,6 @@ export function readMeterRule(section: ConfigSection): MeterRule {
   if (sources.length === 0) section.fail("values", `expected one or more of ${METERS.join(", ")}`);
   const settings = { ...readUnitSettings(section), sources };
   const key = section.text("key") ?? section.missing("key");
-  return { unit: settings.unit, key, rule: (context) => startRun(settings, context) };
+  const observations = sources.map((it) => it.observation);
+  return { unit: settings.unit, key, observations, rule: (context) => startRun(settings, context) };
 }

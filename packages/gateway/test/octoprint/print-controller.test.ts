@@ -65,7 +65,7 @@ test.each([0, 2])(
   },
 );
 
-test("N-575: a print that somebody repeats in OctoPrint is reported, and counts towards the job", async () => {
+test("N-575: a print that an operator repeats in OctoPrint is reported, and counts towards the job", async () => {
   const shop = await printing(new FakePrintShop([jobOf(1, 2)]));
   shop.endPrint("successes");
   shop.startPrint(shop.selected ?? "");
@@ -102,7 +102,7 @@ test("N-576: neither time, a restart nor deleting the confirmation file starts a
   expect([...shop.files.keys()]).toEqual([CONFIRMATION_FILE]);
 });
 
-test("N-576: a confirmation lapses if somebody prints another file", async () => {
+test("N-576: a confirmation lapses if an operator prints another file", async () => {
   const shop = new FakePrintShop([jobOf(1, 1)]);
   await shop.poll();
   shop.clearBed();

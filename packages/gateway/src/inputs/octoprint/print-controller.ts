@@ -167,7 +167,7 @@ export class PrintController {
     const name = `${FILE_PREFIX}${shortId("job", job.id)}-${assignment.prints + 1}.gcode`;
     this.mayHaveLeftovers = true;
     await this.printer.upload(name, gcode);
-    // The transfers can take minutes, in which somebody may have used the printer.
+    // The transfers can take minutes, in which an operator may have used the printer.
     if (!(await this.isBedClear())) return;
     await this.startPrint({ job: assignment.job, file: name, digest: file.digest });
     this.postponed.delete(idToText("job", job.id));

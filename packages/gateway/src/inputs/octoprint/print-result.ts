@@ -4,7 +4,7 @@ import type { Print } from "./state.ts";
 
 export interface PrintResult {
   readonly kind: "succeeded" | "failed" | "unknown" | "not-started";
-  /** More than one if somebody printed the file again in OctoPrint before the gateway could delete it. */
+  /** More than one if an operator printed the file again in OctoPrint before the gateway could delete it. */
   readonly prints: number;
   /** In seconds, by OctoPrint's clock. */
   readonly endedAt?: number | undefined;
