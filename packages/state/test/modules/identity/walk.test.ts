@@ -16,8 +16,8 @@ test.each(SEEDS)("I-1 to I-12 the identity invariants hold under random operatio
   for (const [outcome, count] of walk.counts) counts.set(outcome, (counts.get(outcome) ?? 0) + count);
 });
 
-/** Calibration needs an accredited auditor, which this walk does not set up. */
-const NOT_COVERED = ["machine.calibrate"];
+/** These need an accredited auditor or a machine as the sender. The walk over all modules covers them. */
+const NOT_COVERED = ["machine.calibrate", "machine.reportCondition"];
 
 afterAll(() => {
   const operations = Object.keys(identityModule.operations).filter((name) => !NOT_COVERED.includes(name));
