@@ -135,8 +135,7 @@ async function buildPackage(name: Package): Promise<void> {
 /** The web package is published as built files, so it needs no dependencies. */
 function buildWebPackage(): void {
   const [from, to] = [join(ROOT, "packages/web"), join(OUT, "web")];
-  run(process.execPath, [join(ROOT, "scripts/web.ts"), "build"], ROOT);
-  cpSync(join(from, "dist"), join(to, "dist"), { recursive: true });
+  run(process.execPath, [join(ROOT, "scripts/web.ts"), "build", join(to, "dist")], ROOT);
   const { name, version, description, license } = JSON.parse(
     readFileSync(join(from, "package.json"), "utf8"),
   );

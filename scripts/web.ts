@@ -1,7 +1,7 @@
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { type BuildEnvironmentOptions, build, createServer, type InlineConfig } from "vite";
 
-const HELP = `Usage: pnpm build         builds the web app into packages/web/dist, where nodes find it
+const HELP = `Usage: pnpm build [DIR]   builds the web app (default: into packages/web/dist, where nodes find it)
        pnpm web [URL]     serves the web app's source with live reload, against the node at URL
                           (default: the first node of the devnet)
 `;
@@ -28,11 +28,12 @@ const BUILD: BuildEnvironmentOptions = {
 };
 
 /** The passport is built separately, so that it shares no chunk with the app and stays small. */
-async function buildPage(page: string, emptyOutDir: boolean): Promise<void> {
+async function buildPage(page: string, outDir: string, emptyOutDir: boolean): Promise<void> {
   await build({
     ...CONFIG,
     build: {
       ...BUILD,
+      outDir,
       emptyOutDir,
       license: { fileName: `licences/${page.replace(".html", ".md")}` },
       rolldownOptions: { input: join(ROOT, page) },
@@ -41,12 +42,12 @@ async function buildPage(page: string, emptyOutDir: boolean): Promise<void> {
 }
 
 /** N-254: one script and one style sheet, which `touchmark unit passport-page` puts into one HTML file. */
-async function buildStaticPassport(): Promise<void> {
+async function buildStaticPassport(outDir: string): Promise<void> {
   const output = { codeSplitting: false, entryFileNames: "passport.js", assetFileNames: "passport[extname]" };
   const rolldownOptions = { input: join(ROOT, "src/passport/static-main.tsx"), output };
   await build({
     ...CONFIG,
-    build: { ...BUILD, outDir: "dist/static", cssCodeSplit: false, rolldownOptions },
+    build: { ...BUILD, outDir, emptyOutDir: false, cssCodeSplit: false, rolldownOptions },
   });
 }
 
@@ -58,12 +59,15 @@ async function serve(node: string): Promise<void> {
   (await server.listen()).printUrls();
 }
 
-async function main([command, node = DEVNET_NODE, ...rest]: readonly string[]): Promise<void> {
-  if ([command, node, ...rest].includes("--help")) return console.log(HELP);
-  if (command === "serve") return await serve(node);
-  await buildPage("index.html", true);
-  await buildPage("passport.html", false);
-  await buildStaticPassport();
+async function main(args: readonly string[]): Promise<void> {
+  if (args.includes("--help")) return console.log(HELP);
+  const [command, target] = args;
+  if (command === "serve") return await serve(target ?? DEVNET_NODE);
+  const outDir = resolve(target ?? join(ROOT, "dist"));
+  // A directory that the user names may hold other files, so it is not emptied.
+  await buildPage("index.html", outDir, target === undefined);
+  await buildPage("passport.html", outDir, false);
+  await buildStaticPassport(join(outDir, "static"));
 }
 
 await main(process.argv.slice(2));

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -50,6 +50,33 @@ test("N-246 an installed node serves the web app", async () => {
   const devnet = await startDevnetWith(binary, join(directory, "web"), []);
   onTestFinished(async () => void (await devnet.stop()));
   expect(await (await fetch(devnet.url)).text()).toContain("<title>Touchmark</title>");
+});
+
+test("N-94 the installed CLI loads the gateway, its inputs and the integration server", async () => {
+  const binary = join(directory, "node_modules/.bin/touchmark");
+  const [home, cwd] = [join(directory, "factory"), join(directory, "mill")];
+  const devnet = await startDevnetWith(binary, home, []);
+  onTestFinished(async () => void (await devnet.stop()));
+  cpSync(join(ROOT, "examples/integrations/mtconnect"), cwd, { recursive: true });
+  const touchmark = async (line: string) => {
+    const args = [binary, ...line.split(" "), "--home", home];
+    const { stdout, stderr } = await run(process.execPath, args, { cwd });
+    return stdout + stderr;
+  };
+  await touchmark(
+    "design publish housing.stl --title Housing --price 0 --currency EUR --policy open --yes --as ben",
+  );
+  await touchmark("job open Housing --stock --yes --as mia");
+  expect(await touchmark("gateway --config gateway.yaml --as mia-printer --until-done")).toContain(
+    "completed step",
+  );
+  for (const input of ["mqtt", "octoprint", "opc-ua"]) {
+    writeFileSync(join(cwd, "incomplete.yaml"), `inputs: [{ type: ${input} }]`);
+    await expect(touchmark("gateway --config incomplete.yaml --as mia-printer --check")).rejects.toThrow(
+      /inputs\[0\]/,
+    );
+  }
+  await touchmark("integrations serve --check --as mia");
 });
 
 test("N-430 the installed node includes the licences of the packages in its bundles", () => {

@@ -1,14 +1,12 @@
 /** Real MTConnect and QIF data from NIST and the MTConnect Institute, which is kept next to the repository. */
-import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { hasOutsideData, outsideData } from "./outside-data.ts";
 
-const DIRECTORY = join(import.meta.dirname, "../../../shared/outside/machine-data");
+const DIRECTORY = outsideData("machine-data");
 
 /** False, with a notice, if the data is absent. */
 export function hasMachineData(): boolean {
-  if (existsSync(DIRECTORY)) return true;
-  process.stdout.write(`\nReal machine data was NOT tested: ${DIRECTORY} does not exist.\n`);
-  return false;
+  return hasOutsideData(DIRECTORY, "real machine data");
 }
 
 export function machineData(path: string): string {

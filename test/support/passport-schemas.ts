@@ -1,12 +1,11 @@
 /** The published schemas of linksets and passports. They are kept next to the repository, because some are GPL. */
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
 import { jsonization, verification } from "@aas-core-works/aas-core3.0-typescript";
 import { Ajv, type ValidateFunction } from "ajv";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import formats from "ajv-formats";
+import { hasOutsideData, outsideData } from "./outside-data.ts";
 
-const DIRECTORY = join(import.meta.dirname, "../../../shared/outside");
 const SCHEMAS = {
   linkset: "digital-link/gs1-linkset-schema.json",
   untp: "passport/untp-GPL/v0.6.0/digitalProductPassport/v0.6.0/schema.json",
@@ -16,13 +15,11 @@ const validators = new Map<string, ValidateFunction>();
 
 /** False, with a notice, if the schemas are absent. */
 export function hasPassportSchemas(): boolean {
-  if (Object.values(SCHEMAS).every((it) => existsSync(join(DIRECTORY, it)))) return true;
-  process.stdout.write(`\nLinksets and passports were NOT validated: ${DIRECTORY} lacks their schemas.\n`);
-  return false;
+  return Object.values(SCHEMAS).every((it) => hasOutsideData(outsideData(it), "the passport schemas"));
 }
 
 export function readOutside(path: string) {
-  return JSON.parse(readFileSync(join(DIRECTORY, path), "utf8"));
+  return JSON.parse(readFileSync(outsideData(path), "utf8"));
 }
 
 function compile(name: keyof typeof SCHEMAS): ValidateFunction {

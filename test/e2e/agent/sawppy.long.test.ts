@@ -1,16 +1,7 @@
 /** Three `touchmark agent` processes compete for a wheel drive of the Sawppy rover, whose files are not in this repository. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import {
-  cpSync,
-  existsSync,
-  globSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -45,14 +36,13 @@ import {
 } from "@touchmark/client";
 import { Height, must } from "@touchmark/core";
 import { afterAll, describe, expect, test } from "vitest";
+import { hasOutsideData, outsideData } from "../../support/outside-data.ts";
 import { type RunningDevnet, startDevnet } from "../devnet-process.ts";
 import { provenBalance, waitFor, waitForStatus } from "./support.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
-const DATA = join(ROOT, "../shared/outside/bom/sawppy-rover");
-const isAbsent = !existsSync(DATA);
-if (isAbsent)
-  process.stdout.write(`\nThe agents did NOT build the Sawppy wheel drive: ${DATA} does not exist.\n`);
+const DATA = outsideData("bom/sawppy-rover");
+const isAbsent = !hasOutsideData(DATA, "the Sawppy wheel drive");
 
 /** The printed parts of one drive. */
 const PARTS = { "Wheel Hub": 1, "LX-16A - Coupler": 1, "LX-16A - Bracket": 1, Clip3n20: 2, Clip2n125: 4 };

@@ -1,20 +1,20 @@
 /** The `opc-ua` input against real OPC UA servers, without a ledger. */
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ConfigSection, idToText, MILLISECOND, toId } from "@touchmark/client";
 import { DataType, MessageSecurityMode, type ServerSession, StatusCodes, VariantArrayType } from "node-opcua";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
+import { hasOutsideData, outsideData } from "../../../../test/support/outside-data.ts";
 import { claimPorts } from "../../../../test/support/ports.ts";
 import type { Batch, InputContext, Item } from "../../src/common/input.ts";
 import { ownIdentity } from "../../src/inputs/opc-ua/identity.ts";
 import { configureOpcUa } from "../../src/inputs/opc-ua/input.ts";
 import { MILL_USER, type Mill, startMill } from "./mill-server.ts";
 
-const DATA = join(import.meta.dirname, "../../../../../shared/outside/machine-data/opcua");
+const DATA = outsideData("machine-data/opcua");
 const NODE_SETS = ["opc.ua.isa95-jobcontrol.nodeset2.xml", "Opc.Ua.Machinery.Jobs.Nodeset2.xml"];
-const hasNodeSets = existsSync(DATA);
-if (!hasNodeSets) process.stdout.write(`\nOPC UA job orders were NOT tested: ${DATA} does not exist.\n`);
+const hasNodeSets = hasOutsideData(DATA, "OPC UA job orders");
 const HISTORY_VALUES = 5_000;
 const SILENT_LOG = { info: () => undefined, warn: () => undefined };
 const WAIT = { timeout: 120_000 };

@@ -1,13 +1,13 @@
 /** Third-party EPCIS documents and GS1's OpenAPI description, which are not in this repository. */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Json } from "@touchmark/client";
 import { Ajv } from "ajv";
 import formats from "ajv-formats";
+import { hasOutsideData, outsideData } from "../../../../test/support/outside-data.ts";
 
-const DATA = join(import.meta.dirname, "../../../../../shared/outside/epcis");
-export const isAbsent = !existsSync(DATA);
-if (isAbsent) process.stdout.write(`\nThe EPCIS conformance tests were NOT run: ${DATA} does not exist.\n`);
+const DATA = outsideData("epcis");
+export const isAbsent = !hasOutsideData(DATA, "EPCIS conformance");
 
 export function readData(...path: readonly string[]): string {
   return readFileSync(join(DATA, ...path), "utf8");

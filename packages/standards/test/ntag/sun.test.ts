@@ -1,17 +1,15 @@
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
 import { bytesToHex, hexToBytes } from "@noble/ciphers/utils.js";
 import { describe, expect, test } from "vitest";
+import { hasOutsideData, outsideData } from "../../../../test/support/outside-data.ts";
 import { diversifyKey, sunKeysOf, tagKeys } from "../../src/ntag/keys.ts";
 import { tagSettings } from "../../src/ntag/settings.ts";
 import { newSoftwareTag, tapSoftwareTag } from "../../src/ntag/software-tag.ts";
 import { COUNTER_MAX, verifySun } from "../../src/ntag/sun.ts";
 import { verifyTapUrl } from "../../src/ntag/tap-url.ts";
 
-const VECTORS = join(import.meta.dirname, "../../../../../shared/outside/ntag424/sun-aes-vectors.json");
-const isAbsent = !existsSync(VECTORS);
-if (isAbsent)
-  process.stdout.write(`\nThe NTAG 424 DNA vectors were NOT checked: ${VECTORS} does not exist.\n`);
+const VECTORS = outsideData("ntag424/sun-aes-vectors.json");
+const isAbsent = !hasOutsideData(VECTORS, "the NTAG 424 DNA vectors");
 
 interface Vector {
   readonly name: string;

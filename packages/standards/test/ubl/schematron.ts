@@ -1,12 +1,12 @@
 /** Evaluates the official EN 16931 Schematron, which is not in this repository. */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import fontoxpath from "fontoxpath";
 import { type Element, type Node, parseXmlDocument } from "slimdom";
+import { hasOutsideData, outsideData } from "../../../../test/support/outside-data.ts";
 
-const DATA = join(import.meta.dirname, "../../../../../shared/outside/invoices");
-export const isAbsent = !existsSync(DATA);
-if (isAbsent) process.stdout.write(`\nInvoices were NOT checked against EN 16931: ${DATA} does not exist.\n`);
+const DATA = outsideData("invoices");
+export const isAbsent = !hasOutsideData(DATA, "the EN 16931 rules");
 
 export function exampleNames(): readonly string[] {
   return isAbsent ? [] : readdirSync(DATA).filter((it) => it.endsWith(".xml"));
