@@ -57,6 +57,7 @@ export default defineConfig({
     maxConcurrency: 4,
     sequence: { sequencer: SlowFilesFirst },
     server: { deps: { external: [NATIVE_SOURCES] } },
+    setupFiles: ["test/support/bundled-workers.ts"],
     passWithNoTests: true,
     // A focused test would skip all others and still pass.
     allowOnly: false,

@@ -12,7 +12,7 @@ import { until } from "../p2p/nodes.ts";
 import { recordOf } from "../storage/wal/records.ts";
 import { signingPayloads } from "./payloads.ts";
 
-const MAIN = join(import.meta.dirname, "../../src/main.ts");
+const MAIN = join(import.meta.dirname, "../../../../scripts/touchmark-node.ts");
 const KEY = secretKeyFromSeed("ed25519", new Uint8Array(32).fill(7));
 const payloads = signingPayloads();
 let home = "";

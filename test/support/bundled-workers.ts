@@ -1,0 +1,33 @@
+/**
+ * Makes tests start the node's worker threads from bundles, as a real node does. A thread needs about four times
+ * as long to load source files, and many tests start several threads.
+ */
+import { syncBuiltinESMExports } from "node:module";
+import { join } from "node:path";
+import threads, { type WorkerOptions } from "node:worker_threads";
+import { currentBundles } from "../../scripts/bundle-cache.ts";
+
+/** `modules-worker.ts` is left out. It imports another worker's source file, and must share its modules. */
+const WORKER_SOURCE = /\/packages\/node\/src\/.*\/(?!modules-)([\w-]+-worker)\.ts$/;
+
+/** Found on first use, so that tests without workers do not wait for a build. */
+let bundles: string | undefined;
+
+function bundleOf(file: string | URL): string | URL {
+  const name = WORKER_SOURCE.exec(`${file}`)?.[1];
+  if (name === undefined) return file;
+  bundles ??= currentBundles();
+  return join(bundles, `${name}.mjs`);
+}
+
+class BundledWorker extends threads.Worker {
+  constructor(file: string | URL, options?: WorkerOptions) {
+    super(bundleOf(file), options);
+  }
+}
+
+// Without isolation, Vitest runs this file again before each test file.
+if (threads.Worker.name !== BundledWorker.name) {
+  threads.Worker = BundledWorker;
+  syncBuiltinESMExports();
+}
