@@ -212,7 +212,7 @@ test("N-629 the server exports the organisation's records to a key with the scop
   for (const query of ["number=%00", "number=%ff", "numbr=1", "number=1&number=2"])
     expect((await get(`${own}?${query}`, erp)).status, query).toBe(400);
 
-  writeFileSync(partiesFile, parties.replace("  cy:", "  somebody:"));
+  writeFileSync(partiesFile, parties.replace("  cy:", "  unknown:"));
   const incomplete = await get(own, erp);
   expect([incomplete.status, (await incomplete.text()).includes(home)]).toEqual([422, false]);
 });

@@ -234,8 +234,9 @@ test("N-500 a node that cannot prove the registered channel is not shown", async
     [{ trusted: otherValidators }, "You are not signed in"],
   ] as const) {
     await page.evaluate(`localStorage.setItem("${key}", '${JSON.stringify([{ ...saved, ...change }])}')`);
-    await page.goto(demo.inChannel("/orders"));
-    await page.reload();
+    // Leaving the app forces a fresh load. A reload would race with the app's own reload for another chain.
+    await page.goto("about:blank");
+    await page.goto(new URL(demo.inChannel("/orders"), devnet.url).href);
     await page.getByText(message).waitFor();
     await page.getByRole("heading", { name: "Sign in to the channel supply" }).waitFor();
   }

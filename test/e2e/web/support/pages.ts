@@ -119,7 +119,7 @@ async function financedOrder(version: Id<"vers">, home: string | undefined) {
   await fundAdvance(financier, { advance });
   await consentToChange(financier, { advance });
   await approveOrderChange(cy, { order });
-  const invoice = must((await cy.require(advances, advance)).shortfall, "the invoice for the shortfall");
+  const invoice = must((await max.require(advances, advance)).shortfall, "the invoice for the shortfall");
   return { financedOrder: idToText("ordr", order), invoice: idToText("inv", invoice) };
 }
 
