@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
@@ -57,7 +58,7 @@ export default defineConfig({
     maxConcurrency: 4,
     sequence: { sequencer: SlowFilesFirst },
     server: { deps: { external: [NATIVE_SOURCES] } },
-    setupFiles: ["test/support/bundled-workers.ts"],
+    setupFiles: [join(import.meta.dirname, "test/support/bundled-workers.ts")],
     passWithNoTests: true,
     // A focused test would skip all others and still pass.
     allowOnly: false,
