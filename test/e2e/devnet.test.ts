@@ -157,7 +157,9 @@ test("N-126 N-123 every listed entity can be shown with a proof, and a digital t
   expect(thread).toMatchObject({ code: 0, err: "" });
   expect(thread.out).toMatch(/├─ origin\n│ {2}├─ made by mia/);
   expect(thread.out).toContain("unit.paid  owner cy");
-  expect(JSON.parse((await inProcess("unit", "thread", id, "--json")).out).events).toHaveLength(10);
+  const events: { kind: string }[] = JSON.parse((await inProcess("unit", "thread", id, "--json")).out).events;
+  // The list's order depends on random ids, and only one of the demo's units has a GTIN.
+  expect(events.filter((it) => it.kind !== "unit.gtinAssigned")).toHaveLength(10);
 });
 
 test("N-163 a node cannot list a genuine unit under another serial number", async () => {
