@@ -13,7 +13,7 @@ import {
 } from "@touchmark/standards";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { documentOf, observation } from "../../../packages/integrations/test/epcis/support.ts";
-import { examples, isAbsent, schemaErrors } from "../../../packages/standards/test/epcis/outside-data.ts";
+import { examples, isAbsent, schemaErrors } from "../../../packages/standards/test/epcis/conformance-data.ts";
 import { type RunningDevnet, startMembersDevnet } from "../devnet-process.ts";
 import { ServerProcess } from "./server-process.ts";
 

@@ -4,7 +4,7 @@ import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { epcisEventsOf, validateEpcisDocument } from "../../src/epcis/document.ts";
 import { isJsonArray, isJsonObject, type JsonObject } from "../../src/epcis/json.ts";
 import { usesTouchmarkNamespace } from "../../src/epcis/namespaces.ts";
-import { examples, isAbsent, schemaErrors } from "./outside-data.ts";
+import { examples, isAbsent, schemaErrors } from "./conformance-data.ts";
 
 const TIME = { eventTime: "2027-01-31T12:00:00Z", eventTimeZoneOffset: "+00:00" };
 const EVENT = { type: "ObjectEvent", ...TIME, action: "ADD", epcList: ["urn:example:1"] };

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { epcisEventsOf } from "../../src/epcis/document.ts";
 import { epcisEventHash, epcisPreHash, ignoredFieldsOf } from "../../src/epcis/event-hash.ts";
 import { canonicalIdentifier, gtinIdentifier } from "../../src/epcis/identifiers.ts";
-import { examples, isAbsent, readData } from "./outside-data.ts";
+import { examples, isAbsent, readData } from "./conformance-data.ts";
 
 function lines(file: string): readonly string[] {
   return readData("event-hash", file).trim().split(/\r?\n/);
