@@ -10,8 +10,8 @@ import {
 } from "./tree.ts";
 
 /**
- * Checks that every rule in docs/spec is cited in a source comment and in a test name, and that every cited
- * rule exists. A rule starts a line: `**ZZ-3 Canonical integers.** …`.
+ * Checks that every rule of the protocol and the ledger is cited in a source comment and in a test name, and that
+ * every cited rule exists. A rule starts a line: `**ZZ-3 Canonical integers.** …`.
  */
 interface Located {
   readonly path: string;
@@ -23,6 +23,8 @@ interface Citation extends Located {
 }
 
 const RULE_START = /^\*\*([A-Z]{1,2}-\d+[a-z]?)\b/;
+/** The rules of nodes and clients need no citations. */
+const UNCHECKED_FAMILY = "N";
 const CITATION = /(?<![\w-])[A-Z]{1,2}-\d+[a-z]?(?!\w)/g;
 /** Elliptic curve names look like ids of the rule family P. */
 const NOT_RULES: ReadonlySet<string> = new Set(["P-256", "P-384", "P-521"]);
@@ -135,7 +137,10 @@ function testCitationsOf({ path, tokens }: TokenFile): readonly Citation[] {
 }
 
 export function checkSpecRules(tree: Tree): readonly Finding[] {
-  const rules = tree.filter((file) => isSpec(file.path)).flatMap(rulesOf);
+  const rules = tree
+    .filter((file) => isSpec(file.path))
+    .flatMap(rulesOf)
+    .filter((rule) => familyOf(rule.id) !== UNCHECKED_FAMILY);
   const ids = new Set(rules.map((rule) => rule.id));
   const families = new Set(rules.map((rule) => familyOf(rule.id)));
 

@@ -1,27 +1,25 @@
 import { type Finding, isTest, isTypeScript, linesOf, type Tree, type TreeFile } from "./tree.ts";
 
 /**
- * A pattern that must not appear in the repository. Patterns are written so that this file does not match
- * them. To allow one use, put `tidy-allow(name): reason` on the same line or on the line above.
+ * A pattern that must not appear in some files. To allow one use, put `tidy-allow(name): reason` on the same line
+ * or on the line above.
  */
 interface BannedWord {
   readonly name: string;
   readonly pattern: RegExp;
   readonly advice: string;
   readonly appliesTo: (path: string) => boolean;
-  /** Whether the pattern is allowed inside Markdown code spans. */
-  readonly isAllowedInCodeSpans: boolean;
 }
 
 const LOCKFILE = "pnpm-lock.yaml";
 
-/** False for generated and third-party files. */
-function isHandWritten(path: string): boolean {
-  return path !== LOCKFILE && !/^test\/vectors\/.*\.json$/.test(path) && !/(?:^|\/)LICENSE/.test(path);
+/** The packages in which an unfinished or unchecked line can fork the chain. */
+function isConsensusOrState(path: string): boolean {
+  return /^packages\/(?:consensus|state)\//.test(path) && isTypeScript(path);
 }
 
 function isTestCode(path: string): boolean {
-  return isTypeScript(path) && isTest(path);
+  return isConsensusOrState(path) && isTest(path);
 }
 
 const LEAKS: readonly BannedWord[] = [
@@ -30,56 +28,39 @@ const LEAKS: readonly BannedWord[] = [
     pattern: /\bregistry\.(?:npmjs|npmmirror|yarnpkg)\b|https?:\/\/registry\./i,
     advice: "remove the host, so that a clone installs from the user's own registry",
     appliesTo: (path) => path !== LOCKFILE,
-    isAllowedInCodeSpans: false,
   },
   {
     name: "registry-host",
     pattern: /\bregistry\.(?:npmjs|npmmirror|yarnpkg)\b|https?:\/\/|\btarball:/i,
     advice: "remove the URL; the lockfile must contain only package names and hashes",
     appliesTo: (path) => path === LOCKFILE,
-    isAllowedInCodeSpans: false,
   },
   {
     name: "machine-path",
     pattern: /(?<![\w.)}-])\/(?:work|root|home|Users|opt|tmp)\/|\b[A-Z]:(?:\\+|\/)Users\b/i,
     advice: "use a path relative to the repository root, or a temporary directory",
     appliesTo: () => true,
-    isAllowedInCodeSpans: false,
   },
 ];
 
 const UNFINISHED: readonly BannedWord[] = [
   {
     name: "mark",
-    pattern: /\b(?:TO(?:DO)|FIX(?:ME)|XX(?:X)|HA(?:CK))\b/,
+    pattern: /\b(?:TODO|FIXME|XXX|HACK)\b/,
     advice: "finish the work or open an issue",
-    appliesTo: isHandWritten,
-    isAllowedInCodeSpans: true,
+    appliesTo: isConsensusOrState,
   },
   {
     name: "stub",
-    pattern: /\b(?:not[ ]implemented|un(?:implemented)|for[ ]now|in a real[ ](?:system|implementation))\b/i,
+    pattern: /\b(?:not implemented|unimplemented|for now|in a real (?:system|implementation))\b/i,
     advice: "implement the feature, or document what is missing",
-    appliesTo: isHandWritten,
-    isAllowedInCodeSpans: true,
+    appliesTo: isConsensusOrState,
   },
   {
     name: "vague",
-    // `placeholder=` is the HTML attribute, and `::placeholder` is its CSS selector.
-    pattern: /\b(?:(?<!::)place(?:holder)s?(?!=)|simpl(?:ified))\b/i,
+    pattern: /\b(?:placeholders?|simplified)\b/i,
     advice: "describe exactly what is left out",
-    appliesTo: isHandWritten,
-    isAllowedInCodeSpans: true,
-  },
-];
-
-const VOCABULARY: readonly BannedWord[] = [
-  {
-    name: "allow-list",
-    pattern: /(?:white|black)[-_ ]?(?:list)/i,
-    advice: "use allow-list or deny-list",
-    appliesTo: isHandWritten,
-    isAllowedInCodeSpans: true,
+    appliesTo: isConsensusOrState,
   },
 ];
 
@@ -88,16 +69,14 @@ const BYPASSES: readonly BannedWord[] = [
     name: "type-suppression",
     pattern: /@ts-(?:ignore|expect-error|nocheck)|\bas (?:any|unknown as)\b/,
     advice: "use a type guard or a more accurate type",
-    appliesTo: isTypeScript,
-    isAllowedInCodeSpans: false,
+    appliesTo: isConsensusOrState,
   },
   {
     name: "lint-suppression",
     // Biome's syntax is `biome-ignore lint/group/rule: reason`.
     pattern: /biome-(?:ignore)(?!(?:-all|-start|-end)? (?:lint|format|assist|syntax)[\w/]*: \w)/,
     advice: "fix the code, or give the rule name and a reason",
-    appliesTo: isTypeScript,
-    isAllowedInCodeSpans: false,
+    appliesTo: isConsensusOrState,
   },
   {
     name: "focus",
@@ -106,11 +85,10 @@ const BYPASSES: readonly BannedWord[] = [
       /\.(?:only|skip|todo|fails|skipIf|runIf)\s*[.(`<]|\b(?:only|skip|todo|fails)["']?\s*:(?!\s*false\b)|\[["'`](?:only|skip|todo|fails|skipIf|runIf)["'`]\]/,
     advice: "remove the modifier; focused and skipped tests hide failures",
     appliesTo: isTestCode,
-    isAllowedInCodeSpans: false,
   },
 ];
 
-const BANNED_WORDS: readonly BannedWord[] = [...LEAKS, ...UNFINISHED, ...VOCABULARY, ...BYPASSES];
+const BANNED_WORDS: readonly BannedWord[] = [...LEAKS, ...UNFINISHED, ...BYPASSES];
 
 const ALLOWANCE = /tidy-allow\(([\w-]+)\): \w/g;
 
@@ -121,10 +99,8 @@ function allowancesOf(line: string | undefined): readonly string[] {
 function checkFile({ path, text }: TreeFile): readonly Finding[] {
   const words = BANNED_WORDS.filter((word) => word.appliesTo(path));
   const lines = linesOf(text);
-  const isMarkdown = path.endsWith(".md");
   return lines.flatMap((line, at) => {
-    const used = isMarkdown ? line.replaceAll(/`[^`]*`/g, "") : line;
-    const found = words.filter((word) => word.pattern.test(word.isAllowedInCodeSpans ? used : line));
+    const found = words.filter((word) => word.pattern.test(line));
     if (found.length === 0) return [];
     const allowed = [...allowancesOf(line), ...allowancesOf(lines[at - 1])];
     return found

@@ -50,7 +50,6 @@ test("N-597 a request gets the linkset only if it prefers it", () => {
   expect(requests.map((it) => wantsLinkset({ ...ANY, ...it }))).toEqual([true, true, true, false, false]);
 });
 
-// tidy-allow(focus): the schemas are not part of the repository, and their absence is printed
 test.runIf(hasPassportSchemas())("N-597 a linkset validates against GS1's schema", () => {
   expect(schemaErrors("linkset", readOutside("digital-link/invalid-gs1-example.json"))).not.toEqual([]);
   expect(schemaErrors("linkset", linksetJson(CONTEXTS))).toEqual([]);

@@ -105,7 +105,6 @@ describe("a credential", () => {
     expect(JSON.stringify(payloadOf(sound))).not.toContain(idToText("acct", world.ledger.id("Cy")));
   });
 
-  // tidy-allow(focus): the schemas are not part of the repository, and their absence is printed
   test.runIf(hasSchemas)("N-601 N-603 validates against the UNTP 0.6.0 and W3C schemas", async () => {
     for (const credential of [sound, recalled, await issue(units.failed, "Cy")].map(payloadOf)) {
       expect(schemaErrors("untp", credential)).toEqual([]);
@@ -232,7 +231,6 @@ describe("a nameplate", () => {
     expect(named(value, "Authenticity").value).toBe("recalled");
   });
 
-  // tidy-allow(focus): the schemas are not part of the repository, and their absence is printed
   test.runIf(hasSchemas)("N-607 has the template's mandatory elements, types and semantic ids", async () => {
     const file = "passport/aas/IDTA 02006-3-0-1_Template_Digital Nameplate.json";
     const [template] = readOutside(file).submodels;

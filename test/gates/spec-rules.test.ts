@@ -94,6 +94,10 @@ describe("citations of spec rules", () => {
     expect(find({ ...agreement, ...cited })).toEqual([]);
   });
 
+  test("a rule of the node needs no citation", () => {
+    expect(find({ "docs/spec/node.md": "**N-1 Home.** One directory.\n" })).toEqual([]);
+  });
+
   test("a rule id defined in two files is reported", () => {
     expect(find({ "docs/spec/other.md": "**ZZ-1 Again.** No.\n" })).toEqual([
       "docs/spec/other.md:1 ZZ-1 is already defined at docs/spec/wire.md:2",

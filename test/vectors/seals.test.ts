@@ -44,7 +44,6 @@ if (directory === undefined) {
   process.stdout.write("\nThird-party vectors were NOT run against seal verification: none were found.\n");
 }
 
-// tidy-allow(focus): the vectors are not part of the repository, and their absence is printed
 test.skipIf(directory === undefined).each(["Wycheproof P-256 DER", "Wycheproof P-256 P1363"])(
   "SE-2 a chip signature is accepted exactly when %s accepts it, with high and low s",
   (name) => {

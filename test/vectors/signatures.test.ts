@@ -118,7 +118,6 @@ describe("third-party vectors", () => {
     );
   }
 
-  // tidy-allow(focus): the vectors are not part of the repository, and their absence is printed
   test.skipIf(directory === undefined)(
     "W-29 all implementations and the oracle give the expected result for every third-party case",
     () => {
@@ -129,7 +128,6 @@ describe("third-party vectors", () => {
     TIMEOUT_MS,
   );
 
-  // tidy-allow(focus): the vectors are not part of the repository, and their absence is printed
   test.skipIf(directory === undefined)("W-22 only case 3 of speccheck's twelve cases is accepted", () => {
     const cases =
       readOutsideSources(directory ?? "").find(({ name }) => name.startsWith("speccheck"))?.cases ?? [];
@@ -166,7 +164,6 @@ describe("independent DER parsers", () => {
     expectOpensslAgrees(derEdges());
   });
 
-  // tidy-allow(focus): the vectors are not part of the repository, and their absence is printed
   test.skipIf(directory === undefined)("W-25 OpenSSL accepts the same Wycheproof DER cases", () => {
     const source = readOutsideSources(directory ?? "").find(({ name }) => name === "Wycheproof P-256 DER");
     expectOpensslAgrees(source?.cases ?? []);

@@ -3,7 +3,6 @@ server:
   host: 127.0.0.1
   firstRun: false
   onlineCheck: { enabled: false }
-  # tidy-allow(allow-list): this is the name of OctoPrint's setting
   pluginBlacklist: { enabled: false }
 serial:
   port: VIRTUAL

@@ -32,7 +32,6 @@ function readSample(ending: string) {
   return read(path, readFileSync(path));
 }
 
-// tidy-allow(focus): the samples are not part of the repository, and their absence is printed
 describe.skipIf(paths.length === 0)("third-party models", () => {
   test("N-217 every valid sample is measured, and every invalid one is rejected for its own defect", async () => {
     for (const path of paths) {

@@ -304,7 +304,6 @@ test("N-572: a variable without history, or with too little, has a gap only if i
   ]);
 });
 
-// tidy-allow(focus): the node sets are not part of the repository, and their absence is printed
 describe.skipIf(!hasNodeSets)("the ISA-95 and Machinery Jobs node sets", () => {
   test("N-573: job orders become steps, also those that ran during an outage", async () => {
     const { addressSpace } = mill.server.engine;

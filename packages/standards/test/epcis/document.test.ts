@@ -58,7 +58,6 @@ function* mutationsAt(value: Json, path: string, seen: Set<string>): Generator<J
   yield* mutations(value, path, seen);
 }
 
-// tidy-allow(focus): the data is not part of the repository, and its absence is printed
 describe.skipIf(isAbsent)("third-party documents", () => {
   test("N-580 all 24 valid documents are accepted and all 10 invalid ones are rejected", () => {
     const accepted = (directory: "valid" | "invalid") =>

@@ -9,7 +9,6 @@ function lines(file: string): readonly string[] {
   return readData("event-hash", file).trim().split(/\r?\n/);
 }
 
-// tidy-allow(focus): the data is not part of the repository, and its absence is printed
 test.skipIf(isAbsent)(
   "N-581 the 15 reference documents have the expected hashes and pre-hash strings",
   () => {

@@ -37,7 +37,6 @@ function optionalBytes(hex: string | null): Uint8Array | undefined {
   return hex === null ? undefined : hexToBytes(hex);
 }
 
-// tidy-allow(focus): the vectors are not part of the repository, and their absence is printed
 describe.skipIf(isAbsent)("third-party vectors", () => {
   test("N-610 the six SUN vectors give the expected results", () => {
     expect(readVectors()).toHaveLength(6);

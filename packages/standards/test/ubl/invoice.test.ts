@@ -25,7 +25,6 @@ function randomInvoices(count: number) {
   });
 }
 
-// tidy-allow(focus): the data is not part of the repository, and its absence is printed
 describe.skipIf(isAbsent)("the official Schematron", () => {
   const examples = exampleNames().toSorted((a, b) => readOfficial(a).length - readOfficial(b).length);
 
