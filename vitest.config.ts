@@ -10,8 +10,8 @@ const UNIT = ["{packages,examples}/*/test/**/*.test.ts", "test/{compliance,gates
 /** Node loads these files itself. Vite's module runner would slow down every call between two modules. */
 const NATIVE_SOURCES = /\/packages\/(?!web\/).*(?<!\.test)\.ts$/;
 
-/** Small files that run for minutes. */
-const SLOW_FILES = /\/e2e\/(?:guides|kills|byzantine-peer|membership)[\w-]*\.test\.ts$/;
+/** The files that start several nodes. */
+const SLOW_FILES = /\/e2e\/(?:faults|channels)\//;
 
 /** Without timings, Vitest starts the largest files first. A slow file that starts last leaves a core idle. */
 class SlowFilesFirst extends BaseSequencer {
@@ -21,40 +21,33 @@ class SlowFilesFirst extends BaseSequencer {
   }
 }
 
-interface ProjectOptions {
-  readonly include: readonly string[];
-  readonly exclude: readonly string[];
-  /** Timeouts only catch tests that hang, so they leave room for a slow host. */
-  readonly timeoutMs: number;
-  /** Without isolation, a worker loads each module once instead of once per test file. */
-  readonly isolate: boolean;
-  /** Starts something that all files use. They then run one after another. */
-  readonly sharedSetup?: string;
-  readonly env?: Readonly<Record<string, string>>;
-}
+type Options = NonNullable<TestProjectInlineConfiguration["test"]>;
 
-function project(name: string, options: ProjectOptions): TestProjectInlineConfiguration {
-  const { include, exclude, timeoutMs, isolate, sharedSetup, env = {} } = options;
+/** Timeouts only catch tests that hang, so they leave room for a slow host. */
+function project(name: string, timeoutMs: number, options: Options): TestProjectInlineConfiguration {
+  const exclude = ["**/node_modules/**", ...(options.exclude ?? [])];
   return {
     extends: true,
-    test: {
-      name,
-      include: [...include],
-      exclude: ["**/node_modules/**", ...exclude],
-      testTimeout: timeoutMs,
-      hookTimeout: timeoutMs,
-      isolate,
-      env,
-      ...(sharedSetup === undefined ? {} : { globalSetup: [sharedSetup], fileParallelism: false }),
-    },
+    test: { name, testTimeout: timeoutMs, hookTimeout: timeoutMs, ...options, exclude },
   };
 }
+
+/** Each worker is a process, so that it can change its directory and so that its nodes stop when it exits. */
+const REAL_PROCESSES: Options = { pool: "forks", globalSetup: ["test/support/run-directory.ts"] };
+/** The browser tests share one devnet, and run one after another. */
+const BROWSER: Options = {
+  pool: "forks",
+  globalSetup: ["test/support/run-directory.ts", "test/e2e/web/support/setup.ts"],
+  fileParallelism: false,
+};
 
 export default defineConfig({
   test: {
     // Threads start faster than processes. The smallest supported host has two cores.
     pool: "threads",
     maxWorkers: 2,
+    // A worker loads each module once instead of once for each file, and its files can share a devnet.
+    isolate: false,
     maxConcurrency: 4,
     sequence: { sequencer: SlowFilesFirst },
     server: { deps: { external: [NATIVE_SOURCES] } },
@@ -64,47 +57,18 @@ export default defineConfig({
     allowOnly: false,
     reporters: ["default", "./scripts/summary-reporter.ts"],
     projects: [
-      project("unit", {
-        include: UNIT,
-        exclude: [...SIM, ...INTEGRATION, LONG],
-        timeoutMs: 120_000,
-        isolate: false,
-      }),
-      project("sim", { include: SIM, exclude: [...INTEGRATION, LONG], timeoutMs: 120_000, isolate: false }),
-      project("integration", {
-        include: INTEGRATION,
-        exclude: [LONG, WEB],
-        timeoutMs: 900_000,
-        isolate: true,
-      }),
-      project("web", {
-        include: [WEB],
-        exclude: [LONG],
-        timeoutMs: 300_000,
-        isolate: false,
-        sharedSetup: "test/e2e/web/support/setup.ts",
-      }),
-      project("web-long", {
-        include: [`test/e2e/web/${LONG}`],
-        exclude: [],
-        timeoutMs: 900_000,
-        isolate: false,
-        sharedSetup: "test/e2e/web/support/setup.ts",
-      }),
+      project("unit", 120_000, { include: UNIT, exclude: [...SIM, ...INTEGRATION, LONG] }),
+      project("sim", 120_000, { include: SIM, exclude: [...INTEGRATION, LONG] }),
+      project("integration", 600_000, { ...REAL_PROCESSES, include: INTEGRATION, exclude: [LONG, WEB] }),
+      project("web", 300_000, { ...BROWSER, include: [WEB], exclude: [LONG] }),
       // The unit tests again, with the full sample sizes (test/support/sample-size.ts).
-      project("full", {
+      project("full", 600_000, {
         include: UNIT,
         exclude: [...SIM, ...INTEGRATION, LONG],
-        timeoutMs: 600_000,
-        isolate: false,
         env: { TOUCHMARK_FULL_SAMPLES: "1" },
       }),
-      project("long", {
-        include: [`{packages,test}/${LONG}`],
-        exclude: [WEB],
-        timeoutMs: 3_600_000,
-        isolate: true,
-      }),
+      project("long", 3_600_000, { ...REAL_PROCESSES, include: [`{packages,test}/${LONG}`], exclude: [WEB] }),
+      project("web-long", 900_000, { ...BROWSER, include: [`test/e2e/web/${LONG}`] }),
     ],
   },
 });

@@ -1,6 +1,34 @@
-import type { Reporter, TestModule } from "vitest/node";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join, relative } from "node:path";
+import type { Reporter, TestModule, Vitest } from "vitest/node";
+
+const SLOWEST_SHOWN = 10;
+
+interface FileTime {
+  readonly project: string;
+  readonly file: string;
+  readonly seconds: number;
+}
+
+/** Includes the time to load the file, because a file can start a network at its top level. */
+function timeOf(root: string, module: TestModule): FileTime {
+  const { collectDuration, setupDuration, duration } = module.diagnostic();
+  const seconds = (collectDuration + setupDuration + duration) / 1_000;
+  return { project: module.project.name, file: relative(root, module.moduleId), seconds };
+}
+
+/** Writes one file for each project, so that the stages of a CI run do not overwrite each other. */
+function recordTimes(directory: string, times: readonly FileTime[]): void {
+  mkdirSync(directory, { recursive: true });
+  for (const [project, files] of Map.groupBy(times, (it) => it.project)) {
+    const lines = files.map(({ seconds, file }) => `${seconds.toFixed(1)}\t${file}\n`);
+    writeFileSync(join(directory, `${project || "tests"}.tsv`), lines.join(""));
+  }
+}
 
 /**
+ * Records the time of every test file in `out/test-times`, and prints the slowest files.
+ *
  * Prints `N passed, N failed, N skipped` as the last line, for CI systems to parse. The line is written on
  * process exit, so that it follows the output of the other reporters.
  */
@@ -8,11 +36,17 @@ export default class SummaryReporter implements Reporter {
   private passed = 0;
   private failed = 0;
   private skipped = 0;
+  private root = "";
+  private slowest: readonly FileTime[] = [];
 
-  onInit(): void {
+  onInit(vitest: Vitest): void {
+    this.root = vitest.config.root;
     process.once("exit", () => {
       // A run without any test counts as a failure.
       if (this.passed + this.failed === 0 && !process.exitCode) process.exitCode = 1;
+      const lines = this.slowest.map(({ seconds, file }) => `${seconds.toFixed(1).padStart(8)} s  ${file}\n`);
+      if (lines.length > 0)
+        process.stdout.write(`Slowest files (all are in out/test-times):\n${lines.join("")}\n`);
       process.stdout.write(`${this.passed} passed, ${this.failed} failed, ${this.skipped} skipped\n`);
     });
   }
@@ -23,6 +57,9 @@ export default class SummaryReporter implements Reporter {
     // An error outside any test fails the run, so the summary must not show "0 failed".
     this.failed = unhandledErrors.length;
     for (const module of modules) this.count(module);
+    const times = modules.map((it) => timeOf(this.root, it)).sort((a, b) => b.seconds - a.seconds);
+    recordTimes(join(this.root, "out/test-times"), times);
+    this.slowest = times.slice(0, SLOWEST_SHOWN);
   }
 
   private count(module: TestModule): void {

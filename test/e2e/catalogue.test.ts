@@ -264,7 +264,6 @@ test.concurrent("the arbiter of a contest can read the evidence, and the winner 
 
 const samples = thirdPartyModels().filter((it) => !it.includes("must-fail"));
 
-// tidy-allow(focus): the samples are not part of the repository, and their absence is printed
 const sampleTest = test.skipIf(samples.length === 0);
 
 sampleTest.concurrent("N-218 every valid third-party sample is published with its geometry", async () => {

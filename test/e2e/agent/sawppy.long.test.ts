@@ -180,7 +180,6 @@ async function statusesSince({ api }: WorkflowClient, height: number): Promise<r
   return statuses;
 }
 
-// tidy-allow(focus): the data is not part of the repository, and its absence is printed
 describe.skipIf(isAbsent)("the Sawppy rover", () => {
   test("N-361 N-365 N-368 the cheapest of three agents sources and delivers an assembly, although it is killed after every transaction", async () => {
     devnet = await startDevnet(net);

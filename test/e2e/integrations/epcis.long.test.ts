@@ -166,7 +166,6 @@ test("N-584 the guide's example captures a document, and finds whole histories b
   );
 });
 
-// tidy-allow(focus): the data is not part of the repository, and its absence is printed
 test.skipIf(isAbsent)("N-585 discovery, collections and named queries follow GS1's schemas", async () => {
   const conforms = async (path: string, schema: string) => {
     const { status, json, headers } = await erp.call(path);
@@ -243,7 +242,6 @@ test("N-585 N-586 a bad request gets a problem with its EPCIS exception", async 
     expect((await response).json).toMatchObject({ status, type: `epcisException:${name}Exception` });
 });
 
-// tidy-allow(focus): the data is not part of the repository, and its absence is printed
 test.skipIf(isAbsent)(
   "N-580 N-587 every valid document round-trips, and every invalid one is rejected",
   async () => {

@@ -124,7 +124,6 @@ test("N-598 the resolver describes itself, and answers HEAD and OPTIONS for any 
   });
 });
 
-// tidy-allow(focus): the schemas are not part of the repository, and their absence is printed
 test.runIf(hasPassportSchemas())(
   "N-597 N-601 the served linksets and credential match their schemas",
   async () => {

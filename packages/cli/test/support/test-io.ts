@@ -16,6 +16,8 @@ export interface RunResult {
 }
 
 export interface RunOptions {
+  /** Receives the standard output while the command runs. */
+  readonly onOut?: (text: string) => void;
   /** Receives the standard error output while the command runs. */
   readonly onErr?: (text: string) => void;
   readonly env?: Readonly<Record<string, string | undefined>>;
@@ -33,17 +35,19 @@ export interface RunOptions {
 
 /** Runs commands in-process, with a temporary directory and a stub node API. */
 export class TestUser {
-  readonly directory = mkdtempSync(join(tmpdir(), "touchmark-cli-"));
+  readonly directory: string;
   readonly questions: string[] = [];
-  private readonly server = stubApi({
-    directory: this.directory,
-    chainId: "story-0011223344556677",
-    peers: 3,
-  });
+  private readonly server: ReturnType<typeof stubApi>;
   private url = "";
   /** Aborts commands that are still running when the test ends. */
   private readonly stopped = new AbortController();
   private readonly runs = new Set<Promise<number>>();
+
+  /** The user's directory is created in `parent`. */
+  constructor(parent = tmpdir()) {
+    this.directory = mkdtempSync(join(parent, "touchmark-cli-"));
+    this.server = stubApi({ directory: this.directory, chainId: "story-0011223344556677", peers: 3 });
+  }
 
   async start(): Promise<this> {
     await new Promise<void>((resolve) => this.server.listen(0, "127.0.0.1", resolve));
@@ -73,6 +77,7 @@ export class TestUser {
       interrupted,
       outputError,
       hasRealNodes,
+      onOut,
       onErr,
     }: RunOptions,
     ...argv: readonly string[]
@@ -82,6 +87,7 @@ export class TestUser {
     const io: Io = {
       out: (text) => {
         out += text;
+        onOut?.(text);
       },
       flush: () => Promise.resolve(outputError),
       err: (text) => {

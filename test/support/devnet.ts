@@ -1,0 +1,206 @@
+/** Single-validator devnets for business tests, and the CLI that runs against them in the test's process. */
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Actors, existingDevnet } from "@touchmark/cli";
+import { inject } from "vitest";
+import { type RunOptions, type RunResult, TestUser } from "../../packages/cli/test/support/test-io.ts";
+import { claimPorts } from "./ports.ts";
+
+/**
+ * The chain that a devnet starts from. `setup` has the participants with their money, machines and material.
+ * `manufacturing` adds the default demo. Any other name adds the demo of that name.
+ */
+type ChainName = "setup" | "manufacturing" | (string & {});
+type Access = "public" | "members";
+
+const POLL_INTERVAL_MS = 100;
+const CONFIRMATIONS = ["y", "y", "y"];
+
+/** Splits a command line at spaces. Quotes keep a phrase together. */
+function wordsOf(line: string): string[] {
+  return [...line.matchAll(/"([^"]*)"|'([^']*)'|\S+/g)].map(
+    ([word, double, single]) => double ?? single ?? word,
+  );
+}
+
+function runDevnetCommand(
+  user: TestUser,
+  flags: readonly string[],
+  options: RunOptions = {},
+): Promise<RunResult> {
+  const { PATH, NODE_COMPILE_CACHE } = process.env;
+  const env = { PATH, ...(NODE_COMPILE_CACHE === undefined ? {} : { NODE_COMPILE_CACHE }) };
+  return user.runIn({ env, hasRealNodes: true, ...options }, "devnet", ...flags);
+}
+
+/** A devnet whose `touchmark devnet` command runs in this process. Its node is a child process. */
+export class TestDevnet {
+  /** The devnet's directory, which is also the home of its commands. */
+  readonly home: string;
+  /** The node's API. */
+  readonly url: string;
+  /** Runs workflows as the devnet's participants, which is faster than the CLI. */
+  readonly actors: Actors;
+  private readonly user = new TestUser(inject("runDirectory"));
+  private running: { readonly interrupt: AbortController; readonly ended: Promise<RunResult> } | undefined;
+
+  constructor(home: string) {
+    const devnet = existingDevnet(home);
+    this.home = home;
+    this.url = `http://127.0.0.1:${devnet.portBase + 2}`;
+    this.actors = new Actors(devnet, new AbortController().signal);
+  }
+
+  /** Starts or resumes the devnet. `flags` are passed to `touchmark devnet`. Returns its output so far. */
+  start(...flags: readonly string[]): Promise<string> {
+    const interrupt = new AbortController();
+    return new Promise((resolve, reject) => {
+      let output = "";
+      const onOut = (text: string) => {
+        output += text;
+        if (text.includes("Press Ctrl-C")) resolve(output);
+      };
+      const options = { interrupted: interrupt.signal, onOut };
+      const ended = runDevnetCommand(this.user, ["--home", this.home, ...flags], options);
+      this.running = { interrupt, ended };
+      ended.then(({ out, err }) => reject(new Error(`the devnet exited:\n${out}${err}`)), reject);
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.running?.interrupt.abort("SIGINT");
+    await this.running?.ended;
+    this.running = undefined;
+  }
+
+  /** Runs a `touchmark` command, and confirms its summaries unless `options.typed` says otherwise. */
+  attempt(line: string, options: RunOptions = {}): Promise<RunResult> {
+    const env = { TOUCHMARK_HOME: this.home, TOUCHMARK_NODE: this.url, ...options.env };
+    return this.user.runIn({ typed: CONFIRMATIONS, hasRealNodes: true, ...options, env }, ...wordsOf(line));
+  }
+
+  /** Runs a command that must succeed. Returns its standard error and standard output. */
+  async run(line: string, options?: RunOptions): Promise<string> {
+    const { out, err } = await this.succeed(line, options);
+    return `${err}${out}`;
+  }
+
+  /** Runs a command that must fail. Returns its standard error. */
+  async failure(line: string, options?: RunOptions): Promise<string> {
+    const { code, out, err } = await this.attempt(line, options);
+    if (code === 0) throw new Error(`touchmark ${line}\nsucceeded, but should have failed:\n${out}`);
+    return err;
+  }
+
+  /** Runs a command with `--json`, and returns the last value that it printed. */
+  async json<T = Record<string, string>>(line: string, options?: RunOptions): Promise<T> {
+    const { out } = await this.succeed(`${line} --json`, options);
+    return JSON.parse(out.trim().split("\n").at(-1) ?? "");
+  }
+
+  private async succeed(line: string, options?: RunOptions): Promise<RunResult> {
+    const result = await this.attempt(line, options);
+    if (result.code === 0) return result;
+    throw new Error(`touchmark ${line}\nexited with ${result.code}:\n${result.out}${result.err}`);
+  }
+}
+
+/** A new directory that is removed at the end of the run. */
+export function scratchDirectory(): string {
+  return mkdtempSync(join(inject("runDirectory"), "scratch-"));
+}
+
+/** Writes a file in a new scratch directory, and returns its path. */
+export function scratchFile(name: string, content: string | Uint8Array): string {
+  const path = join(scratchDirectory(), name);
+  writeFileSync(path, content);
+  return path;
+}
+
+function replaceIn(path: string, pattern: RegExp, replacement: string): void {
+  writeFileSync(path, readFileSync(path, "utf8").replace(pattern, replacement));
+}
+
+/** Copies a stopped devnet, and moves the copy to free ports. */
+async function copyDevnet(source: string, home: string, access: Access): Promise<void> {
+  cpSync(source, home, { recursive: true });
+  const portBase = await claimPorts();
+  const [settings, config] = [join(home, "devnet.json"), join(home, "node-0/config/config.toml")];
+  writeFileSync(
+    settings,
+    JSON.stringify({ ...JSON.parse(readFileSync(settings, "utf8")), portBase, access }),
+  );
+  replaceIn(config, /^port-base = .*/m, `port-base = ${portBase}`);
+  replaceIn(config, /^access = .*/m, `access = "${access}"`);
+}
+
+async function buildChain(name: ChainName, home: string): Promise<void> {
+  if (name !== "setup") await copyDevnet(await preparedChain("setup"), home, "members");
+  const flags =
+    name === "setup"
+      ? ["--validators", "1", "--access", "members", "--port-base", `${await claimPorts()}`]
+      : ["--demo", ...(name === "manufacturing" ? [] : [name])];
+  const user = new TestUser(inject("runDirectory"));
+  const { code, out, err } = await runDevnetCommand(user, ["--home", home, "--exit", ...flags]);
+  if (code !== 0) throw new Error(`cannot prepare the chain ${name}:\n${out}${err}`);
+}
+
+/**
+ * Returns the directory of a stopped devnet. The first worker that needs a chain builds it, and the others wait.
+ * TEST_CHAINS names a directory that keeps the chains between runs.
+ */
+async function preparedChain(name: ChainName): Promise<string> {
+  const chains = process.env["TEST_CHAINS"] ?? inject("runDirectory");
+  const directory = join(chains, `chain-${name}`);
+  const lock = join(inject("runDirectory"), `building-${name}`);
+  while (!existsSync(directory)) {
+    // A recursive mkdir returns undefined if the directory already exists.
+    if (mkdirSync(lock, { recursive: true }) === undefined) {
+      await sleep(POLL_INTERVAL_MS);
+      continue;
+    }
+    try {
+      if (existsSync(directory)) break;
+      await buildChain(name, join(lock, "net"));
+      mkdirSync(chains, { recursive: true });
+      renameSync(join(lock, "net"), directory);
+    } finally {
+      rmSync(lock, { recursive: true, force: true });
+    }
+  }
+  return directory;
+}
+
+/** Starts a copy of a prepared chain, for tests that stop the node or change the whole ledger. Stop it afterwards. */
+export async function privateDevnet(
+  chain: ChainName = "setup",
+  access: Access = "members",
+): Promise<TestDevnet> {
+  const home = join(scratchDirectory(), "net");
+  await copyDevnet(await preparedChain(chain), home, access);
+  const devnet = new TestDevnet(home);
+  await devnet.start();
+  return devnet;
+}
+
+let shared: Promise<TestDevnet> | undefined;
+
+/**
+ * The devnet that all files of this worker share. It starts from the `setup` chain in members mode, and its node
+ * stops when the worker exits. Other files have used it before, so a test must choose names of its own and compare
+ * balances and lists with their earlier values.
+ */
+export function sharedDevnet(): Promise<TestDevnet> {
+  shared ??= privateDevnet();
+  return shared;
+}
