@@ -2,8 +2,8 @@ import { sendAdminRequest } from "@touchmark/client/native";
 import { Committee } from "@touchmark/consensus";
 import { bytesToHex, compareBytes, Epoch, must } from "@touchmark/core";
 import { expect } from "vitest";
+import { Cluster, PARTIES } from "../support/cluster.ts";
 import { Attacker } from "./attacker.ts";
-import { Cluster, PARTIES } from "./cluster.ts";
 
 /** The validator whose key the attacker holds. Its own node is stopped. */
 const COMPROMISED = 3;

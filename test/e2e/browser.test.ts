@@ -4,7 +4,7 @@ import { idToText } from "@touchmark/client";
 import { afterEach, expect, onTestFinished, test } from "vitest";
 import { bundleClient } from "../../scripts/bundle-client.ts";
 import { launchChromium } from "../support/chromium.ts";
-import { Cluster } from "./cluster.ts";
+import { Cluster } from "../support/cluster.ts";
 
 afterEach(() => Cluster.stopAll());
 

@@ -1,8 +1,8 @@
 import { must } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
+import { Cluster } from "../support/cluster.ts";
 import { AttackScenario } from "./attack-scenario.ts";
 import { OTHER_CHAIN_ID } from "./attacker.ts";
-import { Cluster } from "./cluster.ts";
 
 const MINUTES = 5;
 const MIB = 1_048_576;

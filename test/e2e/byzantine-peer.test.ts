@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from "vitest";
+import { Cluster } from "../support/cluster.ts";
 import { AttackScenario } from "./attack-scenario.ts";
 import { OTHER_CHAIN_ID } from "./attacker.ts";
-import { Cluster } from "./cluster.ts";
 
 afterEach(() => Cluster.stopAll());
 

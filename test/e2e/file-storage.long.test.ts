@@ -8,7 +8,7 @@ import { setTimeout } from "node:timers/promises";
 import { writeKeyFile } from "@touchmark/client/native";
 import { idFromText, isRejection, must, secretKeyFromSeed } from "@touchmark/core";
 import { afterAll, expect, test } from "vitest";
-import { Cluster, NODES } from "./cluster.ts";
+import { Cluster, NODES } from "../support/cluster.ts";
 
 const TOUCHMARK = join(import.meta.dirname, "../../scripts/touchmark.ts");
 const MB = 1_000_000;

@@ -18,9 +18,9 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestUser } from "../../packages/cli/test/support/test-io.ts";
 import { contentOf, randomFile, storedPath } from "../../packages/node/test/files/fixtures.ts";
 import { testS3Store } from "../../packages/node/test/files/s3-suite.ts";
+import { Cluster, NODES } from "../support/cluster.ts";
 import { claimPorts } from "../support/ports.ts";
 import { type S3Server, startSeaweed } from "../support/seaweed.ts";
-import { Cluster, NODES } from "./cluster.ts";
 
 /** Two parts of a multipart upload to S3. */
 const BYTES = randomFile(5 * UPLOAD_CHUNK_BYTES + 77);

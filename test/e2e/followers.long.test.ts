@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { Api } from "@touchmark/client";
 import { bytesToHex, Height, must } from "@touchmark/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Cluster, NODES } from "./cluster.ts";
+import { Cluster, NODES } from "../support/cluster.ts";
 import { itemAt, Load } from "./load.ts";
 
 /** The tests in this file share one cluster and run in order. */

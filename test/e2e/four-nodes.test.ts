@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, renameSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { must } from "@touchmark/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Cluster, NODES, PARTIES } from "./cluster.ts";
+import { Cluster, NODES, PARTIES } from "../support/cluster.ts";
 
 /** The tests in this file share one cluster and run in order. */
 let cluster: Cluster;

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { chmodSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Cluster, NODES, PARTIES } from "./cluster.ts";
+import { Cluster, NODES, PARTIES } from "../support/cluster.ts";
 
 /** The tests in this file share one cluster and run in order. */
 let cluster: Cluster;

@@ -1,5 +1,5 @@
 import { afterEach, test } from "vitest";
-import { Cluster } from "./cluster.ts";
+import { Cluster } from "../support/cluster.ts";
 import { killAtRandom } from "./kills.ts";
 
 afterEach(() => Cluster.stopAll());

@@ -4,7 +4,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { bytesToHex, must, Prng, type Txid } from "@touchmark/core";
 import { expect } from "vitest";
 import { losePower } from "../../packages/node/test/storage/torn-leveldb.ts";
-import { Cluster, NODES, PARTIES } from "./cluster.ts";
+import { Cluster, NODES, PARTIES } from "../support/cluster.ts";
 
 const PAYMENTS_AT_A_TIME = 8;
 /** The pause between the payments that are sent to one node only once. */

@@ -1,5 +1,5 @@
 import { must } from "@touchmark/core";
-import { type Cluster, NODES, PARTIES } from "./cluster.ts";
+import { type Cluster, NODES, PARTIES } from "../support/cluster.ts";
 
 /** Clients that make payments continuously and fail over between nodes. */
 export class Load {

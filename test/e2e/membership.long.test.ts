@@ -1,7 +1,7 @@
 import { Api, type Op, op, ProofBuilder } from "@touchmark/client";
 import { bytesToHex, HOUR, type Id, must, Nanos, toId } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
-import { Cluster, NODES } from "./cluster.ts";
+import { Cluster, NODES } from "../support/cluster.ts";
 import { itemAt, Load, report, seconds } from "./load.ts";
 
 afterEach(() => Cluster.stopAll());

@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import { Api, op, ProofBuilder } from "@touchmark/client";
 import { bytesToHex, must } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
-import { Cluster, NODES } from "./cluster.ts";
+import { Cluster, NODES } from "../support/cluster.ts";
 
 afterEach(() => Cluster.stopAll());
 

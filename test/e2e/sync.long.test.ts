@@ -4,7 +4,7 @@ import { Api } from "@touchmark/client";
 import { bytesToHex } from "@touchmark/core";
 import { directorySize } from "@touchmark/node";
 import { afterEach, expect, test } from "vitest";
-import { Cluster, NODES } from "./cluster.ts";
+import { Cluster, NODES } from "../support/cluster.ts";
 import { serveCorruptState } from "./corrupt-sync-peer.ts";
 import { itemAt, Load, report, seconds } from "./load.ts";
 

@@ -19,8 +19,8 @@ import {
   toDigest,
 } from "@touchmark/core";
 import { expect } from "vitest";
-import { TestNetwork } from "../support/network.ts";
-import { claimPorts } from "../support/ports.ts";
+import { TestNetwork } from "./network.ts";
+import { claimPorts } from "./ports.ts";
 
 export const NODES = 4;
 export const PARTIES = 4;
