@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type * as Cli from "@touchmark/cli";
 import { currentBundles, importBundle } from "../../../scripts/bundle-cache.ts";
-import { missingLines, parsePage, type ShellCommand } from "./page.ts";
-import { createSampleFiles } from "./sample-files.ts";
+import { missingLines, parsePage, type ShellCommand } from "../../support/guides/page.ts";
+import { createSampleFiles } from "../../support/guides/sample-files.ts";
 
 type Io = Cli.Io;
 

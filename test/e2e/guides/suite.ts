@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type RunningDevnet, startDevnet } from "../devnet-process.ts";
-import { parsePage } from "./page.ts";
+import { parsePage } from "../../support/guides/page.ts";
 
 export const GUIDES = join(import.meta.dirname, "../../../docs/guide");
 const RUNNER = fileURLToPath(new URL("./run-page.ts", import.meta.url));

@@ -1,0 +1,122 @@
+/** Runs the `sh` blocks of a guide in this process, and compares their output with its `text` blocks. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Io, run } from "@touchmark/cli";
+import { scratchDirectory } from "../devnet.ts";
+import { missingLines, parsePage, type ShellCommand } from "./page.ts";
+import { createSampleFiles } from "./sample-files.ts";
+
+const ROOT = join(import.meta.dirname, "../../..");
+
+interface Shell {
+  /** The directory of a running devnet. */
+  readonly home: string;
+  /** The working directory. The default is a new one. */
+  readonly directory?: string;
+}
+
+/** The state of one page's shell. */
+interface Page {
+  readonly name: string;
+  readonly env: Record<string, string | undefined>;
+}
+
+/** `page` is relative to `docs/guide`. */
+export function readGuide(page: string): string {
+  return readFileSync(join(ROOT, "docs/guide", page), "utf8");
+}
+
+/** Runs a page of `docs/guide`, and returns the transcript. */
+export function runGuide(shell: Shell, page: string): Promise<string> {
+  return runMarkdown(shell, readGuide(page), page);
+}
+
+/**
+ * Returns the transcript. Sample files with the same name have different contents under different values of `name`.
+ * This changes the process's working directory while it runs, so calls must not overlap.
+ */
+export async function runMarkdown(shell: Shell, markdown: string, name = "page"): Promise<string> {
+  const blocks = parsePage(markdown);
+  if (blocks.length === 0) throw new Error(`${name} has no sh block`);
+  const page = { name, env: { PATH: process.env["PATH"], TOUCHMARK_HOME: shell.home } };
+  const previous = process.cwd();
+  let transcript = "";
+  process.chdir(shell.directory ?? scratchDirectory());
+  try {
+    for (const { commands, expected } of blocks) {
+      let output = "";
+      for (const command of commands) {
+        const { code, shown } = await runCommand(page, command);
+        output += shown;
+        transcript += `$ ${command.source}\n${shown}`;
+        if ((code !== 0) !== command.mustFail)
+          throw new Error(`exit code ${code} at the end of:\n${transcript}`);
+      }
+      const missing = missingLines(output, expected);
+      if (missing.length > 0)
+        throw new Error(`the output lacks these lines:\n${missing.join("\n")}\n\n${transcript}`);
+    }
+    return transcript;
+  } finally {
+    process.chdir(previous);
+  }
+}
+
+/** Returns the exit code, and the text that a terminal would show. */
+async function runCommand(page: Page, command: ShellCommand) {
+  let [shown, redirected] = ["", ""];
+  const show = (text: string) => {
+    shown += text;
+  };
+  const redirect = (text: string) => {
+    redirected += text;
+  };
+  const code = await execute(page, command, {
+    out: command.output === undefined ? show : redirect,
+    err: show,
+  });
+  if (command.output !== undefined) writeFileSync(command.output, redirected);
+  return { code, shown };
+}
+
+/** Returns the exit code. Confirmations are answered with yes. */
+async function execute(
+  { name, env }: Page,
+  { words, input }: ShellCommand,
+  { out, err }: Pick<Io, "out" | "err">,
+): Promise<number> {
+  const [program, ...args] = words;
+  const [first = "", second = ""] = args;
+  switch (program) {
+    case "touchmark":
+      // The devnet is already running.
+      if (first === "devnet" && (second === "" || second.startsWith("-"))) return 0;
+      createSampleFiles(name, args);
+      return await run(args, {
+        ...{ out, err, env, homeDirectory: process.cwd(), isTerminal: false },
+        flush: () => Promise.resolve(undefined),
+        readInput: () => Promise.resolve(Buffer.from(input)),
+        promptHidden: () => Promise.resolve(undefined),
+        confirm: () => Promise.resolve(true),
+        nodeBinary: join(ROOT, "scripts/touchmark-node.ts"),
+        interrupted: new AbortController().signal,
+      });
+    case "cat":
+      out(first === "" ? input : readFileSync(first, "utf8"));
+      return 0;
+    case "echo":
+      out(`${args.join(" ")}\n`);
+      return 0;
+    case "cmp":
+      return readFileSync(first).equals(readFileSync(second)) ? 0 : 1;
+    case "export":
+      env[first.slice(0, first.indexOf("="))] = first.slice(first.indexOf("=") + 1);
+      return 0;
+    case "sleep":
+      await sleep(Number(first) * 1_000);
+      return 0;
+    default:
+      throw new Error(`unsupported command ${program}`);
+  }
+}
