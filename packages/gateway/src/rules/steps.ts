@@ -1,5 +1,6 @@
 /** N-547: finds the steps in an input, and collects their telemetry. */
 import {
+  boolean,
   type ConfigSection,
   DAY,
   type Digest,
@@ -55,11 +56,19 @@ const openStep = tuple({
   content: optional(digestSchema),
   parameters: parameterList,
   bytes: integer(0, Number.MAX_SAFE_INTEGER),
+  /** Many controllers return to the same idle state after a fault as after a good cycle. */
+  isFaulted: boolean,
 });
 type OpenStep = ValueOf<typeof openStep>;
 
 /** `job` and `parameters` are the machine's last values, which the next step starts with. */
-const stateSchema = tuple({ open: optional(openStep), job: jobText, parameters: parameterList });
+const stateSchema = tuple({
+  open: optional(openStep),
+  job: jobText,
+  parameters: parameterList,
+  /** The time of the machine's last fault. A start with the same time can be listed after the fault. */
+  faultedAt: optional(Nanos.schema),
+});
 
 function withParameter(parameters: ParameterList, name: string, value: string): ParameterList {
   const entry = { name: truncate(name, PARAMETER_BYTES_MAX), value: truncate(value, PARAMETER_BYTES_MAX) };
@@ -83,6 +92,7 @@ class StepRun implements RuleRun {
   private open: OpenStep | undefined;
   private job: string | undefined;
   private parameters: ParameterList;
+  private faultedAt: Nanos | undefined;
   private hasLateItems = false;
 
   constructor(settings: StepSettings, context: RuleContext) {
@@ -94,6 +104,7 @@ class StepRun implements RuleRun {
     this.open = state?.open;
     this.job = state?.job;
     this.parameters = state?.parameters ?? [];
+    this.faultedAt = state?.faultedAt;
   }
 
   apply(item: Exclude<Item, { readonly kind: "malformed" }>): void {
@@ -105,6 +116,7 @@ class StepRun implements RuleRun {
     else if (item.kind === "step-start") this.start(item);
     else if (item.kind === "step-end") this.end(item.time, item.outcome);
     else if (item.kind === "gap") this.collect({ time: item.time, gap: item.reason });
+    else if (item.level === "fault") this.noteFault(item.time);
   }
 
   flush(isEnd: boolean): void {
@@ -112,12 +124,17 @@ class StepRun implements RuleRun {
   }
 
   save(): void {
-    const { context, open, job, parameters } = this;
+    const { context, open, job, parameters, faultedAt } = this;
     if (this.hasLateItems)
       context.warn(
         "ignored data from before the current step. Unless it was sent twice, check the machine's clock",
       );
-    saveState(context, this.series, stateSchema, { open, job, parameters });
+    saveState(context, this.series, stateSchema, { open, job, parameters, faultedAt });
+  }
+
+  private noteFault(time: Nanos): void {
+    this.faultedAt = time;
+    if (this.open !== undefined) this.open = { ...this.open, isFaulted: true };
   }
 
   private observe(observation: Observation): void {
@@ -128,7 +145,8 @@ class StepRun implements RuleRun {
     if (isState && this.open === undefined && isOneOf(value, running))
       this.start({ kind: "step-start", time });
     this.collect({ time, name, value });
-    if (isState && isOneOf(value, completed)) this.end(time, "completed");
+    if (isState && isOneOf(value, completed))
+      this.end(time, this.open?.isFaulted ? "interrupted" : "completed");
     else if (isState && isOneOf(value, interrupted)) this.end(time, "interrupted");
   }
 
@@ -163,6 +181,7 @@ class StepRun implements RuleRun {
         this.parameters,
       ),
       bytes: 0,
+      isFaulted: this.faultedAt === time,
     };
     // Otherwise the job or the step is not certain yet, and the job starts when the step is recorded.
     if (job === undefined && (settings.job !== undefined || settings.minDuration > 0n)) return;
