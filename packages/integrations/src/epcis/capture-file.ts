@@ -63,10 +63,10 @@ export function parseCapture(content: string): Capture {
   const ignored = ignoredFieldsOf(document);
   const events = checked.map((event) => {
     const { eventID, errorDeclaration } = event;
-    const hash = epcisEventHash(event);
+    const fullHash = epcisEventHash(event);
+    const hash = ignored.size === 0 ? fullHash : epcisEventHash(event, ignored);
     const declaration = errorDeclaration === undefined ? "" : digestOf(JSON.stringify(errorDeclaration));
-    if (typeof eventID === "string") return { event, id: eventID, hash, declaration };
-    return { event, id: ignored.size === 0 ? hash : epcisEventHash(event, ignored), hash, declaration };
+    return { event, id: typeof eventID === "string" ? eventID : hash, hash, fullHash, declaration };
   });
   return { id: digestOf(content), partner, content, events };
 }

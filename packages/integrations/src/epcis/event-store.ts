@@ -5,10 +5,11 @@ import type { Database } from "../server/database.ts";
 /** `partner` and `file` are null for a ledger event. `seq` is never reused, because page tokens contain it. */
 const TABLES = `
   CREATE TABLE IF NOT EXISTS epcis_events (
-    seq INTEGER PRIMARY KEY AUTOINCREMENT, id TEXT NOT NULL, hash TEXT NOT NULL, declaration TEXT NOT NULL,
-    partner TEXT, file TEXT, event_time INTEGER NOT NULL, record_time INTEGER NOT NULL, json TEXT NOT NULL);
+    seq INTEGER PRIMARY KEY AUTOINCREMENT, id TEXT NOT NULL, hash TEXT NOT NULL, full_hash TEXT NOT NULL,
+    declaration TEXT NOT NULL, partner TEXT, file TEXT, event_time INTEGER NOT NULL, record_time INTEGER NOT NULL,
+    json TEXT NOT NULL);
   CREATE INDEX IF NOT EXISTS epcis_events_id ON epcis_events (id);
-  CREATE INDEX IF NOT EXISTS epcis_events_hash ON epcis_events (hash, partner);
+  CREATE INDEX IF NOT EXISTS epcis_events_hash ON epcis_events (full_hash, partner);
   CREATE INDEX IF NOT EXISTS epcis_events_event_time ON epcis_events (event_time);
   CREATE INDEX IF NOT EXISTS epcis_events_record_time ON epcis_events (record_time);
   CREATE TABLE IF NOT EXISTS epcis_terms (
@@ -18,25 +19,27 @@ const CONFLICTS_MAX = 10;
 /** Every capture of an id reads all of its earlier uses. */
 const DECLARATIONS_PER_ID_MAX = 16;
 /** Unlike `partner != ?`, the two ranges skip the partner's own events in the index. */
-const OTHERS_EVENT = `SELECT 1 FROM epcis_events WHERE hash = ? AND partner < ?
-  UNION ALL SELECT 1 FROM epcis_events WHERE hash = ? AND partner > ? LIMIT 1`;
+const OTHERS_EVENT = `SELECT 1 FROM epcis_events WHERE full_hash = ? AND partner < ?
+  UNION ALL SELECT 1 FROM epcis_events WHERE full_hash = ? AND partner > ? LIMIT 1`;
 
 export interface IdentifiedEvent {
   readonly event: JsonObject;
   readonly id: string;
-  /** The event hash, which ignores the id and the error declaration. */
+  /** The event hash, which leaves out the id, the error declaration and the document's `ignoreFields`. */
   readonly hash: string;
+  /** The hash with the `ignoreFields`. Checks of ownership use it, because the partner chooses those fields. */
+  readonly fullHash: string;
   /** The digest of the error declaration, or an empty string. */
   readonly declaration: string;
 }
 
 /** An earlier use of an event id. */
-interface Use extends Pick<IdentifiedEvent, "hash" | "declaration"> {
+interface Use extends Pick<IdentifiedEvent, "hash" | "fullHash" | "declaration"> {
   readonly partner: string | undefined;
 }
 
 function isSame(a: Omit<Use, "partner">, b: Omit<Use, "partner">): boolean {
-  return a.hash === b.hash && a.declaration === b.declaration;
+  return (a.hash === b.hash || a.fullHash === b.fullHash) && a.declaration === b.declaration;
 }
 
 export class EventStore {
@@ -56,7 +59,7 @@ export class EventStore {
           ...term,
           Number(row["seq"]),
         ]);
-    this.insert({ event, id, hash: id, declaration: "" }, [null, null], moreTerms);
+    this.insert({ event, id, hash: id, fullHash: id, declaration: "" }, [null, null], moreTerms);
   }
 
   /** Returns the first few reasons why the partner may not add these events. */
@@ -90,24 +93,26 @@ export class EventStore {
     if (earlier.filter((it) => it.declaration !== "").length >= DECLARATIONS_PER_ID_MAX)
       return `already has ${DECLARATIONS_PER_ID_MAX} error declarations, which is the limit`;
     // An error declaration also identifies its original by content.
-    const isOwn = earlier.some((it) => it.hash === event.hash);
+    const { fullHash } = event;
+    const isOwn = earlier.some((it) => it.fullHash === fullHash);
     const isOthers =
-      !isOwn && this.db.get(OTHERS_EVENT, [event.hash, partner, event.hash, partner]) !== undefined;
+      !isOwn && this.db.get(OTHERS_EVENT, [fullHash, partner, fullHash, partner]) !== undefined;
     return isOthers ? "declares an error in an event that was captured with another API key" : undefined;
   }
 
   private usesOf(id: string): readonly Use[] {
     return this.db
-      .all("SELECT hash, declaration, partner FROM epcis_events WHERE id = ?", [id])
+      .all("SELECT hash, full_hash, declaration, partner FROM epcis_events WHERE id = ?", [id])
       .map((row) => ({
         hash: String(row["hash"]),
+        fullHash: String(row["full_hash"]),
         declaration: String(row["declaration"]),
         partner: row["partner"]?.toString(),
       }));
   }
 
   private insert(
-    { event, id, hash, declaration }: IdentifiedEvent,
+    { event, id, hash, fullHash, declaration }: IdentifiedEvent,
     source: readonly [partner: string | null, file: string | null],
     moreTerms: readonly SearchTerm[],
   ): void {
@@ -115,10 +120,13 @@ export class EventStore {
     const latest = this.db.get("SELECT max(record_time) AS time FROM epcis_events")?.["time"];
     const recordTime = Math.max(Date.now(), Number(latest));
     const stored = { ...event, eventID: id, recordTime: new Date(recordTime).toISOString() };
-    const row = this.db.get("INSERT INTO epcis_events VALUES (NULL, ?, ?, ?, ?, ?, ?, ?, ?) RETURNING seq", [
-      ...[id, hash, declaration, ...source],
-      ...[timeAt(event, "eventTime") ?? recordTime, recordTime, JSON.stringify(stored)],
-    ]);
+    const row = this.db.get(
+      "INSERT INTO epcis_events VALUES (NULL, ?, ?, ?, ?, ?, ?, ?, ?, ?) RETURNING seq",
+      [
+        ...[id, hash, fullHash, declaration, ...source],
+        ...[timeAt(event, "eventTime") ?? recordTime, recordTime, JSON.stringify(stored)],
+      ],
+    );
     for (const term of [...searchTermsOf(stored), ...moreTerms])
       this.db.run("INSERT OR IGNORE INTO epcis_terms VALUES (?, ?, ?)", [...term, Number(row?.["seq"])]);
   }

@@ -2,7 +2,7 @@
 import { bytesToHex, type Json, portableHasher } from "@touchmark/client";
 import { parseTimestamp } from "./formats.ts";
 import { canonicalIdentifier } from "./identifiers.ts";
-import { isJsonObject, itemsOf, type JsonObject, stringsAt } from "./json.ts";
+import { isJsonObject, itemsOf, type JsonObject, stringsAt, valuesAt } from "./json.ts";
 import { type Namespaces, namespacesOf, resolveName } from "./namespaces.ts";
 import {
   ALERT_TYPES,
@@ -79,6 +79,8 @@ const EVENT: Record<string, Layout> = {
 };
 
 const UNHASHED_FIELDS = ["type", "eventID", "recordTime", "errorDeclaration"];
+/** Left out at every depth. The reference implementation ignores both spellings of a comment. */
+const UNHASHED_ANYWHERE = ["@context", "rdfs:comment", "comment"];
 const DECIMAL = /^[+-]?\d{1,15}(\.\d{1,15})?$/;
 
 function textOf(value: string | number | boolean, { vocabulary, isTime }: Layout): string {
@@ -108,7 +110,7 @@ function writeItem(name: string, value: Json, layout: Layout, namespaces: Namesp
 function writeFields(value: JsonObject, fields: Readonly<Record<string, Layout>>, namespaces: Namespaces) {
   const ordered = Object.entries(fields).map(([name, it]) => writeField(name, value[name], it, namespaces));
   const others = Object.entries(value)
-    .filter(([name]) => !Object.hasOwn(fields, name) && name !== "@context")
+    .filter(([name]) => !Object.hasOwn(fields, name) && !UNHASHED_ANYWHERE.includes(name))
     .map(([name, it]) => {
       const resolved = resolveName(name, namespaces);
       const fullName = resolved === undefined ? name : `{${resolved.namespace}}${resolved.localName}`;
@@ -133,8 +135,11 @@ export function epcisEventHash(event: JsonObject, ignoredFields?: ReadonlySet<st
   return `ni:///sha-256;${bytesToHex(digest)}?ver=CBV2.0`;
 }
 
-/** The fields that a repository added to a document's events, and lists as not part of their hashes. */
+/** The extension fields that a repository added to a document's events, and lists as not part of their hashes. */
 export function ignoredFieldsOf(document: Json): ReadonlySet<string> {
-  const names = isJsonObject(document) ? Object.keys(document) : [];
-  return new Set(names.filter((it) => it.endsWith(":ignoreFields")).flatMap((it) => stringsAt(document, it)));
+  const listed = [document, ...valuesAt(document, "epcisBody", "queryResults")]
+    .filter(isJsonObject)
+    .flatMap((it) => Object.entries(it))
+    .flatMap(([name, value]) => (name.endsWith(":ignoreFields") ? stringsAt(value) : []));
+  return new Set(listed.filter((it) => it.includes(":")));
 }
