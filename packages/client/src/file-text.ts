@@ -41,3 +41,11 @@ export function formatSize(bytes: number): string {
   const at = SIZE_UNITS.findLastIndex((_, index) => bytes >= 1024 ** (index + 1));
   return at < 0 ? `${bytes} B` : `${Number((bytes / 1024 ** (at + 1)).toFixed(1))} ${SIZE_UNITS[at]}`;
 }
+
+export const SIZE_FORMAT = "a size in KiB, MiB or GiB, such as 500MiB";
+
+/** Returns the number of bytes, or undefined if the text is not in `SIZE_FORMAT`. */
+export function sizeFromText(text: string): number | undefined {
+  const [, count, unit = ""] = /^([1-9]\d{0,5}) ?(\w+)$/.exec(text) ?? [];
+  return SIZE_UNITS.includes(unit) ? Number(count) * 1024 ** (SIZE_UNITS.indexOf(unit) + 1) : undefined;
+}

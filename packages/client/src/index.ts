@@ -112,6 +112,7 @@ export {
   encryptionKeys,
   escrowTotal,
   FILE_BYTES_MAX,
+  FILE_CHARGE_BYTES_MIN,
   type FileCustody,
   type FileRecord,
   type FileRequest,

@@ -1,6 +1,6 @@
 /** Reads `gateway.yaml`. See docs/guide/integrations/gateway.md. */
 import { dirname, join } from "node:path";
-import { ConfigSection } from "@touchmark/client";
+import { ConfigSection, SIZE_FORMAT, sizeFromText } from "@touchmark/client";
 import type { Input } from "./common/input.ts";
 import { INPUT_TYPES } from "./input-types.ts";
 import { readConditionRule, reportedConditions } from "./rules/conditions.ts";
@@ -10,7 +10,6 @@ import { readStepRule } from "./rules/steps.ts";
 import { readUnitConditionRule } from "./rules/unit-conditions.ts";
 
 const ADVICE = "See docs/guide/integrations/gateway.md for the format.";
-const SIZE_UNITS: Readonly<Record<string, number>> = { KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30 };
 const DEFAULT_BUFFER_BYTES = 2 ** 30;
 /** A name is also the name of a directory. */
 const INPUT_NAME = /^[\w-]{1,64}$/;
@@ -35,15 +34,10 @@ export interface GatewayConfig {
   readonly inputs: readonly InputConfig[];
 }
 
-function parseSize(text: string): number | undefined {
-  const [, count, unit = ""] = /^([1-9]\d{0,5}) ?(\w+)$/.exec(text) ?? [];
-  return Object.hasOwn(SIZE_UNITS, unit) ? Number(count) * (SIZE_UNITS[unit] ?? 0) : undefined;
-}
-
 function readBuffer(fileName: string, root: ConfigSection): BufferConfig {
   const section = root.section("buffer");
   const directory = section.path("directory") ?? join(dirname(fileName), "buffer");
-  const bytesMax = section.parsed("max-size", "a size in KiB, MiB or GiB, such as 500MiB", parseSize);
+  const bytesMax = section.parsed("max-size", SIZE_FORMAT, sizeFromText);
   section.rejectUnknownKeys();
   return { directory, bytesMax: bytesMax ?? DEFAULT_BUFFER_BYTES };
 }

@@ -1,4 +1,5 @@
 export { INTEGRATIONS } from "./all.ts";
+export { CaptureJobs } from "./epcis/capture-jobs.ts";
 export { ApiKeys } from "./server/api-keys.ts";
 export { Database } from "./server/database.ts";
 export { planServer, type ServerPlan, startServer } from "./server/server.ts";

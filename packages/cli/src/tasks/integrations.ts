@@ -1,5 +1,6 @@
 /** N-521, N-522: runs the integration server and manages its API keys. */
 import { once } from "node:events";
+import { formatSize, SIZE_FORMAT, sizeFromText } from "@touchmark/client";
 import type { Command } from "commander";
 import { withCsv } from "../common/csv.ts";
 import { usageError } from "../common/errors.ts";
@@ -51,13 +52,24 @@ function addServe(parent: Command, sessionOf: SessionOf): void {
   );
 }
 
+function parseQuota(text: string): number {
+  const bytes = sizeFromText(text);
+  if (bytes === undefined) throw usageError(`invalid quota ${JSON.stringify(text)}`, `Use ${SIZE_FORMAT}.`);
+  return bytes;
+}
+
 function addKeyCreate(key: Command, sessionOf: SessionOf): void {
   const command = defineTask(key, "create <name>", {
     summary: "Create an API key and print it once",
     details: "Run it without --scope to see the scopes.",
     examples: ["integrations key create erp --scope webhooks --as mia"],
-  }).option("--scope <scope>", "What the key may do, repeatable", collect);
-  type Flags = IntegrationFlags & { readonly scope?: readonly string[] };
+  })
+    .option("--scope <scope>", "What the key may do, repeatable", collect)
+    .option(
+      "--capture-quota <size>",
+      "The total size of the EPCIS documents that the key may capture (default: 1GiB)",
+    );
+  type Flags = IntegrationFlags & { readonly scope?: readonly string[]; readonly captureQuota?: string };
   onRead(withIntegrationFlags(command), sessionOf, ({ session }, name: string, flags: Flags) =>
     withDatabase(session, flags, (db, { library }) => {
       const known = new Map(library.INTEGRATIONS.flatMap((it) => Object.entries(it.scopes)));
@@ -70,7 +82,8 @@ function addKeyCreate(key: Command, sessionOf: SessionOf): void {
             "\n",
           ),
         );
-      const secret = new library.ApiKeys(db).create(name, scopes);
+      const quota = flags.captureQuota === undefined ? undefined : parseQuota(flags.captureQuota);
+      const secret = new library.ApiKeys(db).create(name, scopes, quota);
       if (session.isJson) return session.out.record({ name, scopes, key: secret });
       session.io.err("Store this API key now. It cannot be shown again.\n");
       session.io.out(`${secret}\n`);
@@ -78,21 +91,44 @@ function addKeyCreate(key: Command, sessionOf: SessionOf): void {
   );
 }
 
+function addKeySetQuota(key: Command, sessionOf: SessionOf): void {
+  const command = defineTask(key, "set-quota <name> <size>", {
+    summary: "Change the total size of the EPCIS documents that an API key may capture",
+    examples: ["integrations key set-quota acme 2GiB --as mia"],
+  });
+  onRead(
+    withIntegrationFlags(command),
+    sessionOf,
+    (task, name: string, size: string, flags: IntegrationFlags) =>
+      withDatabase(task.session, flags, (db, { library }) => {
+        const captureQuotaBytes = parseQuota(size);
+        new library.ApiKeys(db).setCaptureQuota(name, captureQuotaBytes);
+        const message = `The capture quota of ${name} is now ${formatSize(captureQuotaBytes)}.`;
+        task.done({ message, fields: { name, captureQuotaBytes } });
+      }),
+  );
+}
+
 function addKeyTasks(parent: Command, sessionOf: SessionOf): void {
   const key = parent.command("key").description("Manage the API keys of the integration server");
   addKeyCreate(key, sessionOf);
+  addKeySetQuota(key, sessionOf);
   const list = defineTask(key, "list", {
     summary: "List the API keys",
     examples: ["integrations key list --as mia"],
   });
   onRead(withIntegrationFlags(withCsv(list)), sessionOf, ({ session, out }, flags: IntegrationFlags) =>
-    withDatabase(session, flags, (db, { library }) =>
+    withDatabase(session, flags, (db, { library }) => {
+      const jobs = new library.CaptureJobs(db);
+      const rows = new library.ApiKeys(db)
+        .list()
+        .map((it) => ({ ...it, scopes: it.scopes.join(" "), capturedBytes: jobs.usedBytes(it.name) }));
       out.list(
-        ["name", "scopes", "created"],
-        new library.ApiKeys(db).list().map((it) => ({ ...it, scopes: it.scopes.join(" ") })),
+        ["name", "scopes", "created", "capturedBytes", "captureQuotaBytes"],
+        rows,
         "No API keys. Create one with `touchmark integrations key create`.",
-      ),
-    ),
+      );
+    }),
   );
   const revoke = defineTask(key, "revoke <name>", {
     summary: "Revoke an API key and stop its webhooks",

@@ -1,6 +1,8 @@
 /** N-587: the durable queue of capture jobs, and the organisation's files that may hold captures (N-589). */
-import { type Id, toId } from "@touchmark/client";
+import { FILE_CHARGE_BYTES_MIN, formatSize, type Id, toId } from "@touchmark/client";
+import type { ApiKey } from "../server/api-keys.ts";
 import type { Database, Row } from "../server/database.ts";
+import { HttpError } from "../server/http-error.ts";
 import type { Capture } from "./capture-file.ts";
 
 /** A job is running while it has `content`. It has a `file` once that is replicated. */
@@ -10,6 +12,7 @@ const TABLES = `
     errors TEXT NOT NULL DEFAULT '[]', content TEXT);
   CREATE INDEX IF NOT EXISTS epcis_jobs_partner ON epcis_jobs (partner);
   CREATE INDEX IF NOT EXISTS epcis_jobs_running ON epcis_jobs (partner) WHERE finished_at IS NULL;
+  CREATE TABLE IF NOT EXISTS epcis_usage (partner TEXT PRIMARY KEY, bytes INTEGER NOT NULL);
   CREATE TABLE IF NOT EXISTS epcis_anchors (
     seq INTEGER PRIMARY KEY, file BLOB NOT NULL, failures INTEGER NOT NULL DEFAULT 0,
     retry_at INTEGER NOT NULL DEFAULT 0)`;
@@ -49,6 +52,11 @@ function jobOf(row: Row): CaptureJob {
   };
 }
 
+/** The ledger charges a small file the same minimum. */
+function chargeOf(content: string): number {
+  return Math.max(Buffer.byteLength(content), FILE_CHARGE_BYTES_MIN);
+}
+
 export class CaptureJobs {
   private readonly db: Database;
 
@@ -57,10 +65,30 @@ export class CaptureJobs {
     db.define(TABLES);
   }
 
-  /** Replaces a failed job for the same content. */
+  /** Replaces a failed job for the same content. Every job counts towards the quota, because a failed one takes space too. */
   add({ id, partner, content }: Capture, createdAt: string): void {
     const statement = "REPLACE INTO epcis_jobs (id, partner, created_at, content) VALUES (?, ?, ?, ?)";
-    this.db.run(statement, [id, partner, createdAt, content]);
+    const charge =
+      "INSERT INTO epcis_usage VALUES (?, ?) ON CONFLICT DO UPDATE SET bytes = bytes + excluded.bytes";
+    this.db.transaction(() => {
+      this.db.run(statement, [id, partner, createdAt, content]);
+      this.db.run(charge, [partner, chargeOf(content)]);
+    });
+  }
+
+  usedBytes(partner: string): number {
+    return Number(this.db.get("SELECT bytes FROM epcis_usage WHERE partner = ?", [partner])?.["bytes"] ?? 0);
+  }
+
+  /** Throws `HttpError` if the capture does not fit in the key's quota. */
+  checkQuota({ name, captureQuotaBytes }: ApiKey, { content }: Capture): void {
+    const [used, needed] = [this.usedBytes(name), chargeOf(content)];
+    if (used + needed <= captureQuotaBytes) return;
+    throw new HttpError(
+      413,
+      "CAPTURE_QUOTA_EXCEEDED",
+      `The document needs ${formatSize(needed)}, but your API key has used ${formatSize(used)} of its capture quota of ${formatSize(captureQuotaBytes)}. Ask the server's operator to run \`touchmark integrations key set-quota ${name} SIZE\`.`,
+    );
   }
 
   find(id: string): CaptureJob | undefined {

@@ -92,6 +92,7 @@ class CaptureApi {
     const { jobs } = this.repository;
     const capture = parseCapture(captureContent(caller.name, document));
     if (jobs.find(capture.id)?.errors.length === 0) return capture;
+    jobs.checkQuota(caller, capture);
     if (jobs.countRunning(caller.name) >= RUNNING_JOBS_PER_KEY_MAX) {
       const detail = `Your API key has ${RUNNING_JOBS_PER_KEY_MAX} running capture jobs. Wait until some have finished.`;
       throw new HttpError(429, "TOO_MANY_CAPTURES", detail);

@@ -1,6 +1,6 @@
 /** N-582: turns the server's log of ledger events into stored EPCIS events. */
 import { setImmediate } from "node:timers/promises";
-import { equalBytes, type Id, isTraceEvent } from "@touchmark/client";
+import { equalBytes, type Id, InputError, isTraceEvent } from "@touchmark/client";
 import { measuredLotsOf, type SearchTerm, searchTermsOf, toEpcisEvent } from "@touchmark/standards";
 import type { LoggedEvent } from "../server/event-log.ts";
 import type { ServerContext } from "../server/integration.ts";
@@ -38,16 +38,31 @@ export function indexEvent(
   store.addLedgerEvent(mapped, byRecord);
 }
 
+function indexedSeq({ db }: Pick<ServerContext, "db">): number {
+  return Number(db.get("SELECT seq FROM epcis_indexer")?.["seq"]);
+}
+
+/** Keeps the log from pruning events before they are indexed. Throws if it has already done so. */
+export function retainUnindexedEvents(server: Pick<ServerContext, "db" | "events">): void {
+  const { db, events } = server;
+  db.define(`CREATE TABLE IF NOT EXISTS epcis_indexer (seq INTEGER NOT NULL);
+    INSERT INTO epcis_indexer SELECT 0 WHERE NOT EXISTS (SELECT * FROM epcis_indexer)`);
+  if (events.prunedSeq > indexedSeq(server))
+    throw new InputError(
+      "EPCIS needs ledger events that the server pruned while EPCIS was disabled",
+      "Use a new data directory, or set `epcis.enabled` to false.",
+    );
+  events.addReader({ doneSeq: () => indexedSeq(server) });
+}
+
 export async function indexLedger(
   server: ServerContext,
   repository: Repository,
   signal: AbortSignal,
 ): Promise<void> {
   const { db, events, client, organisation } = server;
-  db.define(`CREATE TABLE IF NOT EXISTS epcis_indexer (seq INTEGER NOT NULL);
-    INSERT INTO epcis_indexer SELECT 0 WHERE NOT EXISTS (SELECT * FROM epcis_indexer)`);
   while (!signal.aborted) {
-    const seq = Number(db.get("SELECT seq FROM epcis_indexer")?.["seq"]);
+    const seq = indexedSeq(server);
     await events.waitAfter(seq, signal);
     const batch = events.read(seq, BATCH_SIZE);
     for (const lot of batch.flatMap(measuredLotsOf)) await repository.facts.loadLotUnit(client, lot);

@@ -5,7 +5,7 @@ import { captureEndpoints } from "./capture-routes.ts";
 import { CaptureWorker } from "./capture-worker.ts";
 import { EventStore } from "./event-store.ts";
 import { addEndpoints, CAPTURE_SCOPE, READ_SCOPE } from "./http.ts";
-import { indexLedger } from "./indexer.ts";
+import { indexLedger, retainUnindexedEvents } from "./indexer.ts";
 import { StoredFacts } from "./ledger-facts.ts";
 import { namedQueryEndpoints } from "./named-queries.ts";
 import { queryEndpoints } from "./query-routes.ts";
@@ -29,6 +29,7 @@ export const epcis: Integration = {
       );
     return (server) => {
       if (!isEnabled) return;
+      retainUnindexedEvents(server);
       const { db } = server;
       const repository = { store: new EventStore(db), facts: new StoredFacts(db), jobs: new CaptureJobs(db) };
       const worker = new CaptureWorker(server, repository, isEncrypted);

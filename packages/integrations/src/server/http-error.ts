@@ -24,6 +24,11 @@ function fromNodeError({ status, code }: ApiError): HttpError {
   return new HttpError(503, "LEDGER_UNAVAILABLE", `The node returned ${code}. Try again later.`);
 }
 
+const INPUT_ERROR_STATUSES = new Map([
+  ["NOT_FOUND", 404],
+  ["CURSOR_PRUNED", 410],
+]);
+
 /** Returns undefined for an internal error. */
 export function toHttpError(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error;
@@ -37,7 +42,7 @@ export function toHttpError(error: unknown): HttpError | undefined {
     );
   if (error instanceof InputError)
     return new HttpError(
-      error.code === "NOT_FOUND" ? 404 : 400,
+      INPUT_ERROR_STATUSES.get(error.code) ?? 400,
       error.code,
       `${error.message}. ${error.advice}`,
     );

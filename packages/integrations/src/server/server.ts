@@ -13,6 +13,7 @@ import { Background } from "./background.ts";
 import { Database, lockDirectory } from "./database.ts";
 import { followEvents } from "./event-follower.ts";
 import { EventLog } from "./event-log.ts";
+import { pruneEvents } from "./event-retention.ts";
 import { HttpServer } from "./http.ts";
 import type { Integration, Logger, ServerContext } from "./integration.ts";
 import { readSettings, type ServerSettings, type SettingDefaults } from "./settings.ts";
@@ -121,6 +122,10 @@ export async function startServer(
     };
     addCore(context, background, organisation, header.height);
     for (const start of features) await start(context);
+    // Pruning starts last, when every feature has registered as a reader of the log.
+    const { eventRetentionMs } = settings;
+    if (eventRetentionMs !== undefined)
+      background.start("event retention", (signal) => pruneEvents(context.events, eventRetentionMs, signal));
     await http.listen();
     return { stop };
   } catch (error) {

@@ -1,6 +1,6 @@
 /** N-521: the top-level keys of the configuration file. */
 import { isIP } from "node:net";
-import type { ConfigSection } from "@touchmark/client";
+import { type ConfigSection, DAY, Duration, MILLISECOND, SECOND } from "@touchmark/client";
 import ipaddr from "ipaddr.js";
 
 export interface ServerSettings {
@@ -17,6 +17,8 @@ export interface ServerSettings {
   readonly requestsPerMinute: number;
   /** Whether a new event log starts at the genesis or at the latest block. */
   readonly history: "all" | "none";
+  /** How long the event log keeps an event after receiving it. Undefined keeps every event. */
+  readonly eventRetentionMs: number | undefined;
 }
 
 export interface SettingDefaults {
@@ -29,6 +31,8 @@ const DEFAULT_PORT = 7800;
 const PORT_MAX = 65_535;
 const DEFAULT_REQUESTS_PER_MINUTE = 120;
 const REQUESTS_PER_MINUTE_MAX = 1_000_000;
+const DEFAULT_EVENT_RETENTION = Duration.of(30n * DAY);
+const EVENT_RETENTION_MAX = Duration.of(3_650n * DAY);
 
 export function isLoopback(address: string): boolean {
   return ipaddr.isValid(address) && ipaddr.process(address).range() === "loopback";
@@ -59,6 +63,12 @@ function readOrigin(config: ConfigSection, key: string): string | undefined {
     : config.fail(key, `expected a URL without a path, such as ${origin}`);
 }
 
+function readRetentionMs(config: ConfigSection): number | undefined {
+  const key = "event-retention";
+  if (config.text(key) === "forever") return undefined;
+  return Number((config.duration(key, SECOND, EVENT_RETENTION_MAX) ?? DEFAULT_EVENT_RETENTION) / MILLISECOND);
+}
+
 export function readSettings(config: ConfigSection, defaults: SettingDefaults): ServerSettings {
   const host =
     config.parsed("host", "an IP address", (it) => (isIP(it) === 0 ? undefined : it)) ?? DEFAULT_HOST;
@@ -86,5 +96,6 @@ export function readSettings(config: ConfigSection, defaults: SettingDefaults): 
     requestsPerMinute:
       config.integer("requests-per-minute", 1, REQUESTS_PER_MINUTE_MAX) ?? DEFAULT_REQUESTS_PER_MINUTE,
     history: config.choice("history", ["all", "none"]) ?? "all",
+    eventRetentionMs: readRetentionMs(config),
   };
 }

@@ -4,6 +4,7 @@ import type { ApiKey } from "../server/api-keys.ts";
 import type { Call, Integration, Route } from "../server/integration.ts";
 import { startCursor } from "./cursor.ts";
 import { deliverWebhooks } from "./delivery.ts";
+import { retainUndeliveredEvents } from "./retention.ts";
 import { Sender } from "./send.ts";
 import { readWebhookSettings } from "./settings.ts";
 import { WebhookStore } from "./store.ts";
@@ -90,6 +91,7 @@ export const webhooks: Integration = {
     const { policy, retryForMs } = readWebhookSettings(config);
     return ({ db, events, log, client, route, background }) => {
       const store = new WebhookStore(db);
+      retainUndeliveredEvents(store, events, log);
       for (const it of routesOf(store, policy)) route(it);
       const timer = { ...systemTimer, nowMs: () => Date.now() };
       const options = {

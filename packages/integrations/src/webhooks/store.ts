@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { InputError } from "@touchmark/client";
 import { API_KEYS_TABLE } from "../server/api-keys.ts";
 import type { Database, Row } from "../server/database.ts";
+import { EventLog } from "../server/event-log.ts";
 import { checkCursor } from "./cursor.ts";
 import { checkFilter, type Filter } from "./filter.ts";
 import { newSecret } from "./message.ts";
@@ -12,7 +13,7 @@ export interface Webhook extends Filter {
   readonly url: string;
   /** The name of the API key that created it. Undefined if the operator did. */
   readonly owner: string | undefined;
-  readonly status: "active" | "retrying" | "failed";
+  readonly status: "active" | "retrying" | "failed" | "expired";
   /** Every selected event up to this cursor has been delivered. */
   readonly cursor: string;
   readonly delivered: number;
@@ -29,7 +30,7 @@ export interface NewWebhook extends Filter, Pick<Webhook, "url" | "owner" | "cur
 const WEBHOOKS_PER_OWNER_MAX = 32;
 const ID_BYTES = 8;
 const PREVIOUS_SECRET_MS = 24 * 3_600_000;
-const HEALTHY = "attempts = 0, error = NULL, failing_since = NULL, next_attempt = NULL";
+const HEALTHY = "attempts = 0, error = NULL, failing_since = NULL, next_attempt = NULL, is_expired = 0";
 /** Revoking an API key also ends the deliveries that it asked for. */
 const SELECT = `SELECT * FROM webhooks
   WHERE (owner IS NULL OR owner IN (SELECT name FROM api_keys WHERE NOT is_revoked))`;
@@ -37,7 +38,8 @@ const SELECT = `SELECT * FROM webhooks
 function webhookOf(row: Row): Webhook {
   const optional = (name: string) => (row[name] === null ? undefined : String(row[name]));
   const words = (name: string) => String(row[name]).split(" ").filter(Boolean);
-  const failure = row["next_attempt"] === null ? "failed" : "retrying";
+  const ended = row["is_expired"] === 1 ? "expired" : "failed";
+  const failure = row["next_attempt"] === null ? ended : "retrying";
   return {
     id: String(row["id"]),
     url: String(row["url"]),
@@ -56,14 +58,16 @@ function webhookOf(row: Row): Webhook {
 
 export class WebhookStore {
   private readonly db: Database;
+  private readonly log: EventLog;
 
   constructor(db: Database) {
     this.db = db;
+    this.log = new EventLog(db);
     db.define(`${API_KEYS_TABLE}; CREATE TABLE IF NOT EXISTS webhooks (
       id TEXT PRIMARY KEY, url TEXT NOT NULL, owner TEXT, events TEXT NOT NULL, about TEXT NOT NULL,
       secret TEXT NOT NULL, previous_secret TEXT, previous_until INTEGER NOT NULL DEFAULT 0,
       cursor TEXT NOT NULL, delivered INTEGER NOT NULL DEFAULT 0, attempts INTEGER NOT NULL DEFAULT 0,
-      error TEXT, failing_since TEXT, next_attempt TEXT)`);
+      error TEXT, failing_since TEXT, next_attempt TEXT, is_expired INTEGER NOT NULL DEFAULT 0)`);
   }
 
   add({ url, owner, events, about, cursor }: NewWebhook): Webhook & { readonly secret: string } {
@@ -72,10 +76,14 @@ export class WebhookStore {
     if (this.list().filter((it) => it.owner === owner).length >= WEBHOOKS_PER_OWNER_MAX)
       throw new InputError(`you already have ${WEBHOOKS_PER_OWNER_MAX} webhooks`, "Remove one first.");
     const [id, secret] = [`wh_${randomBytes(ID_BYTES).toString("hex")}`, newSecret()];
-    this.db.run(
-      "INSERT INTO webhooks (id, url, owner, events, about, secret, cursor) VALUES (?, ?, ?, ?, ?, ?, ?)",
-      [id, url, owner ?? null, events.join(" "), about.join(" "), secret, cursor],
-    );
+    // The server prunes in another process, so the check and the change share a transaction.
+    this.db.transaction(() => {
+      this.log.requireRetained(cursor);
+      this.db.run(
+        "INSERT INTO webhooks (id, url, owner, events, about, secret, cursor) VALUES (?, ?, ?, ?, ?, ?, ?)",
+        [id, url, owner ?? null, events.join(" "), about.join(" "), secret, cursor],
+      );
+    });
     return { ...this.getOrThrow(id), secret };
   }
 
@@ -106,11 +114,16 @@ export class WebhookStore {
   /** Clears a failure. With a cursor, delivery continues after it, which repeats or skips events. */
   resume({ id }: Webhook, cursor: string | undefined): Webhook {
     if (cursor !== undefined) checkCursor(cursor);
-    this.db.run(`UPDATE webhooks SET ${HEALTHY}, cursor = coalesce(?, cursor) WHERE id = ?`, [
-      cursor ?? null,
-      id,
-    ]);
-    return this.getOrThrow(id);
+    return this.db.transaction(() => {
+      const next = cursor ?? this.getOrThrow(id).cursor;
+      this.log.requireRetained(next);
+      this.db.run(`UPDATE webhooks SET ${HEALTHY}, cursor = ? WHERE id = ?`, [next, id]);
+      return this.getOrThrow(id);
+    });
+  }
+
+  expire({ id }: Webhook): void {
+    this.db.run("UPDATE webhooks SET is_expired = 1 WHERE id = ?", [id]);
   }
 
   /** Messages carry both signatures for a day, so that the receiver can switch without a gap. */

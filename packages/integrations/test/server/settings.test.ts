@@ -12,6 +12,11 @@ test("N-521 an empty configuration serves on loopback", () => {
   expect(settingsOf("")).toMatchObject({ host: "127.0.0.1", publicUrl: "http://127.0.0.1:7800" });
 });
 
+test("events are kept for 30 days, for the configured time, or forever", () => {
+  const texts = ["", "event-retention: 2h", "event-retention: forever"];
+  expect(texts.map((it) => settingsOf(it).eventRetentionMs)).toEqual([30 * 86_400_000, 7_200_000, undefined]);
+});
+
 test.each([
   ["host: 0.0.0.0\npublic-url: https://id.example", "API keys would cross the network unencrypted"],
   ["host: 0.0.0.0\ntrusted-proxies: [10.0.0.0/8]", "public-url: this key is required"],
