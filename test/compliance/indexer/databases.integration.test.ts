@@ -6,6 +6,7 @@ import { openDatabase } from "../../../packages/node/test/indexer/indexed-node.t
 import { claimPorts } from "../../support/ports.ts";
 import { PostgresServer } from "../../support/postgres.ts";
 import { catalogueSuite } from "./catalogue-suite.ts";
+import { comparisonSuite } from "./comparison-suite.ts";
 import {
   caughtUp,
   EVENTUALLY,
@@ -67,6 +68,7 @@ test.each([
 describe("PostgreSQL", () => {
   indexingSuite(newPostgres);
   catalogueSuite(newPostgres);
+  comparisonSuite(newPostgres);
   productionSuite(newPostgres);
   maintenanceSuite(newPostgres);
   recallSuite(newPostgres);

@@ -12,6 +12,7 @@ import {
 } from "../../../packages/node/test/indexer/indexed-node.ts";
 import { MemoryChain } from "../../../packages/node/test/indexer/memory-chain.ts";
 import { plantedDesigner } from "../../../packages/node/test/indexer/planted-designs.ts";
+import { differenceIn } from "./difference.ts";
 import { eventCountsIn, PlayedStory, stateRowsIn } from "./stories.ts";
 
 /** Creates an empty database for one test. */
@@ -48,13 +49,16 @@ async function scannedRows(chain: MemoryChain, database: NewDatabase): Promise<r
 
 /** Checks that following the story block by block gives the same rows as a scan of its final state. */
 export async function expectSameAsScan(it: PlayedStory, database: NewDatabase): Promise<void> {
-  const node = await caughtUp(it.chain(0), await database());
+  const settings = await database();
+  const node = await caughtUp(it.chain(0), settings);
   for (const block of it.ledger.blocks) {
     node.chain.append(block);
     expect(await node.catchUp(), `${node.warnings}`).toBe("ready");
   }
   expect(await stateRowsIn(node.indexer)).toEqual(await scannedRows(it.chain(), database));
   expect(await eventCountsIn(node.indexer)).toEqual(it.eventCounts);
+  await node.indexer.close();
+  expect(await differenceIn(settings, it.chain())).toBeUndefined();
 }
 
 export function indexingSuite(database: NewDatabase): void {

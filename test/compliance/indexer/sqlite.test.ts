@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { catalogueSuite } from "./catalogue-suite.ts";
+import { comparisonSuite } from "./comparison-suite.ts";
 import { indexingSuite, startNode, story } from "./indexing-suite.ts";
 import { maintenanceSuite } from "./maintenance-suite.ts";
 import { productionSuite } from "./production-suite.ts";
@@ -14,6 +15,7 @@ describe("N-207 N-208 N-209 production", () => productionSuite(newSqlite));
 describe("N-300 N-301 maintenance", () => maintenanceSuite(newSqlite));
 describe("N-310 N-311 N-312 N-313 N-315 N-316 recalls", () => recallSuite(newSqlite));
 describe("N-290 N-291 N-292 N-342 N-432 statements", () => statementSuite(newSqlite));
+describe("comparison with the ledger", () => comparisonSuite(newSqlite));
 
 test("N-203, N-408 a corrupt file is replaced by a rebuild, with a warning", async () => {
   const settings = await newSqlite();

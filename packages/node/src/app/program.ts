@@ -16,6 +16,7 @@ import { repairChain } from "../admin/repair/repair.ts";
 import { rollback } from "../admin/replay.ts";
 import { importSnapshot } from "../admin/snapshot.ts";
 import { formatVerifySummary, verifyChain } from "../admin/verify.ts";
+import { formatIndexSummary, verifyIndex } from "../admin/verify-index.ts";
 import { parsePeerFlag } from "../config/config.ts";
 import { createHome, openHome, resolveHome } from "../config/home.ts";
 import { loadHomeModules } from "../config/home-modules.ts";
@@ -223,20 +224,34 @@ function addNodeCommands(run: Invocation, options: NodeOptions): void {
     .action(async (flags: NewKeyFlags) => run.print(await recoverHome(run.home, run.newPassphrase(flags))));
 }
 
+interface VerifyFlags {
+  readonly snapshot?: string;
+  readonly signatures?: true;
+  readonly rebuildIndex?: true;
+}
+
 function addChainCommands(run: Invocation): void {
   const { program, io } = run;
   program
     .command("verify")
-    .description("replay the blocks of a stopped node and compare the results")
+    .description("replay the blocks of a stopped node, and compare the results and the search index")
     .option(...BASE_SNAPSHOT)
     .option("--signatures", "also verify the signature of every transaction")
-    .action(async ({ snapshot, signatures }: { readonly snapshot?: string; readonly signatures?: true }) => {
+    .option("--rebuild-index", "rebuild the search index if it differs from the ledger")
+    .action(async ({ snapshot, signatures, rebuildIndex }: VerifyFlags) => {
       const options = { home: run.home, snapshot, checkSignatures: signatures === true };
       const summary = await verifyChain(options, ({ height, to, blocksPerSecond }) =>
         io.err(`verify: height ${height} of ${to}, ${blocksPerSecond} blocks/s\n`),
       );
-      run.print(summary, formatVerifySummary(summary));
-      if (summary.difference !== undefined) run.exitCode = EXIT.mismatch;
+      if (!run.flags.json) io.out(`${formatVerifySummary(summary)}\n`);
+      // Only an intact ledger can show whether the index is correct.
+      const index =
+        summary.difference === undefined
+          ? await verifyIndex({ home: run.home, env: io.env, rebuild: rebuildIndex === true })
+          : undefined;
+      if (run.flags.json) run.print({ ...summary, index });
+      else if (index !== undefined) io.out(`${formatIndexSummary(index)}\n`);
+      if (index === undefined || index.status === "differs") run.exitCode = EXIT.mismatch;
     });
   program
     .command("audit")

@@ -4,18 +4,16 @@ import { type Digest, decode, type Height, isRejection } from "@touchmark/core";
 import type { Metrics } from "../telemetry/metrics.ts";
 import { BlockList } from "./block-list.ts";
 import type { Content } from "./content.ts";
-import { DirectoryStore, storeDirectoryOf } from "./directory-store.ts";
 import { Downloads } from "./downloads.ts";
 import { FilePeers } from "./file-peers.ts";
 import { fileRequest } from "./file-protocol.ts";
-import type { FileSettings } from "./file-settings.ts";
+import { type FileSettings, openFileStore } from "./file-settings.ts";
 import { FileTelemetry } from "./file-telemetry.ts";
 import { LocalCopies } from "./local-copies.ts";
 import { Maintenance } from "./maintenance.ts";
 import { PartialFiles } from "./partial-files.ts";
 import type { FileLedger, FileLog, FileNetwork } from "./ports.ts";
 import { Replicator } from "./replicator.ts";
-import { S3Store } from "./s3-store.ts";
 import { Throttle } from "./throttle.ts";
 import { Uploads } from "./uploads.ts";
 
@@ -49,7 +47,7 @@ export class FileService {
 
   constructor({ settings, ledger, network, metrics, log }: FileServiceOptions) {
     const { directory, replicate, bytesPerSecond } = settings;
-    const store = settings.s3 ? new S3Store(settings.s3) : new DirectoryStore(storeDirectoryOf(directory));
+    const store = openFileStore(settings);
     const partials = new PartialFiles(join(directory, "partial"), settings.freeBytesMin);
     const blocked = new BlockList(settings.blockList);
     const telemetry = new FileTelemetry(metrics, log);

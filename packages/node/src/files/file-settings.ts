@@ -1,6 +1,8 @@
 import type { OpenedHome } from "../config/home.ts";
 import { NodeError } from "../runtime/errors.ts";
-import type { S3Settings } from "./s3-store.ts";
+import { DirectoryStore, storeDirectoryOf } from "./directory-store.ts";
+import type { FileStore } from "./file-store.ts";
+import { type S3Settings, S3Store } from "./s3-store.ts";
 
 export interface FileSettings {
   /** Holds the partial files, and the store unless it is a bucket. */
@@ -31,6 +33,10 @@ export function fileSettingsOf(home: Home, env: Environment): FileSettings {
     freeBytesMin: config["files.min-free-mib"] * MIB,
     scrubIntervalMs: config["files.scrub-hours"] * HOUR_MS,
   };
+}
+
+export function openFileStore({ s3, directory }: FileSettings): FileStore {
+  return s3 ? new S3Store(s3) : new DirectoryStore(storeDirectoryOf(directory));
 }
 
 /** N-189: credentials come only from the environment, because backups and dumps contain the configuration. */

@@ -81,6 +81,18 @@ export type MetadataResult = { readonly digest: string } & (
   | { readonly status: "missing"; readonly retryAt: number }
 );
 
+/** The columns of `metadata` that follow from a valid file. */
+export function metadataColumns({ title, tags, file, description }: DesignMetadata) {
+  return {
+    status: "ok",
+    title,
+    title_key: nameKey(title),
+    tags: tags.join("\n"),
+    format: file.format,
+    description,
+  };
+}
+
 export async function storeMetadata(
   sql: Sql,
   state: StateView,
@@ -89,11 +101,12 @@ export async function storeMetadata(
   for (const result of results) {
     const where = "WHERE digest = ? AND status = 'missing'";
     if (result.status === "ok") {
-      const { title, tags, file, description } = result.metadata;
-      await sql.query(
-        `UPDATE metadata SET status = 'ok', title = ?, title_key = ?, tags = ?, format = ?, description = ? ${where}`,
-        [title, nameKey(title), tags.join("\n"), file.format, description, result.digest],
-      );
+      const columns = metadataColumns(result.metadata);
+      const assignments = Object.keys(columns).map((it) => `${it} = ?`);
+      await sql.query(`UPDATE metadata SET ${assignments.join(", ")} ${where}`, [
+        ...Object.values(columns),
+        result.digest,
+      ]);
     } else {
       const retryAt = result.status === "missing" ? result.retryAt : 0;
       await sql.query(`UPDATE metadata SET status = ?, attempts = attempts + 1, retry_at = ? ${where}`, [

@@ -34,7 +34,7 @@ const GROUP_RECEIPTS_MAX = 10_000;
 const GROUP_BLOCKS_MAX = 10_000;
 
 /** The index keeps these rows for as long as the node keeps their blocks. */
-const HISTORY_TABLES: readonly TableName[] = [
+export const HISTORY_TABLES: readonly TableName[] = [
   "events",
   "meter_readings",
   "unit_locations",
@@ -86,6 +86,11 @@ export class IndexWriter {
       if (pruned > Math.max(this.height, this.scanHeight)) return await this.restart();
       return await this.applyBlocks(Math.max(this.height, pruned), finalHeight);
     });
+  }
+
+  /** Applies every stored block. The chain must not grow meanwhile. */
+  async catchUp(): Promise<void> {
+    while (!this.hasReached(this.chain.height)) await this.step(this.chain.height);
   }
 
   rebuild(): Promise<void> {

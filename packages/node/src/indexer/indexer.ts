@@ -51,6 +51,16 @@ export async function openDatabase({ path, url }: IndexSettings): Promise<Databa
   return await (await import("./postgres.ts")).openPostgres(url);
 }
 
+export function isSqliteCorruption(error: unknown): boolean {
+  const code = error instanceof Error && "errcode" in error ? Number(error.errcode) : 0;
+  // The low byte of an extended result code is the primary code.
+  return SQLITE_CORRUPTION_CODES.includes(code & 255);
+}
+
+export function removeSqliteFiles(path: string): void {
+  for (const suffix of ["-wal", "-shm", ""]) rmSync(`${path}${suffix}`, { force: true });
+}
+
 /** One connection to the database, from opening it until the first failure. */
 interface Session {
   readonly database: Database;
@@ -110,9 +120,7 @@ export class Indexer implements Index {
 
   /** N-408: SQLite has no checksums, but it reports a file whose structure is damaged. */
   private rebuildIfCorrupt(error: unknown): void {
-    const code = error instanceof Error && "errcode" in error ? Number(error.errcode) : 0;
-    // The low byte of an extended result code is the primary code.
-    if (this.wantsRebuild || !SQLITE_CORRUPTION_CODES.includes(code & 255)) return;
+    if (this.wantsRebuild || !isSqliteCorruption(error)) return;
     this.options.log("warn", "the index file is damaged; rebuilding it", { error: `${error}` });
     this.rebuild();
   }
@@ -154,8 +162,7 @@ export class Indexer implements Index {
     const { chain, chainId, path } = this.options;
     const isRebuild = this.wantsRebuild;
     // Deleting the file also replaces one that is corrupt.
-    if (isRebuild && this.dialect === "sqlite")
-      for (const suffix of ["-wal", "-shm", ""]) rmSync(`${path}${suffix}`, { force: true });
+    if (isRebuild && this.dialect === "sqlite") removeSqliteFiles(path);
     const database = await openDatabase(this.options);
     try {
       const writer = await IndexWriter.open(database.writer, chain, chainId);

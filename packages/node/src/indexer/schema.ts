@@ -69,6 +69,12 @@ const TABLES = {
 
 export type TableName = keyof typeof TABLES;
 
+export const TABLE_NAMES = Object.keys(TABLES).filter((it): it is TableName => it in TABLES);
+
+export function columnsOf(table: TableName): readonly string[] {
+  return TABLES[table].match(/\w+(?= (?:TEXT|INTEGER)\b)/g) ?? [];
+}
+
 const INDEXES = {
   records_by_status: "records (kind, status, first_height)",
   records_by_name: "records (name_key) WHERE name_key IS NOT NULL",
@@ -124,13 +130,12 @@ export async function hasSchema(sql: Sql): Promise<boolean> {
 
 /** Empties the tables and keeps them, so that the grants and views of analysts survive a rebuild. */
 export async function clearTables(sql: Sql): Promise<void> {
-  for (const name of [...Object.keys(TABLES), "design_terms"])
+  for (const name of [...TABLE_NAMES, "design_terms"])
     await sql.query(`${sql.dialect === "sqlite" ? "DELETE FROM" : "TRUNCATE"} ${name}`);
 }
 
 export async function dropTables(sql: Sql): Promise<void> {
-  for (const name of [...Object.keys(TABLES), "design_terms"])
-    await sql.query(`DROP TABLE IF EXISTS ${name}`);
+  for (const name of [...TABLE_NAMES, "design_terms"]) await sql.query(`DROP TABLE IF EXISTS ${name}`);
 }
 
 export async function createTables(sql: Sql): Promise<void> {

@@ -39,6 +39,8 @@ const SETUP_ERRORS = {
   WAL_CHAIN_MISMATCH: "The WAL belongs to a different chain. Check the home directory and its genesis file.",
   REPLAY_BASE_MISSING:
     "No state is available to replay blocks from. Pass a snapshot within the stored block range with --snapshot.",
+  INDEX_UNCHECKED:
+    "Cannot check the search index. Fix the cause, or set TOUCHMARK_INDEX_ENABLED=false to verify only the ledger.",
   ROLLBACK_TOO_FAR:
     "Cannot roll back to that height. Choose a height in the available range, or restore from a backup or snapshot.",
   NO_CHECKPOINT:

@@ -8,6 +8,7 @@ import { Viewer } from "../../src/api/viewer.ts";
 import { Indexer, type IndexSettings } from "../../src/indexer/indexer.ts";
 import type { MemoryChain } from "./memory-chain.ts";
 
+export { compareIndex } from "../../src/indexer/compare.ts";
 export type { Row, Sql } from "../../src/indexer/database.ts";
 export { IndexWriter } from "../../src/indexer/index-writer.ts";
 export { type IndexSettings, openDatabase } from "../../src/indexer/indexer.ts";

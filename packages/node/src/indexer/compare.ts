@@ -1,0 +1,185 @@
+/** Finds changed values in an index by comparing it with a new index of the same chain. */
+import { METADATA_BYTES_MAX, parseMetadata } from "@touchmark/client";
+import { DIGEST_BYTES, hexToBytes, isRejection, toDigest } from "@touchmark/core";
+import { lastHeightOfSet } from "./block-sets.ts";
+import { metadataColumns } from "./catalogue.ts";
+import {
+  allOf,
+  type Condition,
+  insert,
+  type Row,
+  type Sql,
+  type SqlValue,
+  textIn,
+  toParameter,
+} from "./database.ts";
+import { HISTORY_TABLES, type IndexedChain, IndexWriter } from "./index-writer.ts";
+import type { ReadFile } from "./metadata-reader.ts";
+import { columnsOf, TABLE_NAMES } from "./schema.ts";
+
+export interface IndexComparison {
+  readonly chain: IndexedChain;
+  readonly chainId: string;
+  /** The index to check. It is not changed. */
+  readonly stored: Sql;
+  /** An empty SQLite database for the new index. */
+  readonly expected: Sql;
+  readonly readFile: ReadFile;
+}
+
+const PAGE_ROWS = 5_000;
+/** These columns only order lists. They depend on when a node indexed a record, so two correct indexes can differ. */
+const ORDER_COLUMNS = ["records.first_height", "records.first_position", "designs.number"];
+
+/** Part of an index. Its first column must be cheap to search by range. */
+interface Selection {
+  readonly table: string;
+  readonly columns: readonly string[];
+  readonly conditions: readonly Condition[];
+}
+
+/** Describes the first difference, or returns undefined if there is none. */
+export async function compareIndex(comparison: IndexComparison): Promise<string | undefined> {
+  const { chain, chainId, stored, expected, readFile } = comparison;
+  const damage = await structuralDamage(stored);
+  if (damage !== undefined) return damage;
+  // The stored index may lag behind the chain. It catches up in a transaction that is never committed.
+  await stored.query("BEGIN");
+  try {
+    await (await IndexWriter.open(withoutCommits(stored), chain, chainId)).catchUp();
+    const writer = await IndexWriter.open(expected, chain, chainId);
+    const wrongMetadata = await copyMetadata(stored, expected, readFile);
+    if (wrongMetadata !== undefined) return wrongMetadata;
+    await writer.catchUp();
+    for (const sql of [stored, expected]) await listTerms(sql);
+    for (const selection of selections(chain)) {
+      const difference = await compareRows(stored, expected, selection);
+      if (difference !== undefined) return difference;
+    }
+    return undefined;
+  } finally {
+    await stored.query("ROLLBACK");
+  }
+}
+
+/** Queries also use SQLite's own indexes, which can be damaged while the rows are intact. */
+async function structuralDamage(sql: Sql): Promise<string | undefined> {
+  if (sql.dialect !== "sqlite") return undefined;
+  const [row = {}] = await sql.query("PRAGMA integrity_check(1)");
+  const result = textIn(row, "integrity_check");
+  return result === "ok" ? undefined : `SQLite reports damage: ${result}`;
+}
+
+function withoutCommits(sql: Sql): Sql {
+  return {
+    dialect: sql.dialect,
+    query: (statement, parameters) =>
+      /^(?:BEGIN|COMMIT)\b/.test(statement) ? Promise.resolve([]) : sql.query(statement, parameters),
+  };
+}
+
+function toValue(value: unknown): SqlValue {
+  return value === null || value === undefined ? undefined : String(value);
+}
+
+/** The drivers return integers in different types, so rows are compared as text. */
+function textOf(row: Row): string {
+  return JSON.stringify(Object.values(row).map(toValue));
+}
+
+/**
+ * The ledger has only the digest of a design's metadata, and this node may not hold the file. The new index therefore
+ * starts with the stored metadata, which is checked against each file that the node does hold.
+ */
+async function copyMetadata(from: Sql, to: Sql, readFile: ReadFile): Promise<string | undefined> {
+  const statement = `SELECT * FROM metadata WHERE digest > ? ORDER BY digest LIMIT ${PAGE_ROWS}`;
+  for (let after = ""; ; ) {
+    const rows = await from.query(statement, [after]);
+    for (const row of rows)
+      if (!(await matchesFile(row, readFile)))
+        return `table metadata has the row ${textOf(row)}, which does not match the file with that digest`;
+    const copies = rows.map((row) =>
+      Object.fromEntries(Object.entries(row).map(([k, v]) => [k, toValue(v)])),
+    );
+    await insert(to, "metadata", copies);
+    const last = rows.at(-1);
+    if (last === undefined) return undefined;
+    after = textIn(last, "digest");
+  }
+}
+
+async function matchesFile(row: Row, readFile: ReadFile): Promise<boolean> {
+  const digest = hexToBytes(textIn(row, "digest"));
+  if (digest?.length !== DIGEST_BYTES) return false;
+  if (row["status"] === "missing") return row["title"] === null;
+  const bytes = await readFile(toDigest(digest), METADATA_BYTES_MAX);
+  if (bytes === undefined) return true;
+  const metadata = parseMetadata(bytes);
+  const columns = isRejection(metadata) ? { status: "invalid" } : metadataColumns(metadata);
+  return Object.entries(columns).every(([name, value]) => row[name] === toParameter(value));
+}
+
+/** Creates the temporary table `search_terms`, with one row for each term of each design. */
+async function listTerms(sql: Sql): Promise<void> {
+  if (sql.dialect === "sqlite")
+    await sql.query("CREATE VIRTUAL TABLE temp.vocabulary USING fts5vocab(main, design_terms, instance)");
+  const terms =
+    sql.dialect === "sqlite"
+      ? "vocabulary"
+      : "(SELECT rowid AS doc, unnest(terms) AS term FROM design_terms)";
+  await sql.query(
+    `CREATE TEMP TABLE search_terms AS SELECT d.id AS design, t.term FROM ${terms} t JOIN designs d ON d.number = t.doc`,
+  );
+  await sql.query("CREATE INDEX terms_by_design ON search_terms (design)");
+}
+
+/** A pruned chain cannot confirm the totals of events, or rows that cover blocks it no longer has. */
+function selections({ first }: IndexedChain): readonly Selection[] {
+  const isPruned = first > 1;
+  const tables = TABLE_NAMES.filter((it) => it !== "index_state" && it !== "metadata")
+    .filter((it) => !(isPruned && it === "event_counts"))
+    .map((table): Selection => {
+      const columns = columnsOf(table).filter((it) => !ORDER_COLUMNS.includes(`${table}.${it}`));
+      if (!HISTORY_TABLES.includes(table)) return { table, columns, conditions: [] };
+      const from = isPruned && table === "movement_blocks" ? lastHeightOfSet(first) + 1 : first;
+      const others = columns.filter((it) => it !== "height");
+      return { table, columns: ["height", ...others], conditions: isPruned ? [["height >= ?", from]] : [] };
+    });
+  return [...tables, { table: "search_terms", columns: ["design", "term"], conditions: [] }];
+}
+
+/** Compares one range of keys at a time, so that a table need not fit in memory. */
+async function compareRows(stored: Sql, expected: Sql, selection: Selection): Promise<string | undefined> {
+  const { table, columns, conditions } = selection;
+  const key = columns[0];
+  for (let lower: readonly Condition[] = []; ; ) {
+    const [rest, ...restParameters] = allOf([...conditions, ...lower]);
+    const [boundary] = await expected.query(
+      `SELECT ${key} AS last FROM ${table} WHERE ${rest} ORDER BY ${key} LIMIT 1 OFFSET ${PAGE_ROWS}`,
+      restParameters,
+    );
+    const last = toValue(boundary?.["last"]);
+    const upper: readonly Condition[] = last === undefined ? [] : [[`${key} <= ?`, last]];
+    const [where, ...parameters] = allOf([...conditions, ...lower, ...upper]);
+    const statement = `SELECT ${columns.join(", ")} FROM ${table} WHERE ${where}`;
+    const difference = firstDifference(
+      await stored.query(statement, parameters),
+      await expected.query(statement, parameters),
+    );
+    if (difference !== undefined) return `table ${table} (${columns.join(", ")}) ${difference}`;
+    if (last === undefined) return undefined;
+    lower = [[`${key} > ?`, last]];
+  }
+}
+
+function firstDifference(stored: readonly Row[], expected: readonly Row[]): string | undefined {
+  const surplus = new Map<string, number>();
+  for (const [rows, step] of [
+    [stored, 1],
+    [expected, -1],
+  ] as const)
+    for (const text of rows.map(textOf)) surplus.set(text, (surplus.get(text) ?? 0) + step);
+  const [extra, missing] = [1, -1].map((sign) => [...surplus].find(([, it]) => Math.sign(it) === sign)?.[0]);
+  const findings = [extra && `has the unexpected row ${extra}`, missing && `lacks the row ${missing}`];
+  return findings.filter((it) => it !== undefined).join(", and ") || undefined;
+}
