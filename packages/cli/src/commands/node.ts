@@ -14,7 +14,7 @@ const FORWARDED_COMMANDS: Readonly<Record<string, string>> = {
   signer: "Run a remote signer for a validator key",
   recover: "Generate a new validator key for a node that lost its WAL",
   start: "Run a node in the foreground",
-  verify: "Re-execute a stopped node's blocks and compare the results",
+  verify: "Re-execute a stopped node's blocks, and compare the results and the search index",
   repair: "Rebuild a stopped node's damaged data from its blocks and its peers",
   rollback: "Roll a stopped node's chain back to an earlier height",
   convert: "Convert a stopped node's data from the previous release's format",
