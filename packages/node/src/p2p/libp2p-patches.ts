@@ -1,6 +1,10 @@
 /**
  * N-440: workarounds for noise and yamux. Three reduce the cost of every small frame, and one prevents a crash.
  * Each replaces a library method. `test/p2p/libp2p-patches.test.ts` fails if one of them stops applying.
+ *
+ * Keep a patch only if it prevents a crash or saves at least 3 % of the transport's CPU time. A round trip of a
+ * 300-byte frame takes 22 % more without `joinParts`, 58 % more without `batchWindowUpdates`, and 73 % more
+ * without `avoidExceptions`.
  */
 import type { ConnectionProtector, MessageStream, Stream, StreamMuxerFactory } from "@libp2p/interface";
 
