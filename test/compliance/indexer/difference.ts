@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { bytesToHex } from "@touchmark/core";
 import { vi } from "vitest";
+import { temporaryDirectory } from "../../../packages/node/test/execution/threads.ts";
 import {
   compareIndex,
   type IndexSettings,
@@ -8,7 +9,6 @@ import {
   type Sql,
 } from "../../../packages/node/test/indexer/indexed-node.ts";
 import type { MemoryChain } from "../../../packages/node/test/indexer/memory-chain.ts";
-import { temporaryDirectory } from "../../../packages/node/test/execution/threads.ts";
 
 /** PostgreSQL releases the previous writer's lock only after it notices the closed connection. */
 const LOCK_TIMEOUT_MS = 100_000;
