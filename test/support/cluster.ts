@@ -26,7 +26,8 @@ export const NODES = 4;
 export const PARTIES = 4;
 /** Long enough that transactions do not expire on a slow host. The ledger allows at most 240 s. */
 const VALID_FOR = Duration.of(200n * SECOND);
-const TIMEOUT_MS = 600_000;
+const TIMEOUT_MS = 240_000;
+const POLL_INTERVAL_MS = 100;
 const MINTED = 100_000;
 
 /** The txids in hex of a block, given its first page. */
@@ -39,19 +40,20 @@ async function txidsOf(api: Api, { height, transactions, next }: BlockResponse):
 export class Cluster {
   private static readonly running: Cluster[] = [];
   readonly network: TestNetwork;
+  /** The APIs of the validators in the genesis. */
   readonly apis: readonly Api[];
   private readonly builders = new Map<Signer, TransactionBuilder>();
 
-  private constructor(network: TestNetwork) {
+  protected constructor(network: TestNetwork) {
+    Cluster.running.push(this);
     this.network = network;
-    this.apis = Array.from({ length: NODES }, (_, i) => new Api({ url: network.urlOf(i) }));
+    this.apis = network.validatorKeys.map((_, i) => new Api({ url: network.urlOf(i) }));
   }
 
   /** Initialises the nodes' homes without starting them. */
   static async create(): Promise<Cluster> {
     const network = new TestNetwork(NODES, PARTIES, await claimPorts());
     const cluster = new Cluster(network);
-    Cluster.running.push(cluster);
     await network.init();
     return cluster;
   }
@@ -102,7 +104,7 @@ export class Cluster {
 
   /** Submits to the given node first and fails over to the others. */
   async submitWithFailover(transaction: SignedTransaction, first: number): Promise<string> {
-    const apis = this.apis.map((_, i) => must(this.apis[(first + i) % NODES], "api"));
+    const apis = this.apis.map((_, i) => must(this.apis[(first + i) % this.apis.length], "api"));
     const outcome = await new Submitter({ apis }).submit(transaction, { timeoutMs: TIMEOUT_MS });
     return outcome.kind;
   }
@@ -121,7 +123,7 @@ export class Cluster {
         amount: Amount.of(MINTED),
       }),
     );
-    expect(await this.submit(this.builderOf(this.party(0)).build(...mints), 1)).toBe("ok");
+    expect(await this.submit(this.builderOf(this.party(0)).build(...mints), 0)).toBe("ok");
   }
 
   payment(from: number, to: number, amount: number): SignedTransaction {
@@ -142,11 +144,11 @@ export class Cluster {
     return all.map(({ items }) => items[0]?.balance.free ?? 0);
   }
 
-  async until(what: string, condition: () => Promise<boolean>): Promise<void> {
-    const deadline = Date.now() + 240_000;
-    while (!(await condition().catch(() => false))) {
+  async until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
+    const deadline = Date.now() + TIMEOUT_MS;
+    while (!(await Promise.resolve(condition()).catch(() => false))) {
       if (Date.now() > deadline) throw new Error(`timed out waiting for ${what}`);
-      await new Promise((resolve) => setTimeout(resolve, 50));
+      await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
     }
   }
 

@@ -7,6 +7,7 @@ import {
   buildGenesis,
   type EncryptionKeyPair,
   encryptionKeyPairOf,
+  genesisParameter,
   ledgerSecretToText,
   newLedgerSecret,
 } from "@touchmark/client";
@@ -22,10 +23,12 @@ import {
   secretKeyFromSeed,
 } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
+import { parsePeerFlag } from "../../packages/node/src/config/config.ts";
+import { createHome } from "../../packages/node/src/config/home.ts";
+import { currentBundles } from "../../scripts/bundle-cache.ts";
 
 /** Node's compile cache, which shortens the start of each node process. */
 const COMPILE_CACHE = join(import.meta.dirname, "../../node_modules/.cache/compiled");
-const NODE_MAIN = join(import.meta.dirname, "../../scripts/touchmark-node.ts");
 /** Generous, so that the speed of the host never decides a test. */
 const HEALTHY_WITHIN_MS = 240_000;
 
@@ -48,6 +51,10 @@ export interface StartOptions {
 
 /** The offset of the P2P port from a node's port base. */
 const P2P_PORT_OFFSET = 1;
+
+function addressAt(port: number): string {
+  return `/ip4/127.0.0.1/tcp/${port}`;
+}
 
 interface PeerOptions {
   readonly peers: readonly number[];
@@ -73,6 +80,7 @@ export class TestNetwork {
   readonly directory = mkdtempSync(join(tmpdir(), "touchmark-"));
   readonly genesis: BuiltGenesis;
   readonly secret = newLedgerSecret();
+  private readonly genesisFile = join(this.directory, "genesis.json");
   private readonly secretFile = join(this.directory, "genesis.secret");
   /** Accounts that pay each other. The first one is the currency issuer. */
   readonly parties: readonly Signer[];
@@ -83,9 +91,12 @@ export class TestNetwork {
   /** Set this before `init` to test members mode. */
   access: "public" | "members" = "public";
   private readonly nodes: NodeProcess[];
+  /** The bundle itself starts faster than `scripts/touchmark-node.ts`, which first checks that it is current. */
+  readonly main = join(currentBundles(), "touchmark-node.mjs");
   private readonly env = { NODE_COMPILE_CACHE: COMPILE_CACHE, ...process.env };
 
-  constructor(validators: number, parties: number, portBase: number) {
+  /** With `hasFastPeriods`, a validator joins in seconds instead of minutes (L-39). */
+  constructor(validators: number, parties: number, portBase: number, { hasFastPeriods = false } = {}) {
     const signers = Array.from({ length: parties }, (_, i) => nativeSigner(keyOf(100 + i)));
     this.parties = signers;
     const keys = Array.from({ length: validators }, (_, i) => keyOf(i + 1));
@@ -115,8 +126,9 @@ export class TestNetwork {
       })),
       currencies: [{ code: "EUR", decimals: 2, issuer, attestor }],
       fund,
+      parameters: hasFastPeriods ? [genesisParameter("fastPeriods", "1", true)] : [],
     });
-    writeFileSync(join(this.directory, "genesis.json"), JSON.stringify(this.genesis.json));
+    writeFileSync(this.genesisFile, JSON.stringify(this.genesis.json));
     writeFileSync(this.secretFile, ledgerSecretToText(this.secret));
     this.nodes = keys.map((key, i) => ({
       home: join(this.directory, `node-${i}`),
@@ -143,7 +155,7 @@ export class TestNetwork {
     return this.nodes.map(({ key }) => nativeSigner(key).publicKey).filter(isValidatorKey);
   }
 
-  /** Initializes a node's home with its original validator key. */
+  /** Initialises a node's home with its original validator key, without starting a process. */
   async initNode(i: number, { peers, peerPortOffset = P2P_PORT_OFFSET }: PeerOptions): Promise<void> {
     const node = must(this.nodes[i], "node");
     const keyFile = join(this.directory, `key-${i}.json`);
@@ -151,21 +163,34 @@ export class TestNetwork {
     await writeKeyFile(keyFile, node.key, undefined);
     rmSync(encryptionKeyPathOf(keyFile), { force: true });
     await addEncryptionKey(encryptionKeyPathOf(keyFile), custodianKeyOf(i));
-    const flags = this.homeFlags(node, { peers, peerPortOffset });
-    await this.run("init", "--home", node.home, ...flags, "--validator-key", keyFile);
+    const announce = { "p2p.announce": addressAt(node.portBase + peerPortOffset) };
+    await createHome({
+      home: node.home,
+      genesisFile: this.genesisFile,
+      secretFile: this.secretFile,
+      validatorKeyFile: keyFile,
+      passphrase: undefined,
+      settings: {
+        "port-base": `${node.portBase}`,
+        "api.access": this.access,
+        ...(peerPortOffset !== P2P_PORT_OFFSET && announce),
+      },
+      peers: peers.map((it) => parsePeerFlag(this.peerFlagOf(it, peerPortOffset))),
+    });
   }
 
   /** Adds a follower with a new key and the given peers. Returns its index. */
   add(peers: readonly number[], ...flags: readonly string[]): number {
-    const i = this.nodes.length;
-    this.addHome(join(this.directory, `node-${i}`));
-    const node = must(this.nodes[i], "node");
-    this.command(i, "init", ...this.homeFlags(node, { peers }), "--insecure-plain-keys", ...flags);
+    const i = this.addHome();
+    const files = ["--genesis", this.genesisFile, "--ledger-secret", this.secretFile];
+    const settings = ["--port-base", `${this.portOf(i)}`, "--api-access", this.access];
+    const listed = peers.flatMap((it) => ["--peer", this.peerFlagOf(it)]);
+    this.command(i, "init", ...files, ...settings, ...listed, "--insecure-plain-keys", ...flags);
     return i;
   }
 
-  /** Registers an existing home directory and assigns it ports. Start it with `--port-base`. */
-  addHome(home: string): number {
+  /** Registers a home directory and assigns it ports. Create it with `initNode`, or start it with `--port-base`. */
+  addHome(home = join(this.directory, `node-${this.nodes.length}`)): number {
     const i = this.nodes.length;
     const portBase = this.portOf(0) + 10 * i;
     this.nodes.push({ home, key: keyOf(i + 1), portBase, process: undefined, output: "", history: "" });
@@ -182,42 +207,25 @@ export class TestNetwork {
 
   /** Runs a `touchmark-node` command for one node and returns its output. */
   command(i: number, verb: string, ...flags: readonly string[]): string {
-    const args = [NODE_MAIN, verb, "--home", this.homeOf(i), ...flags];
+    const args = [this.main, verb, "--home", this.homeOf(i), ...flags];
     const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8", env: this.env });
     if (status !== 0) throw new Error(`${verb}: ${stderr}`);
     return stdout;
   }
 
-  private homeFlags(
-    { portBase }: NodeProcess,
-    { peers, peerPortOffset = P2P_PORT_OFFSET }: PeerOptions,
-  ): readonly string[] {
-    const reachedAt = (base: number) => `/ip4/127.0.0.1/tcp/${base + peerPortOffset}`;
-    const listed = peers.flatMap((i) => {
-      const { key, portBase: port } = must(this.nodes[i], "node");
-      return ["--peer", `${bytesToHex(nativeSigner(key).publicKey)}@${reachedAt(port)}`];
-    });
-    const text = peerPortOffset === P2P_PORT_OFFSET ? [] : ["--p2p-announce", reachedAt(portBase)];
-    const genesis = join(this.directory, "genesis.json");
-    return [
-      "--genesis",
-      genesis,
-      "--ledger-secret",
-      this.secretFile,
-      "--port-base",
-      String(portBase),
-      "--api-access",
-      this.access,
-      ...listed,
-      ...text,
-    ];
+  private peerFlagOf(i: number, portOffset = P2P_PORT_OFFSET): string {
+    return `${bytesToHex(this.signerOf(i).publicKey)}@${addressAt(this.portOf(i) + portOffset)}`;
+  }
+
+  p2pAddressOf(i: number): string {
+    return addressAt(this.portOf(i) + P2P_PORT_OFFSET);
   }
 
   /**
    * Runs a `touchmark-node` command asynchronously and returns its output. Rejects on a non-zero exit code.
    */
   run(...args: readonly string[]): Promise<string> {
-    const child = spawn(process.execPath, [NODE_MAIN, ...args], { stdio: "pipe", env: this.env });
+    const child = spawn(process.execPath, [this.main, ...args], { stdio: "pipe", env: this.env });
     let [out, err] = ["", ""];
     child.stdout.on("data", (chunk: Buffer) => {
       out += chunk.toString("utf8");
@@ -260,7 +268,7 @@ export class TestNetwork {
   /** Starts a node with extra environment variables or a wrapper command. */
   startWith(
     i: number,
-    { env = {}, wrapper = [], main = NODE_MAIN }: StartOptions,
+    { env = {}, wrapper = [], main = this.main }: StartOptions,
     ...flags: readonly string[]
   ): void {
     const node = must(this.nodes[i], "node");
@@ -337,6 +345,8 @@ export class TestNetwork {
       return Promise.resolve(child?.exitCode ?? null);
     const exited = new Promise<number | null>((resolve) => child.once("exit", (code) => resolve(code)));
     child.kill(signal);
+    // A process that a test has paused handles no signal until it continues.
+    child.kill("SIGCONT");
     return exited;
   }
 

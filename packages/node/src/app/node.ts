@@ -1,8 +1,10 @@
 import { setTimeout } from "node:timers/promises";
 import {
   type Chain,
+  checkParams,
   defaultParams,
   isValidatorKey,
+  type Params,
   type ReplicaConfig,
   startingPoint,
   type ValidatorKey,
@@ -75,6 +77,14 @@ const BLOCK_UNAVAILABLE_WARNING =
 export interface NodeOptions {
   /** Replaces the standard replica, to run a consensus fork. Called again on each restart in this process. */
   readonly createReplica?: ReplicaFactory | undefined;
+  /** Replaces the default intervals of snapshots and pruning. All nodes of a chain need the same values. */
+  readonly params?: Partial<Pick<Params, "snapshotEvery" | "retainedHeights">>;
+}
+
+function paramsOf({ genesis }: OpenedHome, options: NodeOptions): Params {
+  const params = { ...defaultParams(genesis.validators.length), ...options.params };
+  checkParams(params);
+  return params;
 }
 
 interface StartOptions extends NodeOptions {
@@ -128,6 +138,7 @@ export class TouchmarkNode {
       const { publicKey: key } = holder.signer;
       if (!isValidatorKey(key)) throw new NodeError("CONFIG_INVALID", { at: home.paths.validatorKey });
       const { paths, config, genesis, secret } = home;
+      const { retainedHeights } = paramsOf(home, options);
       const executor = resources.add(
         await ExecutorThread.start({
           path: paths.chain,
@@ -135,7 +146,7 @@ export class TouchmarkNode {
           secret,
           sync: config["storage.sync"],
           keepsHistory: config["storage.history"],
-          ...pruningOf(config["storage.retention-days"], config["storage.archive"]),
+          ...pruningOf(config["storage.retention-days"], config["storage.archive"], retainedHeights),
         }),
       );
       const node = new TouchmarkNode(executor, key, log, resources);
@@ -205,7 +216,7 @@ export class TouchmarkNode {
     const peerOptions = { transport, allowed, bans, committee, isListed, ...telemetry };
     const peerManager = resources.add(new PeerManager(peerOptions));
     this.peerManager = peerManager;
-    const params = defaultParams(executor.genesis.validators.length);
+    const params = paramsOf(home, options);
     const archives = config["storage.archive"] ? { archives: true as const } : {};
     const replica: ReplicaConfig = { chain, params, genesis: executor.genesis, signer, ...archives };
     const listener = this.createListener(config);

@@ -1,5 +1,4 @@
 /** N-49, N-393: decides which heights to delete, and deletes them in small steps between blocks. */
-import { defaultParams } from "@touchmark/consensus";
 import { DAY, Height } from "@touchmark/core";
 import { unlessDamaged } from "../storage/damage-reports.ts";
 import type { ChainStore } from "./chain-store.ts";
@@ -19,9 +18,8 @@ export interface PruningOptions {
   readonly laneHeights?: number;
 }
 
-/** Converts `storage.retention-days` and `storage.archive`. Zero days keeps every block. */
-export function pruningOf(days: number, isArchive: boolean): PruningOptions {
-  const heights = defaultParams(1).retainedHeights;
+/** Converts `storage.retention-days` and `storage.archive`. Zero days keeps every block. `heights` is `retainedHeights`. */
+export function pruningOf(days: number, isArchive: boolean, heights: number): PruningOptions {
   return {
     ...(days > 0 && { retention: { heights, time: BigInt(days) * DAY } }),
     ...(!isArchive && { laneHeights: heights }),

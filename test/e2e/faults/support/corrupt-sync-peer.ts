@@ -2,7 +2,7 @@ import { isValidatorKey, type PeerKey } from "@touchmark/consensus";
 import { must, type Signer } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { Libp2pTransport } from "@touchmark/node";
-import type { TestNetwork } from "../support/network.ts";
+import type { TestNetwork } from "../../../support/network.ts";
 
 const STATE = "state";
 const TIMEOUT_MS = 10_000;
@@ -13,19 +13,15 @@ function keyOf({ publicKey }: Signer): PeerKey {
   return must(isValidatorKey(publicKey) ? publicKey : undefined, "a validator key");
 }
 
-function addressOf(network: TestNetwork, at: number): string {
-  return `/ip4/127.0.0.1/tcp/${network.portOf(at) + 1}`;
-}
-
 /**
- * Impersonates a stopped validator. It forwards state sync requests to an honest node and corrupts the last
+ * Takes the key and the port of a node that is not running. It forwards state sync requests to an honest node and corrupts the last
  * byte of each chunk. Returns a function that stops it.
  */
 export async function serveCorruptState(network: TestNetwork, at: number): Promise<() => Promise<void>> {
   const honest = keyOf(await network.currentSignerOf(0));
   const transport = new Libp2pTransport({
     nodeSeed: new Uint8Array(32).fill(7),
-    listen: [addressOf(network, at)],
+    listen: [network.p2pAddressOf(at)],
     chainId: network.genesis.chainId,
     hasher: nativeHasher,
     verifier: nativeVerifier,
@@ -46,6 +42,6 @@ export async function serveCorruptState(network: TestNetwork, at: number): Promi
         : response.with(last, must(response[last], "a byte") ^ 1);
     },
   });
-  transport.admit([{ key: honest, addresses: [addressOf(network, 0)] }]);
+  transport.admit([{ key: honest, addresses: [network.p2pAddressOf(0)] }]);
   return () => transport.close();
 }

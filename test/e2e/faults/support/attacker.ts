@@ -2,7 +2,7 @@ import { connect, type Socket } from "node:net";
 import { type Committee, type Message, message, voteDigest } from "@touchmark/consensus";
 import { binary, Epoch, encode, Height, list, must, type Signer, toDigest, View } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { framed, makeHello, RawPeer, type RawStream } from "../../packages/node/test/p2p/raw-peer.ts";
+import { framed, makeHello, RawPeer, type RawStream } from "../../../../packages/node/test/p2p/raw-peer.ts";
 
 const bundle = list(binary(1, 65_536), 0, 512);
 const PAUSE_MS = 5;

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { Api, op, TransactionBuilder } from "@touchmark/client";
 import { Amount, bytesToHex, DAY, must, Nanos, toDigest } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
-import { TestNetwork } from "../support/network.ts";
-import { claimPorts } from "../support/ports.ts";
+import { TestNetwork } from "../../support/network.ts";
+import { claimPorts } from "../../support/ports.ts";
 
 /** Submits a transaction with a recognisable digest, and returns its txid once it is final. */
 async function attest(network: TestNetwork, node: number, digest: Uint8Array): Promise<string> {
@@ -17,12 +17,12 @@ async function attest(network: TestNetwork, node: number, digest: Uint8Array): P
   return bytesToHex(txid);
 }
 
-test("N-404, N-407 a validator with a damaged block keeps voting, and repair fetches the block from its peer", async () => {
+test("a validator with a damaged block keeps voting, and repair fetches the block from its peer", async () => {
   // With two validators, nothing becomes final without the damaged one.
   const network = new TestNetwork(2, 1, await claimPorts());
   onTestFinished(async () => void (await network.stop()));
   await network.init();
-  for (const i of [0, 1]) network.start(i);
+  for (const i of [0, 1]) network.start(i, "--index-enabled", "false");
   for (const i of [0, 1]) await network.healthy(i);
   const digest = new Uint8Array(32).fill(0xa7);
   const txid = await attest(network, 1, digest);
@@ -33,8 +33,10 @@ test("N-404, N-407 a validator with a damaged block keeps voting, and repair fet
   const chain = join(network.homeOf(1), "data", "chain");
   const segment = join(chain, "blocks", must(readdirSync(join(chain, "blocks"))[0], "a segment"));
   const bytes = readFileSync(segment);
-  bytes[bytes.indexOf(digest)] = 0xa6;
-  writeFileSync(segment, bytes, { flag: "r+" });
+  const offset = bytes.indexOf(digest);
+  expect(offset).toBeGreaterThan(0);
+  // Only up to that byte, because the node may be appending to the file.
+  writeFileSync(segment, bytes.subarray(0, offset + 1).with(offset, 0xa6), { flag: "r+" });
   expect(await (await lookUp()).json()).toMatchObject({ status: 503, code: "DATA_DAMAGED" });
   await attest(network, 0, new Uint8Array(32).fill(2));
   expect(await network.metricsOf(1)).toMatch(/touchmark_damaged_reads_total [1-9]/);
@@ -47,7 +49,7 @@ test("N-404, N-407 a validator with a damaged block keeps voting, and repair fet
   expect(result).toMatchObject({ fetched: { block: 0, bodies: 1 }, lostLanes: 0, rejectedPeers: [] });
   expect(result).not.toMatchObject({ fetched: { lanes: 0 } });
   await network.run("verify", "--home", network.homeOf(1));
-  network.start(1);
+  network.start(1, "--index-enabled", "false");
   await network.healthy(1);
   expect(await (await lookUp()).json()).toMatchObject({ status: "ok", events, transaction });
   await attest(network, 1, new Uint8Array(32).fill(3));

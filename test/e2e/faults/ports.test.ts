@@ -1,6 +1,6 @@
 import { connect } from "node:net";
 import { expect, test } from "vitest";
-import { claimPorts } from "../support/ports.ts";
+import { claimPorts } from "../../support/ports.ts";
 
 test("claimed ports are exclusive, free and below the ephemeral range", async () => {
   const bases = [await claimPorts(), await claimPorts()];

@@ -2,7 +2,7 @@ import { sendAdminRequest } from "@touchmark/client/native";
 import { Committee } from "@touchmark/consensus";
 import { bytesToHex, compareBytes, Epoch, must } from "@touchmark/core";
 import { expect } from "vitest";
-import { Cluster, PARTIES } from "../support/cluster.ts";
+import { type Cluster, PARTIES } from "../../../support/cluster.ts";
 import { Attacker } from "./attacker.ts";
 
 /** The validator whose key the attacker holds. Its own node is stopped. */
@@ -14,7 +14,7 @@ const HONEST = 3;
  * A compromised fourth validator attacks the first. The three honest validators are all needed for a quorum.
  */
 export class AttackScenario {
-  readonly cluster: Cluster;
+  private readonly cluster: Cluster;
   readonly attacker: Attacker;
   readonly key: string;
 
@@ -24,9 +24,8 @@ export class AttackScenario {
     this.key = key;
   }
 
-  static async start(): Promise<AttackScenario> {
-    const cluster = await Cluster.start();
-    await cluster.mint();
+  /** Stops the fourth validator of a running cluster, and takes over its key. */
+  static async start(cluster: Cluster): Promise<AttackScenario> {
     const { network } = cluster;
     await network.kill(COMPROMISED, "SIGTERM");
     const signer = network.signerOf(COMPROMISED);
@@ -44,16 +43,12 @@ export class AttackScenario {
     await this.attacker.close();
   }
 
-  /** Makes payments one at a time through the honest nodes. Returns the latency of each in milliseconds. */
-  async pay(count: number): Promise<readonly number[]> {
-    const latencies: number[] = [];
+  /** Makes payments one at a time through the honest nodes. */
+  async pay(count: number): Promise<void> {
     for (let i = 0; i < count; i++) {
-      const startedAt = performance.now();
       const payment = this.cluster.payment(i % PARTIES, (i + 1) % PARTIES, 1);
       expect(await this.cluster.submit(payment, i % HONEST)).toBe("ok");
-      latencies.push(performance.now() - startedAt);
     }
-    return latencies;
   }
 
   /** Payments whose last byte was changed after signing. */

@@ -12,9 +12,9 @@ import {
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { claimPorts } from "../support/ports.ts";
+import { claimPorts } from "../../support/ports.ts";
 
-const ROOT = join(import.meta.dirname, "../..");
+const ROOT = join(import.meta.dirname, "../../..");
 const GUIDE = readFileSync(join(ROOT, "docs/guide/validator.md"), "utf8");
 /** The files that the organisations pass to each other. */
 const SHARED = ["genesis.json", "genesis.secret", "peers.txt"];
@@ -96,7 +96,7 @@ async function untilHealthy(all: readonly Organisation[]): Promise<void> {
   }
 }
 
-test("N-120 the commands in the validator guide create a genesis, start four nodes and finalize a payment", async () => {
+test("the commands in the validator guide create a genesis, start four nodes and finalize a payment", async () => {
   const all = organisations(await claimPorts());
   expect(all).toHaveLength(4);
   const outputs: string[] = [];

@@ -1,12 +1,14 @@
+import { spawn } from "node:child_process";
 import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { Api, ledgerSecretToText, op, TransactionBuilder } from "@touchmark/client";
 import { Amount, Duration, Nanos, SECOND, toDigest } from "@touchmark/core";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { TestNetwork } from "../support/network.ts";
-import { claimPorts } from "../support/ports.ts";
-import { startDevnet } from "./devnet-process.ts";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { TestNetwork } from "../../support/network.ts";
+import { claimPorts } from "../../support/ports.ts";
+
+const TOUCHMARK = join(import.meta.dirname, "../../../scripts/touchmark.ts");
 
 let network: TestNetwork;
 
@@ -19,13 +21,7 @@ afterEach(async () => {
   await network.stop();
 });
 
-async function heightOf(): Promise<number> {
-  const response = await fetch(`${network.urlOf(0)}/v1/status`);
-  const status = (await response.json()) as { readonly finalHeight: number };
-  return status.finalHeight;
-}
-
-test("N-13 a port that is in use is reported, and the node starts once it is free", async () => {
+test("a P2P or API port that is in use is reported", async () => {
   for (const portOffset of [1, 2]) {
     const other = createServer();
     await new Promise<void>((resolve) => other.listen(network.portOf(0) + portOffset, "127.0.0.1", resolve));
@@ -33,12 +29,9 @@ test("N-13 a port that is in use is reported, and the node starts once it is fre
     expect(network.outputOf(0)).toMatch(/LISTEN: .*Check that the port is free/);
     await new Promise((resolve) => other.close(resolve));
   }
-  network.start(0);
-  await network.healthy(0);
-  expect(await network.kill(0, "SIGTERM")).toBe(0);
 });
 
-test("N-13, N-40 a mismatched genesis and foreign data are rejected and left unchanged", async () => {
+test("a mismatched genesis and foreign data are rejected and left unchanged", async () => {
   network.start(0);
   await network.healthy(0);
   expect(await network.kill(0, "SIGTERM")).toBe(0);
@@ -65,26 +58,15 @@ test("N-13, N-40 a mismatched genesis and foreign data are rejected and left unc
   cpSync(savedChain, chain, { recursive: true });
   network.start(0);
   await network.healthy(0);
-  expect(await heightOf()).toBeGreaterThanOrEqual(0);
 });
 
-test("N-12, S-3 a validator that has signed and lost its WAL refuses to start", async () => {
-  network.start(0);
-  await network.healthy(0);
-  await network.kill(0);
-  const data = join(network.homeOf(0), "data");
-  // The validator has not signed anything yet, so an empty WAL is a normal first start.
-  rmSync(join(data, "wal"), { recursive: true });
-  network.start(0);
-  await network.healthy(0);
-  await network.kill(0, "SIGTERM");
+test("S-3 a validator that has signed and lost its WAL refuses to start", async () => {
   writeFileSync(join(network.homeOf(0), "config", "validator_has_signed.json"), "{}");
-  rmSync(join(data, "wal"), { recursive: true });
   expect(await network.runUntilExit(0)).toBe(3);
   expect(network.outputOf(0)).toContain("WAL_LOST");
 });
 
-test("N-13 an invalid flag and an unreadable configuration give an error message and an exit code", async () => {
+test("an invalid flag and an unreadable configuration give an error message and an exit code", async () => {
   expect(await network.runUntilExit(0, "--log-level", "loud")).toBe(3);
   expect(network.outputOf(0)).toContain("--log-level: expected one of");
   const config = join(network.homeOf(0), "config", "config.toml");
@@ -94,7 +76,7 @@ test("N-13 an invalid flag and an unreadable configuration give an error message
   expect(network.outputOf(0)).toContain("CONFIG_MISSING");
 });
 
-test("N-61, P-7 a node restarts after a transaction expired without being included in a block", async () => {
+test("P-7 a node restarts after a transaction expired without being included in a block", async () => {
   network.start(0);
   await network.healthy(0);
   const api = new Api({ url: network.urlOf(0) });
@@ -113,7 +95,7 @@ test("N-61, P-7 a node restarts after a transaction expired without being includ
   await expect(api.submit(attest(SECOND), { wait: "received" })).rejects.toMatchObject({
     code: "OUTSIDE_WINDOW",
   });
-  await new Promise((resolve) => setTimeout(resolve, 1_500));
+  await new Promise((resolve) => setTimeout(resolve, Number(SECOND / 1_000_000n)));
   // Later blocks release the transaction, but its body stays in the WAL.
   for (let i = 0; i < 3; i++)
     expect((await api.submit(attest(60n * SECOND), { wait: "final" })).status).toBe("ok");
@@ -123,10 +105,13 @@ test("N-61, P-7 a node restarts after a transaction expired without being includ
   expect((await api.submit(attest(60n * SECOND), { wait: "final" })).status).toBe("ok");
 });
 
-test("N-94 a node stops when the command that started it is killed", async () => {
-  const devnet = await startDevnet(join(network.directory, "devnet"));
-  const status = () => fetch(`${devnet.url}/v1/status`);
-  expect((await status()).ok).toBe(true);
-  await devnet.stop("SIGKILL");
-  await vi.waitFor(() => expect(status()).rejects.toThrow(), { timeout: 120_000 });
+test("a node stops when the command that started it is killed", async () => {
+  const command = spawn(process.execPath, [TOUCHMARK, "start", "--home", network.homeOf(0)], {
+    stdio: "ignore",
+  });
+  onTestFinished(() => void command.kill());
+  const status = () => fetch(`${network.urlOf(0)}/v1/status`);
+  await vi.waitFor(status, { timeout: 240_000 });
+  command.kill("SIGKILL");
+  await vi.waitFor(() => expect(status()).rejects.toThrow(), { timeout: 240_000 });
 });

@@ -1,0 +1,124 @@
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { bytesToHex, must } from "@touchmark/core";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { FeedClient } from "../../../packages/node/test/api/feed-client.ts";
+import { Cluster, NODES } from "../../support/cluster.ts";
+import { AttackScenario } from "./support/attack-scenario.ts";
+import { OTHER_CHAIN_ID } from "./support/attacker.ts";
+import { FaultCluster } from "./support/fault-cluster.ts";
+import { expectNoLeaks } from "./support/steady-load.ts";
+
+const NEW_VIEWS = /^touchmark_replica_events_total.*kind="newView"/;
+const PROPOSALS = /^touchmark_replica_events_total.*kind="proposed"/;
+
+/** The tests in this file share four validators. The last test stops one of them. */
+let cluster: FaultCluster;
+
+beforeAll(async () => {
+  cluster = await FaultCluster.launch({ validators: NODES });
+});
+
+afterAll(() => Cluster.stopAll());
+
+function countsOf(series: RegExp): Promise<readonly number[]> {
+  return Promise.all(cluster.validators.map((node) => cluster.metric(node, series)));
+}
+
+/** Finds the leader by making a payment. Also returns another validator, and a check that the view has changed. */
+async function findLeader() {
+  const [views, before] = [await countsOf(NEW_VIEWS), await countsOf(PROPOSALS)];
+  await cluster.pay(0);
+  const leader = (await countsOf(PROPOSALS)).findIndex((count, node) => count !== before[node]);
+  const other = (leader + 1) % NODES;
+  const isReplaced = async () => (await cluster.metric(other, NEW_VIEWS)) !== views[other];
+  const expectReplaced = () => cluster.until("a new view", isReplaced);
+  return { leader, other, expectReplaced };
+}
+
+test("O-1 concurrent payments are finalized in the order of the validators' receive timestamps", async () => {
+  const payments = Array.from({ length: 24 }, (_, i) => cluster.payment(0, 1, 1 + i));
+  await Promise.all(payments.map((it, i) => cluster.pay(i % NODES, it)));
+  const txids = await cluster.expectOneChain();
+  const positionOf = (txid: Uint8Array) => txids.indexOf(bytesToHex(txid));
+  let previous = 0n;
+  for (const { txid } of payments.toSorted((a, b) => positionOf(a.txid) - positionOf(b.txid))) {
+    const details = await Promise.all(cluster.apis.map((api) => api.transaction(txid)));
+    expect(new Set(details.map((it) => it.time)).size).toBe(1);
+    const { time, timestamps } = must(details[0], "a response");
+    const consensusTime = must(time, "the consensus timestamp");
+    expect(consensusTime).toBeGreaterThanOrEqual(previous);
+    // The second timestamp is the earliest that one Byzantine validator cannot choose alone.
+    expect(consensusTime).toBeGreaterThanOrEqual(must(timestamps[1], "a second timestamp").timestamp);
+    previous = consensusTime;
+  }
+});
+
+test("the event feed streams a payment when it is final, and resumes at the same cursor on another node", async () => {
+  const first = new FeedClient(cluster.network.urlOf(0), "0.0");
+  const [early, late] = [cluster.payment(1, 2, 1), cluster.payment(2, 3, 1)];
+  const has = (feed: FeedClient, txid: Uint8Array) =>
+    feed.received.some(({ data }) => data["txid"] === bytesToHex(txid));
+  await Promise.all([first.read(() => has(first, early.txid)), cluster.pay(1, early)]);
+  await cluster.pay(1, late);
+  const second = new FeedClient(cluster.network.urlOf(1), first.lastId);
+  await second.read(() => has(second, late.txid), { byHeader: true });
+  const whole = new FeedClient(cluster.network.urlOf(2), "0.0");
+  await whole.read(() => has(whole, late.txid));
+  expect([...first.received, ...second.received]).toEqual(whole.received);
+});
+
+test("the Prometheus metrics of each validator report its height, its peers and the ordered transactions", async () => {
+  const txids = await cluster.expectOneChain();
+  for (const node of cluster.validators) {
+    const height = await cluster.heightOf(node);
+    expect(await cluster.metric(node, /^touchmark_height\{stage="final"/)).toBeGreaterThanOrEqual(height);
+    expect(await cluster.metric(node, /^touchmark_transactions_total/)).toBe(txids.length);
+    await expect.poll(() => cluster.metric(node, /^touchmark_peers /), { timeout: 240_000 }).toBe(NODES - 1);
+  }
+});
+
+test("steady payments leak no memory or handles", () =>
+  expectNoLeaks(cluster, { payments: 40, clients: 10 }));
+
+test("V-2 a leader that censors a payment is replaced, and the payment is finalized", async () => {
+  const { leader, other, expectReplaced } = await findLeader();
+  const payment = cluster.payment(0, 1, 1);
+  const file = join(cluster.network.homeOf(leader), "censor");
+  writeFileSync(file, bytesToHex(payment.txid));
+  await cluster.pay(other, payment);
+  await expectReplaced();
+  rmSync(file);
+  await cluster.expectAtHead(cluster.validators);
+});
+
+test("P-5 a leader that stops responding is replaced, and catches up when it continues", async () => {
+  const { leader, other, expectReplaced } = await findLeader();
+  cluster.network.signal(leader, "SIGSTOP");
+  await cluster.pay(other);
+  await expectReplaced();
+  cluster.network.signal(leader, "SIGCONT");
+  await cluster.expectOneChain();
+});
+
+test("a compromised validator is banned for protocol violations, and honest payments are still finalized", async () => {
+  const scenario = await AttackScenario.start(cluster);
+  onTestFinished(() => scenario.stop());
+  const { attacker } = scenario;
+  expect(await attacker.handshake(OTHER_CHAIN_ID)).toBe("WRONG_CHAIN");
+  attacker.flood(100);
+  await Promise.all([scenario.pay(3), attacker.replayVotes(20_000)]);
+  const end = await attacker.stall();
+  await scenario.pay(2);
+  await end();
+  // A validator is not banned for sending a lot or for sending slowly.
+  expect(await scenario.bans()).toEqual([]);
+  await attacker.sendMalformedFrames();
+  expect(await scenario.bans()).toEqual([scenario.key]);
+  expect(await attacker.handshake()).toBe("UNKNOWN_KEY");
+  await scenario.unban();
+  expect(await attacker.handshake()).toBe("hello");
+  await Promise.all([scenario.pay(3), attacker.sendBundles(scenario.forgedPayments(200))]);
+  expect(await scenario.bans()).toEqual([scenario.key]);
+  await scenario.pay(1);
+});

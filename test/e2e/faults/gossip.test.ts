@@ -1,0 +1,3 @@
+import { testGossip } from "./support/gossip.ts";
+
+testGossip({ innerFollowers: 2 });

@@ -1,0 +1,88 @@
+import { join } from "node:path";
+import { op } from "@touchmark/client";
+import { Amount, addNanos, Height, MINUTE, Nanos, toTxid } from "@touchmark/core";
+import { nativeHasher } from "@touchmark/core/native";
+import { envelopeSchema, registry, signTransaction } from "@touchmark/state";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { Cluster } from "../../support/cluster.ts";
+import { serveCorruptState } from "./support/corrupt-sync-peer.ts";
+import { FaultCluster, withClockShift } from "./support/fault-cluster.ts";
+import { TEST_PARAMS } from "./support/test-params.ts";
+
+/** Y-1: a node uses a snapshot that is more than `retainedHeights` ahead, unless it is an archive node. */
+const STATE_SYNC_HEIGHT = TEST_PARAMS.retainedHeights + 2 * TEST_PARAMS.snapshotEvery;
+const SERVES_FOLLOWERS = ["--p2p-max-followers", "8"];
+const NOT_ARCHIVE = ["--storage-archive", "false"];
+const TWO_DAYS_MS = 2 * 86_400_000;
+
+/** The tests in this file share one validator. The last test moves its clock. */
+let cluster: FaultCluster;
+
+beforeAll(async () => {
+  cluster = await FaultCluster.launch({ validators: 1 }, ...SERVES_FOLLOWERS);
+  while ((await cluster.heightOf(0)) < STATE_SYNC_HEIGHT) await cluster.pay(0);
+});
+
+afterAll(() => Cluster.stopAll());
+
+test("Y-1 state sync bans a peer that sends corrupt chunks, and reaches the certified state", async () => {
+  const { network } = cluster;
+  const corrupt = await cluster.addNode([]);
+  onTestFinished(await serveCorruptState(network, corrupt));
+  const node = await cluster.addNode([0, corrupt]);
+  // The validator waits, so that the corrupt peer is connected when the download starts.
+  network.signal(0, "SIGSTOP");
+  await cluster.startNodes([node], ...NOT_ARCHIVE);
+  await cluster.untilLogged(node, "peer up");
+  network.signal(0, "SIGCONT");
+  await cluster.untilLogged(node, "state sync complete");
+  expect(network.outputOf(node)).toMatch(/a peer sent an invalid snapshot chunk/);
+  expect(network.outputOf(node)).toMatch(/"banned".*"CHUNK"/);
+  await cluster.pay(node);
+  await cluster.expectAtHead([node]);
+  await expect(cluster.api(node).block(Height.of(1))).rejects.toMatchObject({ code: "BLOCK_PRUNED" });
+  await network.kill(node);
+});
+
+test("Y-1 an archive follower replays every block, and serves state sync to a follower without a validator link", async () => {
+  const { network } = cluster;
+  const bridge = await cluster.addNode([0]);
+  const last = await cluster.addNode([bridge]);
+  await cluster.startNodes([bridge], "--p2p-allowed-followers", cluster.keyOf(last));
+  await cluster.expectAtHead([bridge]);
+  expect(network.outputOf(bridge)).not.toContain("starting state sync");
+  await cluster.startNodes([last], ...NOT_ARCHIVE, "--p2p-dial-validators", "false");
+  await cluster.untilLogged(last, "state sync complete");
+  await cluster.pay(0);
+  await cluster.expectAtHead([bridge, last]);
+  for (const node of [bridge, last]) await network.kill(node);
+});
+
+/** A `TransactionBuilder` would keep the later time for all following tests in this process. */
+function paymentInTwoDays() {
+  const { chainId } = cluster.network.genesis;
+  const at = Nanos.of(BigInt(Date.now() + TWO_DAYS_MS) * 1_000_000n);
+  const to = cluster.network.genesis.idOf(cluster.party(1));
+  const ops = [op("pay.transfer", { to, currency: "EUR", amount: Amount.of(1) })];
+  const unsigned = { chainId, for: undefined, at, validUntil: addNanos(at, MINUTE), ops };
+  const bytes = signTransaction(envelopeSchema(registry), nativeHasher, cluster.party(0), unsigned);
+  return { ...unsigned, bytes, txid: toTxid(nativeHasher.sha256(bytes)) };
+}
+
+test("blocks older than storage.retention-days are pruned, and the rest verifies from an exported snapshot", async () => {
+  const { network } = cluster;
+  const [home, snapshot] = [network.homeOf(0), join(network.directory, "snapshot")];
+  await network.kill(0, "SIGTERM");
+  cluster.spawn(0, withClockShift(TWO_DAYS_MS, "start"), "--storage-retention-days", "1");
+  await network.healthy(0);
+  const firstRecent = Height.of((await cluster.heightOf(0)) + 1);
+  await cluster.until("the first block to be pruned", async () => {
+    await cluster.api(0).submit(paymentInTwoDays(), { wait: "final" });
+    return (await cluster.metric(0, /^touchmark_height\{stage="earliest"/)) > 1;
+  });
+  await expect(cluster.api(0).block(Height.of(1))).rejects.toMatchObject({ code: "BLOCK_PRUNED" });
+  expect(await cluster.api(0).block(firstRecent)).toMatchObject({ height: firstRecent });
+  await network.run("snapshot", "export", "--home", home, "--to", snapshot);
+  await network.kill(0, "SIGTERM");
+  await network.run("verify", "--home", home, "--snapshot", snapshot);
+});

@@ -1,0 +1,166 @@
+import { isValidatorKey } from "@touchmark/consensus";
+import { bytesToHex, must } from "@touchmark/core";
+import type { PeerAddress } from "@touchmark/node";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { ATTACKER_KEY, startAttacker } from "../../../../packages/node/test/gossip/attacker.ts";
+import { Cluster } from "../../../support/cluster.ts";
+import { FaultCluster } from "./fault-cluster.ts";
+
+const ACCEPTED_BLOCKS = /gossip_messages_total.*topic="blocks",result="accept"/;
+const REJECTED = /gossip_messages_total.*result="reject"/;
+/** The default of `p2p.gossip-peers`. */
+const GOSSIP_PEERS = 4;
+const VALIDATORS = 2;
+/** The first two followers connect to the validators. */
+const [FIRST_BRIDGE, SECOND_BRIDGE] = [VALIDATORS, VALIDATORS + 1];
+const BRIDGES = [FIRST_BRIDGE, SECOND_BRIDGE];
+
+/**
+ * Validators, two bridges, and inner followers that never dial a validator. Each inner follower is configured with
+ * only one earlier follower, and must discover the rest. Only the validators list the followers' keys.
+ */
+class GossipNetwork {
+  readonly cluster: FaultCluster;
+  readonly inner: readonly number[];
+  readonly followers: readonly number[];
+
+  private constructor(cluster: FaultCluster, inner: readonly number[]) {
+    this.cluster = cluster;
+    this.inner = inner;
+    this.followers = [...BRIDGES, ...inner];
+  }
+
+  static async launch(innerCount: number): Promise<GossipNetwork> {
+    const cluster = await FaultCluster.prepare({ validators: VALIDATORS });
+    for (const _ of BRIDGES) await cluster.addNode(cluster.validators);
+    const inner: number[] = [];
+    for (let i = 0; i < innerCount; i++)
+      inner.push(await cluster.addNode([SECOND_BRIDGE + Math.floor(i / 2)]));
+    const net = new GossipNetwork(cluster, inner);
+    const allowed = [...net.followers.map((it) => cluster.keyOf(it)), bytesToHex(ATTACKER_KEY)].join();
+    await cluster.startNodes(cluster.validators, "--p2p-allowed-followers", allowed);
+    await cluster.mint();
+    await net.start(net.followers);
+    return net;
+  }
+
+  async start(nodes: readonly number[]): Promise<void> {
+    for (const node of nodes)
+      this.cluster.spawn(node, {}, "--p2p-dial-validators", `${BRIDGES.includes(node)}`);
+    for (const node of nodes) await this.cluster.network.healthy(node);
+  }
+
+  addressOf(node: number): PeerAddress {
+    const { network } = this.cluster;
+    const key = network.signerOf(node).publicKey;
+    const addresses = [network.p2pAddressOf(node)];
+    return { key: must(isValidatorKey(key) ? key : undefined, "a validator key"), addresses };
+  }
+
+  async isReady(node: number): Promise<boolean> {
+    return (await fetch(`http://127.0.0.1:${this.cluster.network.portOf(node) + 3}/ready`)).ok;
+  }
+
+  /** Checks that the nodes can submit, reach the validators' state and report themselves ready. */
+  async expectWorking(nodes: readonly number[]): Promise<void> {
+    const { cluster } = this;
+    await Promise.all(nodes.map((it) => cluster.pay(it)));
+    await cluster.expectAtHead(nodes);
+    for (const node of nodes) await cluster.until(`node ${node} to be ready`, () => this.isReady(node));
+  }
+}
+
+async function followByGossip(net: GossipNetwork): Promise<void> {
+  const { cluster, followers, inner } = net;
+  const peersMin = Math.min(GOSSIP_PEERS, followers.length - 1);
+  for (const node of followers) {
+    const hasPeers = async () => (await cluster.metric(node, /^touchmark_gossip_peers/)) >= peersMin;
+    await cluster.until(`node ${node} to discover peers`, hasPeers);
+  }
+  await net.expectWorking(followers);
+  // Requests for missing blocks would also keep the followers at the head, so check that gossip delivers blocks.
+  for (const node of inner) {
+    await cluster.until(`node ${node} to receive a block by gossip`, async () => {
+      await cluster.pay(node);
+      return (await cluster.metric(node, ACCEPTED_BLOCKS)) > 0;
+    });
+  }
+  const innerKeys = inner.map((it) => cluster.keyOf(it));
+  for (const api of cluster.apis)
+    expect((await api.peers()).items.filter((it) => innerKeys.includes(bytesToHex(it.key)))).toEqual([]);
+}
+
+async function banAttacker(net: GossipNetwork): Promise<void> {
+  const { cluster, followers, inner } = net;
+  const victim = must(inner.at(-1), "a follower");
+  const forged = () => cluster.payment(0, 1, 1).bytes;
+  const attacker = await startAttacker(cluster.network.genesis.chainId, [net.addressOf(victim)], forged);
+  onTestFinished(() => attacker.close());
+  await cluster.until("the attacker's ban", async () => {
+    await cluster.pay(victim);
+    return (await cluster.api(victim).peers()).bans.some((it) => it.target === bytesToHex(ATTACKER_KEY));
+  });
+  await net.expectWorking(followers);
+  // The victim forwarded nothing invalid, and no honest node was penalised.
+  for (const node of followers) {
+    expect([node, (await cluster.metric(node, REJECTED)) > 0]).toEqual([node, node === victim]);
+    expect((await cluster.api(node).peers()).items.filter((it) => it.score > 0)).toEqual([]);
+  }
+}
+
+async function surviveIsolation(net: GossipNetwork): Promise<void> {
+  const { cluster, inner } = net;
+  const { network } = cluster;
+  const [last, others] = [must(inner.at(-1), "a follower"), inner.slice(0, -1)];
+  await network.kill(SECOND_BRIDGE);
+  await net.expectWorking(inner);
+  await network.kill(FIRST_BRIDGE);
+  const payment = cluster.payment(0, 1, 1);
+  expect(await cluster.api(last).submit(payment, { wait: "received" })).toMatchObject({ status: "received" });
+  for (const node of others) await network.kill(node);
+  const isIsolated = async () => (await cluster.api(last).status()).peers === 0 && !(await net.isReady(last));
+  await cluster.until("the isolated follower to report that it is not ready", isIsolated);
+  const refused = cluster.api(last).submit(cluster.payment(0, 1, 1), { wait: "received" });
+  await expect(refused).rejects.toMatchObject({ code: "NODE_BUSY" });
+  await network.kill(last);
+  // The only configured peer of `last` stays down, so it must remember the address of the first bridge.
+  await net.start([FIRST_BRIDGE, last]);
+  const isFinal = async () => (await cluster.api(0).transaction(payment.txid)).status === "ok";
+  await cluster.until("the payment to be final", isFinal);
+  await cluster.until(
+    "an empty outbox",
+    async () => (await cluster.metric(last, /outbox_transactions/)) === 0,
+  );
+}
+
+async function followSetChange(net: GossipNetwork): Promise<void> {
+  const { cluster, inner, followers } = net;
+  const live = must(inner.at(-1), "a follower");
+  await cluster.enact({ kind: "validator.remove", participant: cluster.operatorOf(1) }, [1]);
+  await cluster.until("the new validator set", async () => {
+    await cluster.pay(live);
+    return (await cluster.api(live).status()).validators < VALIDATORS;
+  });
+  await net.start(followers.filter((it) => it !== FIRST_BRIDGE && it !== live));
+  await net.expectWorking(followers);
+  for (const node of followers) expect(await cluster.metric(node, REJECTED)).toBe(0);
+  expect([0, ...followers].flatMap((it) => cluster.network.errorsOf(it))).toEqual([]);
+}
+
+/** Defines the gossip tests. They share one network and run in order. */
+export function testGossip({ innerFollowers }: { readonly innerFollowers: number }): void {
+  let net: GossipNetwork;
+  beforeAll(async () => {
+    net = await GossipNetwork.launch(innerFollowers);
+  });
+  afterAll(() => Cluster.stopAll());
+
+  test("followers without a validator link discover each other, receive blocks by gossip and submit payments", () =>
+    followByGossip(net));
+  test("a follower bans a peer that gossips invalid messages, and forwards none of them", () =>
+    banAttacker(net));
+  test("a payment that a cut-off follower acknowledged becomes final, even if that follower is killed", () =>
+    surviveIsolation(net));
+  test("followers without a validator link follow a validator set change, live and after a restart", () =>
+    followSetChange(net));
+}

@@ -1,0 +1,39 @@
+import { setTimeout as pause } from "node:timers/promises";
+import type { Txid } from "@touchmark/core";
+import { expect } from "vitest";
+import { type Cluster, PARTIES } from "../../../support/cluster.ts";
+
+/** Without a pause, a single client would keep every node busy. */
+const PAUSE_MS = 200;
+
+/** Clients that make payments until they are stopped, and fail over between the validators. */
+export class Load {
+  /** The payments that a node reported as final. */
+  readonly final: Txid[] = [];
+  private readonly failures: string[] = [];
+  private readonly cluster: Cluster;
+  private readonly clients: readonly Promise<void>[];
+  private isStopped = false;
+
+  constructor(cluster: Cluster, clients: number) {
+    this.cluster = cluster;
+    this.clients = Array.from({ length: clients }, (_, i) => this.pay(i));
+  }
+
+  /** Waits for the last payments, and checks that every payment succeeded. */
+  async stop(): Promise<void> {
+    this.isStopped = true;
+    await Promise.all(this.clients);
+    expect(this.failures).toEqual([]);
+  }
+
+  private async pay(client: number): Promise<void> {
+    for (let i = client; !this.isStopped; i++) {
+      const payment = this.cluster.payment(i % PARTIES, (i + 1) % PARTIES, 1);
+      const outcome = await this.cluster.submitWithFailover(payment, i).catch(String);
+      if (outcome === "ok") this.final.push(payment.txid);
+      else this.failures.push(outcome);
+      await pause(PAUSE_MS);
+    }
+  }
+}
