@@ -91,10 +91,10 @@ export function currentBundles(root = join(import.meta.dirname, "..")): string {
   if (!existsSync(directory)) build(root, cache, directory);
   const marker = join(directory, USER_PREFIX + process.pid);
   try {
-    writeFileSync(marker, "");
+    writeFileSync(marker, "", { flag: "wx" });
     process.once("exit", () => rmSync(marker, { force: true }));
   } catch {
-    // A user without write access can still run bundles that are up to date.
+    // Either an earlier call wrote the marker, or the user has no write access. The bundles can still be used.
   }
   return directory;
 }
