@@ -236,8 +236,7 @@ test("N-463 N-464 the channel opens when every founder has joined, and a repeate
   expect(main.require(channels, genesis.id).status).toBe("OPEN");
   expect(summaries).toHaveLength(2);
   const shown = summaries.at(-1)?.notes?.join("\n");
-  for (const text of ["Founder acme (acct1", "fundBps=0, windowMin=1d", "fewer than four members"])
-    expect(shown).toContain(text);
+  for (const text of ["Founder acme (acct1", "fundBps=0, windowMin=1d"]) expect(shown).toContain(text);
   expect(shown).toMatch(/Arbiters for orders.*(acme.*bolt|bolt.*acme)/);
   expect(shown).not.toContain("WARNING");
 });

@@ -41,8 +41,8 @@ const MESSAGES = {
   ],
   FILE_CORRUPT: ["the downloaded bytes differ from the file's record", "Retry, or use another node."],
   FILE_UNDER_REPLICATED: [
-    "too few validators have a copy of the file",
-    "The upload is complete. Repeat the command to wait again. If the node is a follower with no connection to a validator, choose another node.",
+    "the transaction took effect and the file is uploaded, but too few validators have a copy",
+    "Repeat the same request. It waits for the copies, runs any remaining steps, and signs nothing twice. If the node is a follower with no connection to a validator, choose another node.",
   ],
   MODEL_INVALID: ["invalid design file", "Export the model again from your CAD program or slicer."],
   ABORTED: ["the request was aborted", ""],

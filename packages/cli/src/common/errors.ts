@@ -85,6 +85,8 @@ const CLIENT_ADVICE: Readonly<Partial<Record<ClientErrorCode, string>>> = {
   NODE_TIMEOUT: "Raise the limit, such as with --timeout 2m, or choose another node with --node URL.",
   OUTCOME_PENDING:
     "It may still execute, so do not pay in another way. Repeat this exact command, which resends the same transaction, or run `touchmark tx resolve`.",
+  FILE_UNDER_REPLICATED:
+    "Repeat this exact command. It waits for the copies, runs any remaining steps, and signs nothing twice. If the node is a follower with no connection to a validator, choose another with --node URL.",
   IDEMPOTENCY_KEY_REUSED: "Use a new --once value for a new request.",
   EVENTS_WITHHELD: "Sign in as a reader who may see them, use another node, or leave out --complete.",
 };

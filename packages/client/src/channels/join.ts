@@ -64,7 +64,10 @@ export async function joinChannel(main: WorkflowClient, input: JoinChannelInput)
   const founders = await verifyFounders(main, genesis, isOpen);
   requireArbiterList(genesis, founders, isOpen);
   await requireOwnEntry(main, founders, validator?.publicKey, isOpen);
-  const confirm = async () => await main.confirm(await summaryOf(main, input, founders, record));
+  const confirm = async () => {
+    if (!isOpen) warnOfSmallSet(main, genesis);
+    await main.confirm(await summaryOf(main, input, founders, record));
+  };
   if (validator === undefined) await confirm();
   else
     await claim(main, id, validator, async () => {
@@ -211,7 +214,7 @@ async function summaryOf(
     ...terms.modules.map(
       (it) => `Your node will run the module ${it.name}@${it.version}, without a sandbox.`,
     ),
-    ...(current ? [] : [...sizeWarnings(genesis), ...formerValidatorWarnings(main, genesis)]),
+    ...(current ? [] : [...arbiterWarnings(genesis), ...formerValidatorWarnings(main, genesis)]),
     ...(validator ? ["A quorum of the members can take all the money deposited in the channel."] : []),
   ];
   return { title: `${registers === true ? "Create" : "Join"} the channel ${body.name}`, lines, notes };
@@ -235,17 +238,20 @@ function formerValidatorWarnings({ light }: WorkflowClient, { terms }: ChannelGe
   ];
 }
 
-function sizeWarnings({ body }: ChannelGenesis): readonly string[] {
-  const warnings: string[] = [];
-  if (body.validators.length < FAULT_TOLERANT_MEMBERS_MIN)
-    warnings.push(
-      "With fewer than four members, the channel stops while any node is down, and for good if one loses its disk.",
-    );
-  if (body.arbiters.length < ORDER_PARTIES_MIN)
-    warnings.push(
-      "An order needs an arbiter besides its buyer and its maker. Add a third member, or an arbiter as a guest.",
-    );
-  return warnings;
+/** A warning rather than a note in the summary, because a script that confirms in advance gets no summary. */
+function warnOfSmallSet(main: WorkflowClient, { body }: ChannelGenesis): void {
+  const count = body.validators.length;
+  if (count >= FAULT_TOLERANT_MEMBERS_MIN) return;
+  main.warn(
+    `A channel of fewer than four validators tolerates no failure, and this one has ${count}. It stops while any node is down, and for good if one loses its disk. Use at least four members if you can.`,
+  );
+}
+
+function arbiterWarnings({ body }: ChannelGenesis): readonly string[] {
+  if (body.arbiters.length >= ORDER_PARTIES_MIN) return [];
+  return [
+    "An order needs an arbiter besides its buyer and its maker. Add a third member, or an arbiter as a guest.",
+  ];
 }
 
 /**

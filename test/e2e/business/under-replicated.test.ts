@@ -1,0 +1,32 @@
+import { systemTimer } from "@touchmark/client";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { scratchFile, sharedDevnet } from "../../support/devnet.ts";
+
+/** Makes the node report too few copies of every file, and skips the pause after each report. */
+function reportTooFewCopies(): void {
+  const realFetch = fetch;
+  const sleep = vi.spyOn(systemTimer, "sleep");
+  vi.spyOn(globalThis, "fetch").mockImplementation((url, init) => {
+    if (!`${url}`.endsWith("/copies")) return realFetch(url, init);
+    sleep.mockResolvedValueOnce();
+    return Promise.resolve(Response.json({ copies: 1, required: 2 }));
+  });
+  onTestFinished(() => void vi.restoreAllMocks());
+}
+
+test("F-3 an under-replicated upload reports that its transaction took effect, and a repeat keeps the record", async () => {
+  const devnet = await sharedDevnet();
+  const command = `file put ${scratchFile("report.pdf", "An under-replicated report")} --as sue`;
+  reportTooFewCopies();
+  expect(await devnet.failure(command)).toMatch(/the transaction took effect.*\n +Repeat this exact command/);
+  const lines = (await devnet.failure(`${command} --json`)).trim().split("\n");
+  const failure = JSON.parse(lines.at(-1) ?? "");
+  expect(failure).toEqual({
+    error: "FILE_UNDER_REPLICATED",
+    message: expect.stringContaining("the transaction took effect"),
+    advice: expect.stringContaining("Repeat this exact command"),
+  });
+  vi.restoreAllMocks();
+  const { file } = await devnet.json(command);
+  expect(failure.message).toContain(`${file}: 1 of the required 2`);
+});
