@@ -50,7 +50,7 @@ export async function verifyIndex({ home, env, rebuild }: VerifyIndexOptions): P
   } catch (cause) {
     if (cause instanceof NodeError) throw cause;
     const detail = `${cause instanceof AggregateError ? cause.errors[0] : cause}`;
-    throw new NodeError("INDEX_UNCHECKED", { at: isSqlite ? paths.index : "index.url", detail }, { cause });
+    throw new NodeError("INDEX_UNCHECKED", { at: isSqlite ? paths.index : "index.url", detail, cause });
   } finally {
     await chain.close();
   }
