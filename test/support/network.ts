@@ -23,8 +23,7 @@ import {
   secretKeyFromSeed,
 } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
-import { parsePeerFlag } from "../../packages/node/src/config/config.ts";
-import { createHome } from "../../packages/node/src/config/home.ts";
+import { createHome, parsePeerFlag } from "@touchmark/node";
 import { currentBundles } from "../../scripts/bundle-cache.ts";
 
 /** Node's compile cache, which shortens the start of each node process. */

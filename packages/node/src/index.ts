@@ -2,6 +2,8 @@ export const PACKAGE = "@touchmark/node";
 export type { NodeOptions } from "./app/node.ts";
 export { runNodeMain } from "./app/program.ts";
 export { type ClockListener, NodeClock } from "./clock/clock.ts";
+export { parsePeerFlag } from "./config/config.ts";
+export { createHome } from "./config/home.ts";
 export type { ReplicaFactory } from "./consensus/loop.ts";
 export { type ExecutorOptions, outcomeOf } from "./execution/block-executor.ts";
 export { indexWrites } from "./execution/block-records.ts";
