@@ -22,6 +22,8 @@ import { claimPorts } from "./ports.ts";
  */
 type ChainName = "setup" | "manufacturing" | (string & {});
 type Access = "public" | "members";
+/** Environment variables for the node, such as `TOUCHMARK_INDEX_URL`. */
+type NodeEnv = Readonly<Record<string, string>>;
 
 const POLL_INTERVAL_MS = 100;
 const CONFIRMATIONS = ["y", "y", "y"];
@@ -39,8 +41,8 @@ function runDevnetCommand(
   options: RunOptions = {},
 ): Promise<RunResult> {
   const { PATH, NODE_COMPILE_CACHE } = process.env;
-  const env = { PATH, ...(NODE_COMPILE_CACHE === undefined ? {} : { NODE_COMPILE_CACHE }) };
-  return user.runIn({ env, hasRealNodes: true, ...options }, "devnet", ...flags);
+  const env = { PATH, NODE_COMPILE_CACHE, ...options.env };
+  return user.runIn({ hasRealNodes: true, ...options, env }, "devnet", ...flags);
 }
 
 /** A devnet whose `touchmark devnet` command runs in this process. Its node is a child process. */
@@ -52,11 +54,13 @@ export class TestDevnet {
   /** Runs workflows as the devnet's participants, which is faster than the CLI. */
   readonly actors: Actors;
   private readonly user = new TestUser(inject("runDirectory"));
+  private readonly nodeEnv: NodeEnv;
   private running: { readonly interrupt: AbortController; readonly ended: Promise<RunResult> } | undefined;
 
-  constructor(home: string) {
+  constructor(home: string, nodeEnv: NodeEnv = {}) {
     const devnet = existingDevnet(home);
     this.home = home;
+    this.nodeEnv = nodeEnv;
     this.url = `http://127.0.0.1:${devnet.portBase + 2}`;
     this.actors = new Actors(devnet, new AbortController().signal);
   }
@@ -70,7 +74,7 @@ export class TestDevnet {
         output += text;
         if (text.includes("Press Ctrl-C")) resolve(output);
       };
-      const options = { interrupted: interrupt.signal, onOut };
+      const options = { interrupted: interrupt.signal, onOut, env: this.nodeEnv };
       const ended = runDevnetCommand(this.user, ["--home", this.home, ...flags], options);
       this.running = { interrupt, ended };
       ended.then(({ out, err }) => reject(new Error(`the devnet exited:\n${out}${err}`)), reject);
@@ -181,14 +185,20 @@ async function preparedChain(name: ChainName): Promise<string> {
   return directory;
 }
 
-/** Starts a copy of a prepared chain, for tests that stop the node or change the whole ledger. Stop it afterwards. */
-export async function privateDevnet(
+/** A copy of a prepared chain that has not been started. */
+export async function stoppedDevnet(
   chain: ChainName = "setup",
   access: Access = "members",
+  nodeEnv: NodeEnv = {},
 ): Promise<TestDevnet> {
   const home = join(scratchDirectory(), "net");
   await copyDevnet(await preparedChain(chain), home, access);
-  const devnet = new TestDevnet(home);
+  return new TestDevnet(home, nodeEnv);
+}
+
+/** Starts a copy of a prepared chain, for tests that stop the node or change the whole ledger. Stop it afterwards. */
+export async function privateDevnet(...args: Parameters<typeof stoppedDevnet>): Promise<TestDevnet> {
+  const devnet = await stoppedDevnet(...args);
   await devnet.start();
   return devnet;
 }

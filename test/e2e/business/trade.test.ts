@@ -24,7 +24,7 @@ beforeAll(async () => {
   await devnet.run(`design publish ${scratchFile("gear.step", "gear")} ${terms} --as ada`);
 });
 
-test("N-220 a mistake or a declined summary moves no money, and the error names the fix", async () => {
+test("a mistake or a declined summary moves no money, and the error names the fix", async () => {
   const before = await free("cy");
   const place = "order place Gear --maker max --as cy";
   const terms = scratchFile("terms.yaml", "bond: 5%\nreview-window: 400d\n");
@@ -42,7 +42,7 @@ test("N-220 a mistake or a declined summary moves no money, and the error names 
   expect(await free("cy")).toBe(before);
 });
 
-test("N-240 an order whose output was lost is not placed again", async () => {
+test("an order whose output was lost is not placed again", async () => {
   const before = await free("cy");
   const line = "order place Gear --maker max --price 20 --as cy";
   expect((await devnet.attempt(line, { outputError: new Error("broken pipe") })).code).not.toBe(0);
@@ -52,7 +52,7 @@ test("N-240 an order whose output was lost is not placed again", async () => {
   expect(await free("cy")).toBe(before);
 });
 
-test("N-222 a firm offer with a carrier and seals pays each party what the summary showed", async () => {
+test("a firm offer with a carrier and seals pays each party what the summary showed", async () => {
   const terms = "--terms sealed --carrier carl --payments '3 to ben on delivery'";
   await devnet.run(`offer publish Gear --price 10 --qty 2 --firm ${terms} --as mia`);
   const before = await Promise.all(["mia", "ada", "ben"].map(free));
@@ -74,7 +74,7 @@ test("N-222 a firm offer with a carrier and seals pays each party what the summa
   expect(after.map((it, at) => it - (before[at] ?? 0))).toEqual([1_770, 200, 300]);
 });
 
-test("N-222 N-223 a tampered seal stops the payment, and only the parties can read the evidence", async () => {
+test("a tampered seal stops the payment, and only the parties can read the evidence", async () => {
   const order = await create("order", "order place Gear --maker mia --price 10 --terms sealed --as cy");
   await devnet.run(`order accept ${order} --as mia`);
   await make(order);
@@ -100,7 +100,31 @@ test("N-222 N-223 a tampered seal stops the payment, and only the parties can re
   );
 });
 
-test("N-222 custody alone is not accepted when it would release the payment", async () => {
+test("order show lists the amounts of a ruling, then those of the settlement that replaces it, and not the agreed split", async () => {
+  const order = await create("order", "order place Gear --maker mia --price 10 --as cy");
+  await devnet.run(`order accept ${order} --as mia`);
+  await make(order);
+  await devnet.run(`order ship ${order} --as mia`);
+  await devnet.run(`order receive ${order} --custody-only --as cy`);
+  await devnet.run(`order dispute ${order} --reason Scratched --as cy`);
+  const expectShown = async (maker: number, refund: number) => {
+    const text = await devnet.run(`order show ${order} --as cy`);
+    const makersLines = [...text.matchAll(/to mia \(maker\) +(\S+)/g)].map(([, amount]) => amount);
+    expect(makersLines).toEqual([(maker / 100).toFixed(2)]);
+    const { payouts } = await devnet.json<{ payouts: { purpose: string; amount: number }[] }>(
+      `order show ${order} --as cy`,
+    );
+    const amountOf = (purpose: string) => payouts.find((it) => it.purpose === purpose)?.amount ?? 0;
+    expect([amountOf("maker"), amountOf("refund")]).toEqual([maker, refund]);
+  };
+  await devnet.run(`order rule ${order} --winner maker --refund 20% --reason Scratched --as arbiter`);
+  await expectShown(708, 177);
+  await devnet.run(`order propose ${order} --refund 40% --as mia`);
+  await devnet.run(`order approve ${order} --proposal --as cy`);
+  await expectShown(531, 354);
+});
+
+test("custody alone is not accepted when it would release the payment", async () => {
   const order = await create("order", "order place Gear --maker mia --price 10 --inspector ivo --as cy");
   await devnet.run(`order accept ${order} --as mia`);
   await make(order);
@@ -113,7 +137,7 @@ test("N-222 custody alone is not accepted when it would release the payment", as
   expect(await devnet.run(`order receive ${order} --as cy`)).toContain("SETTLED");
 });
 
-test("N-224 a sealed bid is checked before it is committed, and is not revealed while bidding is open", async () => {
+test("a sealed bid is checked before it is committed, and is not revealed while bidding is open", async () => {
   const rfq = await create(
     "rfq",
     "rfq publish Gear --max-price 10 --sealed --process fdm --certified DEV-1 --as cy",
@@ -151,7 +175,7 @@ test("holds, redemptions and minting move decimal amounts", async () => {
   expect(await free("ben")).toBe(before + 125 - 200 + 5);
 });
 
-test("N-242 a price that rises while the user reads the summary is not paid", async () => {
+test("a price that rises while the user reads the summary is not paid", async () => {
   await devnet.run(`design publish ${scratchFile("cam.step", "cam")} --title Cam --price 1 --as ben`);
   const before = [await free("max"), await free("cy")];
   const commands = [
@@ -165,7 +189,7 @@ test("N-242 a price that rises while the user reads the summary is not paid", as
   expect([await free("max"), await free("cy")]).toEqual(before);
 });
 
-test("N-243 an ambiguous title lists the designer and the royalty of each design", async () => {
+test("an ambiguous title lists the designer and the royalty of each design", async () => {
   await devnet.run(`design publish ${scratchFile("copy.step", "copy")} --title Cam --price 9 --as ada`);
   const error = await devnet.failure("order place Cam --maker mia --price 12 --as cy");
   expect(error).toMatch(/by ada +royalty 9.00 EUR/);

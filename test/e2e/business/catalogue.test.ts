@@ -1,7 +1,7 @@
 /** Publishing and maintaining designs on a real node in members mode. */
 import { randomBytes } from "node:crypto";
-import { readFileSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import {
   Api,
   bytesSource,
@@ -10,37 +10,23 @@ import {
   type PublishDesignInput,
   publishDesign,
   readMetadata,
-  signerOf,
-  trustGenesis,
   WorkflowClient,
   type WorkflowOptions,
 } from "@touchmark/client";
-import { directorySpool, readKeyFile } from "@touchmark/client/native";
+import { directorySpool } from "@touchmark/client/native";
 import { Amount, portableHasher } from "@touchmark/core";
 import { accountUsage, contentDigests, designs, fileDigests, storageUsage } from "@touchmark/state";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { TestUser } from "../../packages/cli/test/support/test-io.ts";
+import { expect, test } from "vitest";
 import {
   BOX_TRIANGLES,
   binaryStl,
   modelXml,
-  thirdPartyModels,
   threeMf,
-} from "../../packages/client/test/catalogue/models.ts";
-import { type RunningDevnet, startMembersDevnet } from "./devnet-process.ts";
+} from "../../../packages/client/test/catalogue/models.ts";
+import { scratchDirectory, scratchFile, sharedDevnet } from "../../support/devnet.ts";
 
-const user = new TestUser();
-const home = join(user.directory, "net");
-let devnet: RunningDevnet;
-
-beforeAll(async () => {
-  devnet = await startMembersDevnet(home);
-});
-
-afterAll(async () => {
-  await devnet.stop();
-  await user.stop();
-});
+const devnet = await sharedDevnet();
+const directory = scratchDirectory();
 
 /** A model with contents that no other test uses. */
 function newStl(): Buffer {
@@ -48,14 +34,11 @@ function newStl(): Buffer {
 }
 
 function save(name: string, content: Uint8Array | string = newStl()): string {
-  const path = join(user.directory, name);
-  writeFileSync(path, content);
-  return path;
+  return scratchFile(name, content);
 }
 
 function tryAs(name: string, ...words: readonly string[]) {
-  const env = { TOUCHMARK_HOME: home, TOUCHMARK_NODE: devnet.url };
-  return user.runIn({ env, typed: ["y"] }, ...words, "--as", name, "--timeout", "3m");
+  return devnet.attempt([...words, "--as", name].map((it) => `'${it}'`).join(" "));
 }
 
 /** Runs a command that must succeed, and returns its JSON output. */
@@ -72,9 +55,9 @@ async function errorAs(name: string, ...words: readonly string[]): Promise<strin
 }
 
 async function clientOf(name: string, options: Partial<WorkflowOptions> & { readonly fetch?: Fetch } = {}) {
-  const signer = signerOf(await readKeyFile(join(home, "keys", `${name}.json`), async () => ""));
+  const { trusted } = devnet.actors;
+  const signer = await devnet.actors.signer(name);
   const api = new Api({ url: devnet.url, credentials: { signer }, fetch: options.fetch ?? fetch });
-  const trusted = trustGenesis(JSON.parse(readFileSync(join(home, "genesis.json"), "utf8")));
   return new WorkflowClient({ apis: [api], trusted, key: signer, ...options });
 }
 
@@ -87,7 +70,7 @@ async function usageOf(name: string) {
   };
 }
 
-test("N-218 a corrupt file or invalid terms are rejected before anything is signed", async () => {
+test("a corrupt file or invalid terms are rejected before anything is signed", async () => {
   const before = await usageOf("ada");
   const good = save("good.stl");
   const cases: readonly (readonly [error: string, ...words: string[]])[] = [
@@ -107,19 +90,19 @@ test("N-218 a corrupt file or invalid terms are rejected before anything is sign
   expect(await usageOf("ada")).toEqual(before);
 });
 
-test("N-218 an interrupted publication resumes, and reveals the file's digest only after it is registered", async () => {
+test("an interrupted publication resumes, and reveals the file's digest only after it is registered", async () => {
   const content = newStl();
   const digest = portableHasher.sha256(content);
-  const file = { source: bytesSource(content), name: "hinge.stl" };
+  const file = { source: bytesSource(content), name: "strut.stl" };
   const input: PublishDesignInput = { file, currency: "EUR", price: Amount.of(100) };
-  const durable = { store: memoryStore(), spool: directorySpool(join(user.directory, "spool")) };
+  const durable = { store: memoryStore(), spool: directorySpool(join(directory, "spool")) };
   const observer = await clientOf("ada");
   const before = await usageOf("ada");
   const stages = [
     "Uploading the catalogue entry",
     "Registering",
-    "Encrypting hinge.stl",
-    "Uploading hinge.stl",
+    "Encrypting strut.stl",
+    "Uploading strut.stl",
   ];
   for (const stage of stages) {
     const interruption = new AbortController();
@@ -135,31 +118,31 @@ test("N-218 an interrupted publication resumes, and reveals the file's digest on
     const isRegistered = (await observer.get(contentDigests, digest)) !== undefined;
     expect({ stage, isRevealed, isRegistered }).toEqual({
       stage,
-      isRevealed: stage === "Uploading hinge.stl",
-      isRegistered: stage.endsWith("hinge.stl"),
+      isRevealed: stage === "Uploading strut.stl",
+      isRegistered: stage.endsWith("strut.stl"),
     });
   }
   const { design, version } = await publishDesign(await clientOf("ada", durable), input);
   expect(await observer.require(designs, design)).toMatchObject({ seq: 1 });
   expect(await usageOf("ada")).toEqual({ open: before.open + 1, bytes: before.bytes + 2 * 65_536 });
-  const copy = join(user.directory, "hinge-copy.stl");
-  await as("mia", "file", "get", "hinge", "--out", copy);
+  const copy = join(directory, "strut-copy.stl");
+  await as("mia", "file", "get", "strut", "--out", copy);
   expect(readFileSync(copy)).toEqual(content);
   expect(await errorAs("ben", "design", "publish", copy, "--price", "1")).toContain(
-    'published as "hinge" by ada',
+    'published as "strut" by ada',
   );
 
   const forging: Fetch = async (url, init) => {
     const response = await fetch(url, init);
     if (!`${url}`.endsWith("/content")) return response;
-    return new Response((await response.text()).replace("hinge", "forge"), response);
+    return new Response((await response.text()).replace("strut", "strap"), response);
   };
   const deceived = await clientOf("cy", { fetch: forging });
   await expect(readMetadata(deceived, version)).rejects.toMatchObject({ code: "FILE_CORRUPT" });
 });
 
 // The remaining tests run concurrently, because each publication waits a second for its claim.
-test.concurrent("N-219 a remix pays every ancestor, and the lowest price in the error is the ledger's", async () => {
+test.concurrent("a remix pays every ancestor, and the lowest price in the error is the ledger's", async () => {
   const terms = [
     "--remix",
     "approval",
@@ -170,28 +153,28 @@ test.concurrent("N-219 a remix pays every ancestor, and the lowest price in the 
     "--co-author",
     "mia=20%",
   ];
-  await as("ada", "design", "publish", save("Gear.stl"), "--price", "2", ...terms);
-  const fine = ["design", "publish", save("Fine gear.stl"), "--price", "4", "--remix-minimum", "1.50"];
-  expect(await errorAs("ben", ...fine, "--remix-of", "Gear")).toContain("design approve-remix");
-  await as("ada", "design", "approve-remix", "Gear", "--designer", "ben");
-  expect(await errorAs("ben", ...fine, "--remix-of", "Gear=20%")).toContain("requires at least 25%");
-  await as("ben", ...fine, "--remix-of", "Gear");
-  const pair = ["design", "publish", save("Gear pair.stl"), "--remix-of", "Gear", "--remix-of", "Fine gear"];
+  await as("ada", "design", "publish", save("Cog.stl"), "--price", "2", ...terms);
+  const fine = ["design", "publish", save("Fine cog.stl"), "--price", "4", "--remix-minimum", "1.50"];
+  expect(await errorAs("ben", ...fine, "--remix-of", "Cog")).toContain("design approve-remix");
+  await as("ada", "design", "approve-remix", "Cog", "--designer", "ben");
+  expect(await errorAs("ben", ...fine, "--remix-of", "Cog=20%")).toContain("requires at least 25%");
+  await as("ben", ...fine, "--remix-of", "Cog");
+  const pair = ["design", "publish", save("Cog pair.stl"), "--remix-of", "Cog", "--remix-of", "Fine cog"];
   expect(await errorAs("ada", ...pair, "--price", "1")).toContain("at least 2.40 EUR");
   const { version } = await as("ada", ...pair, "--price", "2.40");
   const reprice = ["op", "design", "reprice", "--version", version, "--price", "239"];
   expect(await errorAs("ada", ...reprice)).toContain("PARENT_TERMS_UNMET");
-  const { out } = await tryAs("cy", "design", "show", "gear pair");
-  expect(out).toMatch(/0\.60 EUR to ben for "Fine gear"/);
-  expect(out).toMatch(/1\.44 EUR to ada for "Gear"/);
-  expect(out).toMatch(/0\.36 EUR to mia for "Gear"/);
+  const { out } = await tryAs("cy", "design", "show", "cog pair");
+  expect(out).toMatch(/0\.60 EUR to ben for "Fine cog"/);
+  expect(out).toMatch(/1\.44 EUR to ada for "Cog"/);
+  expect(out).toMatch(/0\.36 EUR to mia for "Cog"/);
 });
 
-test.concurrent("N-218 a revision and another format keep the fee and the restriction, and a revision keeps the terms", async () => {
+test.concurrent("a revision and another format keep the fee and the restriction, and a revision keeps the terms", async () => {
   const image = save("a.png", Buffer.from("\x89PNG\r\n\x1a\n", "latin1"));
   const catalogue = [
     "--title",
-    "Lever",
+    "Crank",
     "--tag",
     "Cabinet, handle",
     "--image",
@@ -200,20 +183,20 @@ test.concurrent("N-218 a revision and another format keep the fee and the restri
     save("l.txt", "Terms"),
   ];
   const terms = ["--price", "5", "--access-fee", "7", "--co-author", "ben=30%", "--material", "PLA=1g..2g"];
-  const first = await as("ada", "design", "publish", save("lever.stl"), ...catalogue, ...terms);
+  const first = await as("ada", "design", "publish", save("crank.stl"), ...catalogue, ...terms);
   await as("ada", "file", "restrict", first.file, "--makers", "DEV-1");
   const second = await as(
     "ada",
     "design",
     "revise",
-    "Lever",
-    save("lever-2.3mf", threeMf(modelXml())),
+    "Crank",
+    save("crank-2.3mf", threeMf(modelXml())),
     "--price",
     "6",
   );
-  const other = await as("ada", "design", "add-file", "Lever", save("lever.step", "ISO-10303-21;"));
+  const other = await as("ada", "design", "add-file", "Crank", save("crank.step", "ISO-10303-21;"));
   const before = await as("cy", "design", "show", first.version);
-  const after = await as("cy", "design", "show", "Lever");
+  const after = await as("cy", "design", "show", "Crank");
   const { authors, materials, termsDigest } = before.record;
   expect(after).toMatchObject({
     id: second.version,
@@ -228,49 +211,36 @@ test.concurrent("N-218 a revision and another format keep the fee and the restri
     expect(out).toContain("7.00 EUR");
     expect(out).toContain("DEV-1");
   }
-  await as("ada", "design", "retire", "Lever");
-  expect(await as("cy", "design", "show", "Lever")).toMatchObject({ id: first.version });
+  await as("ada", "design", "retire", "Crank");
+  expect(await as("cy", "design", "show", "Crank")).toMatchObject({ id: first.version });
 });
 
 test.concurrent("the arbiter of a contest can read the evidence, and the winner can publish the file", async () => {
-  const model = save("Pulley.stl");
+  const model = save("Sheave.stl");
   await as("ben", "design", "publish", model, "--price", "1");
-  await as("ben", "design", "offer", "Pulley", "--to", "ada", "--price", "0");
-  expect(await errorAs("ben", "design", "reprice", "Pulley", "--price", "2")).toContain(
+  await as("ben", "design", "offer", "Sheave", "--to", "ada", "--price", "0");
+  expect(await errorAs("ben", "design", "reprice", "Sheave", "--price", "2")).toContain(
     "while it is offered to ada",
   );
-  await as("ada", "design", "rescind", "Pulley");
-  await as("ada", "design", "contest", "Pulley", "--evidence", save("sketch.txt", "My sketch"));
+  await as("ada", "design", "rescind", "Sheave");
+  await as("ada", "design", "contest", "Sheave", "--evidence", save("sketch.txt", "My sketch"));
   const arbiter = /and (\w+) decides/.exec(
-    (await tryAs("ada", "design", "show", "Pulley")).out,
+    (await tryAs("ada", "design", "show", "Sheave")).out,
   )?.[1] as string;
-  const { contest } = await as(arbiter, "design", "show", "Pulley");
-  const copy = join(user.directory, "evidence.txt");
+  const { contest } = await as(arbiter, "design", "show", "Sheave");
+  const copy = join(directory, "evidence.txt");
   expect(await errorAs("cy", "file", "get", contest.evidence, "--out", copy)).toMatch(
     /may not|not allowed|FORBIDDEN/i,
   );
   await as(arbiter, "file", "get", contest.evidence, "--out", copy);
   expect(readFileSync(copy, "utf8")).toBe("My sketch");
-  const decision = ["design", "resolve", "Pulley", "--uphold", "--reasons", save("decision.txt", "Copied")];
+  const decision = ["design", "resolve", "Sheave", "--uphold", "--reasons", save("decision.txt", "Copied")];
   expect(await errorAs("ben", ...decision)).toContain(`is assigned to ${arbiter}`);
   await as(arbiter, ...decision);
-  expect(await as("cy", "design", "show", "Pulley")).toMatchObject({
+  expect(await as("cy", "design", "show", "Sheave")).toMatchObject({
     record: { status: "RETIRED", wrongful: true },
   });
   await as("ada", "design", "publish", model, "--price", "1");
-  const namesake = await tryAs("ben", "design", "publish", save("pulley.step", "ISO"), "--policy", "open");
-  expect(namesake).toMatchObject({ code: 0, err: expect.stringContaining('already named "pulley"') });
-});
-
-const samples = thirdPartyModels().filter((it) => !it.includes("must-fail"));
-
-const sampleTest = test.skipIf(samples.length === 0);
-
-sampleTest.concurrent("N-218 every valid third-party sample is published with its geometry", async () => {
-  const publish = async (path: string, at: number) => {
-    const flags = ["--title", `Sample ${at}`, "--price", "1"];
-    const { geometry } = await as(at % 2 === 0 ? "ada" : "ben", "design", "publish", path, ...flags);
-    expect(geometry.dimensions.width, basename(path)).toBeGreaterThan(0);
-  };
-  await Promise.all(samples.map(publish));
+  const namesake = await tryAs("ben", "design", "publish", save("sheave.step", "ISO"), "--policy", "open");
+  expect(namesake).toMatchObject({ code: 0, err: expect.stringContaining('already named "sheave"') });
 });

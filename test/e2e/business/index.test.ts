@@ -2,14 +2,14 @@ import { Api, op, TransactionBuilder } from "@touchmark/client";
 import { sendAdminRequest } from "@touchmark/client/native";
 import { Amount, Duration, idToText, Nanos, SECOND, ZERO_DIGEST } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
-import { TestNetwork } from "../support/network.ts";
-import { claimPorts } from "../support/ports.ts";
-import { PostgresServer } from "../support/postgres.ts";
+import { TestNetwork } from "../../support/network.ts";
+import { claimPorts } from "../../support/ports.ts";
+import { PostgresServer } from "../../support/postgres.ts";
 
 const EVENTUALLY = { timeout: 240_000, interval: 100 };
 const PASSWORD = "correct-horse";
 
-test("N-203 a node finalises transactions while its PostgreSQL server is down, and rebuilds its index on request", async () => {
+test("a node finalises transactions while its PostgreSQL server is down, and rebuilds its index on request", async () => {
   const server = new PostgresServer((await claimPorts()) + 1);
   onTestFinished(() => server.remove());
   const network = new TestNetwork(1, 1, await claimPorts());

@@ -1,8 +1,5 @@
 /** An agent's decisions, on a devnet in members mode. Mia's agent runs in this process, one idle period at a time. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { Actors, existingDevnet, publishProduct } from "@touchmark/cli";
+import { publishProduct } from "@touchmark/cli";
 import {
   Agent,
   type AgentEvent,
@@ -11,6 +8,7 @@ import {
   ApiError,
   assembliesResponse,
   billResponse,
+  cancelRfq,
   DAY,
   Duration,
   finishJob,
@@ -31,25 +29,17 @@ import {
 } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { numberOfKey, rfqs } from "@touchmark/state";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { type RunningDevnet, startMembersDevnet } from "../devnet-process.ts";
-import { provenBalance, waitFor } from "./support.ts";
+import { afterAll, expect, test, vi } from "vitest";
+import { privateDevnet } from "../../support/devnet.ts";
+import { provenBalance, waitFor } from "./support/agent.ts";
 
-const TIMEOUT_MS = 240_000;
 const LIMITS = "limits: { per-order: 50.00, per-day: 100.00, open-orders: 3 }";
-const home = mkdtempSync(join(tmpdir(), "touchmark-agent-"));
-let devnet: RunningDevnet | undefined;
-let actors: Actors;
+/** Only the clock can close bidding that has a winner. An agent needs a small part of this time for its bid. */
+const BIDDING_SECONDS = 8n;
+const devnet = await privateDevnet();
+const { actors } = devnet;
 
-beforeAll(async () => {
-  devnet = await startMembersDevnet(home);
-  actors = new Actors(existingDevnet(home), new AbortController().signal);
-});
-
-afterAll(async () => {
-  await devnet?.stop();
-  rmSync(home, { recursive: true, force: true });
-});
+afterAll(() => devnet.stop());
 
 function policyText(maker: string, designs: readonly Id<"vers">[], rest: string): string {
   return `currency: EUR
@@ -99,18 +89,25 @@ async function order(
   return (await placeOrder(await actors.as("cy"), { ...deal, ...changes })).order;
 }
 
+/** Ends Mia's open RFQ without a winner, so that the test need not wait for its deadline. */
+async function cancelSourcing(): Promise<void> {
+  const mia = await actors.as("mia");
+  const { items } = await mia.api.list(rfqs, { of: idToText("acct", actors.account("mia")), status: "OPEN" });
+  await cancelRfq(mia, { rfq: must(items[0], "an open RFQ").id });
+}
+
 test.each([
   ["limits: { per-day: 1.00, open-orders: 1 }", "p.yaml: limits.per-order is required"],
   ["limits: { per-day: 1.00, per-order: 2.00, open-orders: 1 }", "p.yaml:6: limits.per-order: 2.00 is above"],
   [`simulate: yes\n${LIMITS}`, 'p.yaml:6: simulate: invalid value "yes"'],
   [sourcing("nobody", "1h"), "p.yaml:8: sourcing.suppliers: no verified participant"],
   [sourcing("max", "2d"), "p.yaml:8: sourcing.delivery: 1d is not longer"],
-])("N-362 a policy with %j is rejected", async (rest, message) => {
+])("a policy with %j is rejected", async (rest, message) => {
   const text = policyText("mia", [], rest).replace("designs: []", "");
   await expect(readPolicy(await actors.as("mia"), "p.yaml", text)).rejects.toThrow(message);
 });
 
-test("N-363 N-364 an agent skips orders that are too cheap, too urgent, too risky or need a person", async () => {
+test("an agent skips orders that are too cheap, too urgent, too risky or need a person", async () => {
   const version = await design("Spacer");
   // (1.00 + 22 g at 25.00 per kg) × 1.2 ÷ 0.985 is 1.89.
   await order(version, 188);
@@ -125,14 +122,12 @@ test("N-363 N-364 an agent skips orders that are too cheap, too urgent, too risk
   expect(agent.messages()).toEqual(expect.arrayContaining(reasons.map((it) => expect.stringContaining(it))));
 });
 
-test("N-366 an agent reveals its sealed bid, waits for its machine's reports, and sees its payment", {
-  timeout: TIMEOUT_MS,
-}, async () => {
+test("an agent reveals its sealed bid, waits for its machine's reports, and sees its payment", async () => {
   const [version, cy, mia] = [await design("Knob"), await actors.as("cy"), await actors.as("mia")];
   const agent = await agentOf("mia", [version], LIMITS);
   await publishRfq(cy, {
     ...{ version, qty: 1, currency: "EUR", maxUnitPrice: Amount.of(500), bidding: { kind: "sealed" } },
-    ...{ dueIn: Duration.of(9n * DAY), closesIn: Duration.of(15n * SECOND) },
+    ...{ dueIn: Duration.of(9n * DAY), closesIn: Duration.of(BIDDING_SECONDS * SECOND) },
   });
   await agent.runUntil("book");
   await agent.run();
@@ -153,13 +148,11 @@ test("N-366 an agent reveals its sealed bid, waits for its machine's reports, an
   expect(agent.messages()).toContain("Earned 1.86 EUR for 1 × Knob");
 });
 
-test("N-360 N-365 N-366 N-367 an agent makes a part itself if nobody bids, and a node that denies the RFQ cannot make it buy twice", {
-  timeout: TIMEOUT_MS,
-}, async () => {
+test("an agent makes a part itself if its RFQ ends without a bid, and a node that denies the RFQ cannot make it buy twice", async () => {
   const part = await design("Pin");
   const version = await design("Latch", part);
   const id = await order(version, 2_000);
-  const agent = await agentOf("mia", [version], sourcing("max", "20s"));
+  const agent = await agentOf("mia", [version], sourcing("max", "1h"));
   await agent.run();
   const { proof } = Api.prototype;
   const denial = new ApiError({ status: 403, code: "FORBIDDEN", title: "", detail: undefined });
@@ -170,6 +163,7 @@ test("N-360 N-365 N-366 N-367 an agent makes a part itself if nobody bids, and a
   spy.mockRestore();
   expect(agent.actions(), agent.messages().join("\n")).toEqual(["accept", "source"]);
   expect(agent.messages()).toContain("the node does not show one of the sub-orders");
+  await cancelSourcing();
   await agent.runUntil("ship");
   const job = ["book", "start", "finish"];
   expect(agent.actions()).toEqual(["accept", "source", ...job, ...job, "assemble", "ship"]);
@@ -191,30 +185,30 @@ test("N-360 N-365 N-366 N-367 an agent makes a part itself if nobody bids, and a
   });
 });
 
-test("N-364 a designer that raises a part's royalty cannot take more than the limit", {
-  timeout: TIMEOUT_MS,
-}, async () => {
+test("a designer that raises a part's royalty cannot take more than the limit", async () => {
   const part = await design("Washer");
   const version = await design("Clamp", part);
   await order(version, 2_000);
-  const agent = await agentOf("mia", [version], sourcing("max", "8s"));
+  const agent = await agentOf("mia", [version], sourcing("max", "1h"));
   await agent.run();
   await repriceDesign(await actors.as("ada"), { version: part, price: Amount.of(100_000) });
   const before = await provenBalance(actors, "mia");
+  await cancelSourcing();
   await waitFor(() => agent.run().then(() => agent.messages().some((it) => it.includes("limits.per-order"))));
   const after = await provenBalance(actors, "mia");
   expect(agent.actions()).toEqual(["accept", "source"]);
   expect(after.free + after.held).toBe(before.free + before.held);
 });
 
-test("N-366 an agent buys a subassembly from an agent that makes its parts", {
-  timeout: TIMEOUT_MS,
-}, async () => {
+test("an agent buys a subassembly from an agent that makes its parts", async () => {
   const tooth = await design("Tooth");
   const gear = await design("Gear", tooth);
   const version = await design("Gearbox", gear);
   await order(version, 9_000);
-  const [mia, max] = [await agentOf("mia", [version], sourcing("max", "15s")), await agentOf("max", [gear])];
+  const [mia, max] = [
+    await agentOf("mia", [version], sourcing("max", `${BIDDING_SECONDS}s`)),
+    await agentOf("max", [gear]),
+  ];
   await Promise.all([mia.runUntil("ship"), max.runUntil("paid")]);
   const job = ["book", "start", "finish"];
   expect(max.actions()).toEqual(["bid", "won", ...job, ...job, "assemble", "ship", "paid"]);

@@ -2,35 +2,27 @@
 import { copyFileSync, mkdirSync, readdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { EXIT, type RunOptions, TestUser } from "../../packages/cli/test/support/test-io.ts";
-import { type RunningDevnet, startMembersDevnet } from "./devnet-process.ts";
+import { EXIT, type RunOptions } from "../../../packages/cli/test/support/test-io.ts";
+import { privateDevnet, scratchDirectory } from "../../support/devnet.ts";
 
-const user = new TestUser();
-const home = join(user.directory, "net");
-let devnet: RunningDevnet | undefined;
+/** Private, because Mia gets a second machine. */
+const devnet = await privateDevnet();
+const { home } = devnet;
+const directory = scratchDirectory();
 
 function path(name: string): string {
-  return join(user.directory, name);
+  return join(directory, name);
 }
 
-/** Words are separated by spaces. Every confirmation is accepted unless `options` say otherwise. */
-function attempt(line: string, options: RunOptions = {}) {
-  const env = { TOUCHMARK_HOME: home, TOUCHMARK_NODE: devnet?.url };
-  return user.runIn({ env, typed: ["y", "y"], ...options }, ...line.split(" "));
-}
-
+/** Returns only the standard output. */
 async function run(line: string): Promise<string> {
-  const { code, out, err } = await attempt(line);
+  const { code, out, err } = await devnet.attempt(line);
   expect(code, `${line}\n${out}${err}`).toBe(EXIT.ok);
   return out;
 }
 
-async function json(line: string) {
-  return JSON.parse(await run(`${line} --json`));
-}
-
 async function errorOf(line: string, options?: RunOptions): Promise<string> {
-  const { code, out, err } = await attempt(line, options);
+  const { code, out, err } = await devnet.attempt(line, options);
   expect(code, `${line}\n${out}`).not.toBe(EXIT.ok);
   return `${out}${err}`;
 }
@@ -43,20 +35,15 @@ async function publish(title: string, flags: string): Promise<void> {
 }
 
 beforeAll(async () => {
-  await user.start();
-  devnet = await startMembersDevnet(home);
   await Promise.all([
     publish("Hub", "--policy licensed --material PLA=40g..60g --tolerance width=40mm+-0.2mm --step print"),
     publish("Pin", "--policy open"),
   ]);
 });
 
-afterAll(async () => {
-  await devnet?.stop();
-  await user.stop();
-});
+afterAll(() => devnet.stop());
 
-test("N-227 N-228 an order is made by a machine with its own key, inspected, sealed and received", async () => {
+test("an order is made by a machine with its own key, inspected, sealed and received", async () => {
   await run("order place Hub --maker mia --qty 2 --price 10 --terms inspected --inspector ivo --as cy");
   expect(await errorOf("job start Hub --as mia")).toContain("touchmark order accept");
   await run("order accept Hub --as mia");
@@ -76,10 +63,10 @@ test("N-227 N-228 an order is made by a machine with its own key, inspected, sea
     "CANCELLED",
   );
   writeFileSync(path("report.txt"), "both are round");
-  const { file } = await json(
+  const { file } = await devnet.json(
     `unit inspect --order Hub --measure width=4cm --report ${path("report.txt")} --as ivo`,
   );
-  // N-226: the buyer is a reader of the report.
+  // The buyer is a reader of the report.
   await run(`file get ${file} --out ${path("copy.txt")} --as cy`);
   expect(await errorOf(`file get ${file} --out ${path("stolen.txt")} --as max`)).not.toBe("");
 
@@ -92,29 +79,29 @@ test("N-227 N-228 an order is made by a machine with its own key, inspected, sea
   expect(await run("unit show HUB-2 --as cy")).toMatch(/^owner +cy$/m);
 });
 
-test("N-227 a job whose result was never printed is not opened twice", async () => {
+test("a job whose result was never printed is not opened twice", async () => {
   const line = "job start Pin --stock --qty 2 --as max";
   expect(await errorOf(line, { outputError: new Error("disk full") })).toContain("OUTPUT_FAILED");
-  expect((await attempt(line)).err).toContain("started earlier");
+  expect((await devnet.attempt(line)).err).toContain("started earlier");
   // With two running jobs, the title would be ambiguous.
   expect(await run("job finish Pin --as max")).toMatch(/PIN-1 .*PIN-2 /s);
 });
 
-test("N-229 a serial number that two makers use needs --maker", async () => {
+test("a serial number that two makers use needs --maker", async () => {
   await run("job start Pin --stock --as mia");
   await run("job finish Pin --as mia");
   expect(await errorOf("unit verify PIN-1")).toMatch(/AMBIGUOUS.*maker mia.*maker max/s);
   expect(await errorOf("unit verify PIN-1 --maker max")).toMatch(/^UNVERIFIED.*^maker +max$/ms);
 });
 
-test("N-228 a scan that the ledger refuses for the sender is not a result about the item", async () => {
+test("a scan that the ledger refuses for the sender is not a result about the item", async () => {
   await run("key new unregistered --insecure-plain-keys");
   const output = await errorOf("seal scan HUB-1 --as unregistered");
   expect(output).toContain("UNKNOWN_SENDER");
   expect(output).not.toMatch(/UNVERIFIED|again|pay/i);
 });
 
-test("N-228 activating a cloned chip fails, although the ledger records its response", async () => {
+test("activating a cloned chip fails, although the ledger records its response", async () => {
   await run(`seal issue --out ${path("blank")} --as sealer`);
   const chip = join(path("blank"), readdirSync(path("blank"))[0] ?? "");
   mkdirSync(path("clone"));
@@ -127,16 +114,16 @@ test("N-228 activating a cloned chip fails, although the ledger records its resp
   expect(await run(`seal scan --chip ${chip} --as cy`)).toMatch(/^GENUINE/);
 });
 
-test("N-227 accepting a machine replaces the key that its previous owner knows", async () => {
-  expect(await json("machine register SLS-1 --model P4 --process sls --as max")).toMatchObject({
+test("accepting a machine replaces the key that its previous owner knows", async () => {
+  expect(await devnet.json("machine register SLS-1 --model P4 --process sls --as max")).toMatchObject({
     key: "sls-1",
   });
   await run("machine transfer SLS-1 --to mia --as max");
-  expect(await json("machine accept SLS-1 --as mia")).toMatchObject({ key: "sls-1-2" });
+  expect(await devnet.json("machine accept SLS-1 --as mia")).toMatchObject({ key: "sls-1-2" });
   expect(await errorOf("job start Pin --stock --as mia")).toMatch(/2 machines fit.*SLS-1/s);
 });
 
-test("N-226 a request that fails its checks stores no document", async () => {
+test("a request that fails its checks stores no document", async () => {
   writeFileSync(path("text.txt"), "a standard");
   expect(await errorOf(`standard publish X-1 --document ${path("text.txt")} --as ben`)).toContain(
     "ROLE_MISSING",

@@ -1,28 +1,18 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { EXIT, TestUser } from "../../packages/cli/test/support/test-io.ts";
-import { type RunningDevnet, startMembersDevnet } from "./devnet-process.ts";
+import { afterAll, expect, test } from "vitest";
+import { EXIT } from "../../../packages/cli/test/support/test-io.ts";
+import { privateDevnet, scratchDirectory } from "../../support/devnet.ts";
 
-/** The how-to pages cover the usual paths with public access. These tests use members mode. */
-const user = new TestUser();
-const home = join(user.directory, "net");
-let devnet: RunningDevnet | undefined;
+/** The how-to pages cover the usual paths with public access. These tests use members mode, and change parameters. */
+const devnet = await privateDevnet();
+const directory = scratchDirectory();
 
-beforeAll(async () => {
-  await user.start();
-  devnet = await startMembersDevnet(home);
-});
+afterAll(() => devnet.stop());
 
-afterAll(async () => {
-  await devnet?.stop();
-  await user.stop();
-});
-
-/** Agrees to every confirmation. `@name` is a file in the test's directory. */
+/** `@name` is a file in the test's directory. */
 function run(line: string) {
-  const argv = line.split(" ").map((it) => it.replace(/^@/, `${user.directory}/`));
-  return user.runIn({ env: { TOUCHMARK_NODE: undefined, TOUCHMARK_HOME: home }, typed: ["y"] }, ...argv);
+  return devnet.attempt(line.replaceAll(" @", ` ${directory}/`));
 }
 
 /** Runs a command that must succeed, and returns its JSON output. */
@@ -38,7 +28,7 @@ async function errorOf(line: string): Promise<string> {
 }
 
 function save(name: string, json: unknown): string {
-  writeFileSync(join(user.directory, name), JSON.stringify(json));
+  writeFileSync(join(directory, name), JSON.stringify(json));
   return `@${name}`;
 }
 
@@ -47,7 +37,7 @@ async function admit(name: string): Promise<string> {
   return (await ok(`participant approve ${file} --as registrar`)).participant;
 }
 
-test("N-233 an altered request registers nothing, and the original registers once", async () => {
+test("an altered request registers nothing, and the original registers once", async () => {
   const request = await ok("participant request --name Erik --country se --legal-id 556-1");
   const other = await ok("participant request --name Eve --country SE");
   const approve = (changes: object) =>
@@ -76,24 +66,18 @@ test("N-233 an altered request registers nothing, and the original registers onc
   expect(await approve({})).toBe("KEY_USED");
 });
 
-test("N-233 spelling variants of a register number are one legal entity, and an existing name is not approved", async () => {
+test("spelling variants of a register number are one legal entity, and an existing name is not approved", async () => {
   const first = await ok("participant request --name Mia --key other-mia --country DE --legal-id hrb-77");
   const second = await ok("participant request --name Mila --country DE --legal-id HRB77");
   expect(first.legalDigest).toBe(second.legalDigest);
   expect(await errorOf(`participant approve ${save("mia", first)} --as registrar`)).toBe("DUPLICATE");
 });
 
-test("N-234 N-236 a newcomer gets money, and keeps it after a cancelled and a completed key rotation", async () => {
+test("a newcomer gets money, and keeps it after a cancelled and a completed key rotation", async () => {
   await admit("finn");
   await ok("devnet fund finn 12.50");
   const before = await ok("participant show finn");
-  const cancelled = await user.runIn(
-    { env: { TOUCHMARK_NODE: undefined, TOUCHMARK_HOME: home }, typed: ["n"] },
-    "participant",
-    "rotate",
-    "--as",
-    "finn",
-  );
+  const cancelled = await devnet.attempt("participant rotate --as finn", { typed: ["n"] });
   expect(cancelled.err).toContain("CANCELLED");
   expect((await ok("key show finn")).publicKey).toBe(before.key);
   const { publicKey, oldKey } = await ok("participant rotate --as finn");
@@ -103,7 +87,7 @@ test("N-234 N-236 a newcomer gets money, and keeps it after a cancelled and a co
   await ok("pay transfer bob 12.50 EUR --as finn");
 });
 
-test("N-234 a session and a delegate act only within their scope, and not after it is revoked", async () => {
+test("a session and a delegate act only within their scope, and not after it is revoked", async () => {
   expect(await errorOf("session grant admin --allow participant.rotate --as cy")).toBe("NOT_PERMITTED");
   await ok("session grant till --allow pay --limit 5EUR --read --as cy");
   await ok("pay transfer bob 5 EUR --as till");
@@ -121,20 +105,20 @@ test("N-234 a session and a delegate act only within their scope, and not after 
   expect(await errorOf("pay transfer bob 1 EUR --as carol --for cy")).toBe("NOT_DELEGATED");
 });
 
-test("N-234 a credential's document is readable by its subject only, and the issuer can revoke it", async () => {
+test("a credential's document is readable by its subject only, and the issuer can revoke it", async () => {
   const { credential, file } = await ok(
     `credential issue mia ${save("vat.txt", "VAT 1")} --type VAT --as registrar`,
   );
   await ok(`file get ${file} --out @copy.txt --as mia`);
-  expect(readFileSync(join(user.directory, "copy.txt"), "utf8")).toBe('"VAT 1"');
+  expect(readFileSync(join(directory, "copy.txt"), "utf8")).toBe('"VAT 1"');
   expect((await run(`file get ${file} --out @stolen.txt --as max`)).code).not.toBe(EXIT.ok);
   await ok(`credential revoke ${credential} --as registrar`);
   expect((await run(`credential show ${credential} --as mia`)).out).toContain("REVOKED");
 });
 
-test("N-235 each form opens the proposal that it describes", async () => {
+test("each form opens the proposal that it describes", async () => {
   await ok("key new node --insecure-plain-keys");
-  const request = await ok(`validator request ${join(home, "keys/node.json")} --as certifier`);
+  const request = await ok(`validator request ${join(devnet.home, "keys/node.json")} --as certifier`);
   const forms = [
     ["set fundBps 200", "Set fundBps to 200"],
     ["grant-role dave arbiter", "Grant dave the role arbiter"],
@@ -161,7 +145,7 @@ test("N-235 each form opens the proposal that it describes", async () => {
   expect(await errorOf("proposal open set holdMax 9d --as ada")).toBe("NOT_A_VALIDATOR");
 });
 
-test("N-233 N-243 a misleading name is not registered, and a name in another alphabet is shown with its id", async () => {
+test("a misleading name is not registered, and a name in another alphabet is shown with its id", async () => {
   for (const name of ["mi\u0430", "x\u001b[31m", "mi\u200ba", "acct150km5uaz"])
     expect(await errorOf(`participant request --name ${name} --country DE --key spare`), name).toBe("USAGE");
   const cyrillic = "\u0441\u0443";

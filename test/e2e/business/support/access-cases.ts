@@ -11,7 +11,7 @@ import {
   publicUnits,
   storeKey,
 } from "@touchmark/state";
-import { DESIGN_PRICE, idOf, OPERATOR, PAYMENT, type World } from "./world.ts";
+import { DESIGN_PRICE, idOf, OPERATOR, PAYMENT, type World } from "./access-world.ts";
 
 /** The HTTP status, or `without` for a 200 whose body lacks the case's `evidence`. */
 type Cell = number | "without";

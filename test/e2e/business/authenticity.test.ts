@@ -1,6 +1,4 @@
 /** Checks the demo's units on a devnet in members mode, through an honest node and through a lying one. */
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
@@ -15,7 +13,6 @@ import {
   readThread,
   resolveParticipant,
   toJson,
-  trustGenesis,
   verifyAuthenticity,
   WorkflowClient,
 } from "@touchmark/client";
@@ -24,11 +21,9 @@ import { type IdKind, idFromText, isRejection, must } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { registry } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { TestUser } from "../../packages/cli/test/support/test-io.ts";
-import { ByzantineProxy } from "../support/byzantine-proxy.ts";
-import { claimPorts } from "../support/ports.ts";
-
-const TOUCHMARK = join(import.meta.dirname, "../../scripts/touchmark.ts");
+import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
+import { ByzantineProxy } from "../../support/byzantine-proxy.ts";
+import { privateDevnet } from "../../support/devnet.ts";
 
 /** The documented exit codes. */
 const EXIT = { ok: 0, notGenuine: 11 };
@@ -44,12 +39,12 @@ interface Hinge {
   readonly chip: string;
 }
 
+/** The attacks make more requests than the default rate limit allows. */
+const devnet = await privateDevnet("manufacturing", "members", { TOUCHMARK_API_READS_PER_SECOND: "0" });
+const { home, url } = devnet;
+const proxy = await ByzantineProxy.start(url);
 const user = new TestUser();
-const home = join(user.directory, "net");
 const genesis = join(home, "genesis.json");
-let devnet: ChildProcess;
-let proxy: ByzantineProxy;
-let url = "";
 const buyer = "cy";
 let hinges: readonly Hinge[] = [];
 
@@ -80,34 +75,10 @@ function copyOf(original: Hinge): Hinge {
 function connect(node: string, options: { readonly fetch?: Fetch; readonly now?: () => number } = {}) {
   const api = new Api({ url: node, fetch: options.fetch ?? fetch });
   const crypto = { hasher: nativeHasher, verifier: nativeVerifier };
-  trusted ??= trustGenesis(JSON.parse(readFileSync(genesis, "utf8")));
-  return { api, light: new LightClient(api, trusted, { ...crypto, now: options.now }) };
-}
-let trusted: ReturnType<typeof trustGenesis> | undefined;
-
-async function startDevnet(portBase: number): Promise<void> {
-  const flags = ["--validators", "1", "--access", "members", "--port-base", `${portBase}`, "--demo"];
-  const env = { ...process.env, TOUCHMARK_API_READS_PER_SECOND: "0" };
-  const child = spawn(process.execPath, [TOUCHMARK, "--home", home, "devnet", ...flags], { env });
-  devnet = child;
-  let out = "";
-  await new Promise<void>((resolve, reject) => {
-    for (const stream of [child.stdout, child.stderr])
-      stream.setEncoding("utf8").on("data", (text: string) => {
-        out += text;
-        if (out.includes("Press Ctrl-C")) resolve();
-      });
-    child.once("close", () => reject(new Error(`the devnet exited:\n${out}`)));
-  });
-  expect(out).toMatch(/^GENUINE: .*\n\n.*unit1/m);
+  return { api, light: new LightClient(api, devnet.actors.trusted, { ...crypto, now: options.now }) };
 }
 
 beforeAll(async () => {
-  await user.start();
-  const portBase = await claimPorts();
-  await startDevnet(portBase);
-  url = `http://127.0.0.1:${portBase + 2}`;
-  proxy = await ByzantineProxy.start(url);
   const seals = rowsOf(await asBuyer(url, "seal", "list", "--json"));
   hinges = readdirSync(join(home, "chips"))
     .filter((it) => it.startsWith("demo-"))
@@ -120,15 +91,14 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await proxy?.stop();
-  // SIGKILL would leave the devnet's node process running.
-  if (devnet.kill("SIGINT")) await once(devnet, "close");
+  await proxy.stop();
+  await devnet.stop();
   await user.stop();
 });
 
 const hinge = (index: number) => must(hinges[index], "a hinge");
 
-test("N-163 anyone can verify a unit and its digital thread without a key, and sees no owner", async () => {
+test("anyone can verify a unit and its digital thread without a key, and sees no owner", async () => {
   const { unit, seal } = hinge(0);
   for (const command of [
     `unit verify ${unit}`,
@@ -151,7 +121,7 @@ test("N-163 anyone can verify a unit and its digital thread without a key, and s
   expect(untrusted.err).toContain("--trust");
 });
 
-test("N-162 another chip does not pass for a genuine seal, whatever the node says about the proof", async () => {
+test("another chip does not pass for a genuine seal, whatever the node says about the proof", async () => {
   const fake = { ...hinge(2), chip: hinge(0).chip };
   expect(await prove(url, fake)).toMatchObject({
     code: EXIT.notGenuine,
@@ -183,7 +153,7 @@ test("N-162 another chip does not pass for a genuine seal, whatever the node say
   }
 });
 
-test("N-162 repeating a proof with an idempotency key does not show that the chip is present", async () => {
+test("repeating a proof with an idempotency key does not show that the chip is present", async () => {
   const { api, light } = connect(url);
   const { height, blockHash: block } = (await light.readHead()).header;
   const by = await resolveParticipant(new WorkflowClient({ apis: [api], trusted: light.trusted }), buyer);
@@ -204,7 +174,7 @@ test("N-162 repeating a proof with an idempotency key does not show that the chi
   expect(await submit()).toMatchObject({ code: EXIT.notGenuine, out: expect.stringMatching(/^UNVERIFIED/) });
 });
 
-test("N-123 no altered, omitted or replayed response changes a verified digital thread", async () => {
+test("no altered, omitted or replayed response changes a verified digital thread", async () => {
   const unit = parseId("unit", hinge(0).unit);
   const read = async () => {
     const { api, light } = connect(proxy.url);
@@ -224,7 +194,7 @@ test("N-123 no altered, omitted or replayed response changes a verified digital 
   expect(rejected).toBeGreaterThan(50);
 });
 
-test("N-251 no altered, omitted or replayed record changes a verified passport", async () => {
+test("no altered, omitted or replayed record changes a verified passport", async () => {
   const subject = { seal: parseId("seal", hinge(0).seal) };
   const honest = new Api({ url });
   const read = async () => {
@@ -252,7 +222,7 @@ test("N-251 no altered, omitted or replayed record changes a verified passport",
     });
 });
 
-test("N-253 a passport proof verifies offline, unless something in it is changed, missing or older", async () => {
+test("a passport proof verifies offline, unless something in it is changed, missing or older", async () => {
   const { api, light } = connect(url);
   const subject = { unit: parseId("unit", hinge(0).unit) };
   const native = { hasher: nativeHasher, verifier: nativeVerifier };
@@ -287,7 +257,7 @@ test("N-253 a passport proof verifies offline, unless something in it is changed
   }
 });
 
-test("N-163 once a copied chip is proved, every command reports a suspected clone first", async () => {
+test("once a copied chip is proved, every command reports a suspected clone first", async () => {
   const original = hinge(0);
   const { unit, seal } = original;
   const copy = copyOf(original);
@@ -315,7 +285,7 @@ test("N-163 once a copied chip is proved, every command reports a suspected clon
   );
 });
 
-test("N-161 N-162 no altered, omitted or replayed response makes a cloned seal genuine", async () => {
+test("no altered, omitted or replayed response makes a cloned seal genuine", async () => {
   const original = hinge(1);
   const [unit, seal] = [parseId("unit", original.unit), parseId("seal", original.seal)];
   const resultOf = async () => (await verifyAuthenticity(connect(proxy.url).light, { unit })).result;

@@ -13,7 +13,6 @@ import {
   signerOf,
   TransactionBuilder,
 } from "@touchmark/client";
-import { readKeyFile } from "@touchmark/client/native";
 import {
   addNanos,
   bytesToHex,
@@ -41,8 +40,7 @@ import {
   rewards,
   services,
 } from "@touchmark/state";
-import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
-import { type RunningDevnet, startMembersDevnet } from "../devnet-process.ts";
+import { scratchDirectory, type TestDevnet } from "../../../support/devnet.ts";
 
 export const ANONYMOUS = "anonymous";
 export const OPERATOR = "operator";
@@ -64,8 +62,6 @@ export function idOf<Kind extends IdKind>(kind: Kind, text: string): Id<Kind> {
 }
 
 export class World {
-  readonly user = new TestUser();
-  readonly home: string;
   /** Every record's id, by the path of its list. */
   readonly ids = new Map<string, readonly string[]>();
   readonly txids: string[] = [];
@@ -75,35 +71,23 @@ export class World {
   encrypted = { file: "", request: "" };
   chainId = "";
   height = 0;
-  private devnet: RunningDevnet | undefined;
+  private readonly devnet: TestDevnet;
   private readonly tokens = new Map<string, string>();
   private readonly accounts = new Map<string, string>();
 
-  constructor(home: string) {
-    this.home = home;
+  constructor(devnet: TestDevnet) {
+    this.devnet = devnet;
   }
 
-  get url(): string {
-    return must(this.devnet, "a running devnet").url;
-  }
-
-  async start(members: readonly string[]): Promise<void> {
-    this.devnet = await startMembersDevnet(this.home, "--demo");
-    const issued = await this.user.runIn(
-      {},
-      "admin",
-      "api-key",
-      "issue",
-      "crawl",
-      "--home",
-      join(this.home, "node-0"),
-    );
+  /** Signs the members in, and adds the kinds of record that the demos do not create. */
+  async prepare(members: readonly string[]): Promise<void> {
+    const issued = await this.devnet.attempt(`admin api-key issue crawl --home ${this.devnet.home}/node-0`);
     const apiKey = issued.out.trim();
     this.tokens.set(OPERATOR, apiKey);
-    const api = new Api({ url: this.url, credentials: { apiKey } });
+    const api = new Api({ url: this.devnet.url, credentials: { apiKey } });
     this.chainId = (await api.status()).chainId;
     for (const name of members) {
-      const signer = await this.signerOf(name);
+      const signer = await this.devnet.actors.signer(name);
       this.tokens.set(name, bytesToHex((await api.signIn(signer)).token));
       const { json } = await this.get(ANONYMOUS, `/v1/participants/${bytesToHex(signer.publicKey)}`);
       this.accounts.set(name, (json as { id: string }).id);
@@ -116,11 +100,6 @@ export class World {
       const { json } = await this.get(OPERATOR, `/v1/blocks/${height}`);
       this.txids.push(...(json as { transactions: { txid: string }[] }).transactions.map((it) => it.txid));
     }
-  }
-
-  async stop(): Promise<void> {
-    await this.devnet?.stop();
-    await this.user.stop();
   }
 
   account(name: string): string {
@@ -137,13 +116,16 @@ export class World {
   }
 
   file(name: string): string {
-    return readFileSync(join(this.home, name), "utf8");
+    return readFileSync(join(this.devnet.home, name), "utf8");
   }
 
   async get(caller: string, path: string, init: RequestInit = {}): Promise<Answer> {
     const token =
       caller === ANONYMOUS ? {} : { authorization: `Bearer ${must(this.tokens.get(caller), caller)}` };
-    const response = await fetch(`${this.url}${path}`, { ...init, headers: { ...init.headers, ...token } });
+    const response = await fetch(`${this.devnet.url}${path}`, {
+      ...init,
+      headers: { ...init.headers, ...token },
+    });
     if (/^(?:application\/octet-stream|text\/csv)/.test(response.headers.get("content-type") ?? ""))
       return { status: response.status, json: await response.text() };
     const isFeed = response.headers.get("content-type") === "text/event-stream";
@@ -168,19 +150,10 @@ export class World {
     return [...text.matchAll(/^data: (.*)\n/gm)].map(([, data = ""]) => JSON.parse(data));
   }
 
-  async signerOf(name: string) {
-    return signerOf(await readKeyFile(join(this.home, "keys", `${name}.json`), async () => ""));
-  }
-
   private async addEncryptedFile(): Promise<void> {
-    const env = { TOUCHMARK_NODE: this.url, TOUCHMARK_HOME: this.home };
-    const run = async (...argv: readonly string[]) => {
-      const { code, out, err } = await this.user.runIn({ env }, "file", ...argv, "--as", "cy", "--json");
-      if (code !== 0) throw new Error(err);
-      return JSON.parse(out) as World["encrypted"];
-    };
-    const { file } = await run("put", join(this.home, "genesis.json"));
-    this.encrypted = await run("get", file, "--out", join(this.user.directory, "copy"));
+    const run = (line: string) => this.devnet.json<World["encrypted"]>(`file ${line} --as cy`);
+    const { file } = await run(`put ${this.devnet.home}/genesis.json`);
+    this.encrypted = await run(`get ${file} --out ${scratchDirectory()}/copy`);
   }
 
   /** Alice funds a programme, and Cy claims from it for a repair of its own unit. */
@@ -280,7 +253,10 @@ export class World {
   /** The demos leave no offer, design offer, channel, session, proposal or refused transaction. */
   private async addMissingRecords(api: Api): Promise<void> {
     const send = async (name: string, operation: Op, expected = "ok") => {
-      const builder = new TransactionBuilder({ chainId: this.chainId, signer: await this.signerOf(name) });
+      const builder = new TransactionBuilder({
+        chainId: this.chainId,
+        signer: await this.devnet.actors.signer(name),
+      });
       const transaction = builder.build(operation);
       const outcome = await new Submitter({ apis: [api] }).submit(transaction);
       if (outcome.kind !== expected) throw new Error(`${operation.kind}: ${JSON.stringify(outcome)}`);

@@ -1,12 +1,10 @@
-/** Three `touchmark agent` processes compete for a wheel drive of the Sawppy rover, whose files are not in this repository. */
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+/**
+ * Three `touchmark agent` processes compete for a wheel drive of the Sawppy rover, whose files are not in this repository.
+ * `agent-restart.test.ts` is the small size of this case.
+ */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
-import { setTimeout } from "node:timers/promises";
-import { Actors, equipMaker, existingDevnet, giveMoney } from "@touchmark/cli";
+import { type Actors, equipMaker, giveMoney } from "@touchmark/cli";
 import {
   Amount,
   acceptLot,
@@ -34,13 +32,13 @@ import {
   SECOND,
   type WorkflowClient,
 } from "@touchmark/client";
-import { Height, must } from "@touchmark/core";
-import { afterAll, describe, expect, test } from "vitest";
+import { must } from "@touchmark/core";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { privateDevnet, type TestDevnet } from "../../support/devnet.ts";
 import { hasOutsideData, outsideData } from "../../support/outside-data.ts";
-import { type RunningDevnet, startDevnet } from "../devnet-process.ts";
-import { provenBalance, waitFor, waitForStatus } from "./support.ts";
+import { provenBalance, statusesSince, waitFor, waitForStatus } from "./support/agent.ts";
+import { AgentProcess } from "./support/agent-process.ts";
 
-const ROOT = join(import.meta.dirname, "../../..");
 const DATA = outsideData("bom/sawppy-rover");
 const isAbsent = !hasOutsideData(DATA, "the Sawppy wheel drive");
 
@@ -52,36 +50,11 @@ const PLA_MG_PER_CUBIC_MM = 1.24;
 const RATES = { mia: ["0.50", "25.00"], max: ["0.70", "40.00"], otto: ["0.80", "20.00"] } as const;
 type Maker = keyof typeof RATES;
 const MAKERS = ["mia", "max", "otto"] as const;
-const BIDDING_SECONDS = 75n;
-/** From storing a signed transaction until the kill. They fall before, during and after its submission. */
-const KILL_DELAYS_MS = [0, 30, 400, 0, 120];
+const BIDDING_SECONDS = 30n;
 
-const directory = mkdtempSync(join(tmpdir(), "touchmark-sawppy-"));
-const net = join(directory, "net");
-let devnet: RunningDevnet | undefined;
-const processes: AgentProcess[] = [];
-
-afterAll(async () => {
-  await Promise.all(processes.map((it) => it.kill()));
-  await devnet?.stop();
-  rmSync(directory, { recursive: true, force: true });
-});
-
-/** An agent with its own home, which holds only its maker's and its printer's keys. */
-class AgentProcess {
-  readonly log: { readonly kind: string; readonly message: string }[] = [];
-  private readonly maker: Maker;
-  private readonly home: string;
-  private child: ChildProcess | undefined;
-
-  constructor(maker: Maker) {
-    this.maker = maker;
-    this.home = join(directory, maker);
-    mkdirSync(join(this.home, "keys"), { recursive: true, mode: 0o700 });
-    for (const file of [`keys/${maker}.json`, `keys/${maker}-printer.json`, "networks.json"])
-      cpSync(join(net, file), join(this.home, file));
-    const [perUnit, pla] = RATES[maker];
-    const policy = `
+function agentOf(devnet: TestDevnet, maker: Maker): AgentProcess {
+  const [perUnit, pla] = RATES[maker];
+  const policy = `
 currency: EUR
 machines: [${maker}-printer]
 simulate: true
@@ -89,52 +62,7 @@ lead-time: 1d
 pricing: { per-unit: ${perUnit}, margin: 20%, materials: { PLA: ${pla}/kg, LX-16A: 15.00/pcs } }
 sourcing: { suppliers: [${MAKERS.filter((it) => it !== maker)}], premium: 80%, bidding: ${BIDDING_SECONDS}s, delivery: 3d }
 limits: { per-order: 100.00, per-day: 200.00, open-orders: 8 }`;
-    writeFileSync(join(this.home, "policy.yaml"), policy);
-    processes.push(this);
-  }
-
-  /** A process that exits normally also fills the compile cache, which shortens every restart. */
-  async checkPolicy(): Promise<void> {
-    expect(await once(this.start("--check"), "close")).toEqual([0, null]);
-  }
-
-  start(...extra: readonly string[]): ChildProcess {
-    const flags = ["--home", this.home, "--as", this.maker, "--json", "--interval", "1s", ...extra];
-    const command = [join(ROOT, "scripts/touchmark.ts"), "agent", join(this.home, "policy.yaml"), ...flags];
-    const env = { ...process.env, NODE_COMPILE_CACHE: join(net, "compiled") };
-    const child = spawn(process.execPath, command, { env, stdio: ["ignore", "pipe", "inherit"] });
-    createInterface(child.stdout).on("line", (line) => {
-      process.stdout.write(`${this.maker} ${line}\n`);
-      this.log.push(JSON.parse(line));
-    });
-    this.child = child;
-    return child;
-  }
-
-  async kill(): Promise<void> {
-    const { child } = this;
-    this.child = undefined;
-    if (child?.kill("SIGKILL")) await once(child, "close");
-  }
-
-  has(kind: string): boolean {
-    return this.log.some((it) => it.kind === kind);
-  }
-
-  /** Kills and restarts the agent after each transaction that it signs, until it is paid. Returns the kills. */
-  async runWithKills(): Promise<number> {
-    const seen = new Set<string>();
-    let kills = 0;
-    for (this.start(); !this.has("paid") && this.child !== undefined; await setTimeout(25)) {
-      const signed = globSync("workflows/*/step-*.json", { cwd: this.home });
-      if (signed.every((it) => seen.has(it))) continue;
-      for (const it of signed) seen.add(it);
-      await setTimeout(KILL_DELAYS_MS[kills++ % KILL_DELAYS_MS.length]);
-      await this.kill();
-      this.start();
-    }
-    return kills;
-  }
+  return new AgentProcess(devnet, maker, policy);
 }
 
 function fileOf(name: string) {
@@ -170,20 +98,11 @@ async function equip(actors: Actors, maker: Maker) {
   return lot;
 }
 
-/** The status of every transaction in a block above `height`. */
-async function statusesSince({ api }: WorkflowClient, height: number): Promise<readonly string[]> {
-  const statuses: string[] = [];
-  const head = (await api.blocks()).items[0]?.height ?? 0;
-  for (let at = height + 1; at <= head; at++)
-    for (const { txid } of (await api.block(Height.of(at))).transactions)
-      statuses.push((await api.transaction(txid)).status);
-  return statuses;
-}
-
 describe.skipIf(isAbsent)("the Sawppy rover", () => {
-  test("N-361 N-365 N-368 the cheapest of three agents sources and delivers an assembly, although it is killed after every transaction", async () => {
-    devnet = await startDevnet(net);
-    const actors = new Actors(existingDevnet(net), new AbortController().signal);
+  test("the cheapest of three agents sources and delivers an assembly, although it is killed after every transaction", async () => {
+    const devnet = await privateDevnet("setup", "public");
+    onTestFinished(() => devnet.stop());
+    const { actors } = devnet;
     const [cy, mia] = [await actors.as("cy"), await actors.as("mia")];
     await giveMoney(actors, [actors.account("otto")], Amount.of(10_000));
     const [version, servos] = await Promise.all([
@@ -193,11 +112,10 @@ describe.skipIf(isAbsent)("the Sawppy rover", () => {
     const before = await provenBalance(actors, "mia");
     const { height } = (await cy.light.readHead()).header;
     const [winner, ...rivals] = [
-      new AgentProcess("mia"),
-      new AgentProcess("max"),
-      new AgentProcess("otto"),
+      agentOf(devnet, "mia"),
+      agentOf(devnet, "max"),
+      agentOf(devnet, "otto"),
     ] as const;
-    await winner.checkPolicy();
     for (const it of rivals) it.start();
     const killing = winner.runWithKills();
     const { rfq } = await publishRfq(cy, {
@@ -214,8 +132,9 @@ describe.skipIf(isAbsent)("the Sawppy rover", () => {
       expect.any(String),
       expect.any(String),
     ]);
-    await waitForStatus(cy, id, "SHIPPED");
+    await Promise.race([killing, waitForStatus(cy, id, "SHIPPED")]);
     await receiveOrder(cy, { order: id, chips: [] });
+    await winner.stop();
     const kills = await killing;
 
     const parts = await readOrderParts(mia, { id, record: await mia.require(orders, id) });
@@ -235,13 +154,5 @@ describe.skipIf(isAbsent)("the Sawppy rover", () => {
     const statuses = await statusesSince(cy, height);
     expect(statuses).toEqual(new Array(3 + 6 + parts.length * 9 + 2).fill("ok"));
     expect(kills).toBeGreaterThanOrEqual(15);
-    const prices = bids.map((it) => it.record.quote?.unitPrice);
-    const suppliers = await Promise.all(
-      bought.map((it) => participantName(mia, must(it.maker, "a supplier"))),
-    );
-    const errors = processes.flatMap((it) => it.log).filter((it) => it.kind === "error");
-    process.stdout.write(
-      `${JSON.stringify({ prices, suppliers, earned, spent, kills, transactions: statuses.length, errors })}\n`,
-    );
-  }, 1_800_000);
+  });
 });

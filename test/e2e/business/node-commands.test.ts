@@ -1,12 +1,9 @@
-import { existsSync, readFileSync, rmSync } from "node:fs";
+/** The commands that start the node binary, with a stub in its place. */
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { claimPorts } from "../../../test/support/ports.ts";
-import { EXIT } from "../src/index.ts";
-import { TestUser } from "./support/test-io.ts";
-
-// These tests start about a dozen processes, which is slow on a busy host.
-vi.setConfig({ testTimeout: 300_000, hookTimeout: 300_000 });
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { EXIT, TestUser } from "../../../packages/cli/test/support/test-io.ts";
+import { claimPorts } from "../../support/ports.ts";
 
 let user: TestUser;
 
@@ -16,47 +13,7 @@ beforeEach(async () => {
 
 afterEach(() => user.stop());
 
-/** Runs a command with the default home and no environment, as in a new terminal. */
-function inNewTerminal(command: string, interrupted?: AbortSignal) {
-  const options = { env: { TOUCHMARK_NODE: undefined }, hasRealNodes: true };
-  return user.runIn({ ...options, ...(interrupted && { interrupted }) }, ...command.split(" "));
-}
-
-async function statusOf(flags = "") {
-  const { code, out } = await inNewTerminal(`status --json${flags}`);
-  return code === EXIT.ok ? JSON.parse(out) : undefined;
-}
-
-const UNTIL_READY = { timeout: 120_000, interval: 100 };
-
-test("N-95 N-230 N-231 N-232 L-39 a devnet is set up once, needs no flags, and serves a follower", async () => {
-  const portBase = await claimPorts();
-  const first = await inNewTerminal(`devnet --validators 1 --port-base ${portBase} --exit`);
-  expect(first).toMatchObject({ code: EXIT.ok, err: "" });
-  expect(first.out).toMatch(/^ {2}mia +maker/m);
-  expect(first.out).not.toContain("export");
-  expect(await inNewTerminal("devnet --validators 4 --exit")).toMatchObject({ code: EXIT.usage });
-  // As if the first start had been killed just before the end of its setup.
-  rmSync(join(user.directory, ".touchmark/devnet/setup.done"));
-
-  const stop = new AbortController();
-  const running = [inNewTerminal("devnet", stop.signal), inNewTerminal("devnet follow", stop.signal)];
-  await expect.poll(() => statusOf(), UNTIL_READY).toMatchObject({ fastPeriods: true });
-  await expect
-    .poll(() => existsSync(join(user.directory, ".touchmark/devnet/setup.done")), UNTIL_READY)
-    .toBe(true);
-  expect((await inNewTerminal("pay balance --as cy")).out).toMatch(/\b10,?000\.?00\b/);
-  const machines = await inNewTerminal("machine list --json");
-  expect(machines.out.trimEnd().split("\n")).toHaveLength(3);
-  const { finalHeight } = await statusOf();
-  const followerHeight = async () =>
-    (await statusOf(` --node http://127.0.0.1:${portBase + 12}`))?.finalHeight ?? 0;
-  await expect.poll(followerHeight, UNTIL_READY).toBeGreaterThanOrEqual(finalHeight);
-  stop.abort("SIGINT");
-  expect(await Promise.all(running)).toMatchObject([{ code: EXIT.ok }, { code: EXIT.ok }]);
-});
-
-test("N-95 a devnet runs until it is interrupted", async () => {
+test("a devnet runs until it is interrupted", async () => {
   const stop = new AbortController();
   const home = join(user.directory, "net");
   const argv = [
@@ -77,7 +34,7 @@ test("N-95 a devnet runs until it is interrupted", async () => {
   expect(await running).toMatchObject({ code: EXIT.ok, err: "" });
 });
 
-test("N-95 a node that exits stops the devnet and its log tail is reported", async () => {
+test("a node that exits stops the devnet and its log tail is reported", async () => {
   const env = { STUB_FAILS: "1" };
   const argv = [
     "--home",
@@ -95,7 +52,7 @@ test("N-95 a node that exits stops the devnet and its log tail is reported", asy
   expect(err).toContain("the disk is full");
 });
 
-test("N-94 init and start forward arguments, output and exit codes to and from the node binary", async () => {
+test("init and start forward arguments, output and exit codes to and from the node binary", async () => {
   const home = join(user.directory, "one");
   const [genesis, key] = ["genesis", "key"].map((name) => join(user.directory, name));
   await user.run("--home", user.directory, "key", "new", "validator", "--insecure-plain-keys");
@@ -142,7 +99,7 @@ test("N-94 init and start forward arguments, output and exit codes to and from t
   expect(failed).toMatchObject({ code: 4, err: "STORE_IO: the disk is full\n" });
 });
 
-test("N-45 N-94 audit order forwards its home and range to the node binary and returns its exit code", async () => {
+test("audit order forwards its home and range to the node binary and returns its exit code", async () => {
   const home = join(user.directory, "one");
   const good = await user.run("--home", home, "audit", "order");
   expect(good).toMatchObject({ code: EXIT.ok, err: "" });

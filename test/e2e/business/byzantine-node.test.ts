@@ -14,9 +14,9 @@ import {
 import { bytesToHex, idToText } from "@touchmark/core";
 import { balances } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
-import { EXIT, TestUser } from "../../packages/cli/test/support/test-io.ts";
-import { digestOf } from "../../packages/node/test/execution/test-chain.ts";
-import { type Attack, ByzantineProxy, problem } from "../support/byzantine-proxy.ts";
+import { EXIT, TestUser } from "../../../packages/cli/test/support/test-io.ts";
+import { digestOf } from "../../../packages/node/test/execution/test-chain.ts";
+import { type Attack, ByzantineProxy, problem } from "../../support/byzantine-proxy.ts";
 import {
   GENESIS_JSON,
   memoryOutbox,
@@ -26,7 +26,7 @@ import {
   readAll,
   submitterOf,
   TRUSTED,
-} from "../support/provable-node.ts";
+} from "../../support/provable-node.ts";
 
 const SUBMIT = "POST /v1/transactions";
 const RECEIPT = "GET /v1/proofs/receipts/*";
@@ -60,7 +60,7 @@ const FALSE_REJECTIONS: readonly Attack[] = ["OUTSIDE_WINDOW", "BAD_SIGNATURE", 
   }),
 );
 
-test("N-154 under every attack, a repeated submitOnce pays once and reports no false outcome", async () => {
+test("under every attack, a repeated submitOnce pays once and reports no false outcome", async () => {
   const { node, proxy, api } = await start();
   const services = { outbox: memoryOutbox(), submitter: submitterOf(api) };
   const pay = (key: string, signal: AbortSignal) =>
@@ -79,7 +79,7 @@ test("N-154 under every attack, a repeated submitOnce pays once and reports no f
   }
 });
 
-test("N-152, N-153 under every attack, a refused or expired transaction is never reported as anything else", async () => {
+test("under every attack, a refused or expired transaction is never reported as anything else", async () => {
   const { node, proxy, api } = await start();
   const [paid, refused, lost] = [node.transfer(1), node.transfer(9_000_000), node.transfer(2)].map((it) =>
     node.sign(it),
@@ -102,7 +102,7 @@ test("N-152, N-153 under every attack, a refused or expired transaction is never
   }
 });
 
-test("N-153 a node that hides a receipt cannot prove expiry with any attack on the txids", async () => {
+test("a node that hides a receipt cannot prove expiry with any attack on the txids", async () => {
   const { node, proxy } = await start();
   const hiding: Fetch = async (url, init) => {
     if (init.method === "POST") return Response.json({ txid: bytesToHex(paid.txid), status: "expired" });
@@ -125,7 +125,7 @@ test("N-153 a node that hides a receipt cannot prove expiry with any attack on t
     expect(await proxy.under(attack, submitOneRound), attack.name).toBeUndefined();
 });
 
-test("N-150, N-158 under every attack, verified entries and events are true and current, or the read fails", async () => {
+test("under every attack, verified entries and events are true and current, or the read fails", async () => {
   const { node, proxy, api } = await start();
   const account = node.node.loop.builder.idOf("Ben");
   const readBalance = () =>
@@ -178,7 +178,7 @@ function outsideProofs(attacks: readonly Attack[]): readonly Attack[] {
   );
 }
 
-test("N-156 under every attack, repeating a CLI payment until it succeeds pays once", async () => {
+test("under every attack, repeating a CLI payment until it succeeds pays once", async () => {
   const { node, proxy, run, pay } = await startCli();
   expect((await run(pay)).out).toContain("Verified.");
   expect(proxy.routes).toEqual([SUBMIT, RECEIPT, "GET /v1/proofs/events"]);
@@ -195,7 +195,7 @@ test("N-156 under every attack, repeating a CLI payment until it succeeds pays o
   expect((await run("tx pending")).out).toContain("No transactions");
 });
 
-test("N-157 without a genesis, the CLI marks a claimed expiry as not verified and does not pay again", async () => {
+test("without a genesis, the CLI marks a claimed expiry as not verified and does not pay again", async () => {
   const { node, proxy, run, unverified, pay } = await startCli();
   await unverified(pay);
   const lie = proxy.attacks().find((it) => it.name === `${SUBMIT}: say expired in status`);
@@ -215,7 +215,7 @@ test("N-157 without a genesis, the CLI marks a claimed expiry as not verified an
   expect((await run("tx pending")).out).toContain("No transactions");
 });
 
-test("N-156 concurrent commands with one key pay once, and the key fits no other request", async () => {
+test("concurrent commands with one key pay once, and the key fits no other request", async () => {
   const { node, run, pay } = await startCli();
   const before = node.balance;
   const results = await Promise.all([1, 2, 3].map(() => run(`${pay} --once a`)));
@@ -223,7 +223,7 @@ test("N-156 concurrent commands with one key pay once, and the key fits no other
   expect((await run(`${pay}0 --once a`)).err).toContain("IDEMPOTENCY_KEY_REUSED");
 });
 
-test("N-159 under every attack, a CLI read either prints the proven truth or fails", async () => {
+test("under every attack, a CLI read either prints the proven truth or fails", async () => {
   const { node, proxy, run, ben, pay } = await startCli();
   const { txid } = JSON.parse((await run(`${pay}0000000 --json`)).out);
   expect((await run("currency show USD")).code).toBe(EXIT.notFound);

@@ -1,7 +1,8 @@
-/** What the agent's long tests share. */
+/** Reads and waits that the agent's tests share. */
 import { setTimeout } from "node:timers/promises";
 import type { Actors } from "@touchmark/cli";
 import { balances, type Id, orders, type WorkflowClient } from "@touchmark/client";
+import { Height } from "@touchmark/core";
 
 const POLL_MS = 300;
 
@@ -23,4 +24,14 @@ export async function provenBalance(actors: Actors, name: string) {
     currency: "EUR",
   });
   return { free: balance?.free ?? 0, held: balance?.held ?? 0 };
+}
+
+/** The status of every transaction in a block above `height`. */
+export async function statusesSince({ api }: WorkflowClient, height: number): Promise<readonly string[]> {
+  const statuses: string[] = [];
+  const head = (await api.blocks()).items[0]?.height ?? 0;
+  for (let at = height + 1; at <= head; at++)
+    for (const { txid } of (await api.block(Height.of(at))).transactions)
+      statuses.push((await api.transaction(txid)).status);
+  return statuses;
 }

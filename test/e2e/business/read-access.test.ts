@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { describeEntry } from "@touchmark/client";
 import { Amount, bytesToHex, type Digest, encode, hexToBytes, must, toDigest, toId } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
@@ -23,8 +20,9 @@ import {
 import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CSV_ROUTES, ROUTE_NAMES } from "../../../packages/node/test/api/handlers.ts";
-import { balanceKeyOf, type Case, casesOf, proofPath } from "./cases.ts";
-import { ANONYMOUS, DESIGN_PRICE, idOf, OPERATOR, PAYMENT, World } from "./world.ts";
+import { privateDevnet, scratchFile } from "../../support/devnet.ts";
+import { balanceKeyOf, type Case, casesOf, proofPath } from "./support/access-cases.ts";
+import { ANONYMOUS, DESIGN_PRICE, idOf, OPERATOR, PAYMENT, World } from "./support/access-world.ts";
 
 /** Takes part in the payments demo only. */
 const UNRELATED = "dave";
@@ -49,13 +47,14 @@ const RIVALS_AMOUNTS = {
   "the RFQ's price limit": 6_000,
 };
 
-const directory = mkdtempSync(join(tmpdir(), "touchmark-e2e-"));
-const world = new World(join(directory, "net"));
+/** The crawl makes more requests than the default rate limit allows. */
+const devnet = await privateDevnet("manufacturing", "members", { TOUCHMARK_API_READS_PER_SECOND: "0" });
+const world = new World(devnet);
 let cases: ReadonlyMap<string, Case> = new Map();
 const crawls = new Map<string, Promise<ReadonlySet<string>>>();
 
 beforeAll(async () => {
-  await world.start([
+  await world.prepare([
     UNRELATED,
     RIVAL,
     "cy",
@@ -72,10 +71,7 @@ beforeAll(async () => {
   cases = await casesOf(world);
 });
 
-afterAll(async () => {
-  await world.stop();
-  rmSync(directory, { recursive: true, force: true });
-});
+afterAll(() => devnet.stop());
 
 /** Every number and string in a response, as text. The value in a state proof is decoded first. */
 function leavesOf(json: unknown): readonly string[] {
@@ -113,8 +109,10 @@ async function amountsFoundBy(caller: string): Promise<readonly string[]> {
   );
 }
 
-test("N-173 the access matrix: every route as anonymous, an unrelated member, a party and the operator", async () => {
-  expect([...cases.keys()].sort(), "every route needs a case in cases.ts").toEqual(ROUTE_NAMES.toSorted());
+test("the access matrix: every route as anonymous, an unrelated member, a party and the operator", async () => {
+  expect([...cases.keys()].sort(), "every route needs a case in access-cases.ts").toEqual(
+    ROUTE_NAMES.toSorted(),
+  );
   for (const [route, { expected, party, path, evidence, init }] of cases) {
     const cells = [ANONYMOUS, UNRELATED, party, OPERATOR].map(async (caller) => {
       const { status, json } = await world.get(caller, path, init);
@@ -124,7 +122,7 @@ test("N-173 the access matrix: every route as anonymous, an unrelated member, a 
   }
 });
 
-test("N-622 every list route gives each caller the same status and as many rows in CSV as in JSON", async () => {
+test("every list route gives each caller the same status and as many rows in CSV as in JSON", async () => {
   for (const template of CSV_ROUTES) {
     const { party, path } = must(cases.get(`GET ${template}`), template);
     for (const caller of [ANONYMOUS, UNRELATED, party, OPERATOR]) {
@@ -139,7 +137,7 @@ test("N-622 every list route gives each caller the same status and as many rows 
   }
 });
 
-test("N-174 N-175 N-176 N-177 a crawl of every route after the demo finds no price, bid or balance of others", async () => {
+test("a crawl of every route after the demo finds no price, bid or balance of others", async () => {
   const [anonymous, unrelated, rival, operator] = await Promise.all(
     [ANONYMOUS, UNRELATED, RIVAL, OPERATOR].map(amountsFoundBy),
   );
@@ -164,7 +162,7 @@ async function proofBeside(target: Uint8Array): Promise<readonly string[]> {
   }
 }
 
-test("L-32 N-176 guessing amounts against every digest from the crawl succeeds only with the ledger secret", async () => {
+test("L-32 guessing amounts against every digest from the crawl succeeds only with the ledger secret", async () => {
   const key = balanceKeyOf(world.account("cy"));
   const beside = await proofBeside(key);
   const texts = [...(await crawl(ANONYMOUS)), ...(await crawl(UNRELATED)), ...beside];
@@ -207,44 +205,23 @@ test("L-32 N-176 guessing amounts against every digest from the crawl succeeds o
   expect([...(await crawl(OPERATOR))].filter((it) => it.includes(secretText))).toEqual([]);
 });
 
-test("N-173 without a key, a unit verifies as genuine and its digital thread is proven without naming the owner", async () => {
-  const [unit = ""] = await world.list("units", "cy");
-  const env = { TOUCHMARK_NODE: world.url, TOUCHMARK_HOME: join(directory, "visitor") };
-  const run = (command: string) =>
-    world.user.runIn({ env }, "unit", command, unit, "--trust", join(world.home, "genesis.json"));
-  expect(await run("verify")).toMatchObject({ code: 0, out: expect.stringMatching(/genuine/i) });
-  const thread = await run("thread");
-  expect(thread).toMatchObject({ code: 0, out: expect.stringMatching(/Verified all \d+ events/) });
-  expect(thread.out).toContain("unit.accepted");
-  expect(thread.out).not.toMatch(new RegExp(`Cy |${world.account("cy").slice(0, 12)}`));
-});
-
-test("N-178 the CLI shows a design's offer to its parties only, and explains why an RFQ has no best price", async () => {
+test("the CLI shows a design's offer to its parties only, and explains why an RFQ has no best price", async () => {
   const [[design = ""], [rfq = ""]] = await Promise.all([world.list("designs", "ben"), world.list("rfqs")]);
-  const env = { TOUCHMARK_NODE: world.url, TOUCHMARK_HOME: world.home };
-  const run = (...argv: readonly string[]) => world.user.runIn({ env }, ...argv);
-  const offer = (as: string) => run("design", "show-offer", design, "--as", as, "--json");
+  const offer = (as: string) => devnet.attempt(`design show-offer ${design} --as ${as} --json`);
   expect(await offer("ben")).toMatchObject({ code: 0, out: expect.stringContaining(`${DESIGN_PRICE}`) });
   const denied = await offer(RIVAL);
   expect(denied.out + denied.err).toContain("ACCESS_DENIED");
-  expect(await run("rfq", "best-price", rfq, "--as", RIVAL)).toMatchObject({
+  expect(await devnet.attempt(`rfq best-price ${rfq} --as ${RIVAL}`)).toMatchObject({
     code: 0,
     out: expect.stringContaining("No price"),
   });
 });
 
-test("N-183 without signing in, only the unencrypted files of a published design can be downloaded", async () => {
-  const env = { TOUCHMARK_NODE: world.url, TOUCHMARK_HOME: world.home };
-  const path = join(directory, "flange.step");
-  writeFileSync(path, "ISO-10303-21; a flange");
+test("without signing in, only the unencrypted files of a published design can be downloaded", async () => {
+  const path = scratchFile("flange.step", "ISO-10303-21; a flange");
   const before = await world.list("files");
-  for (const words of [
-    ["design", "publish", path, "--title", "Flange", "--policy", "licensed", "--price", "1"],
-    ["file", "put", join(world.home, "genesis.json"), "--public"],
-  ]) {
-    const { code, err } = await world.user.runIn({ env }, ...words, "--as", "ben", "--yes");
-    expect(code, err).toBe(0);
-  }
+  await devnet.run(`design publish ${path} --title Flange --policy licensed --price 1 --as ben`);
+  await devnet.run(`file put ${devnet.home}/genesis.json --public --as ben`);
   const added = (await world.list("files")).filter((it) => !before.includes(it));
   const answers = await Promise.all(added.map((it) => world.get(ANONYMOUS, `/v1/files/${it}/content`)));
   expect(answers.map((it) => it.status).sort()).toEqual([200, 401, 401]);

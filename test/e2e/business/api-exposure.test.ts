@@ -1,0 +1,73 @@
+/** A node process that serves TLS to other hosts, and its behaviour under a connection flood. */
+import { execFile } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { issueCertificate } from "../../../packages/node/test/api/certificate.ts";
+import {
+  openRaw,
+  type RawConnection,
+  statusOf,
+  TLS_RECORD_START,
+} from "../../../packages/node/test/api/raw-http.ts";
+import { TestNetwork } from "../../support/network.ts";
+import { claimPorts } from "../../support/ports.ts";
+
+const CLI = join(import.meta.dirname, "../../../scripts/touchmark.ts");
+const [ATTACKER, CUSTOMER] = ["127.0.0.2", "127.0.0.3"];
+const FLOOD = 1_000;
+const CONNECTIONS_PER_ADDRESS = 640;
+/** Below the listen backlog, so that the kernel drops no connection attempt. */
+const WAVE = 250;
+const EVENTUALLY = { timeout: 120_000 };
+
+let network: TestNetwork;
+let files: ReturnType<typeof issueCertificate>;
+const url = () => network.urlOf(0).replace("http:", "https:");
+const customerStatus = () =>
+  statusOf(`${url()}/v1/status`, { localAddress: CUSTOMER, ca: readFileSync(files.ca) });
+
+beforeAll(async () => {
+  network = new TestNetwork(1, 1, await claimPorts());
+  await network.init();
+  files = issueCertificate(network.directory);
+  network.start(0, "--api-host", "0.0.0.0", "--api-tls-cert", files.cert, "--api-tls-key", files.key);
+  await vi.waitFor(customerStatus, EVENTUALLY);
+});
+
+afterAll(() => network.stop());
+
+test("a node does not start with plain HTTP on a public address", async () => {
+  const started = network.run("start", "--home", network.homeOf(0), "--api-host", "0.0.0.0");
+  await expect(started).rejects.toThrow(/API_INSECURE.*api\.tls-cert/);
+});
+
+test("the CLI accepts a node's private CA through NODE_EXTRA_CA_CERTS, and explains the error without it", async () => {
+  const status = (variables: Readonly<Record<string, string>>) =>
+    new Promise<string>((resolve) => {
+      const env = { ...process.env, TOUCHMARK_HOME: join(network.directory, "user"), ...variables };
+      execFile(process.execPath, [CLI, "status", "--node", url()], { env }, (error, stdout, stderr) =>
+        resolve(`exit ${error?.code ?? 0}\n${stdout}${stderr}`),
+      );
+    });
+  const [trusting, other] = await Promise.all([status({ NODE_EXTRA_CA_CERTS: files.ca }), status({})]);
+  expect(trusting).toMatch(/^exit 0/);
+  expect(trusting).toContain(network.genesis.chainId);
+  expect(other).toMatch(/^exit 4.*TLS_CERTIFICATE.*NODE_EXTRA_CA_CERTS/s);
+});
+
+test("with 1,000 byte-by-byte TLS handshakes from one address, requests from another address succeed", async () => {
+  const flood: RawConnection[] = [];
+  const open = () => flood.filter((it) => !it.isClosed);
+  while (flood.length < FLOOD) {
+    const wave = Array.from({ length: WAVE }, () =>
+      openRaw(network.portOf(0) + 2, ATTACKER, TLS_RECORD_START),
+    );
+    flood.push(...(await Promise.all(wave)));
+    for (const { socket } of open()) socket.write("x");
+    expect(await customerStatus()).toBe(200);
+  }
+  await expect.poll(() => open().length, EVENTUALLY).toBeLessThanOrEqual(CONNECTIONS_PER_ADDRESS);
+  expect(await customerStatus()).toBe(200);
+  expect(network.errorsOf(0)).toEqual([]);
+});

@@ -1,0 +1,152 @@
+/** The commands that read the ledger, on a public devnet after the default demo. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { searchDesigns } from "@touchmark/client";
+import { must } from "@touchmark/core";
+import { afterAll, expect, onTestFinished, test } from "vitest";
+import { ByzantineProxy } from "../../support/byzantine-proxy.ts";
+import { privateDevnet, scratchFile } from "../../support/devnet.ts";
+
+const devnet = await privateDevnet("manufacturing", "public");
+const { home, url } = devnet;
+const genesis = join(home, "genesis.json");
+const { accounts } = JSON.parse(readFileSync(join(home, "devnet.json"), "utf8"));
+
+afterAll(() => devnet.stop());
+
+async function rowsOf(line: string) {
+  const { out } = await devnet.attempt(`${line} --json`);
+  return out.split("\n").flatMap((it) => (it === "" ? [] : [JSON.parse(it)]));
+}
+
+/** One command per command group, and text that its output must contain. */
+const SMOKE_COMMANDS: readonly (readonly [command: string, expected: string])[] = [
+  ["status", "finalHeight"],
+  ["block", "stateRoot"],
+  ["validators", "ACTIVE"],
+  ["peers", "bound"],
+  ["events --from 0.0 --limit 60", "currency.minted"],
+  ["key list", "alice"],
+  ["tx sign - --as alice", "not valid JSON"],
+  ["network list", "devnet-"],
+  [`genesis show ${genesis}`, "Complete. Chain id: devnet-"],
+  ["proof get EUR", '"chainId":"devnet-'],
+  ["participant show bob", "VERIFIED"],
+  ["machine list --status ACTIVE", "MK4"],
+  ["standard list", "CURRENT"],
+  ["accreditation list", "certifier"],
+  ["programme list", "PLA"],
+  ["certificate list", "PASS"],
+  ["lot list", "mg"],
+  ["design list", "vers1"],
+  ["kit list", "LIVE"],
+  ["licence list", "ACTIVE"],
+  ["currency show EUR", "decimals"],
+  ["offer list", "OPEN"],
+  ["order list --status SETTLED", "ordr1"],
+  ["rfq list", "AWARDED"],
+  ["bid list", "RETURNED"],
+  ["job list", "order"],
+  ["unit list --status LIVE", "PASS"],
+  ["seal list", "ACTIVE"],
+  ["proposal list", "No proposals found"],
+  ["op list", "pay.transfer"],
+];
+
+test.each(SMOKE_COMMANDS)("%s prints %s", async (command, expected) => {
+  const { out, err } = await devnet.attempt(command);
+  expect(`${out}${err}`).toContain(expected);
+});
+
+test.each(["machine", "standard", "lot", "design", "kit", "licence", "order", "rfq", "bid", "job", "seal"])(
+  "a listed %s can be shown with a proof",
+  async (noun) => {
+    const [{ id }] = await rowsOf(`${noun} list --limit 1`);
+    // A design is shown as its newest version.
+    const subject = noun === "design" ? { record: { design: id } } : { id };
+    expect(await devnet.json(`${noun} show ${id}`)).toMatchObject({ ...subject, isProven: true });
+  },
+);
+
+test("a digital thread prints as a tree", async () => {
+  const [{ id }] = await rowsOf("unit list --status LIVE --limit 1");
+  const thread = await devnet.attempt(`unit thread ${id}`);
+  expect(thread).toMatchObject({ code: 0, err: "" });
+  expect(thread.out).toMatch(/├─ origin\n│ {2}├─ made by mia/);
+  expect(thread.out).toContain("unit.paid  owner cy");
+  const { events } = await devnet.json<{ events: { kind: string }[] }>(`unit thread ${id}`);
+  // The list's order depends on random ids, and only one of the demo's units has a GTIN.
+  expect(events.filter((it) => it.kind !== "unit.gtinAssigned")).toHaveLength(10);
+});
+
+test("a node cannot list a genuine unit under another serial number", async () => {
+  const proxy = await ByzantineProxy.start(url);
+  onTestFinished(() => proxy.stop());
+  const list = () => devnet.attempt(`unit list --status LIVE --limit 1 --node ${proxy.url}`);
+  const honest = await list();
+  expect(honest.out).toMatch(/^genuine +unit1/m);
+  const attack = proxy.attacks().find((it) => it.name === "GET /v1/units: alter items.0.record.serial");
+  expect(await proxy.under(must(attack, "the attack"), list)).toEqual(honest);
+});
+
+test("RP-1 the demo's maker has one completed order, one passed inspection and no record as a buyer", async () => {
+  const none = { completed: 0, late: 0, disputed: 0, ruledAgainst: 0, passed: 0, failed: 0 };
+  expect(await rowsOf("participant reputation mia")).toEqual([
+    { side: "maker", ...none, completed: 1, passed: 1 },
+    { side: "buyer", ...none },
+  ]);
+});
+
+test("an installed part appears in the digital thread of its assembly, with its own events", async () => {
+  const [part, assembly] = (await rowsOf("unit list --status LIVE")).map((it) => it.id);
+  await devnet.run(`unit install ${part} --into ${assembly} --slot arm --as cy`);
+  const out = await devnet.run(`unit thread ${assembly}`);
+  expect(out).toMatch(new RegExp(`└─ parts\n   └─ arm: .*${part}  INSTALLED`));
+  expect(out).toMatch(/^ {9}└─ .*unit\.installed/m);
+  expect(await devnet.json(`unit thread ${assembly}`)).toMatchObject({
+    parts: [{ slot: "arm", unit: part, status: "INSTALLED" }],
+  });
+});
+
+test("a proof file verifies offline, and is rejected if it is altered or from another chain", async () => {
+  const verify = (json: object) => {
+    const file = scratchFile("eur.proof", JSON.stringify(json));
+    return devnet.attempt(`proof verify ${file} --trust ${genesis} --node http://127.0.0.1:1`);
+  };
+  const proof = JSON.parse((await devnet.attempt("proof get EUR")).out);
+  const { entry } = proof;
+  expect(await verify(proof)).toMatchObject({ code: 0, err: "" });
+  const altered = { ...entry, value: `${entry.value.slice(0, -2)}c3` };
+  expect(await verify({ ...proof, entry: altered })).toMatchObject({ code: 9 });
+  expect(await verify({ ...proof, chainId: "devnet-0123456789abcdef" })).toMatchObject({ code: 9 });
+});
+
+test("a payment with an idempotency key is made once, however often the command runs", async () => {
+  const pay = "op pay transfer --as carol --currency EUR --amount 7 --once invoice-7 --to";
+  const first = await devnet.json(`${pay} ${accounts.dave}`);
+  expect(await devnet.json(`${pay} ${accounts.dave}`)).toEqual({ ...first, isProven: true, isResent: true });
+  expect(await devnet.failure(`${pay} ${accounts.alice}`)).toContain("a different request");
+});
+
+test("the load command makes real payments", async () => {
+  const load = "load --as alice,bob --currency EUR --seconds 1 --concurrency 4 --mix pay=3,read=1";
+  const [{ succeeded, missed, latencies }] = await rowsOf(load);
+  expect(missed).toEqual([]);
+  expect(succeeded).toBe(latencies.pay.count + latencies.read.count);
+  expect(latencies.pay.count).toBeGreaterThan(0);
+});
+
+test("a second demo adds no duplicates, and keeps the user's changes to its designs", async () => {
+  const { api } = await devnet.actors.as("cy");
+  const titles = async () => (await searchDesigns(api, {})).items.map((it) => it.title).sort();
+  await devnet.run("design reprice 'Long cabinet hinge' --price 9 --as ben");
+  await devnet.run("design retire 'Twisted vase' --as noor");
+  await expect.poll(titles, { timeout: 60_000 }).not.toContain("Twisted vase");
+  const before = await titles();
+  await devnet.stop();
+  const output = await devnet.start("--demo");
+  expect(output).toMatch(/^GENUINE: .*Verified all \d+ events/ms);
+  expect(output).toContain(`Passport     ${url}/p/unit1`);
+  expect(await titles()).toEqual(before);
+  expect(await devnet.json("design show 'Long cabinet hinge'")).toMatchObject({ record: { seq: 2 } });
+});

@@ -1,0 +1,104 @@
+/** `touchmark devnet` as a user starts it: a process with four validators and the default home. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { EXIT, TestUser } from "../../../packages/cli/test/support/test-io.ts";
+import { stoppedDevnet } from "../../support/devnet.ts";
+import { runGuide } from "../../support/guides/run-page.ts";
+import { claimPorts } from "../../support/ports.ts";
+import { GOVERNANCE_PAGE } from "./support/guide-groups.ts";
+
+const TOUCHMARK = join(import.meta.dirname, "../../../scripts/touchmark.ts");
+const EVENTUALLY = { timeout: 240_000, interval: 200 };
+/** The follower's ports come after those of the four validators. */
+const FOLLOWER_API_OFFSET = 42;
+
+function startProcess(home: string, ...args: readonly string[]) {
+  const { PATH, NODE_COMPILE_CACHE } = process.env;
+  const env = { PATH, NODE_COMPILE_CACHE, HOME: home };
+  const child = spawn(process.execPath, [TOUCHMARK, ...args], { stdio: ["ignore", "pipe", "inherit"], env });
+  const ended = once(child, "close");
+  let output = "";
+  const ready = new Promise<void>((resolve, reject) => {
+    child.stdout.setEncoding("utf8").on("data", (text: string) => {
+      output += text;
+      if (output.includes("Press Ctrl-C")) resolve();
+    });
+    void ended.then(() => reject(new Error(`the devnet exited:\n${output}`)));
+  });
+  const interrupt = () => {
+    child.kill("SIGINT");
+    return ended;
+  };
+  return { ready, interrupt, output: () => output };
+}
+
+describe("a new devnet", () => {
+  const user = new TestUser();
+  let portBase = 0;
+  let devnet: ReturnType<typeof startProcess>;
+
+  /** Runs a command with the default home and no environment, as in a new terminal. */
+  function inNewTerminal(command: string, interrupted?: AbortSignal) {
+    const options = { env: { TOUCHMARK_NODE: undefined }, hasRealNodes: true };
+    return user.runIn({ ...options, ...(interrupted && { interrupted }) }, ...command.split(" "));
+  }
+
+  async function statusOf(flags = "") {
+    const { code, out } = await inNewTerminal(`status --json${flags}`);
+    return code === EXIT.ok ? JSON.parse(out) : undefined;
+  }
+
+  beforeAll(async () => {
+    portBase = await claimPorts();
+    devnet = startProcess(user.directory, "devnet", "--port-base", `${portBase}`, "--demo", "payments");
+    await devnet.ready;
+  });
+
+  afterAll(async () => {
+    await devnet.interrupt();
+    await user.stop();
+  });
+
+  test("orders the payments of the demo identically on four nodes", () => {
+    expect(devnet.output()).toContain("All 4 nodes agree on the order");
+  });
+
+  test("L-39 lists its participants, has fast periods and needs no flags in another terminal", async () => {
+    expect(devnet.output()).toMatch(/^ {2}mia +maker/m);
+    expect(devnet.output()).not.toContain("export");
+    expect(await statusOf()).toMatchObject({ fastPeriods: true });
+    expect(await inNewTerminal("devnet --validators 1 --exit")).toMatchObject({ code: EXIT.usage });
+  });
+
+  test(`runs the commands in ${GOVERNANCE_PAGE}`, async () => {
+    await runGuide({ home: join(user.directory, ".touchmark/devnet") }, GOVERNANCE_PAGE);
+  });
+
+  test("serves a follower", async () => {
+    const stop = new AbortController();
+    const follower = inNewTerminal("devnet follow", stop.signal);
+    const { finalHeight } = await statusOf();
+    const node = ` --node http://127.0.0.1:${portBase + FOLLOWER_API_OFFSET}`;
+    const followerHeight = async () => (await statusOf(node))?.finalHeight ?? 0;
+    await expect.poll(followerHeight, EVENTUALLY).toBeGreaterThanOrEqual(finalHeight);
+    stop.abort("SIGINT");
+    expect(await follower).toMatchObject({ code: EXIT.ok });
+  });
+
+  test("stops cleanly on SIGINT", async () => {
+    expect(await devnet.interrupt()).toEqual([EXIT.ok, null]);
+    expect(devnet.output()).toContain("The network has stopped.");
+  });
+});
+
+test("a devnet that was killed at the end of its setup repeats no step", async () => {
+  const devnet = await stoppedDevnet();
+  rmSync(join(devnet.home, "setup.done"));
+  await devnet.start();
+  onTestFinished(() => devnet.stop());
+  expect(await devnet.json("pay balance --as cy")).toMatchObject({ free: 1_000_000 });
+  expect((await devnet.run("machine list --json --as mia")).trimEnd().split("\n")).toHaveLength(3);
+});

@@ -1,0 +1,16 @@
+import { DEMOS } from "@touchmark/cli";
+import type { RunResult } from "../../../../packages/cli/test/support/test-io.ts";
+import { stoppedDevnet } from "../../../support/devnet.ts";
+
+/** `payments` is part of the default demo, and `channel` runs with the tests of channels. */
+export const NAMED_DEMOS = Object.keys(DEMOS).filter((it) => it !== "payments" && it !== "channel");
+export const TRADE_DEMOS = ["chain-finance", "rewards", "factory"];
+/** All other demos, so that a new demo runs without being listed. */
+export const LIFE_CYCLE_DEMOS = NAMED_DEMOS.filter((it) => !TRADE_DEMOS.includes(it));
+
+/** Runs demos on a new single-validator devnet. Each demo checks its own results, and sets the exit code. */
+export async function runDemos(names: readonly string[]): Promise<RunResult> {
+  const devnet = await stoppedDevnet();
+  const env = { NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"] };
+  return await devnet.attempt(`devnet --exit --demo ${names.join(" ")}`, { env });
+}
