@@ -47,6 +47,7 @@ export function addOrderShowTask(program: Command, sessionOf: SessionOf): void {
         isProven: true,
         record: toJson(orders.value, page.order),
         outcome: page.outcome && toJson(orderOutcomes.value, page.outcome),
+        payouts: page.payouts.map((it) => ({ ...it, payee: it.payee && idToText("acct", it.payee) })),
         documents: page.documents.map(documentJson),
         parts: page.order.hasBill && partsJson(page.parts),
         next: page.next,
@@ -91,13 +92,14 @@ export async function printDocuments(task: Task, documents: readonly ListedDocum
   task.out.note("");
 }
 
-/** An order that has ended shows what it paid. An open one shows what it is agreed to pay. */
+/** An order that has ended shows what it paid. An open one shows the agreed split, until a ruling replaces it. */
 async function moneySections({ client }: Task, page: OrderPage): Promise<readonly Summary[]> {
-  const { order, outcome, payouts, payoutNotes, termNotes } = page;
+  const { order, outcome, payouts, payoutNotes, termNotes, ruling } = page;
   const { terms } = order;
   const agreed = await moneyLine(client, "Agreed total", orderTotal(terms), terms.currency);
   const lines = await payoutLines(client, payouts, terms.currency);
   const notes = [describeDueDate(terms), ...termNotes];
+  if (ruling !== undefined) return [{ title: "Terms", lines: [agreed], notes }];
   if (outcome === undefined) return [{ title: "Terms", lines: [agreed, ...lines], notes }];
   const paid = await moneyLine(client, "Paid out", payoutTotal(payouts), terms.currency);
   return [

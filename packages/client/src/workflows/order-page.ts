@@ -1,5 +1,5 @@
 /** Everything that a party needs to know about one order. All of it is proven. */
-import { equalBytes, type Id, ZERO_DIGEST } from "@touchmark/core";
+import { equalBytes, type Id, type Nanos, ZERO_DIGEST } from "@touchmark/core";
 import {
   type Advance,
   type CancellationReason,
@@ -12,8 +12,9 @@ import {
   orderProposals,
   orders,
   publicUnits,
+  type StateView,
 } from "@touchmark/state";
-import { actualPayouts, type OrderPayout, plannedPayouts } from "../trade/payouts.ts";
+import { actualPayouts, type OrderPayout, plannedPayouts, settlementPayouts } from "../trade/payouts.ts";
 import { orderBonusNotes } from "./bid-bonus.ts";
 import { type OrderPart, readOrderParts } from "./bills.ts";
 import type { Summary, WorkflowClient } from "./client.ts";
@@ -41,7 +42,10 @@ export interface OrderPage {
   readonly parts: readonly OrderPart[];
   /** Present once the order has ended. */
   readonly outcome: OrderOutcome | undefined;
-  /** What the order paid or, while it is open, what it pays if every unit is delivered on time. */
+  /**
+   * What the order paid. Before it ends, this is what a pending ruling pays or, without a ruling, what the order
+   * pays if every unit is delivered on time.
+   */
   readonly payouts: readonly OrderPayout[];
   /** Explains why an order that has ended did not pay the agreed amounts. */
   readonly payoutNotes: readonly string[];
@@ -68,11 +72,12 @@ export const CANCELLATION_TEXTS: Readonly<Record<CancellationReason, string>> = 
 export async function readOrderPage(client: WorkflowClient, id: Id<"ordr">): Promise<OrderPage> {
   const order = await client.require(orders, id);
   const { terms } = order;
+  const now = client.now();
   const outcome = order.until === undefined ? await client.get(orderOutcomes, id) : undefined;
   const [units, payouts, payoutNotes, termNotes, ruling, proposal, documents, parts] = await Promise.all([
     unitsOf(client, order),
     withProvenState(client, (state) =>
-      outcome === undefined ? plannedPayouts(state, terms) : actualPayouts(state, order, outcome),
+      outcome === undefined ? expectedPayouts(state, order, now) : actualPayouts(state, order, outcome),
     ),
     outcome === undefined ? [] : describeOutcome(client, order, outcome),
     Promise.all([describeTerms(client, terms), orderBonusNotes(client, id, order)]).then((it) => it.flat()),
@@ -101,6 +106,12 @@ export async function readOrderPage(client: WorkflowClient, id: Id<"ordr">): Pro
     documents,
     next,
   };
+}
+
+function expectedPayouts(state: StateView, order: Order, now: Nanos): readonly OrderPayout[] {
+  const { ruling, status, terms } = order;
+  if (ruling === undefined || status !== "RULED") return plannedPayouts(state, terms);
+  return settlementPayouts(state, order, ruling.ruling, now);
 }
 
 async function unitsOf(client: WorkflowClient, order: Order): Promise<OrderPage["units"]> {

@@ -35,7 +35,9 @@ import { AmountRow, Notes, PayoutRows } from "./payouts.tsx";
 const BACK = { href: "/orders", label: "Orders" };
 
 function Payment({ view }: { readonly view: OrderView }) {
-  const { order, outcome, payouts, payoutNotes } = view;
+  const { order, outcome, payouts, payoutNotes, ruling } = view;
+  // A ruling replaces the agreed split, and its own card lists the amounts.
+  if (ruling !== undefined) return null;
   const { currency, arbiterFee, bond } = order.terms;
   const isOpen = outcome === undefined;
   return (
