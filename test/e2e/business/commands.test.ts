@@ -24,7 +24,7 @@ const SMOKE_COMMANDS: readonly (readonly [command: string, expected: string])[] 
   ["status", "finalHeight"],
   ["block", "stateRoot"],
   ["validators", "ACTIVE"],
-  ["peers", "bound"],
+  ["peers", "No peers connected"],
   ["events --from 0.0 --limit 60", "currency.minted"],
   ["key list", "alice"],
   ["tx sign - --as alice", "not valid JSON"],

@@ -1,8 +1,6 @@
-import { mkdtempSync, rmSync } from "node:fs";
+/** NTAG 424 DNA tags as seals, with software tags and two verifiers. */
+import { rmSync } from "node:fs";
 import { createServer } from "node:http";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { Actors, existingDevnet } from "@touchmark/cli";
 import {
   buildTransaction,
   checkTap,
@@ -22,26 +20,20 @@ import {
   tapDigest,
   tapResponse,
   toJson,
-  type WorkflowClient,
 } from "@touchmark/client";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { privateDevnet } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
-import { type RunningDevnet, startDevnet } from "../devnet-process.ts";
-import { guidePart, TagWorkshop } from "./ntag-fixture.ts";
-import type { ServerProcess } from "./server-process.ts";
+import { guidePart, TagWorkshop, type Verifier } from "./support/nfc.ts";
 
-const home = mkdtempSync(join(tmpdir(), "touchmark-ntag-"));
 /** Two tags on one unit. Either verifier can attest the taps of the first, and the second needs both. */
 const [EITHER, BOTH] = ["either.json", "both.json"];
-let devnet: RunningDevnet;
-let workshop: TagWorkshop;
-let verifier: ServerProcess;
-let peer: ServerProcess;
-let cy: WorkflowClient;
-
-function clientOf(name: string): Promise<WorkflowClient> {
-  return new Actors(existingDevnet(home), new AbortController().signal).as(name);
-}
+const devnet = await privateDevnet("setup", "public");
+const { actors } = devnet;
+const workshop = new TagWorkshop(devnet);
+const cy = await actors.as("cy");
+let verifier: Verifier;
+let peer: Verifier;
 
 function tagCommands(file: string, uid: string, threshold: number): readonly string[] {
   return [
@@ -52,12 +44,9 @@ function tagCommands(file: string, uid: string, threshold: number): readonly str
 }
 
 beforeAll(async () => {
-  devnet = await startDevnet(home);
-  workshop = new TagWorkshop(home);
   await workshop.run(guidePart("# NFC tags", "Run the verifier"));
   peer = await workshop.startVerifier("certifier");
   verifier = await workshop.startVerifier("auditor", [peer.url]);
-  cy = await clientOf("cy");
   await workshop.commands(
     "design publish knob.stl --title Knob --price 1 --currency EUR --policy licensed --material PLA=5g..20g --as ada",
     "job start Knob --stock --qty 1 --as mia",
@@ -71,8 +60,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await Promise.all([verifier?.stop(), peer?.stop()]);
-  await devnet?.stop();
-  rmSync(home, { recursive: true, force: true });
+  await devnet.stop();
 });
 
 function at(server: { readonly url: string }, url: string): string {
@@ -103,8 +91,8 @@ async function activation(
 ): Promise<TapRequest> {
   const request = unsigned(url, "activate");
   const digest = tapDigest(cy.chainId, seal ?? (await findTappedSeal(url)), request);
-  const signature = await (await (await clientOf(signer)).signer()).sign(digest);
-  return { ...request, requester: { participant: await (await clientOf(participant)).me(), signature } };
+  const signature = await (await (await actors.as(signer)).signer()).sign(digest);
+  return { ...request, requester: { participant: actors.account(participant), signature } };
 }
 
 async function askPeer(tap: TapRequest, by: string): Promise<TapResponse> {
@@ -112,7 +100,7 @@ async function askPeer(tap: TapRequest, by: string): Promise<TapResponse> {
   return await requestPeerAttestation(`${peer.url}/ntag`, {
     tap,
     height,
-    by: await (await clientOf(by)).me(),
+    by: actors.account(by),
   });
 }
 
@@ -127,11 +115,11 @@ async function fakeVerifier(response: TapResponse): Promise<{ readonly url: stri
   return { url: `http://127.0.0.1:${port + 1}` };
 }
 
-test("N-611 N-614 the guide's commands seal, check, receive and tamper with a unit", async () => {
+test("the guide's commands seal, check, receive and tamper with a unit", async () => {
   await workshop.run(guidePart("Make a unit").replaceAll("http://127.0.0.1:7800", verifier.url));
 });
 
-test("N-612 forged URLs, malformed requests and link previews cost no transaction and use up no tap", async () => {
+test("forged URLs, malformed requests and link previews cost no transaction and use up no tap", async () => {
   const url = workshop.tap(EITHER);
   const forged = url.replace(/.$/, (it) => (it === "0" ? "1" : "0"));
   const before = await latestTransaction();
@@ -151,7 +139,7 @@ test("N-612 forged URLs, malformed requests and link previews cost no transactio
   expect(await latestTransaction()).not.toEqual(before);
 });
 
-test("N-612 concurrent requests to two verifiers make a URL fresh exactly once", async () => {
+test("concurrent requests to two verifiers make a URL fresh exactly once", async () => {
   const url = workshop.tap(EITHER);
   const results = await Promise.all([verifier, peer, verifier, peer].map((it) => check(at(it, url))));
   expect(results.toSorted((a = "", b = "") => a.localeCompare(b))).toEqual([
@@ -161,12 +149,12 @@ test("N-612 concurrent requests to two verifiers make a URL fresh exactly once",
   expect(await statusOf(await findTappedSeal(url))).toBe("ACTIVE");
 });
 
-test("N-612 old URLs are replayed and leave the seal active, also after a crash that loses the database", async () => {
+test("old URLs are replayed and leave the seal active, also after the verifier loses its database", async () => {
   const [skipped, used] = [workshop.tap(EITHER), workshop.tap(EITHER)];
   expect(await check(used)).toBe("executed");
   // SE-4: from a later block on, the ledger would take the old counter for a clone's.
   await workshop.commands("participant grant ivo carrier --as registrar");
-  await verifier.stop("SIGKILL");
+  await verifier.stop();
   rmSync(verifier.dataDirectory, { recursive: true });
   await verifier.start();
   const before = await latestTransaction();
@@ -178,13 +166,13 @@ test("N-612 old URLs are replayed and leave the seal active, also after a crash 
   expect(await statusOf(await findTappedSeal(used))).toBe("ACTIVE");
 });
 
-test("N-612 taps that overtake each other at two verifiers leave the seal active", async () => {
+test("taps that overtake each other at two verifiers leave the seal active", async () => {
   const urls = [verifier, peer, verifier, peer, verifier, peer].map((it) => at(it, workshop.tap(EITHER)));
   expect((await Promise.all(urls.map(check))).at(-1)).toBe("executed");
   expect(await statusOf(await findTappedSeal(workshop.tap(EITHER)))).toBe("ACTIVE");
 });
 
-test("N-614 nobody can activate a seal without the signature of a participant who may", async () => {
+test("nobody can activate a seal without the signature of a participant who may", async () => {
   const url = workshop.tap(BOTH);
   const seal = await findTappedSeal(url);
   const signed = await activation(url, "ivo");
@@ -208,7 +196,7 @@ test("N-614 nobody can activate a seal without the signature of a participant wh
   expect(await statusOf(seal)).toBe("BOUND");
 });
 
-test("N-615 a threshold of two needs both verifiers", async () => {
+test("a threshold of two needs both verifiers", async () => {
   const url = workshop.tap(BOTH);
   const seal = await findTappedSeal(url);
   expect(await check(url)).toBeUndefined();
@@ -217,7 +205,7 @@ test("N-615 a threshold of two needs both verifiers", async () => {
   await expect(check(at(peer, workshop.tap(BOTH)))).rejects.toMatchObject({ code: "TOO_FEW_VERIFIERS" });
 });
 
-test("N-613 a fake verifier cannot pass off another request's, seal's or incomplete attestation", async () => {
+test("a fake verifier cannot pass off another request's, seal's or incomplete attestation", async () => {
   const ledger = { api: cy.api, light: cy.light, timer: { ...systemTimer, sleep: () => Promise.resolve() } };
   const [complete, incomplete] = [unsigned(workshop.tap(EITHER)), unsigned(workshop.tap(BOTH))];
   const [seal, otherSeal] = [await findTappedSeal(complete.url), await findTappedSeal(incomplete.url)];
@@ -232,8 +220,8 @@ test("N-613 a fake verifier cannot pass off another request's, seal's or incompl
   await expect(submitTap(ledger, otherSeal, request)).rejects.toMatchObject(unproven);
 });
 
-test("N-613 one of two verifiers cannot borrow the event of a second operation", async () => {
-  const certifier = await clientOf("certifier");
+test("one of two verifiers cannot borrow the event of a second operation", async () => {
+  const certifier = await actors.as("certifier");
   const request = unsigned(workshop.tap(BOTH));
   const seals = [await findTappedSeal(request.url), await findTappedSeal(workshop.tap(EITHER))] as const;
   const { height } = (await certifier.light.readHead()).header;
@@ -256,13 +244,13 @@ test("N-613 one of two verifiers cannot borrow the event of a second operation",
   });
 });
 
-test("N-612 a tap during a node outage is reported as not checked, and remains unused", async () => {
+test("a tap during a node outage is reported as not checked, and remains unused", async () => {
   const url = workshop.tap(EITHER);
   const seal = await findTappedSeal(url);
   await devnet.stop();
   const page = await fetch(url);
   expect([page.status, await page.text()]).toEqual([503, expect.stringContaining("Not checked")]);
   await expect(checkTap(cy, seal, url)).rejects.toMatchObject({ code: "LEDGER_UNAVAILABLE" });
-  devnet = await startDevnet(home);
+  await devnet.start();
   expect(await check(url)).toBe("executed");
 });
