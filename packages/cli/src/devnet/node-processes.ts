@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Api, type Credentials, type StatusResponse } from "@touchmark/client";
+import { Api, type Credentials, MILLISECOND, type StatusResponse } from "@touchmark/client";
 import { CliError, EXIT } from "../common/errors.ts";
 import { type Io, stopSignal } from "../common/io.ts";
 import { apiUrl, convertNode, type Devnet, devnetEnv, nodeHome, serviceUrl } from "./devnet-home.ts";
@@ -12,6 +12,14 @@ const POLL_INTERVAL_MS = 100;
 const STOP_TIMEOUT_MS = 60_000;
 const STATUS_TIMEOUT_MS = 2_000;
 const LOG_TAIL_CHARACTERS = 2_000;
+/** Well below the age at which a light client rejects a block. */
+const BLOCK_AGE_MAX_MS = 60_000;
+
+/** A resumed node serves its last block until it finalises a new one. Light clients would fail with STALE. */
+function isStale({ horizon, halted }: StatusResponse): boolean {
+  if (horizon === undefined || halted !== undefined) return false;
+  return Date.now() - Number(horizon / MILLISECOND) > BLOCK_AGE_MAX_MS;
+}
 
 interface NodeProcess {
   readonly at: number;
@@ -86,14 +94,14 @@ export class NodeProcesses {
     );
   }
 
-  /** Waits until every node responds with the right chain id and is connected to all the others. */
+  /** Waits until every node responds with the right chain id, is connected to all the others and is not stale. */
   async waitUntilHealthy(signal: AbortSignal): Promise<void> {
     const timeout = AbortSignal.timeout(STARTUP_TIMEOUT_MS);
     const end = AbortSignal.any([signal, timeout, this.failed]);
     while (!end.aborted) {
       const all = await this.statuses();
       const isHealthy = (it: StatusResponse | undefined) =>
-        it?.chainId === this.devnet.chainId && it.peers >= this.devnet.validators - 1;
+        it?.chainId === this.devnet.chainId && it.peers >= this.devnet.validators - 1 && !isStale(it);
       if (all.every(isHealthy)) {
         this.hasBeenHealthy = true;
         return;
