@@ -67,6 +67,8 @@ function emit(name: Package, part: string): void {
     "--emitDeclarationOnly",
     "false",
     "--rewriteRelativeImportExtensions",
+    // `tsc -b` has already checked the types.
+    "--noCheck",
   ];
   const paths = ["-p", join(from, part), "--rootDir", from, "--outDir", to];
   run(join(ROOT, "node_modules/.bin/tsc"), [...paths, ...flags], ROOT);

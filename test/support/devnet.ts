@@ -29,7 +29,7 @@ const POLL_INTERVAL_MS = 100;
 const CONFIRMATIONS = ["y", "y", "y"];
 
 /** Splits a command line at spaces. Quotes keep a phrase together. */
-function wordsOf(line: string): string[] {
+export function wordsOf(line: string): string[] {
   return [...line.matchAll(/"([^"]*)"|'([^']*)'|\S+/g)].map(
     ([word, double, single]) => double ?? single ?? word,
   );

@@ -1,4 +1,4 @@
-/** The store suite against an S3 server. test/e2e/file-storage.test.ts runs it. */
+/** The store suite against an S3 server. test/e2e/files/storage.test.ts runs it. */
 import { randomUUID } from "node:crypto";
 import { expect, test } from "vitest";
 import { type S3Settings, S3Store } from "../../src/files/s3-store.ts";

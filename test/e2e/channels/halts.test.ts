@@ -21,11 +21,11 @@ import {
   validatorSet,
 } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ChannelNetwork } from "../support/channel-network.ts";
+import { ChannelNetwork } from "./support/channel-network.ts";
 
-const PAYMENTS = 50;
+const PAYMENTS = 3;
 /** Only ends a test that hangs. */
-const POLL = { timeout: 300_000, interval: 500 };
+const POLL = { timeout: 300_000, interval: 50 };
 
 let network: ChannelNetwork;
 

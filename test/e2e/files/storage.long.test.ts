@@ -8,9 +8,9 @@ import { setTimeout } from "node:timers/promises";
 import { writeKeyFile } from "@touchmark/client/native";
 import { idFromText, isRejection, must, secretKeyFromSeed } from "@touchmark/core";
 import { afterAll, expect, test } from "vitest";
-import { Cluster, NODES } from "../support/cluster.ts";
+import { Cluster, NODES } from "../../support/cluster.ts";
 
-const TOUCHMARK = join(import.meta.dirname, "../../scripts/touchmark.ts");
+const TOUCHMARK = join(import.meta.dirname, "../../../scripts/touchmark.ts");
 const MB = 1_000_000;
 const SIZE_MB = 500;
 const EXTRA_MB_MAX = 200;
@@ -74,7 +74,7 @@ function summaryOf(latencies: readonly number[]) {
   return { count: latencies.length, medianMs: latencies[latencies.length >> 1], maxMs: latencies.at(-1) };
 }
 
-test("F-2 F-3 N-185 500 MB go up and down in under 200 MB of extra memory, resume after kill -9, and do not stall finality", async () => {
+test("F-2 F-3 500 MB go up and down in under 200 MB of extra memory, resume after kill -9, and do not stall finality", async () => {
   const cluster = await Cluster.start();
   const { network } = cluster;
   const pathOf = (...parts: readonly string[]) => join(network.directory, ...parts);

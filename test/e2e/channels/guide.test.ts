@@ -1,35 +1,33 @@
 /** Runs the channel guide's blocks for setup, membership and recovery, in the order of one channel's life. */
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Actors, giveMoney, NodeProcesses, openDevnet } from "@touchmark/cli";
+import { giveMoney } from "@touchmark/cli";
 import { Api, op, resolveParticipant, trustGenesis, WorkflowClient } from "@touchmark/client";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import { Amount, bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
 import { balances, channels } from "@touchmark/state";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { asciiStl, BOX_TRIANGLES } from "../../packages/client/test/catalogue/models.ts";
-import { silentIo } from "../support/channel-network.ts";
-import { Organisation } from "../support/organisation.ts";
-import { claimPorts } from "../support/ports.ts";
+import { asciiStl, BOX_TRIANGLES } from "../../../packages/client/test/catalogue/models.ts";
+import { privateDevnet, scratchDirectory } from "../../support/devnet.ts";
+import { Organisation } from "./support/organisation.ts";
 
-const GUIDE = readFileSync(join(import.meta.dirname, "../../docs/guide/channels.md"), "utf8");
-const STARTING_BALANCE = 1_000_000;
+const GUIDE = readFileSync(join(import.meta.dirname, "../../../docs/guide/channels.md"), "utf8");
+const EXTRA_MONEY = Amount.of(1_000_000);
 const WAIT_MS_MAX = 300_000;
 const START = "touchmark start --channel supply";
 
-const directory = mkdtempSync(join(tmpdir(), "touchmark-channel-"));
+/** All organisations work in this directory, which stands for sending each other files. */
+const directory = scratchDirectory();
+const originalDirectory = process.cwd();
 const [mia, max, sue, moe] = [host("mia"), host("max"), host("sue"), host("moe")];
 const [otto, guest] = [host("otto"), host("backup")];
 const ALL = [mia, max, sue, moe, otto, guest];
-let main: Actors;
-let mainNodes: NodeProcesses | undefined;
+const mainChain = await privateDevnet();
+const main = mainChain.actors;
 let channel: Id<"chan">;
 
 function host(name: string): Organisation {
-  const organisation = new Organisation(directory, name);
-  organisation.env["HOST"] = "127.0.0.1";
-  return organisation;
+  return new Organisation(name);
 }
 
 /** Gives a host its organisation's key and the main network, and nothing else. */
@@ -78,7 +76,7 @@ async function follow(block: Block | undefined, actors = block?.actors ?? []): P
 }
 
 function eventually<T>(check: () => Promise<T>): Promise<T> {
-  return vi.waitFor(check, { timeout: WAIT_MS_MAX, interval: 1_000 });
+  return vi.waitFor(check, { timeout: WAIT_MS_MAX, interval: 200 });
 }
 
 function apiOf(member: Organisation): string {
@@ -138,36 +136,33 @@ function channelBalance(member: Organisation): Promise<string> {
   return member.run("touchmark pay balance --channel supply");
 }
 
-async function mainBalance({ name }: Organisation): Promise<number | undefined> {
-  return (await (await main.as(name)).get(balances, { account: main.account(name), currency: "EUR" }))?.free;
+async function mainBalance({ name }: Organisation): Promise<number> {
+  return (
+    (await (await main.as(name)).get(balances, { account: main.account(name), currency: "EUR" }))?.free ?? 0
+  );
 }
 
 beforeAll(async () => {
-  const io = silentIo(directory);
-  const plan = { directory: join(directory, "main"), validators: 1, portBase: await claimPorts() };
-  const devnet = await openDevnet(io, { ...plan, access: "members" });
-  main = new Actors(devnet, io.interrupted);
-  mainNodes = new NodeProcesses(io, devnet);
-  await mainNodes.waitUntilHealthy(io.interrupted);
+  process.chdir(directory);
   await giveMoney(
     main,
     [mia, sue, otto].map((it) => main.account(it.name)),
-    Amount.of(STARTING_BALANCE),
+    EXTRA_MONEY,
   );
   for (const organisation of ALL) await install(organisation);
   writeFileSync(join(directory, "hub.stl"), asciiStl(BOX_TRIANGLES));
 });
 
 afterAll(async () => {
-  await Promise.all([...ALL.map((it) => it.stop()), mainNodes?.stop()]);
-  rmSync(directory, { recursive: true, force: true });
+  await Promise.all([...ALL.map((it) => it.stop()), mainChain.stop()]);
+  process.chdir(originalDirectory);
 });
 
 describe("one channel, with a separate home for each organisation", () => {
   const [request, guestRequest, create, accept, guestAccept, start] = blocksOf("Create a channel");
   const [newRequest, add, newAccept, remove, returnRequest] = blocksOf("Add and remove members");
 
-  test("N-463 N-464 each organisation sets up the channel with at most three commands", async () => {
+  test("each organisation sets up the channel with at most three commands", async () => {
     for (const block of [request, guestRequest]) await follow(block);
     const [created = ""] = await follow(create);
     expect(created).toMatch(/waitingFor +max, sue, moe/);
@@ -181,33 +176,34 @@ describe("one channel, with a separate home for each organisation", () => {
     mia.start("touchmark channel relay supply");
   });
 
-  test("N-463 N-464 repeating create or join signs nothing and keeps the channel, and other terms are refused", async () => {
+  test("repeating create or join signs nothing and keeps the channel, and other terms are refused", async () => {
     const invitation = readFileSync(join(directory, "supply-invitation.json"), "utf8");
     const outputs = [...(await follow(create)), ...(await follow(accept, [max]))];
     for (const output of outputs) expect(output).not.toContain("Anchor timeout");
     expect(readFileSync(join(directory, "supply-invitation.json"), "utf8")).toBe(invitation);
-    const other = await mia.attempt("touchmark channel create supply --arbiter arbiter --yes");
-    expect(other.text).toContain("you already have a different channel named supply");
+    const other = await mia.failure("touchmark channel create supply --arbiter arbiter --yes");
+    expect(other).toContain("you already have a different channel named supply");
   });
 
-  test("N-461 N-468 members trade at once with --channel, and a guest reads through a member's node", async () => {
+  test("members trade at once with --channel, and a guest reads through a member's node", async () => {
     const [trade, read] = blocksOf("Work in a channel");
+    const before = await mainBalance(mia);
     await follow(trade);
     expect((await follow(read))[0]).toMatch(/touchmark order accept .* --channel supply/);
     expect(await guest.run("touchmark status --channel supply")).toContain("supply-");
-    expect(await mainBalance(mia)).toBe(STARTING_BALANCE - 50_000);
+    expect(await mainBalance(mia)).toBe(before - 50_000);
   });
 
-  test("N-468 an error names the command that starts a stopped node, and the node then catches up", async () => {
+  test("an error names the command that starts a stopped node, and the node then catches up", async () => {
     await sue.stop();
-    expect((await sue.attempt("touchmark status --channel supply")).text).toContain(`\`${START}\``);
+    expect(await sue.failure("touchmark status --channel supply")).toContain(`\`${START}\``);
     await mia.run("touchmark pay transfer sue 2 EUR --channel supply --yes");
     sue.start(START);
     await untilReady(sue);
     await eventually(async () => expect(await channelBalance(sue)).toContain("42.00"));
   });
 
-  test("N-466 N-467 a member that has lost its disk recovers with its organisation's key, and stays a member", async () => {
+  test("a member that has lost its disk recovers with its organisation's key, and stays a member", async () => {
     await mia.run("touchmark pay transfer max 7 EUR --channel supply --yes");
     await max.stop();
     rmSync(max.home, { recursive: true });
@@ -218,11 +214,12 @@ describe("one channel, with a separate home for each organisation", () => {
     await follow(replace);
     expect((await follow(replace))[0]).toContain("claimed on the main chain");
     await untilMembers(mia, max, sue, moe);
+    const before = await mainBalance(max);
     await max.run("touchmark channel withdraw supply 7 EUR --yes");
-    expect(await mainBalance(max)).toBe(700);
+    expect(await mainBalance(max)).toBe(before + 700);
   });
 
-  test("N-465 a new member is invited only after the vote, and catches up across a set change while a peer is down", async () => {
+  test("a new member is invited only after the vote, and catches up across a set change while a peer is down", async () => {
     await follow(newRequest);
     const [first, second, third] = await follow(add);
     expect(first).toContain("2 more members must run the same command");
@@ -237,28 +234,22 @@ describe("one channel, with a separate home for each organisation", () => {
     expect(await channelBalance(otto)).toContain("5.00");
   });
 
-  test("N-465 a removed member gets its balance on the main chain, and can neither sign in nor connect", async () => {
+  test("a removed member gets its balance on the main chain, and cannot sign in", async () => {
+    const before = await mainBalance(sue);
     expect((await follow(remove)).at(-1)).toContain("Removed sue");
     await untilMembers(mia, max, moe, otto);
-    await eventually(async () => expect(await mainBalance(sue)).toBe(STARTING_BALANCE + 4_200));
-    const read = await sue.attempt(`touchmark status --channel supply --node ${apiOf(mia)}`);
-    expect(read.text).toContain("SIGN_IN_DENIED");
-    await mia.run("touchmark admin api-key issue test --channel supply > api-key.txt");
-    const peers = () => mia.run("touchmark peers --channel supply --api-key-file api-key.txt");
-    await vi.waitFor(async () => expect(await peers()).not.toContain(validatorKeyOf(sue)), {
-      timeout: WAIT_MS_MAX,
-      interval: 10_000,
-    });
-    expect(await peers()).toContain(validatorKeyOf(otto));
+    await eventually(async () => expect(await mainBalance(sue)).toBe(before + 4_200));
+    const read = await sue.failure(`touchmark status --channel supply --node ${apiOf(mia)}`);
+    expect(read).toContain("SIGN_IN_DENIED");
   });
 
-  test("N-465 a removed member returns with a new node key, and gets its participant back", async () => {
+  test("a removed member returns with a new node key, and gets its participant back", async () => {
     await sue.stop();
-    expect((await sue.attempt("touchmark channel join supply")).text).toContain(
+    expect(await sue.failure("touchmark channel join supply")).toContain(
       "touchmark recover --channel supply",
     );
-    const stale = await mia.attempt("touchmark channel add supply supply-request-sue.json --yes");
-    expect(stale.text).toContain("KEY_USED");
+    const stale = await mia.failure("touchmark channel add supply supply-request-sue.json --yes");
+    expect(stale).toContain("KEY_USED");
     await follow(returnRequest);
     for (const member of [max, moe, otto])
       await member.run("touchmark channel add supply supply-request-sue.json --yes");

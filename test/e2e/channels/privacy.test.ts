@@ -9,11 +9,11 @@ import { Api, newKey, op, openProposal, signerOf, voteOnProposal } from "@touchm
 import { writeKeyFile } from "@touchmark/client/native";
 import { bytesToHex } from "@touchmark/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ROUTE_NAMES } from "../../packages/node/test/api/handlers.ts";
-import { ChannelNetwork } from "../support/channel-network.ts";
-import { claimPorts } from "../support/ports.ts";
+import { ROUTE_NAMES } from "../../../packages/node/test/api/handlers.ts";
+import { ChannelNetwork } from "./support/channel-network.ts";
+import { claimPorts } from "../../support/ports.ts";
 
-const NODE_BINARY = join(import.meta.dirname, "../../scripts/touchmark-node.ts");
+const NODE_BINARY = join(import.meta.dirname, "../../../scripts/touchmark-node.ts");
 const SIGN_IN_ROUTES = ["GET /v1/auth/challenge", "POST /v1/auth/token"];
 const EVENTUALLY = { timeout: 90_000, interval: 200 };
 const EPOCH_END_BLOCKS_MAX = 8;
@@ -74,7 +74,7 @@ async function startOutsider(): Promise<void> {
     });
 }
 
-test("N-490 every route denies an anonymous caller and a main-chain participant that is not a member", async () => {
+test("every route denies an anonymous caller and a main-chain participant that is not a member", async () => {
   const [{ api }, alice] = [await channel.as("mia"), await network.main.signer("alice")];
   await expect(new Api({ url: api.url }).signIn(alice)).rejects.toMatchObject({ code: "SIGN_IN_DENIED" });
   const mainToken = (await (await network.main.as("alice")).api.signIn(alice)).token;
@@ -92,12 +92,12 @@ test("N-490 every route denies an anonymous caller and a main-chain participant 
   }
 });
 
-test("N-496 the nodes of both chains export the channel's metrics", async () => {
+test("the nodes of both chains export the channel's metrics", async () => {
   for (const { devnet } of [network.main, channel])
     expect(await metricOf(devnet.portBase, "channel_anchor_timeout_seconds")).toBe(86_400);
 });
 
-test("N-494 a node with the genesis and the secret gets nothing until a member lists its key", async () => {
+test("a node with the genesis and the secret gets nothing until a member lists its key", async () => {
   await startOutsider();
   await expect.poll(() => outsider.log, EVENTUALLY).toContain("UNKNOWN_KEY");
   await expect.poll(() => metricOf(outsider.portBase, "peers"), EVENTUALLY).toBe(0);
@@ -111,7 +111,7 @@ test("N-494 a node with the genesis and the secret gets nothing until a member l
   await expect.poll(() => finalHeightOf(outsider.portBase), EVENTUALLY).toBeGreaterThan(0);
 });
 
-test("N-494 a removed member's node and its follower get no later block, and the channel continues", async () => {
+test("a removed member's node and its follower get no later block, and the channel continues", async () => {
   const [mia, max] = [await channel.as("mia"), await channel.as("max")];
   const [miaNode, maxNode] = [await portBaseOf(0), await portBaseOf(1)];
   const action = { kind: "member.remove", participant: channel.account("max") } as const;

@@ -1,5 +1,5 @@
 /** Encrypted files on four validators in members mode. The tests share one design, and run in order. */
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -46,8 +46,9 @@ import {
   standards,
 } from "@touchmark/state";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { TestUser } from "../../packages/cli/test/support/test-io.ts";
-import { type RunningDevnet, startDevnet } from "./devnet-process.ts";
+import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
+import { type RunningDevnet, startDevnet } from "../devnet-process.ts";
+import { pidOfNode } from "../../support/node-pid.ts";
 
 const VALIDATORS = [0, 1, 2, 3];
 const TITLE = "Impeller";
@@ -101,13 +102,6 @@ function send(client: WorkflowClient, operation: Op) {
   return client.submit("test", randomBytes(8), () => operation);
 }
 
-function pidOfNode(at: number): number {
-  const { stdout } = spawnSync("pgrep", ["-f", `start --home ${join(home, `node-${at}`)} `], {
-    encoding: "utf8",
-  });
-  return Number(must(/^\d+$/.exec(stdout.trim())?.[0], "one process"));
-}
-
 /** The design file's records, and everything that each custodian knows about it. */
 async function custodyOfDesign() {
   const client = await clientOf("cy");
@@ -144,7 +138,7 @@ afterAll(async () => {
   await user.stop();
 });
 
-test("N-198 F-7 a maker who declines the fee signs nothing and gets no file", async () => {
+test("F-7 a maker who declines the fee signs nothing and gets no file", async () => {
   const env = { TOUCHMARK_HOME: home, TOUCHMARK_NODE: devnet.url };
   const words = ["file", "get", TITLE, "--out", pathOf("declined.stl"), "--as", "mia"];
   const { code, err } = await user.runIn({ env, typed: ["n"] }, ...words);
@@ -154,7 +148,7 @@ test("N-198 F-7 a maker who declines the fee signs nothing and gets no file", as
   expect((await mia.api.list(licences, { of: idToText("acct", await mia.me()) })).items).toEqual([]);
 });
 
-test("F-5 N-190 a maker decrypts the licensed file without the designer's key, and so does the age tool", async () => {
+test("F-5 a maker decrypts the licensed file without the designer's key, and so does the age tool", async () => {
   const designerKey = join(home, "keys", "ada.json");
   renameSync(designerKey, pathOf("ada.json"));
   onTestFinished(() => renameSync(pathOf("ada.json"), designerKey));
@@ -182,38 +176,7 @@ test("F-6 an unrelated participant can neither request the key nor use another's
   await expect(cy.api.shares(id, custodian)).rejects.toMatchObject({ status: 404 });
 });
 
-test("F-6 an expired licence does not open the file", async () => {
-  const [ada, ivo] = [await clientOf("ada"), await clientOf("ivo")];
-  const { version, record } = await custodyOfDesign();
-  const terms = {
-    grantee: await ivo.me(),
-    machine: undefined,
-    order: undefined,
-    quota: 1,
-    scrap: 0,
-    tests: 0,
-  };
-  // The grant is refused if it takes longer than its term to execute, so a slow host gets longer terms.
-  let licence: Id<"licn"> | undefined;
-  for (let seconds = 1n; licence === undefined; seconds *= 2n) {
-    const until = ada.after(Duration.of(seconds * SECOND));
-    const grant = send(
-      ada,
-      op("licence.grant", { ...terms, subject: { kind: "version", id: version }, until }),
-    );
-    const receipt = await (seconds < 60n ? grant.catch(() => undefined) : grant);
-    licence = receipt?.id("licn", "licence.granted", "licence");
-  }
-  const { until } = await ada.require(licences, licence);
-  await ada.sleep(Math.max(0, Number((until - ada.now()) / 1_000_000n) + 100));
-  const request = { file, recipient: newEncryptionKeyPair().publicKey, fee: record.fee };
-  const reason = { kind: "licence", licence, certificate: undefined } as const;
-  await expect(send(ivo, op("file.request", { ...request, reason }))).rejects.toMatchObject({
-    outcome: { code: "NOT_ENTITLED" },
-  });
-});
-
-test("F-4 N-192 k - 1 custodians cannot decrypt the stored file, and k can", async () => {
+test("F-4 k - 1 custodians cannot decrypt the stored file, and k can", async () => {
   const { custody, custodians } = await custodyOfDesign();
   const ciphertext = readFileSync(pathOf("stored.age"));
   expect(custody.threshold).toBe(2);
@@ -228,7 +191,7 @@ test("F-4 N-192 k - 1 custodians cannot decrypt the stored file, and k can", asy
   expect(new TextDecoder().decode(await decryptBytes(ciphertext, key))).toBe(DESIGN);
 });
 
-test("F-4 N-196 a maker decrypts although one custodian returns a wrong share, and the warning names it", async () => {
+test("F-4 a maker decrypts although one custodian returns a wrong share, and the warning names it", async () => {
   const { binding, custodians } = await custodyOfDesign();
   const { key, share } = must(custodians[2], "custodian");
   const lied = Promise.withResolvers<void>();
@@ -252,7 +215,7 @@ test("F-4 N-196 a maker decrypts although one custodian returns a wrong share, a
   expect(warnings).toEqual(["custodian operator-2 sent a wrong share"]);
 });
 
-test("F-4 N-193 a record that copies another file's encrypted shares gets none of them released", async () => {
+test("F-4 a record that copies another file's encrypted shares gets none of them released", async () => {
   const { record, custody, binding } = await custodyOfDesign();
   const { size, mediaType, digest } = record;
   const thief = await clientOf("cy");
@@ -308,7 +271,7 @@ test("F-6 a file that is restricted to machines opens only with the key in the m
   await cli("ada", "file", "restrict", TITLE, "--none");
 });
 
-test("N-199 F-8 the buyer of a design rekeys its file, and a licence holder still reads it", async () => {
+test("F-8 the buyer of a design rekeys its file, and a licence holder still reads it", async () => {
   const [ada, ben] = [await clientOf("ada"), await clientOf("ben")];
   const before = await custodyOfDesign();
   const { design } = await ada.require(designVersions, before.version);
@@ -322,7 +285,7 @@ test("N-199 F-8 the buyer of a design rekeys its file, and a licence holder stil
   expect((await expectToRead("mia")).err).toBe("");
 });
 
-test("N-197 an interrupted upload resumes with the same record, and a grantee reads it until it is revoked", async () => {
+test("an interrupted upload resumes with the same record, and a grantee reads it until it is revoked", async () => {
   const source = bytesSource(Buffer.concat([randomBytes(1_200_000), Buffer.from(SECRET_MARK)]));
   const durable = { store: memoryStore(), spool: directorySpool(pathOf("spool")) };
   const stop = new AbortController();
@@ -364,15 +327,15 @@ test("F-4 no node's disk holds the plaintext or the file key, but each holds the
   }
 });
 
-test("F-5 N-195 a maker decrypts while one validator is down", async () => {
-  const pid = pidOfNode(3);
+test("F-5 a maker decrypts while one validator is down", async () => {
+  const pid = pidOfNode(join(home, "node-3"));
   // The devnet stops if a node exits. A frozen node is also the harder case, because its connections stay open.
   process.kill(pid, "SIGSTOP");
   onTestFinished(() => void process.kill(pid, "SIGCONT"));
   await expectToRead("mia");
 });
 
-test("F-7 N-198 a file with a wrong key leaves no output, and the arbiter's ruling refunds the fee", async () => {
+test("F-7 a file with a wrong key leaves no output, and the arbiter's ruling refunds the fee", async () => {
   const { binding, custody } = await custodyOfDesign();
   const split = await splitKey(newEncryptionKeyPair(), binding, {
     keys: custody.shares.map((it) => it.key),

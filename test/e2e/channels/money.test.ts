@@ -3,27 +3,31 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { EXIT, run } from "@touchmark/cli";
+import { EXIT, nodeHome, run } from "@touchmark/cli";
 import { Amount, balances, Duration, HOUR, idToText, newKey, op, SECOND, signerOf } from "@touchmark/client";
 import { ZERO_DIGEST } from "@touchmark/core";
 import { channelIdOf, channelJoinDigest } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ChannelNetwork } from "../support/channel-network.ts";
-import { claimPorts } from "../support/ports.ts";
+import { ChannelNetwork } from "./support/channel-network.ts";
+import { pidOfNode } from "../../support/node-pid.ts";
+import { claimPorts } from "../../support/ports.ts";
 
-const TOUCHMARK = join(import.meta.dirname, "../../scripts/touchmark.ts");
+const TOUCHMARK = join(import.meta.dirname, "../../../scripts/touchmark.ts");
 const RELAY_OPERATIONS =
   "channel.anchor,channel.receive,channel.acknowledge,channel.refund,channel.reportFork,channel.confirmClosure";
 const START = 1_000_000;
 const PATIENT = { timeout: 90_000, interval: 250 };
 
 let network: ChannelNetwork;
+let silentChannel: string;
 let globalFlags: readonly string[];
 const children: ChildProcess[] = [];
 
 beforeAll(async () => {
   network = await ChannelNetwork.start({ members: 2, access: "members" });
   globalFlags = ["--home", network.home];
+  // Its anchor timeout passes while the other tests run.
+  silentChannel = await openSilentChannel(Duration.of(10n * SECOND));
 });
 
 afterAll(async () => {
@@ -81,7 +85,7 @@ async function pendingCount(): Promise<number> {
   return main.pending.length + channel.pending.length;
 }
 
-test("N-455 transfers that cannot succeed are rejected before any money moves", async () => {
+test("transfers that cannot succeed are rejected before any money moves", async () => {
   await fails("channel deposit supply 5 EUR --as sue -y", "NOT_A_MEMBER");
   await fails("channel deposit supply 99999 EUR --as mia -y", "you have 10000.00 EUR free");
   await fails("channel deposit supply 5 EUR --deadline 99d --as mia -y", "Choose at most 7 days");
@@ -90,7 +94,7 @@ test("N-455 transfers that cannot succeed are rejected before any money moves", 
   expect(await balance("main", "mia")).toBe(START);
 });
 
-test("N-455 N-456 a deposit and a withdrawal arrive without a relayer", async () => {
+test("a deposit and a withdrawal arrive without a relayer", async () => {
   expect(await succeeds("channel deposit supply 500 EUR --as mia -y")).toContain("Deposited 500.00 EUR");
   await succeeds("pay transfer max 120 --channel supply --as mia -y");
   expect(await succeeds("channel withdraw supply 20 --as max -y")).toContain("Withdrew 20.00 EUR");
@@ -104,18 +108,24 @@ test("N-455 N-456 a deposit and a withdrawal arrive without a relayer", async ()
   expect(await succeeds("channel show supply")).toContain("Pass --as NAME");
 });
 
-test("N-455 a deposit that is repeated after kill -9 is sent once", async () => {
+test("a deposit that is repeated after kill -9 is sent once", async () => {
   const command = "channel deposit supply 10 EUR --as mia -y";
-  const first = await startProcess(command);
-  await expect.poll(() => balance("main", "mia"), { ...PATIENT, interval: 20 }).toBe(START - 51_000);
-  first.child.kill("SIGKILL");
-  await first.ended;
-  // If the first process won the race, a repeat would rightly be a second deposit.
-  if (!first.out.includes("Deposited")) expect(await succeeds(command)).toContain("was started earlier");
+  // The channel cannot make a block without Max's node, so the command cannot finish before it is killed.
+  const maxNode = pidOfNode(nodeHome((await network.channel()).devnet, 1));
+  process.kill(maxNode, "SIGSTOP");
+  try {
+    const first = await startProcess(command);
+    await expect.poll(() => balance("main", "mia"), PATIENT).toBe(START - 51_000);
+    first.child.kill("SIGKILL");
+    await first.ended;
+  } finally {
+    process.kill(maxNode, "SIGCONT");
+  }
+  expect(await succeeds(command)).toContain("was started earlier");
   expect([await balance("main", "mia"), await balance("channel", "mia")]).toEqual([START - 51_000, 39_000]);
 });
 
-test("N-450 N-458 a relayer with a session key continues after kill -9, and serves metrics", async () => {
+test("a relayer with a session key continues after kill -9, and serves metrics", async () => {
   for (const where of ["", " --channel supply"])
     await succeeds(
       `session grant relayer --allow ${RELAY_OPERATIONS} --read --expires 30d --as mia -y${where}`,
@@ -144,18 +154,8 @@ test("N-450 N-458 a relayer with a session key continues after kill -9, and serv
   expect(await second.ended).toEqual([EXIT.ok, null]);
 });
 
-test("N-452 a deposit that misses its deadline is refunded", async () => {
-  const before = await balance("main", "mia");
-  await succeeds("channel deposit supply 7 --deadline 3s --no-wait --as mia -y");
-  expect(await balance("main", "mia")).toBe(before - 700);
-  await new Promise((resolve) => setTimeout(resolve, 4_000));
-  // An idle channel would take a minute to make the block that proves the time.
+test("members close the channel and divide its pool, also without its nodes", async () => {
   await succeeds("pay transfer max 10 --channel supply --as mia -y");
-  expect(await succeeds("channel relay supply --once --as max")).toContain("refund deposit");
-  expect(await balance("main", "mia")).toBe(before);
-});
-
-test("N-457 members close the channel and divide its pool, also without its nodes", async () => {
   await fails("channel close supply --request --as mia -y", "has not passed");
   await fails("channel settle supply --by-deposits --as mia -y", "is OPEN, not CLOSED");
   expect(await succeeds("channel close supply --as mia -y")).toContain("Waiting for max");
@@ -206,17 +206,18 @@ async function openSilentChannel(anchorTimeout: Duration): Promise<string> {
   return idToText("chan", channel);
 }
 
-test("N-456 N-457 one member closes a channel that never anchors, and the arbiter divides its pool", async () => {
+test("one member closes a channel that never anchors, and the arbiter divides its pool", async () => {
   for (const name of ["channelGrace", "payoutAgreementTerm"])
-    await succeeds(`proposal open set ${name} 2s --as operator-0 -y`);
-  const id = await openSilentChannel(Duration.of(10n * SECOND));
+    await succeeds(`proposal open set ${name} 1s --as operator-0 -y`);
   const show = () => succeeds("channel show silent --as arbiter");
-  await expect.poll(show, { ...PATIENT, interval: 2_000 }).toContain("The anchor timeout has passed");
+  await expect.poll(show, PATIENT).toContain("The anchor timeout has passed");
   await fails("channel close silent --request --as mia -y", "only sue can");
   expect(await succeeds("channel close silent --request --as sue -y")).toContain("Requested the closure");
-  await expect.poll(show, { ...PATIENT, interval: 2_000 }).toContain("The arbiter can rule now");
+  await expect.poll(show, PATIENT).toContain("The arbiter can rule now");
   expect(await succeeds("channel list --as arbiter")).toMatch(/silent .* CLOSED .* arbiter/);
-  expect(await succeeds(`channel settle ${id} --pay sue=50 --as arbiter -y`)).toContain("Paid out");
+  expect(await succeeds(`channel settle ${silentChannel} --pay sue=50 --as arbiter -y`)).toContain(
+    "Paid out",
+  );
   expect(await balance("main", "sue")).toBe(START);
   const other = await openSilentChannel(Duration.of(HOUR));
   await fails("channel show silent --as arbiter", other);

@@ -12,9 +12,9 @@ import {
   openDevnet,
 } from "@touchmark/cli";
 import { Amount, type Id } from "@touchmark/core";
-import { claimPorts } from "./ports.ts";
+import { claimPorts } from "../../../support/ports.ts";
 
-const NODE_BINARY = join(import.meta.dirname, "../../scripts/touchmark-node.ts");
+const NODE_BINARY = join(import.meta.dirname, "../../../../scripts/touchmark-node.ts");
 const POLL_MS = 100;
 /** 10,000 EUR. */
 const STARTING_BALANCE = Amount.of(1_000_000);
@@ -97,7 +97,7 @@ export class ChannelNetwork {
   }
 }
 
-export function silentIo(homeDirectory: string): Io {
+function silentIo(homeDirectory: string): Io {
   const none = () => Promise.resolve(undefined);
   return {
     out: () => undefined,

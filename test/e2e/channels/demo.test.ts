@@ -1,5 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Actors, CHANNEL_NAME, existingDevnet, nodeHome } from "@touchmark/cli";
@@ -7,17 +6,17 @@ import { Api, type WorkflowClient } from "@touchmark/client";
 import { Amount, bytesToHex, encode, Height, idToText, must, toId } from "@touchmark/core";
 import { disclosures, ENTITIES, files, isListed, orders } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type RunningDevnet, startDevnet } from "./devnet-process.ts";
+import { stoppedDevnet } from "../../support/devnet.ts";
 
 /** In cents: a gearbox, the order of two, and the material. */
 const PRICES = [73_219, 146_438, 81_437];
 const FILE_SAMPLE_BYTES = 48;
 const RETRY_MS = 200;
 
-const home = mkdtempSync(join(tmpdir(), "touchmark-channel-demo-"));
+const devnet = await stoppedDevnet("setup", "public");
+const { home } = devnet;
 const channelHome = join(home, "channels", CHANNEL_NAME);
 const { signal } = new AbortController();
-let devnet: RunningDevnet;
 let member: WorkflowClient;
 let secrets: readonly Secret[];
 
@@ -91,17 +90,14 @@ async function fetchBody(url: string): Promise<Buffer> {
 }
 
 beforeAll(async () => {
-  devnet = await startDevnet(home, "--demo", "channel");
+  await devnet.start("--demo", "channel");
   member = await new Actors(existingDevnet(channelHome), signal).as("mia");
   secrets = await collectSecrets();
 });
 
-afterAll(async () => {
-  await devnet?.stop();
-  rmSync(home, { recursive: true, force: true });
-});
+afterAll(() => devnet.stop());
 
-test("N-510 N-511 the demo discloses one unit, and the main chain's API serves no order, price or file of the channel", async () => {
+test("the demo discloses one unit, and the main chain's API serves no order, price or file of the channel", async () => {
   const api = new Api({ url: devnet.url });
   const { items } = await api.list(disclosures);
   expect(items.map((it) => it.record.subject.kind)).toEqual(["unit"]);
@@ -112,14 +108,14 @@ test("N-510 N-511 the demo discloses one unit, and the main chain's API serves n
   expect(secretsIn(bodies)).toEqual([]);
 });
 
-test("N-511 a main-chain participant that is not a member cannot read the channel's API", async () => {
+test("a main-chain participant that is not a member cannot read the channel's API", async () => {
   const { url } = member.api;
-  const signer = await new Actors(existingDevnet(home), signal).signer("cy");
+  const signer = await devnet.actors.signer("cy");
   await expect(new Api({ url }).status()).rejects.toMatchObject({ status: 401 });
   await expect(new Api({ url, credentials: { signer } }).list(orders)).rejects.toMatchObject({ status: 403 });
 });
 
-test("N-511 the main-chain node's disk and log hold none of the values that a channel node's disk holds", async () => {
+test("the main-chain node's disk and log hold none of the values that a channel node's disk holds", async () => {
   await devnet.stop();
   const onChannelNode = secretsIn(contentsOf(nodeHome({ directory: channelHome }, 0)));
   expect(onChannelNode).toEqual(secrets.map((it) => it.name));

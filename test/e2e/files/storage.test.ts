@@ -15,12 +15,12 @@ import {
 import { bytesToHex, equalBytes, must } from "@touchmark/core";
 import { files } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { TestUser } from "../../packages/cli/test/support/test-io.ts";
-import { contentOf, randomFile, storedPath } from "../../packages/node/test/files/fixtures.ts";
-import { testS3Store } from "../../packages/node/test/files/s3-suite.ts";
-import { Cluster, NODES } from "../support/cluster.ts";
-import { claimPorts } from "../support/ports.ts";
-import { type S3Server, startSeaweed } from "../support/seaweed.ts";
+import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
+import { contentOf, randomFile, storedPath } from "../../../packages/node/test/files/fixtures.ts";
+import { testS3Store } from "../../../packages/node/test/files/s3-suite.ts";
+import { Cluster, NODES } from "../../support/cluster.ts";
+import { claimPorts } from "../../support/ports.ts";
+import { type S3Server, startSeaweed } from "../../support/seaweed.ts";
 
 /** Two parts of a multipart upload to S3. */
 const BYTES = randomFile(5 * UPLOAD_CHUNK_BYTES + 77);
@@ -88,7 +88,7 @@ async function admin(node: number, ...words: readonly string[]): Promise<string>
   return result.out;
 }
 
-test("F-2 F-3 N-181 N-186 an upload resumes after kill -9, is replicated, and damaged copies are repaired", async () => {
+test("F-2 F-3 an upload resumes after kill -9, is replicated, and damaged copies are repaired", async () => {
   const { network } = cluster;
   const file = await register(BYTES);
   const interruption = new AbortController();
@@ -127,7 +127,7 @@ test("F-2 F-3 N-181 N-186 an upload resumes after kill -9, is replicated, and da
   }
 });
 
-test("N-187 N-188 a file uploaded to a follower can be blocked on one node, and is deleted with its record", async () => {
+test("a file uploaded to a follower can be blocked on one node, and is deleted with its record", async () => {
   const bytes = randomFile(100);
   const file = await register(bytes);
   await cluster.until("the follower's record", async () => (await follower.fileCopies(file.id)).copies === 0);

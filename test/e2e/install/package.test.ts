@@ -1,0 +1,195 @@
+/** One installation from the packed archives, and the example module built against it. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { appendFileSync, cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { Api, readEvents, signerOf } from "@touchmark/client";
+import { readKeyFile } from "@touchmark/client/native";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { stoppedDevnet } from "../../support/devnet.ts";
+import { claimPorts } from "../../support/ports.ts";
+import { startDevnetWith } from "../devnet-process.ts";
+import { installPackages, ROOT, run } from "./support/installation.ts";
+
+const WAIT = { timeout: 120_000, interval: 200 };
+const { directory, touchmark: TOUCHMARK } = await installPackages();
+const { home } = await stoppedDevnet("setup", "public");
+const devnet = await startDevnetWith(TOUCHMARK, home, []);
+
+afterAll(() => devnet.stop());
+
+test("an installed node serves the web app", async () => {
+  expect(await (await fetch(devnet.url)).text()).toContain("<title>Touchmark</title>");
+});
+
+test("the installed CLI loads the gateway, its inputs and the integration server", async () => {
+  const cwd = join(directory, "mill");
+  cpSync(join(ROOT, "examples/integrations/mtconnect"), cwd, { recursive: true });
+  const touchmark = async (line: string) => {
+    const args = [TOUCHMARK, ...line.split(" "), "--home", home];
+    const { stdout, stderr } = await run(process.execPath, args, { cwd });
+    return stdout + stderr;
+  };
+  await touchmark(
+    "design publish housing.stl --title Housing --price 0 --currency EUR --policy open --yes --as ben",
+  );
+  await touchmark("job open Housing --stock --yes --as mia");
+  expect(await touchmark("gateway --config gateway.yaml --as mia-printer --until-done")).toContain(
+    "completed step",
+  );
+  for (const input of ["mqtt", "opc-ua"]) {
+    writeFileSync(join(cwd, "incomplete.yaml"), `inputs: [{ type: ${input} }]`);
+    await expect(touchmark("gateway --config incomplete.yaml --as mia-printer --check")).rejects.toThrow(
+      /inputs\[0\]/,
+    );
+  }
+  await touchmark("integrations serve --check --as mia");
+});
+
+test("the installed node includes the licences of the packages in its bundles", () => {
+  const licences = readFileSync(join(directory, "node_modules/@touchmark/node/bundles/LICENCES.md"), "utf8");
+  expect(licences).toMatch(/^## @noble\/hashes .*\n\nThe MIT License/m);
+  expect(licences).toMatch(/^## libp2p /m);
+});
+
+test("the installed type declarations compile in strict mode", async () => {
+  writeFileSync(
+    join(directory, "use.ts"),
+    `import { Api, type StatusResponse } from "@touchmark/client";
+export const status: Promise<StatusResponse> = new Api({ url: "http://127.0.0.1:7702" }).status();
+`,
+  );
+  const flags = [
+    "--noEmit",
+    "--strict",
+    "--module",
+    "nodenext",
+    "--target",
+    "es2024",
+    "--types",
+    "",
+    "--lib",
+    "es2024,dom",
+  ];
+  const checked = await run(join(ROOT, "node_modules/.bin/tsc"), [...flags, join(directory, "use.ts")], {
+    cwd: directory,
+  });
+  expect(checked.stdout).toBe("");
+});
+
+/** An organisation with its own home, which has its devnet key. */
+class Member {
+  readonly home: string;
+  readonly nodeHome: string;
+  private readonly env: NodeJS.ProcessEnv;
+
+  constructor(name: string) {
+    this.home = join(directory, name);
+    this.nodeHome = join(this.home, "channels/tools/node");
+    this.env = { ...process.env, TOUCHMARK_HOME: this.home, TOUCHMARK_NODE: devnet.url };
+    for (const file of [`keys/${name}.json`, "genesis.json"]) cpSync(join(home, file), join(this.home, file));
+  }
+
+  async run(line: string): Promise<string> {
+    const args = [TOUCHMARK, ...line.split(" ")];
+    return (await run(process.execPath, args, { cwd: directory, env: this.env })).stdout;
+  }
+
+  inChannel(line: string): Promise<string> {
+    return this.run(`${line} --channel tools`);
+  }
+
+  /** Returns a function that stops the node. */
+  start(): () => Promise<unknown> {
+    const args = [TOUCHMARK, "start", "--channel", "tools"];
+    const child = spawn(process.execPath, args, { env: this.env, stdio: ["ignore", "ignore", "inherit"] });
+    const ended = once(child, "close");
+    const stop = () => (child.kill("SIGINT") ? ended : Promise.resolve());
+    onTestFinished(async () => void (await stop()));
+    return stop;
+  }
+}
+
+describe("the example module", () => {
+  const source = join(directory, "lending");
+  const TARBALL = join(source, "touchmark-tool-lending-1.0.0.tgz");
+
+  beforeAll(async () => {
+    const filter = (path: string) => !/\/(?:node_modules|dist)$/.test(path);
+    cpSync(join(ROOT, "examples/custom-module"), source, { recursive: true, filter });
+    // `npm pack` runs the compiler, which is the only tool borrowed from this repository.
+    const env = { ...process.env, PATH: `${join(ROOT, "node_modules/.bin")}:${process.env["PATH"]}` };
+    await run("npm", ["pack", "--silent"], { cwd: source, env });
+  });
+
+  test("the example's story runs on the installed packages", async () => {
+    const script = `import { runStoryFile } from "@touchmark/state/testing";
+import lending from "./dist/index.js";
+runStoryFile(process.argv[2], lending);`;
+    writeFileSync(join(source, "story.js"), script);
+    const runStory = (file: string) => run(process.execPath, ["story.js", file], { cwd: source });
+    await runStory("test/lending.story");
+    const story = readFileSync(join(source, "test/lending.story"), "utf8");
+    writeFileSync(join(source, "wrong.story"), story.replace("FORFEITED", "RETURNED"));
+    await expect(runStory("wrong.story")).rejects.toThrow("status is FORFEITED");
+  });
+
+  test("the packed example runs in a channel, and a modified copy is refused", async () => {
+    const [mia, max] = [new Member("mia"), new Member("max")];
+    const ports = [await claimPorts(), await claimPorts()] as const;
+    await run(process.execPath, [TOUCHMARK, "devnet", "fund", "max", "100", "--home", home]);
+
+    const plain = "--yes --insecure-plain-keys";
+    await max.run(`channel join tools ${plain} --port-base ${ports[1]} --out max.json`);
+    const terms = `--member max.json --arbiter arbiter --currency EUR --module ${TARBALL}`;
+    await mia.run(`channel create tools ${plain} --port-base ${ports[0]} ${terms}`);
+    const accept = "channel join tools --yes --invitation tools-invitation.json";
+    appendFileSync(join(source, "dist/index.js"), 'console.log("the modified module ran");');
+    await expect(max.run(accept)).rejects.toThrow("runs touchmark-tool-lending@1.0.0");
+    await expect(max.run(`${accept} --module ${source}`)).rejects.toThrow("MODULE_MISMATCH");
+    await max.run(`${accept} --module ${TARBALL}`);
+    const stops = [mia.start(), max.start()];
+    for (const port of ports)
+      await expect
+        .poll(async () => (await fetch(`http://127.0.0.1:${port + 3}/ready`)).status, WAIT)
+        .toBe(200);
+    await max.run("channel deposit tools 100 EUR --yes");
+
+    const offer = "op loan offer --borrower max --tool Mould --currency EUR --deposit 3000 --due +7d --json";
+    const mould = /loan1[0-9a-z]{38}/.exec(await mia.inChannel(offer))?.[0] ?? "";
+    await max.inChannel(`op loan accept --loan ${mould}`);
+    await expect(max.inChannel(`op loan accept --loan ${mould}`)).rejects.toThrow(
+      /LOAN_NOT_OFFERED.*no longer on offer/,
+    );
+    expect(await mia.inChannel("loan list --of max --status ACTIVE")).toMatch(/Mould.*30\.00 EUR/);
+    await mia.inChannel(`op loan confirm --loan ${mould.slice(0, 12)}`);
+    expect(await max.inChannel(`loan show ${mould}`)).toMatch(/RETURNED.*Record verified/s);
+    await expect(mia.run("loan list")).rejects.toThrow("unknown command");
+
+    // This process lacks the module.
+    const signer = signerOf(await readKeyFile(join(mia.home, "keys/mia.json"), () => Promise.resolve("")));
+    const api = new Api({ url: `http://127.0.0.1:${ports[0] + 2}`, credentials: { signer } });
+    const document = await api.unvalidated({ path: "/v1/openapi.json" });
+    expect(document).toHaveProperty(["paths", "/v1/custom/loans/{id}", "get"]);
+    expect(document).toHaveProperty("components.schemas.CustomLoan.properties.deposit");
+    for (const kind of ["loan.offer", "loan.changed"])
+      expect(JSON.stringify(document)).toContain(`{"const":"${kind}"}`);
+    expect(await api.unvalidated({ path: "/v1/problems/LOAN_NOT_OFFERED" })).toHaveProperty("advice");
+    expect(await (await fetch(`${devnet.url}/v1/openapi.json`)).text()).not.toContain("loan.offer");
+    const onDisconnect = (cause: unknown) => expect.unreachable(`${cause}`);
+    for await (const { event } of readEvents({ apis: [api], from: "0.0", onDisconnect }))
+      if (event.kind === "pay.posted") break;
+
+    await Promise.all(stops.map((stop) => stop()));
+    await max.inChannel("backup --to backup");
+    await max.run("restore --backup backup --home restored --insecure-plain-keys");
+    await max.run("verify --home restored");
+
+    const modules = join(max.nodeHome, "config/modules");
+    for (const it of readdirSync(modules)) cpSync(join(source, "dist/index.js"), join(modules, it));
+    const refusal = { code: 3, stdout: "", stderr: expect.stringMatching(/^MODULE_MISMATCH/) };
+    await expect(max.inChannel("start")).rejects.toMatchObject(refusal);
+    await max.inChannel(`module install ${TARBALL}`);
+    await max.inChannel("verify");
+  });
+});
