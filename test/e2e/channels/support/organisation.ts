@@ -38,7 +38,7 @@ export class Organisation {
   async run(script: string): Promise<string> {
     const exported: Record<string, string> = {};
     let text = "";
-    for (const line of script.split("\n")) {
+    for (const line of script.split("\n").filter(Boolean)) {
       const [, name, value = ""] = /^export (\w+)=(.*)/.exec(line) ?? [];
       if (name !== undefined) {
         exported[name] = value;
