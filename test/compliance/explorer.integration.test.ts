@@ -17,8 +17,10 @@ import { keyOf, validatorName } from "../../packages/node/test/execution/test-ch
 import { ByzantineProxy } from "../support/byzantine-proxy.ts";
 import { NATIVE, ProvableNode, TRUSTED } from "../support/provable-node.ts";
 
+const sharedNode = ProvableNode.sharedInFile();
+
 async function startWithPayments(access: "public" | "members" = "public") {
-  const { node, api } = await ProvableNode.start({ access });
+  const { node, api } = await (access === "public" ? sharedNode() : ProvableNode.start({ access }));
   const [paid, refused] = [payment(node.loop, 25), payment(node.loop, 900_000_000)];
   const height = await node.loop.commit([paid, refused]);
   const client = new WorkflowClient({ apis: [api], trusted: TRUSTED, crypto: NATIVE });

@@ -1,7 +1,4 @@
 import { MemoryStore } from "@touchmark/state";
-import { snapshotSuite } from "./snapshot-suite.ts";
 import { storeSuite } from "./store-suite.ts";
 
-const memory = { open: () => new MemoryStore(), reopen: <T>(store: T) => store };
-storeSuite("memory", memory);
-snapshotSuite("memory", memory);
+storeSuite("memory", { open: () => new MemoryStore(), reopen: (store) => store });

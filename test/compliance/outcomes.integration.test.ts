@@ -27,6 +27,8 @@ import {
   TRUSTED,
 } from "../support/provable-node.ts";
 
+const sharedNode = ProvableNode.sharedInFile();
+
 /** A node that passes submissions on, and then claims that they have expired. */
 function claimingExpired({ api }: ProvableNode, hidesReceipts = false): Api {
   const lie: Fetch = async (url, init) => {
@@ -47,7 +49,7 @@ function requestOf(node: ProvableNode, amount: number) {
 }
 
 test("N-152 success and refusal are proven, at any age and in a block with other receipts", async () => {
-  const node = await ProvableNode.start();
+  const node = await sharedNode();
   const signed = [1, 5_000_000, 2, 3, 4].map((amount) => node.sign(node.transfer(amount)));
   const height = await node.node.loop.commit(signed.map((it) => it.bytes));
   for (let i = 0; i < 9; i++) await node.advance(600);
@@ -57,7 +59,7 @@ test("N-152 success and refusal are proven, at any age and in a block with other
 });
 
 test("N-154 a node that claims that an executed payment has expired causes no second payment", async () => {
-  const node = await ProvableNode.start();
+  const node = await sharedNode();
   const before = node.balance;
   const [outbox, request] = [memoryOutbox(), requestOf(node, 7)];
   const once = (submitter: Submitter) => submitOnce({ outbox, submitter }, request);
@@ -78,7 +80,7 @@ test("N-154 a node that claims that an executed payment has expired causes no se
 });
 
 test("N-154 after a rejection that the client cannot check, the outcome stays unknown until it is proven", async () => {
-  const node = await ProvableNode.start();
+  const node = await sharedNode();
   const [executes, expires] = [node.sign(node.transfer(1)), node.sign(node.transfer(2))];
   node.accepts = false;
   const submitAnd = (transaction: typeof executes, meanwhile: () => Promise<unknown>) => {
@@ -97,7 +99,7 @@ test("N-154 after a rejection that the client cannot check, the outcome stays un
 });
 
 test("N-154 only a defect that the client finds itself is a rejection", async () => {
-  const node = await ProvableNode.start();
+  const node = await sharedNode();
   const good = node.sign(node.transfer(1));
   const forged = readTransaction(good.bytes.with(-40, (good.bytes.at(-40) ?? 0) ^ 1));
   if (isRejection(forged)) throw new Error("the forged transaction must decode");
@@ -122,7 +124,7 @@ test("N-154 only a defect that the client finds itself is a rejection", async ()
 });
 
 test("N-154 a proven REPLAYED does not allow signing again, because a twin may have executed", async () => {
-  const node = await ProvableNode.start();
+  const node = await sharedNode();
   const first = node.sign(node.transfer(1));
   const { chainId, at } = first;
   const [validUntil, ops] = [Nanos.of(first.validUntil + 1n), [node.transfer(1)]];
@@ -146,7 +148,7 @@ test("N-154 a proven REPLAYED does not allow signing again, because a twin may h
 });
 
 test("N-124 a proven expiry allows one new signature, also for concurrent calls, and a key fits one request", async () => {
-  const node = await ProvableNode.start();
+  const node = await sharedNode();
   const before = node.balance;
   const stale = node.sign(node.transfer(7));
   await node.advance(60);
@@ -163,7 +165,7 @@ test("N-124 a proven expiry allows one new signature, also for concurrent calls,
 });
 
 test("N-153 expiry is proven exactly when a block's time reaches validUntil", async () => {
-  const node = await ProvableNode.start();
+  const node = await sharedNode();
   const { loop } = node.node;
   const transaction = node.sign(node.transfer(1));
   const isProvenAt = async (time: bigint) => {
@@ -175,7 +177,7 @@ test("N-153 expiry is proven exactly when a block's time reaches validUntil", as
 });
 
 test("N-153 a node cannot prove expiry by leaving out the block of a transaction that ran at the earliest time", async () => {
-  const node = await ProvableNode.start();
+  const node = await sharedNode();
   const { loop } = node.node;
   const at = addNanos(loop.builder.nextTime, Duration.of(30n * SECOND));
   const builder = new TransactionBuilder({
@@ -205,7 +207,7 @@ test("N-153 a node cannot prove expiry by leaving out the block of a transaction
 });
 
 test("N-153 an expiry proof of several pages must have no gap between them", async () => {
-  const node = await ProvableNode.start();
+  const node = await sharedNode();
   const { loop, chain } = node.node;
   const [lost, paid] = [node.sign(node.transfer(1)), node.sign(node.transfer(2))];
   const height = await loop.commit([paid.bytes]);
@@ -227,7 +229,7 @@ test("N-153 an expiry proof of several pages must have no gap between them", asy
 });
 
 test("N-155 every submission error says whether the transaction may still execute", async () => {
-  const node = await ProvableNode.start();
+  const node = await sharedNode();
   const { url, loop } = node.node;
   const { bytes } = node.sign(node.transfer(1));
   const mayExecute = async (code: string) => {
@@ -245,7 +247,7 @@ test("N-155 every submission error says whether the transaction may still execut
 });
 
 test("N-158 the verified reader returns every event once, across pages that split a block", async () => {
-  const node = await ProvableNode.start();
+  const node = await sharedNode();
   const { loop, chain } = node.node;
   const ops = Array.from({ length: 64 }, () => node.transfer(1));
   const bodies = Array.from({ length: 40 }, () =>
@@ -261,14 +263,14 @@ test("N-158 the verified reader returns every event once, across pages that spli
 });
 
 test("N-158 a node that hides a block or the end of the chain is detected, and the next node is used", async () => {
-  const node = await ProvableNode.start();
-  const oldEnd = await call(node.api.url, "/v1/proofs/events?from=99");
+  const node = await sharedNode();
+  const oldEnd = await call(node.api.url, "/v1/proofs/events?from=9999");
   await node.advance(600);
   const height = await node.node.loop.commit([node.sign(node.transfer(1)).bytes]);
   await node.advance(1);
   const serving = (respond: Fetch) => new Api({ url: node.api.url, fetch: respond });
   const skipping = serving((url) => fetch(url.replace(/from=\d+/, `from=${height + 1}`)));
-  const denying = serving((url) => fetch(url.replace(/from=\d+/, "from=99")));
+  const denying = serving((url) => fetch(url.replace(/from=\d+/, "from=9999")));
   const replaying = serving(() => Promise.resolve(Response.json(oldEnd.body)));
   const from = `${height}.0`;
   for (const [api, code] of [

@@ -22,11 +22,12 @@ import { expect, test } from "vitest";
 import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
 import { ProvableNode, TRUSTED } from "../support/provable-node.ts";
 
+const sharedNode = ProvableNode.sharedInFile();
 const LIMIT = 100;
 const CANCELLED = new Error("cancelled");
 
 async function start() {
-  const node = await ProvableNode.start();
+  const node = await sharedNode();
   const store = memoryStore();
   const connect = (options: Partial<WorkflowOptions> = {}) =>
     new WorkflowClient({ apis: [node.api], trusted: TRUSTED, key: signerOf("Ada"), store, ...options });
@@ -112,8 +113,9 @@ test("N-262 the daily scope covers no step that needs the participant's key, and
     "pay.redeem",
   ])
     expect(dailyOperationNames(1)).not.toContain(name);
-  expect((await activeSessions(connect())).map((it) => it.id)).toEqual([session]);
+  const activeIds = async () => (await activeSessions(connect())).map((it) => it.id);
+  expect(await activeIds()).toContainEqual(session);
   await revokeSession(connect(), { session });
-  expect(await activeSessions(connect())).toEqual([]);
+  expect(await activeIds()).not.toContainEqual(session);
   expect(sessionCovers(await state(), [node.transfer(1)])).toBe(false);
 });

@@ -3,7 +3,7 @@ import { KEYSPACE_NUMBERS, type SnapshotStore, type Store, type Write } from "@t
 import { describe, expect, test } from "vitest";
 
 /** How the suite opens a store implementation. `reopen` closes and opens a store on disk. */
-export interface StoreUnderTest {
+interface StoreUnderTest {
   readonly open: () => SnapshotStore | Promise<SnapshotStore>;
   readonly reopen: (store: SnapshotStore) => SnapshotStore | Promise<SnapshotStore>;
 }

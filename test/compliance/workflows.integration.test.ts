@@ -18,10 +18,11 @@ import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
 import { ByzantineProxy } from "../support/byzantine-proxy.ts";
 import { ProvableNode, TRUSTED } from "../support/provable-node.ts";
 
+const sharedNode = ProvableNode.sharedInFile();
 const CRASH = new Error("the process was killed");
 
 async function start() {
-  const node = await ProvableNode.start();
+  const node = await sharedNode();
   const store = memoryStore();
   /** Each client stands for a new process of the same user. */
   const connect = (options: Partial<WorkflowOptions> = {}) =>

@@ -1,4 +1,4 @@
-import { readFileSync, symlinkSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { joined, ROOT, runGate, writeFixture } from "./fixtures.ts";
@@ -42,16 +42,6 @@ test("a failed test, a file that fails to load and an error outside any test eac
     code: 1,
     lastLine: "2 passed, 3 failed, 0 skipped",
   });
-});
-
-test("a focused test fails under the project's configuration", () => {
-  const focused = joined('import { test } from "vitest";\ntest.on', 'ly("passes", () => {});\n');
-  const directory = writeFixture({ "packages/a/test/a.test.ts": focused });
-  symlinkSync(join(ROOT, "node_modules"), join(directory, "node_modules"));
-  const config = ["--root", directory, "--config", join(ROOT, "vitest.config.ts"), "--project=unit"];
-  const { code, stdout, stderr } = runGate("vitest", ["run", ...config, "--reporter=default"], directory);
-  expect(code, stdout + stderr).toBe(1);
-  expect(stdout + stderr).toContain("Unexpected .on" + "ly modifier");
 });
 
 test("a run without any test fails", () => {

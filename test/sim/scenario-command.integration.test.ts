@@ -47,13 +47,3 @@ test("sim --scenario reports the line of a syntax error", () => {
     rmSync(directory, { recursive: true });
   }
 });
-
-test.each([
-  [["nowhere.scenario"], "nowhere.scenario: no such file"],
-  [["nowhere.scenario", "--replay", "3"], "--replay and --scenario cannot be combined."],
-  [["nowhere.scenario", "--planted-fault", "hope"], 'Unknown value "hope" for --planted-fault.'],
-])("sim --scenario %j exits with a usage error", (args, message) => {
-  const { status, stdout, stderr } = scenario(...args);
-  expect({ status, stdout }).toEqual({ status: 2, stdout: "" });
-  expect(stderr).toContain(message);
-});

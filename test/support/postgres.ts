@@ -29,7 +29,7 @@ export class PostgresServer {
   }
 
   start(): void {
-    const options = `-p ${this.port} -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=off`;
+    const options = `-p ${this.port} -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=off -c autovacuum=off -c full_page_writes=off`;
     this.run(
       "pg_ctl",
       "start",
@@ -50,7 +50,9 @@ export class PostgresServer {
   /** Returns the URL of a new, empty database. */
   createDatabase(): string {
     const name = `test${++this.databases}`;
-    this.run("createdb", "--host=127.0.0.1", `--port=${this.port}`, "--username=postgres", name);
+    const server = ["--host=127.0.0.1", `--port=${this.port}`, "--username=postgres"];
+    // Copying the template's files costs less than logging each of its pages.
+    this.run("createdb", ...server, "--strategy=file_copy", name);
     return `postgres://postgres@127.0.0.1:${this.port}/${name}`;
   }
 

@@ -29,6 +29,7 @@ import {
   txidOf,
 } from "../../packages/node/test/api/node.ts";
 import { signerOf, validatorName } from "../../packages/node/test/execution/test-chain.ts";
+import { onFileFinished } from "../../packages/node/test/execution/threads.ts";
 
 const genesis = decode(genesisSchema, GENESIS);
 if (isRejection(genesis)) throw new Error(`invalid test genesis: ${genesis}`);
@@ -47,9 +48,6 @@ const VALIDATORS = [0, 1, 2, 3]
   .map((signer) => ({ signer, key: must([signer.publicKey].find(isValidatorKey), "a validator key") }))
   .sort((a, b) => Buffer.compare(a.key, b.key));
 
-/** A process never reuses or lowers `at`, so each node starts a day after the previous one. */
-let started = 0;
-
 export class ProvableNode {
   readonly node: TestNode;
   readonly api: Api;
@@ -63,24 +61,28 @@ export class ProvableNode {
 
   /** `Date.now()` follows the chain's time until the test ends. */
   static async start(options: TestNodeOptions = {}): Promise<ProvableNode> {
+    return await (await ProvableNode.create(options)).beginTest();
+  }
+
+  /** Returns a function like `start`, which gives all tests of the file the same node. */
+  static sharedInFile(): () => Promise<ProvableNode> {
+    const onFinished = onFileFinished();
+    let shared: Promise<ProvableNode> | undefined;
+    return async () => {
+      shared ??= ProvableNode.create({ onFinished });
+      return await (await shared).beginTest();
+    };
+  }
+
+  private static async create(options: TestNodeOptions): Promise<ProvableNode> {
     const node = await startNode(options);
     const { loop, chain, server } = node;
-    const provable = new ProvableNode(node);
-    vi.useFakeTimers({ toFake: ["Date"] });
-    onTestFinished(() => void vi.useRealTimers());
     loop.final = (height, { block }) => {
       const { stateRoot } = must(chain.outcome(height), "an outcome");
       const ledger = { chainId: loop.builder.start.chain.chainId, hasher: nativeHasher };
       server.finality.final(height, certify({ epoch: 0, height, by: VALIDATORS, stateRoot, chain: ledger }));
       vi.setSystemTime(Number(block.timersUntil / MILLISECOND));
       return Promise.resolve();
-    };
-    loop.submitOverride = (bytes) => {
-      const txid = txidOf(bytes);
-      // O-2: consensus orders a txid at most once.
-      if (chain.receipt(txid) !== undefined) return { status: "received", txid };
-      const isOpen = provable.accepts && (validUntilOf(bytes) ?? 0n) >= loop.builder.nextTime;
-      return isOpen ? undefined : { status: "rejected", code: "OUTSIDE_WINDOW" };
     };
     const admit = loop.submit.bind(loop);
     let queue: Promise<unknown> = Promise.resolve();
@@ -93,8 +95,25 @@ export class ProvableNode {
       queue = results;
       return results;
     };
-    await provable.advance(++started * Number(DAY / SECOND));
-    return provable;
+    return new ProvableNode(node);
+  }
+
+  private async beginTest(): Promise<this> {
+    const { loop, chain } = this.node;
+    this.accepts = true;
+    loop.submitOverride = (bytes) => {
+      const txid = txidOf(bytes);
+      // O-2: consensus orders a txid at most once.
+      if (chain.receipt(txid) !== undefined) return { status: "received", txid };
+      const isOpen = this.accepts && (validUntilOf(bytes) ?? 0n) >= loop.builder.nextTime;
+      return isOpen ? undefined : { status: "rejected", code: "OUTSIDE_WINDOW" };
+    };
+    vi.useFakeTimers({ toFake: ["Date"], now: Number(loop.builder.nextTime / MILLISECOND) });
+    onTestFinished(() => void vi.useRealTimers());
+    // A process never lowers `at`, so the chain must pass the time at which any earlier test signed.
+    const { at } = this.sign(this.transfer(1));
+    await this.advance(Number((at - loop.builder.nextTime + DAY) / SECOND));
+    return this;
   }
 
   async advance(seconds: number): Promise<void> {

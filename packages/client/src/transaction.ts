@@ -81,7 +81,8 @@ export interface BuilderOptions<Key extends AsyncSigner = Signer> {
 const DEFAULT_VALIDITY = Duration.of(30n * SECOND);
 const NANOS_IN_A_MILLISECOND = 1_000_000n;
 
-let lastAt = 0n;
+/** The latest creation time, by chain id. */
+const lastAt = new Map<string, bigint>();
 
 /** The current time in nanoseconds, with random digits below the millisecond. */
 function systemTime(): Nanos {
@@ -91,12 +92,14 @@ function systemTime(): Nanos {
 
 /**
  * N-82, L-4: the ledger refuses a second transaction with the same sender and `at` (creation time), so `at`
- * strictly increases within a process. Two processes rarely pick the same `at`, because its last six digits
- * are random.
+ * strictly increases for each chain within a process. Two processes rarely pick the same `at`, because its last
+ * six digits are random.
  */
-function nextAt(now: Nanos): Nanos {
-  lastAt = now > lastAt ? now : lastAt + 1n;
-  return Nanos.of(lastAt);
+function nextAt(chainId: string, now: Nanos): Nanos {
+  const last = lastAt.get(chainId) ?? 0n;
+  const at = now > last ? now : Nanos.of(last + 1n);
+  lastAt.set(chainId, at);
+  return at;
 }
 
 /** Builds and signs transactions for one key on one chain. */
@@ -124,7 +127,7 @@ export async function buildTransaction(
 
 function prepare(options: BuilderOptions<AsyncSigner>, ops: readonly Op[]) {
   const { chainId, signer, validFor = DEFAULT_VALIDITY, now = systemTime } = options;
-  const at = nextAt(now());
+  const at = nextAt(chainId, now());
   const validUntil = addNanos(at, validFor);
   const unsigned = { chainId, for: options.for, at, validUntil, ops };
   const draft = { ...unsigned, sender: signer.publicKey, signature: new Uint8Array(SIGNATURE_BYTES) };

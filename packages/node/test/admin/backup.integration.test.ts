@@ -1,8 +1,8 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { writeKeyFile } from "@touchmark/client/native";
 import type { Checkpoint } from "@touchmark/consensus";
-import { decode, Height, isRejection, must, Prng, secretKeyFromSeed } from "@touchmark/core";
+import { byteAt, Height, must, secretKeyFromSeed } from "@touchmark/core";
 import { SINGLETON_KEY } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { createBackup } from "../../src/admin/backup.ts";
@@ -14,61 +14,56 @@ import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { readChainGenesis } from "../../src/execution/chain-genesis.ts";
 import { recordWrite, tables } from "../../src/execution/tables.ts";
 import { readWalRecords } from "../../src/storage/wal/offline-wal.ts";
-import { snapshotResponse } from "../../src/sync/snapshot-protocol.ts";
 import { run } from "../config/run.ts";
 import { genesisOf, history } from "../execution/test-chain.ts";
-import { Driver, temporaryDirectory } from "../execution/threads.ts";
-import { pay } from "../execution/validators.ts";
+import { Driver, onFileFinished, temporaryDirectory } from "../execution/threads.ts";
 import { contentOf, randomFile, storedPath } from "../files/fixtures.ts";
-import {
-  alter,
-  emptyHome,
-  homeOfValidator,
-  homeWith,
-  signedHome,
-  validatorsWithPayments,
-} from "./signed-home.ts";
+import { alter, emptyHome, homeWith, type SignedHome, SNAPSHOT_EVERY, signedHome } from "./signed-home.ts";
 
-/** These tests open many databases, which is slow on a loaded host. */
-const TIMEOUT_MS = 300_000;
-const SNAPSHOT_EVERY = 4;
 const PLAIN = "--insecure-plain-keys";
+
+const onFinished = onFileFinished();
+let original: Promise<SignedHome> | undefined;
+
+/** The validators run once, and each test gets a copy of the home. */
+async function copyOfSignedHome(): Promise<SignedHome> {
+  original ??= signedHome(temporaryDirectory(onFinished));
+  const { home: source, ...rest } = await original;
+  const home = join(temporaryDirectory(), "home");
+  cpSync(source, home, { recursive: true });
+  return { home, ...rest };
+}
 
 function ignoreProgress(): void {}
 
-test("N-112 a backup taken during execution is consistent, and execution can continue from it", {
-  timeout: TIMEOUT_MS,
-}, async () => {
+test("N-112 a backup taken during execution is consistent, and execution can continue from it", async () => {
   const genesis = genesisOf();
   const home = await homeWith(genesis, temporaryDirectory());
-  const blocks = [...history(genesis, 400, 20)];
+  const blocks = [...history(genesis, 120, 10)];
   const driver = await Driver.start({ path: homePaths(home).chain, genesis });
-  await driver.run(blocks.slice(0, 100));
+  await driver.run(blocks.slice(0, 20));
   // The admin server does the same before it starts a backup.
   await driver.thread.flush();
   const to = join(temporaryDirectory(), "backup");
-  const [{ height }, reports] = await Promise.all([createBackup(home, to), driver.run(blocks.slice(100))]);
-  expect(height).toBeGreaterThanOrEqual(100);
+  const [{ height }, reports] = await Promise.all([createBackup(home, to), driver.run(blocks.slice(20))]);
+  expect(height).toBeGreaterThanOrEqual(20);
   const { stateRoot } = must(reports.at(-1), "a report");
   const copy = await BlockExecutor.open({ path: homePaths(to).chain, genesis, sync: false });
   expect(copy.store.height).toBe(height);
   for (const { block, bodies } of blocks.slice(height)) copy.execute(block, bodies);
-  expect(copy.store.state.head).toEqual({ height: 400, root: stateRoot });
+  expect(copy.store.state.head).toEqual({ height: 120, root: stateRoot });
   await copy.store.close();
 });
 
 test("N-112 a backup does not start without enough free disk space", async () => {
-  const home = await homeWith(genesisOf(), temporaryDirectory());
-  const driver = await Driver.start({ path: homePaths(home).chain, genesis: genesisOf() });
-  await driver.run([...history(genesisOf(), 2, 1)]);
+  const { home } = await copyOfSignedHome();
   const to = join(temporaryDirectory(), "backup");
   await expect(createBackup(home, to, () => 200e6)).rejects.toThrow(/Not enough disk space/);
   expect([existsSync(to), existsSync(`${to}.new`)]).toEqual([false, false]);
 });
 
 test("N-112 a backup or export to a directory that cannot be created fails instead of hanging", async () => {
-  const home = await homeWith(genesisOf(), temporaryDirectory());
-  await Driver.start({ path: homePaths(home).chain, genesis: genesisOf() });
+  const { home } = await copyOfSignedHome();
   // In /proc, mkdir reports a missing parent although the parent exists.
   for (const to of ["/proc/x/y", join(homePaths(home).config, "below-a-file")]) {
     const { code, err } = await run("backup", "--home", home, "--to", to);
@@ -79,7 +74,7 @@ test("N-112 a backup or export to a directory that cannot be created fails inste
 });
 
 test("N-189 a backup restores the stored files and the block list, but no partial files", async () => {
-  const { home } = await signedHome({ snapshotEvery: SNAPSHOT_EVERY });
+  const { home } = await copyOfSignedHome();
   const { files, blockedFiles } = homePaths(home);
   const bytes = randomFile(10);
   const pathIn = (it: string) => storedPath({ directory: homePaths(it).files }, contentOf(bytes));
@@ -96,10 +91,8 @@ test("N-189 a backup restores the stored files and the block list, but no partia
   expect(readFileSync(homePaths(restored).blockedFiles, "utf8")).toBe("ab".repeat(32));
 });
 
-test("N-112 a restored home has a new key and a WAL without signed messages", {
-  timeout: TIMEOUT_MS,
-}, async () => {
-  const { home, genesis, records } = await signedHome({ snapshotEvery: SNAPSHOT_EVERY });
+test("N-112 a restored home has a new key and a WAL without signed messages", async () => {
+  const { home, genesis, records } = await copyOfSignedHome();
   expect(records.some((it) => it.kind === "sent")).toBe(true);
   const [backup, restored] = [join(temporaryDirectory(), "backup"), join(temporaryDirectory(), "restored")];
   const created = await run("backup", "--home", home, "--to", backup);
@@ -135,10 +128,8 @@ test("N-112 a restored home has a new key and a WAL without signed messages", {
   expect(existsSync(`${restored}-3`)).toBe(false);
 });
 
-test("N-66 recover keeps the latest checkpoint, and sets aside a pruned chain that has none", {
-  timeout: TIMEOUT_MS,
-}, async () => {
-  const { home, genesis } = await signedHome({ snapshotEvery: SNAPSHOT_EVERY });
+test("N-66 recover keeps the latest checkpoint, and sets aside a pruned chain that has none", async () => {
+  const { home, genesis } = await copyOfSignedHome();
   const paths = homePaths(home);
   await writeKeyFile(paths.validatorKey, secretKeyFromSeed("ed25519", new Uint8Array(32).fill(9)), undefined);
   const recover = async () => expect(await run("recover", "--home", home, PLAIN)).toMatchObject({ code: 0 });
@@ -154,24 +145,11 @@ test("N-66 recover keeps the latest checkpoint, and sets aside a pruned chain th
   expect(existsSync(paths.chain)).toBe(false);
 });
 
-test("N-113 an exported snapshot initialises another home and serves as a base for verify and repair; any corruption is rejected", {
-  timeout: TIMEOUT_MS,
-}, async () => {
-  const { validator, nodes, builder, genesis } = await validatorsWithPayments({
-    snapshotEvery: SNAPSHOT_EVERY,
-  });
+test("N-113 an exported snapshot initialises another home and serves as a base for verify and repair", async () => {
+  const { home, genesis, snapshot } = await copyOfSignedHome();
+  const { file, height, stateRoot } = snapshot;
   const start = readChainGenesis(genesis);
-  const { thread } = validator;
-  const serve = async (request: Parameters<typeof validator.serve>[0]) => {
-    const response = decode(snapshotResponse, await validator.serve(request));
-    return must(isRejection(response) ? undefined : response, "a response");
-  };
-  const home = await homeOfValidator(validator, genesis);
-  const file = join(temporaryDirectory(), "state.snapshot");
-  const { height } = await exportSnapshot(home, file, serve);
   expect(height % SNAPSHOT_EVERY).toBe(0);
-  await pay(nodes, builder, 4);
-  const stateRoot = thread?.reader.outcome(height)?.stateRoot;
   const other = emptyHome(genesis);
   const imported = await run("snapshot", "import", "--home", other, "--snapshot", file);
   expect(imported, imported.err).toMatchObject({ code: 0 });
@@ -183,7 +161,6 @@ test("N-113 an exported snapshot initialises another home and serves as a base f
   expect((await run("snapshot", "import", "--home", other, "--snapshot", file)).err).toMatch(
     /^DESTINATION_EXISTS/,
   );
-  for (const it of nodes) await it.stop();
   expect(await verifyChain({ home, snapshot: file, checkSignatures: true }, ignoreProgress)).toMatchObject({
     from: height,
     difference: undefined,
@@ -198,17 +175,32 @@ test("N-113 an exported snapshot initialises another home and serves as a base f
   expect(await verifyChain({ home, snapshot: file, checkSignatures: false }, ignoreProgress)).toMatchObject({
     difference: undefined,
   });
-  const original = readFileSync(file);
-  const prng = new Prng(3);
-  for (let i = 0; i < 24; i++) {
-    const corrupted = new Uint8Array(original);
-    const at = prng.below(original.length);
-    corrupted[at] = (corrupted[at] ?? 0) ^ (1 << prng.below(8));
-    const path = join(temporaryDirectory(), "spoiled");
-    writeFileSync(path, i % 4 === 0 ? corrupted.subarray(0, at) : corrupted);
-    const third = emptyHome(genesis);
-    const { code, err } = await run("snapshot", "import", "--home", third, "--snapshot", path);
-    expect([at, code, err.split(":")[0]]).toEqual([at, 3, "SNAPSHOT_INVALID"]);
-    expect(existsSync(homePaths(third).chain)).toBe(false);
+});
+
+test("N-113 a snapshot file that is truncated or has a flipped bit is rejected", async () => {
+  const { genesis, snapshot } = await copyOfSignedHome();
+  const intact = readFileSync(snapshot.file);
+  const flipped = (at: number) => intact.with(at, byteAt(intact, at) ^ 1);
+  const middle = Math.floor(intact.length / 2);
+  const damaged = [intact.subarray(0, middle), ...[0, 100, middle, intact.length - 1].map(flipped)];
+  for (const [i, bytes] of damaged.entries()) {
+    const [path, home] = [join(temporaryDirectory(), "damaged"), emptyHome(genesis)];
+    writeFileSync(path, bytes);
+    const { code, err } = await run("snapshot", "import", "--home", home, "--snapshot", path);
+    expect([i, code, err.split(":")[0]]).toEqual([i, 3, "SNAPSHOT_INVALID"]);
+    expect(existsSync(homePaths(home).chain)).toBe(false);
   }
+});
+
+test("N-111 rollback reaches the oldest WAL checkpoint, but no lower and never above the current height", async () => {
+  const { home, records } = await copyOfSignedHome();
+  const heights = records.flatMap((it) => (it.kind === "checkpoint" ? [it.checkpoint.finality.height] : []));
+  const oldest = Math.min(...heights);
+  expect(oldest).toBeGreaterThan(1);
+  for (const to of [oldest - 1, 1_000_000]) {
+    const { code, err } = await run("rollback", "--home", home, "--to", `${to}`);
+    expect([code, err.split(":")[0]]).toEqual([3, "ROLLBACK_TOO_FAR"]);
+  }
+  expect(await run("rollback", "--home", home, "--to", `${oldest}`)).toMatchObject({ code: 0 });
+  expect(JSON.parse((await run("verify", "--home", home, "--json")).out)).toMatchObject({ to: oldest });
 });

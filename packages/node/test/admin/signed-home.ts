@@ -1,15 +1,16 @@
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Params, WalRecord } from "@touchmark/consensus";
-import { decode, isRejection, must, toJson } from "@touchmark/core";
+import type { WalRecord } from "@touchmark/consensus";
+import { type Digest, decode, type Height, isRejection, must, toJson } from "@touchmark/core";
 import { genesisSchema } from "@touchmark/state";
+import { exportSnapshot } from "../../src/admin/snapshot.ts";
 import { homePaths } from "../../src/config/home.ts";
 import { readChainGenesis } from "../../src/execution/chain-genesis.ts";
 import type { NodeError } from "../../src/runtime/errors.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
 import { Wal } from "../../src/storage/wal/wal.ts";
+import { snapshotResponse } from "../../src/sync/snapshot-protocol.ts";
 import { processClock } from "../consensus/fakes.ts";
-import type { ChainBuilder } from "../execution/test-chain.ts";
 import { temporaryDirectory } from "../execution/threads.ts";
 import { hasAll, pay, startAll, submitToAll, type TestValidator, until } from "../execution/validators.ts";
 
@@ -39,16 +40,6 @@ export async function homeWith(
   return home;
 }
 
-/** Builds a home directory around a running validator, with a copy of its in-memory WAL. */
-export async function homeOfValidator(
-  { directory, records }: TestValidator,
-  genesis: Uint8Array,
-): Promise<string> {
-  const home = emptyHome(genesis, dirname(dirname(directory)));
-  await writeWal(home, genesis, records);
-  return home;
-}
-
 async function writeWal(home: string, genesis: Uint8Array, records: readonly WalRecord[]): Promise<void> {
   const wal = await Wal.open({
     path: homePaths(home).wal,
@@ -62,39 +53,41 @@ async function writeWal(home: string, genesis: Uint8Array, records: readonly Wal
   await wal.close();
 }
 
-/** Starts four validators and commits some payments. */
-export async function validatorsWithPayments(params: Partial<Params> = {}) {
-  const started = await startAll(params);
-  const { nodes: validators, builder } = started;
-  for (const transaction of builder.funding(processClock.now())) {
-    const txids = submitToAll(validators, [transaction]);
-    await until(() => validators.every((it) => hasAll(it, txids)));
-  }
-  await pay(validators, builder, 12);
-  await pay(validators, builder, 12);
-  const validator = must(validators[0], "a validator");
-  // The number of heights depends on timing, so keep paying until there is a checkpoint.
-  const hasCheckpoint = () => validator.records.some((it) => it.kind === "checkpoint");
-  while (params.snapshotEvery !== undefined && !hasCheckpoint()) await pay(validators, builder, 1);
-  return { ...started, validator };
+export const SNAPSHOT_EVERY = 4;
+
+export interface SignedHome {
+  readonly home: string;
+  readonly genesis: Uint8Array;
+  readonly records: readonly WalRecord[];
+  /** A snapshot that was exported while the validator ran. */
+  readonly snapshot: { readonly file: string; readonly height: Height; readonly stateRoot: Digest };
 }
 
-/**
- * The home of a stopped validator whose latest height is certified. `lastOf` supplies the last transactions.
- */
-export async function signedHome(
-  params: Partial<Params> = {},
-  lastOf: (builder: ChainBuilder) => readonly Uint8Array[] = () => [],
-  minHeight = 0,
-) {
-  const { validator, nodes: validators, genesis, builder } = await validatorsWithPayments(params);
-  while (validator.height < minHeight) await pay(validators, builder, 1);
-  const txids = submitToAll(validators, lastOf(builder));
-  await until(() => validators.every((it) => hasAll(it, txids)));
+/** Runs four validators, and writes the home of one of them to `directory`. Its latest height is certified. */
+export async function signedHome(directory: string): Promise<SignedHome> {
+  const { nodes, builder, genesis } = await startAll({ snapshotEvery: SNAPSHOT_EVERY });
+  for (const transaction of builder.funding(processClock.now())) {
+    const txids = submitToAll(nodes, [transaction]);
+    await until(() => nodes.every((it) => hasAll(it, txids)));
+  }
+  const validator = must(nodes[0], "a validator");
+  // The number of heights depends on timing, so keep paying until there is a checkpoint.
+  while (!validator.records.some((it) => it.kind === "checkpoint")) await pay(nodes, builder, 4);
+  const running = emptyHome(genesis, dirname(dirname(validator.directory)));
+  await writeWal(running, genesis, validator.records);
+  const file = join(directory, "state.snapshot");
+  const { height } = await exportSnapshot(running, file, async (request) => {
+    const response = decode(snapshotResponse, await validator.serve(request));
+    return must(isRejection(response) ? undefined : response, "a response");
+  });
+  const { stateRoot } = must(validator.thread?.reader.outcome(height), "the snapshot's block");
+  await pay(nodes, builder, 4);
   await waitUntilCertified(validator);
   const records = await validator.crash();
-  for (const it of validators) await it.stop();
-  return { home: await homeWith(genesis, validator.directory, records), genesis, records };
+  for (const it of nodes) await it.stop();
+  const home = join(directory, "home");
+  cpSync(await homeWith(genesis, validator.directory, records), home, { recursive: true });
+  return { home, genesis, records, snapshot: { file, height, stateRoot } };
 }
 
 async function waitUntilCertified(validator: TestValidator): Promise<void> {

@@ -1,19 +1,17 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
-import { Height, must, toDigest } from "@touchmark/core";
+import { Height, must, Nanos, toDigest } from "@touchmark/core";
 import { headOf, SINGLETON_KEY } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { type VerifySummary, verifyChain } from "../../src/admin/verify.ts";
+import type { VerifySummary } from "../../src/admin/verify.ts";
 import { readRecord, recordWrite, tableKey, tables } from "../../src/execution/tables.ts";
 import type { LevelStore } from "../../src/storage/level-store.ts";
 import { run } from "../config/run.ts";
-import { processClock } from "../consensus/fakes.ts";
+import { certifiedHome } from "../damage/certified-chain.ts";
 import { alterBlock, storedBlockAt } from "../execution/altered-history.ts";
 import { temporaryDirectory } from "../execution/threads.ts";
-import { alter, signedHome } from "./signed-home.ts";
+import { alter } from "./signed-home.ts";
 
-/** These tests open many databases, which is slow on a loaded host. */
-const TIMEOUT_MS = 300_000;
 const OTHER = toDigest(new Uint8Array(32).fill(7));
 
 function firstHeightWhere(store: LevelStore, predicate: (height: Height) => boolean): Height {
@@ -72,7 +70,10 @@ const CORRUPTIONS: readonly [string, RegExp, (store: LevelStore) => Height | Pro
       const height = firstHeightWhere(store, (it) => transactionsAt(store, it) > 0);
       await alterBlock(store, height, ({ block }) => {
         return {
-          block: { ...block, transactions: block.transactions.map((it) => ({ ...it, time: block.horizon })) },
+          block: {
+            ...block,
+            transactions: block.transactions.map((it) => ({ ...it, time: Nanos.of(it.time - 1n) })),
+          },
         };
       });
       return height;
@@ -80,15 +81,20 @@ const CORRUPTIONS: readonly [string, RegExp, (store: LevelStore) => Height | Pro
   ],
 ];
 
+/** A home with one payment in each block after the funding block. */
+function homeWithPayments(count: number): Promise<string> {
+  return certifiedHome(function* (builder) {
+    for (let i = 0; i < count; i++) yield [builder.transfer("Ada", "Ben", 1, builder.nextTime)];
+  });
+}
+
 /** Flips a bit in the signature, which is at the end of the transaction. */
 function forged(transaction: Uint8Array): Uint8Array {
   return transaction.with(-1, (transaction.at(-1) ?? 0) ^ 1);
 }
 
-test("N-110 verify rejects correctly executed blocks that have no certificate", {
-  timeout: TIMEOUT_MS,
-}, async () => {
-  const { home } = await signedHome({}, () => [], 20);
+test("N-110 verify rejects correctly executed blocks that have no certificate", async () => {
+  const home = await homeWithPayments(20);
   const last = Height.of(3);
   await alter(home, (store) => {
     for (let at = last + 1; at <= must(headOf(store), "a head").height; at++)
@@ -101,12 +107,10 @@ test("N-110 verify rejects correctly executed blocks that have no certificate", 
   expect(difference).toEqual({ height: certifiedTo + 1, detail: expect.stringMatching(/no certificate/) });
 });
 
-test("N-110 --signatures finds a forged transaction that all validators certified", {
-  timeout: TIMEOUT_MS,
-}, async () => {
-  const { home } = await signedHome({}, (builder) => {
-    const now = processClock.now();
-    return [builder.transfer("Ada", "Ben", 1, now), forged(builder.transfer("Ben", "Ada", 1_000, now))];
+test("N-110 --signatures finds a forged transaction that all validators certified", async () => {
+  const home = await certifiedHome((builder) => {
+    const now = builder.nextTime;
+    return [[builder.transfer("Ada", "Ben", 1, now), forged(builder.transfer("Ben", "Ada", 1_000, now))]];
   });
   const byCertificates = await run("verify", "--home", home, "--json");
   const { to, transactions } = JSON.parse(byCertificates.out) as VerifySummary;
@@ -115,18 +119,12 @@ test("N-110 --signatures finds a forged transaction that all validators certifie
   expect(code).toBe(1);
   const { difference, signatures } = JSON.parse(out) as VerifySummary;
   expect(signatures).toBe(transactions);
-  expect(difference?.detail).toMatch(/^transaction [01] has an invalid sender signature: BAD_SIGNATURE$/);
-  expect(difference?.height).toBeGreaterThan(to - 3);
+  expect(difference?.detail).toMatch(/^transaction 1 has an invalid sender signature: BAD_SIGNATURE$/);
+  expect(difference?.height).toBe(to);
 });
 
-test("N-110 verify accepts an honest chain and reports each kind of corruption at its height", {
-  timeout: TIMEOUT_MS,
-}, async () => {
-  const { home, records } = await signedHome({ snapshotEvery: 4 });
-  const summary = await verifyChain({ home, snapshot: undefined, checkSignatures: false }, () => undefined);
-  expect(summary).toMatchObject({ from: 0, difference: undefined });
-  expect(summary.certificates).toBeGreaterThan(0);
-  expect(summary.transactions).toBeGreaterThanOrEqual(26);
+test("N-110 verify accepts an honest chain and reports each kind of corruption at its height", async () => {
+  const home = await homeWithPayments(4);
   const all = await run("verify", "--home", home, "--signatures");
   expect(all).toMatchObject({
     code: 0,
@@ -141,19 +139,9 @@ test("N-110 verify accepts an honest chain and reports each kind of corruption a
     });
     const { code, out } = await run("verify", "--home", copy, "--json");
     expect([name, code], out).toEqual([name, 1]);
-    const { difference } = JSON.parse(out) as typeof summary;
+    const { difference } = JSON.parse(out) as VerifySummary;
     expect(difference, name).toEqual({ height, detail: expect.stringMatching(pattern) });
   }
-  // N-111: Rollback reaches the oldest WAL checkpoint, but no lower and never above the current height.
-  const heights = records.flatMap((it) => (it.kind === "checkpoint" ? [it.checkpoint.finality.height] : []));
-  const oldest = Math.min(...heights);
-  expect(oldest).toBeGreaterThan(1);
-  for (const to of [oldest - 1, 1_000_000]) {
-    const { code, err } = await run("rollback", "--home", home, "--to", `${to}`);
-    expect([code, err.split(":")[0]]).toEqual([3, "ROLLBACK_TOO_FAR"]);
-  }
-  expect(await run("rollback", "--home", home, "--to", `${oldest}`)).toMatchObject({ code: 0 });
-  expect(JSON.parse((await run("verify", "--home", home, "--json")).out)).toMatchObject({ to: oldest });
   await alter(home, (store) => store.write([recordWrite(tables.first, SINGLETON_KEY, Height.of(3))]));
   const { code, err } = await run("verify", "--home", home);
   expect([code, err.split(":")[0]]).toEqual([3, "REPLAY_BASE_MISSING"]);

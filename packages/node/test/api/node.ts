@@ -36,7 +36,7 @@ import {
   keyOf,
   validatorName,
 } from "../execution/test-chain.ts";
-import { Driver, temporaryDirectory } from "../execution/threads.ts";
+import { Driver, type OnFinished, temporaryDirectory } from "../execution/threads.ts";
 import { testFileSettings } from "../files/settings.ts";
 import { lazyIndex } from "../indexer/lazy-index.ts";
 
@@ -197,6 +197,7 @@ export interface TestNodeOptions extends HttpSettings {
   readonly link?: (loop: TestLoop, limits: ApiLimits) => NodeLink;
   readonly replayHeight?: Height;
   readonly keepsHistory?: boolean;
+  readonly onFinished?: OnFinished;
   /** Blocks to add before the server starts. */
   readonly blocks?: (builder: ChainBuilder) => Iterable<readonly Uint8Array[]>;
 }
@@ -209,25 +210,26 @@ export async function startNode({
   keepsHistory = false,
   genesis = GENESIS,
   secret,
+  onFinished = onTestFinished,
   ...settings
 }: TestNodeOptions = {}): Promise<TestNode> {
   const limits = { ...API_LIMITS, ...limitOverrides };
-  const path = join(temporaryDirectory(), "chain");
-  const driver = await Driver.start({ path, genesis, keepsHistory, ...(secret && { secret }) });
+  const path = join(temporaryDirectory(onFinished), "chain");
+  const driver = await Driver.start({ path, genesis, keepsHistory, ...(secret && { secret }) }, onFinished);
   const loop = new TestLoop(driver, new ChainBuilder(genesis, secret));
   const { builder } = loop;
   await loop.commit(builder.funding(builder.nextTime));
   for (const bodies of blocks?.(builder) ?? []) await loop.commit(bodies);
   const chain = await ChainReader.open(path);
-  onTestFinished(() => chain.close());
+  onFinished(() => chain.close());
   const failures: unknown[] = [];
   const nodeLink = link?.(loop, limits) ?? loop;
-  const index = lazyIndex(chain, builder.start.chain.chainId);
+  const index = lazyIndex(chain, builder.start.chain.chainId, onFinished);
   const server = await ApiServer.start({
     index,
     access: "public",
     ledger: builder.start.chain,
-    files: testFileSettings(),
+    files: testFileSettings({}, temporaryDirectory(onFinished)),
     listen: LOCAL,
     chain,
     link: nodeLink,
@@ -237,7 +239,7 @@ export async function startNode({
     ...settings,
     onFailure: (error) => failures.push(error),
   });
-  onTestFinished(() => server.close());
+  onFinished(() => server.close());
   const metricsServer = await startMetricsServer({
     listen: LOCAL,
     link: nodeLink,
@@ -246,7 +248,7 @@ export async function startNode({
     limits,
     onFailure: (error) => failures.push(error),
   });
-  onTestFinished(() => metricsServer.close());
+  onFinished(() => metricsServer.close());
   loop.final = (height, block) => {
     const { stateRoot } = must(chain.outcome(height), "an outcome");
     server.finality.final(height, finalityOf(block, stateRoot));

@@ -155,6 +155,23 @@ export async function buildCertifiedChain(directory: string): Promise<CertifiedC
   return { home, builder, height, unit, payments };
 }
 
+/** A home directory with the funding block and then the blocks of `blocksOf`. */
+export async function certifiedHome(
+  blocksOf: (builder: ChainBuilder) => Iterable<readonly Uint8Array[]>,
+): Promise<string> {
+  const home = emptyHome(GENESIS);
+  const paths = homePaths(home);
+  const writer = new ChainWriter(
+    await BlockExecutor.open({ path: paths.chain, genesis: GENESIS, sync: false }),
+  );
+  const { builder } = writer;
+  await writer.commit(builder.funding(builder.nextTime));
+  for (const bodies of blocksOf(builder)) await writer.commit(bodies);
+  await writer.executor.store.close();
+  await createWal(paths.wal, builder.start.chain, writer.walRecords);
+  return home;
+}
+
 export function copyHome({ home }: CertifiedChain, to: string): string {
   cpSync(home, to, { recursive: true });
   return to;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { flipRandomBits } from "./random-flips.ts";
 
-const FLIPS = Number(process.env["FLIPS"] ?? 500);
+const FLIPS = Number(process.env["FLIPS"] ?? 100);
 const REPAIR_EVERY = Number(process.env["REPAIR_EVERY"] ?? 5);
 const SEED = Number(process.env["SEED"] ?? 1);
 

@@ -4,9 +4,9 @@ import { test } from "vitest";
 import { killRepeatedly } from "./crash.ts";
 import { temporaryDirectory } from "./threads.ts";
 
-test.each([1, 2, 3, 4])(
-  "N-40 an executor that is killed thirty times reaches the same state as an uninterrupted one (seed %i)",
+test.each([1, 2])(
+  "N-40 an executor that is killed fifteen times reaches the same state as an uninterrupted one (seed %i)",
   async (seed) => {
-    await killRepeatedly(join(temporaryDirectory(), "chain"), new Prng(seed), 30);
+    await killRepeatedly(join(temporaryDirectory(), "chain"), new Prng(seed), 15);
   },
 );

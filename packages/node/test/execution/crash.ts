@@ -6,35 +6,34 @@ import { expect, onTestFinished } from "vitest";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { genesisOf, history, rootsInMemory } from "./test-chain.ts";
 
-export const CRASH_HEIGHTS = 250;
-export const CRASH_PER_BLOCK = 20;
-
+/** Enough heights for the writer to have started pruning. */
+const HEIGHTS_PER_KILL = { min: 15, max: 30 };
 const WRITER = fileURLToPath(new URL("./chain-writer.ts", import.meta.url));
 
 /** The state roots of an uninterrupted run, by height. */
-export function expectedRoots(): readonly string[] {
+export function expectedRoots(last: number): readonly string[] {
   const genesis = genesisOf();
-  return ["", ...rootsInMemory(genesis, [...history(genesis, CRASH_HEIGHTS, CRASH_PER_BLOCK)])];
+  return ["", ...rootsInMemory(genesis, [...history(genesis, last)])];
 }
 
 interface Run {
   readonly path: string;
   readonly from: number;
+  readonly last: number;
   /** The writer is killed `delayMs` after it has printed this many heights. */
   readonly heights: number;
   readonly delayMs?: number;
-  readonly retained?: number;
 }
 
 /** Runs the writer and returns its output lines. */
 export async function runAndKill({
   path,
   from,
+  last,
   heights,
   delayMs = 0,
-  retained,
 }: Run): Promise<readonly string[]> {
-  const args = [WRITER, path, `${from}`, ...(retained === undefined ? [] : [`${retained}`])];
+  const args = [WRITER, path, `${from}`, `${last}`];
   const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "pipe"] });
   onTestFinished(() => {
     child.kill("SIGKILL");
@@ -72,17 +71,13 @@ export async function heightOf(path: string, roots: readonly string[], archived 
 }
 
 /** Kills the writer at random moments, and checks that no height it reported as durable is lost. */
-export async function killRepeatedly(
-  path: string,
-  prng: Prng,
-  kills: number,
-  retention: Pick<Run, "retained"> = {},
-): Promise<void> {
-  const roots = expectedRoots();
+export async function killRepeatedly(path: string, prng: Prng, kills: number): Promise<void> {
+  const last = (kills + 1) * HEIGHTS_PER_KILL.max;
+  const roots = expectedRoots(last);
   let durableHeight = 0;
-  for (let kill = 0; kill < kills && durableHeight < CRASH_HEIGHTS; kill++) {
-    const [heights, delayMs] = [prng.between(1, 6), prng.below(12)];
-    const lines = await runAndKill({ path, from: durableHeight + 1, heights, delayMs, ...retention });
+  for (let kill = 0; kill < kills && durableHeight < last; kill++) {
+    const [heights, delayMs] = [prng.between(HEIGHTS_PER_KILL.min, HEIGHTS_PER_KILL.max), prng.below(12)];
+    const lines = await runAndKill({ path, from: durableHeight + 1, last, heights, delayMs });
     for (const line of lines) {
       const [height, root] = line.split(" ");
       expect(root).toBe(roots[Number(height)]);
@@ -91,8 +86,7 @@ export async function killRepeatedly(
     expect(await heightOf(path, roots, durableHeight)).toBeGreaterThanOrEqual(durableHeight);
   }
   // Always repeat at least the last height.
-  const from = Math.min(durableHeight + 1, CRASH_HEIGHTS);
-  const rest = await runAndKill({ path, from, heights: CRASH_HEIGHTS + 1, ...retention });
-  expect(rest.at(-1)).toBe(`${CRASH_HEIGHTS} ${roots[CRASH_HEIGHTS]}`);
-  expect(await heightOf(path, roots, CRASH_HEIGHTS)).toBe(CRASH_HEIGHTS);
+  const rest = await runAndKill({ path, from: Math.min(durableHeight + 1, last), last, heights: last + 1 });
+  expect(rest.at(-1)).toBe(`${last} ${roots[last]}`);
+  expect(await heightOf(path, roots, last)).toBe(last);
 }

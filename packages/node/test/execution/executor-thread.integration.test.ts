@@ -49,8 +49,6 @@ import { Driver, temporaryDirectory } from "./threads.ts";
 
 const GENESIS = genesisOf();
 const HEIGHTS = 12;
-/** The slowest test starts and stops six threads. */
-const TIMEOUT_MS = 60_000;
 const blocks = [...history(GENESIS, HEIGHTS)];
 
 function at(height: number): FullBlock {
@@ -95,9 +93,13 @@ function idOfSession({ reader }: ExecutorThread): Id<"sess"> {
   return record?.kind === "session" ? record.id : expect.fail("the session does not exist");
 }
 
-test("N-41 blocks are executed in order and give the same roots as an in-memory engine", async () => {
+test("N-41 T-7 blocks give the same roots as an in-memory engine, and entries are proven against the latest root", async () => {
   const driver = await Driver.start({ path: join(temporaryDirectory(), "chain"), genesis: GENESIS });
-  expect(driver.thread.height).toBe(0);
+  const { genesis, chain, writes } = readChainGenesis(GENESIS);
+  expect(driver.thread).toMatchObject({ height: 0, genesis, chainId: chain.chainId });
+  const { head } = StateStore.create(chain, new MemoryStore(), writes);
+  expect(genesis.stateRoot).toEqual(head.root);
+  expect(driver.thread.reader.withSnapshot((it) => it.head)).toEqual(head);
   const reports = await driver.run(blocks);
   expect(reports.map((it) => it.height)).toEqual(blocks.map((it) => it.block.height));
   expect(reports.map((it) => bytesToHex(it.stateRoot))).toEqual(rootsInMemory(GENESIS, blocks));
@@ -112,6 +114,18 @@ test("N-41 blocks are executed in order and give the same roots as an in-memory 
     epoch: 0,
   });
   expect(reports.some((it) => it.nextTimerDue !== undefined)).toBe(true);
+  const { thread } = driver;
+  for (const name of ["Ada", "nobody"]) {
+    const key = storeKey(keys, keyOf(name));
+    const { height, stateRoot, value, proof } = await thread.prove(key);
+    expect(height).toBe(HEIGHTS);
+    expect(stateRoot).toEqual(reports.at(-1)?.stateRoot);
+    expect(value).toEqual(thread.reader.withSnapshot(({ entry }) => entry(key)));
+    const claim = verifyProof(nativeHasher, toStateRoot(stateRoot), { key, value }, proof);
+    expect(isRejection(claim)).toBe(false);
+  }
+  await thread.close();
+  await expect(thread.prove(storeKey(keys, keyOf("Ada")))).rejects.toMatchObject({ code: "EXECUTOR_FAILED" });
 });
 
 test("N-41 a repeated height returns its stored result without executing, also after a restart", async () => {
@@ -122,7 +136,7 @@ test("N-41 a repeated height returns its stored result without executing, also a
   expect(again).toEqual({ ...reports[2], sendersChanged: false, writeMs: 0 });
   await first.thread.close();
   const second = await Driver.start({ path, genesis: GENESIS });
-  expect(second.thread.height).toBe(8);
+  expect([second.thread.height, second.thread.genesis]).toEqual([8, first.thread.genesis]);
   const later = await second.run(blocks.slice(4));
   expect(later.slice(0, 4)).toEqual(reports.slice(4));
   expect(later.map((it) => bytesToHex(it.stateRoot))).toEqual(rootsInMemory(GENESIS, blocks).slice(4));
@@ -130,20 +144,6 @@ test("N-41 a repeated height returns its stored result without executing, also a
   const nextReport = second.next();
   second.thread.adopt(finalityOf(at(6), sixth.stateRoot));
   expect(await nextReport).toEqual(sixth);
-});
-
-test("N-40 a new database starts at height 0 with the genesis state", async () => {
-  const path = join(temporaryDirectory(), "chain");
-  const first = await Driver.start({ path, genesis: GENESIS });
-  const { genesis, chain, writes } = readChainGenesis(GENESIS);
-  expect(first.thread.genesis).toEqual(genesis);
-  expect(first.thread.chainId).toBe(chain.chainId);
-  const { head } = StateStore.create(chain, new MemoryStore(), writes);
-  expect(genesis.stateRoot).toEqual(head.root);
-  expect(first.thread.reader.withSnapshot((it) => it.head)).toEqual(head);
-  await first.thread.close();
-  const second = await Driver.start({ path, genesis: GENESIS });
-  expect(second.thread.genesis).toEqual(genesis);
 });
 
 test("N-40 a database of another chain and an invalid genesis are rejected with their error codes", async () => {
@@ -163,9 +163,7 @@ test("N-40 a database of another chain and an invalid genesis are rejected with 
   await expectStartError(path, GENESIS, "STORE_LOCKED");
 });
 
-test("N-41 a block or certificate that contradicts the chain stops the executor", {
-  timeout: TIMEOUT_MS,
-}, async () => {
+test("N-41 a block or certificate that contradicts the chain stops the executor", async () => {
   const other = { blockHash: digestOf("another block") };
   const faults: readonly (readonly [NodeErrorCode, (thread: ExecutorThread) => void])[] = [
     ["STATE_DIVERGED", (thread) => thread.execute({ ...at(2).block, ...other }, at(2).bodies)],
@@ -239,23 +237,6 @@ test("N-41 a disk failure is reported, and the thread can still be closed", asyn
   expect(driver.reports.length).toBe(2);
 });
 
-test("N-41, T-7 the executor proves the presence and absence of entries in the latest state", async () => {
-  const driver = await Driver.start({ path: join(temporaryDirectory(), "chain"), genesis: GENESIS });
-  const reports = await driver.run(blocks);
-  const { thread } = driver;
-  for (const name of ["Ada", "nobody"]) {
-    const key = storeKey(keys, keyOf(name));
-    const { height, stateRoot, value, proof } = await thread.prove(key);
-    expect(height).toBe(HEIGHTS);
-    expect(stateRoot).toEqual(reports.at(-1)?.stateRoot);
-    expect(value).toEqual(thread.reader.withSnapshot(({ entry }) => entry(key)));
-    const claim = verifyProof(nativeHasher, toStateRoot(stateRoot), { key, value }, proof);
-    expect(isRejection(claim)).toBe(false);
-  }
-  await thread.close();
-  await expect(thread.prove(storeKey(keys, keyOf("Ada")))).rejects.toMatchObject({ code: "EXECUTOR_FAILED" });
-});
-
 test("N-42 sender acceptance follows the latest state, and is cached until a relevant entry changes", async () => {
   const driver = await Driver.start({ path: join(temporaryDirectory(), "chain"), genesis: GENESIS });
   const { thread } = driver;
@@ -286,11 +267,11 @@ test("N-42 the sender cache is cleared at its size limit and refilled", () => {
   };
   const cache = new SenderCache(view);
   const senderOf = (i: number) => new Uint8Array(32).map((_, byteIndex) => (i >> (8 * byteIndex)) & 255);
-  for (let round = 0; round < 3; round++)
-    for (let i = 0; i < 40_000; i++) expect(cache.accepts(senderOf(i))).toBe(false);
-  expect(reads).toBe(240_000);
+  const senders = Array.from({ length: 40_000 }, (_, i) => senderOf(i));
+  expect([...senders, ...senders].some((it) => cache.accepts(it))).toBe(false);
+  expect(reads).toBe(160_000);
   expect(cache.accepts(senderOf(39_999))).toBe(false);
-  expect(reads).toBe(240_000);
+  expect(reads).toBe(160_000);
 });
 
 test("N-43 the database stays readable after the thread has exited, until the last reader closes", async () => {

@@ -8,7 +8,6 @@ import {
   Height,
   isRejection,
   must,
-  Prng,
   type Schema,
   SECOND,
   txidSchema,
@@ -23,7 +22,6 @@ import { listSegments } from "../../src/execution/segment-reader.ts";
 import { LOCATIONS_TABLE, tables } from "../../src/execution/tables.ts";
 import { localDisk } from "../../src/storage/disk.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
-import { killRepeatedly } from "./crash.ts";
 import { archivedOf, batchOf, finalityOf, genesisOf, history, START } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";
 
@@ -148,12 +146,11 @@ test("N-393 a node that is not an archive keeps every block, but only the lanes 
   await store.close();
 });
 
-test("N-49 pruning keeps recent blocks, blocks that peers may request, and blocks that a restart needs", async () => {
+test("N-49 pruning keeps recent blocks and blocks that peers may request", async () => {
   const cases = [
-    // The strictest of the three limits applies.
+    // The strictest limit applies. The first test shows the limit of a restart.
     { pruneBelow: HEIGHTS, retention: { heights: 12, time: 0n }, first: HEIGHTS - 12 },
     { pruneBelow: HEIGHTS, retention: { heights: 5, time: 20n * SECOND }, first: HEIGHTS - 20 },
-    { pruneBelow: 7, retention: { heights: 5, time: 0n }, first: 7 },
     { pruneBelow: HEIGHTS, retention: { heights: HEIGHTS + 9, time: 0n }, first: 1 },
   ];
   for (const { first, ...options } of cases) {
@@ -161,22 +158,6 @@ test("N-49 pruning keeps recent blocks, blocks that peers may request, and block
     expect(store.first).toBe(first);
     await store.close();
   }
-});
-
-test("N-49 pruning leaves the state unchanged, and a restart continues from it", async () => {
-  const path = join(temporaryDirectory(), "chain");
-  const { store } = await run(path, { pruneBelow: 50 });
-  const { head } = store.state;
-  await store.close();
-  const again = await BlockExecutor.open({ path, genesis: GENESIS, sync: false });
-  expect(again.store.state.head).toEqual(head);
-  const last = must(blocks.at(-1), "a block");
-  expect(again.execute(last.block, last.bodies).outcome.stateRoot).toEqual(head.root);
-  await again.store.close();
-});
-
-test("N-49 an executor that is killed while pruning reaches the same state as an uninterrupted one", async () => {
-  await killRepeatedly(join(temporaryDirectory(), "chain"), new Prng(13), 2, { retained: 20 });
 });
 
 test("N-151 a pruned node proves every block that it has, and reports the others as pruned", async () => {

@@ -2,17 +2,29 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { must } from "@touchmark/core";
-import { onTestFinished } from "vitest";
+import { afterAll, onTestFinished } from "vitest";
 import type { ExecutedReport } from "../../src/consensus/ports.ts";
 import type { ExecutorOptions } from "../../src/execution/block-executor.ts";
 import { ExecutorThread } from "../../src/execution/executor-thread.ts";
 import type { NodeError } from "../../src/runtime/errors.ts";
 import type { FullBlock } from "./test-chain.ts";
 
+/** Registers a clean-up step. The steps run in reverse order. */
+export type OnFinished = (cleanUp: () => void | Promise<void>) => void;
+
+/** For resources that the tests of a file share. Call it at the top level of the file. */
+export function onFileFinished(): OnFinished {
+  const steps: Parameters<OnFinished>[0][] = [];
+  afterAll(async () => {
+    for (const step of steps.toReversed()) await step();
+  });
+  return (step) => void steps.push(step);
+}
+
 /** A directory that is deleted when the test finishes. */
-export function temporaryDirectory(): string {
+export function temporaryDirectory(onFinished: OnFinished = onTestFinished): string {
   const directory = mkdtempSync(join(tmpdir(), "touchmark-"));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  onFinished(() => rmSync(directory, { recursive: true, force: true }));
   return directory;
 }
 
@@ -36,9 +48,12 @@ export class Driver {
     });
   }
 
-  static async start(options: Omit<ExecutorOptions, "sync">): Promise<Driver> {
+  static async start(
+    options: Omit<ExecutorOptions, "sync">,
+    onFinished: OnFinished = onTestFinished,
+  ): Promise<Driver> {
     const driver = new Driver(await ExecutorThread.start({ ...options, sync: false }));
-    onTestFinished(() => driver.thread.close());
+    onFinished(() => driver.thread.close());
     return driver;
   }
 

@@ -2,8 +2,10 @@ import { join } from "node:path";
 import type { FileSettings } from "../../src/files/file-settings.ts";
 import { temporaryDirectory } from "../execution/threads.ts";
 
-export function testFileSettings(overrides: Partial<FileSettings> = {}): FileSettings {
-  const directory = temporaryDirectory();
+export function testFileSettings(
+  overrides: Partial<FileSettings> = {},
+  directory = temporaryDirectory(),
+): FileSettings {
   return {
     directory,
     blockList: join(directory, "blocked.txt"),

@@ -1,12 +1,11 @@
 import { join } from "node:path";
-import { onTestFinished } from "vitest";
 import type { IndexedChain } from "../../src/indexer/index-writer.ts";
 import { type Index, Indexer } from "../../src/indexer/indexer.ts";
-import { temporaryDirectory } from "../execution/threads.ts";
+import { type OnFinished, temporaryDirectory } from "../execution/threads.ts";
 
 /** An index on the test's thread that starts with its first use, because most API tests never use it. */
-export function lazyIndex(chain: IndexedChain, chainId: string): Index {
-  const path = join(temporaryDirectory(), "index.sqlite");
+export function lazyIndex(chain: IndexedChain, chainId: string, onFinished: OnFinished): Index {
+  const path = join(temporaryDirectory(onFinished), "index.sqlite");
   const host = {
     readFile: () => Promise.resolve(undefined),
     log: () => undefined,
@@ -17,7 +16,7 @@ export function lazyIndex(chain: IndexedChain, chainId: string): Index {
     indexer ??= new Indexer({ path, url: "", chainId, chain, ...host });
     return indexer;
   };
-  onTestFinished(() => indexer?.close());
+  onFinished(() => indexer?.close());
   return {
     dialect: "sqlite",
     reach: (height, ms) => started().reach(height, ms),

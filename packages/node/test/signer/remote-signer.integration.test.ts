@@ -102,32 +102,21 @@ test("N-102 messages are released in order, only after the signer has persisted 
   await second.close();
 });
 
-test("N-102 signing fails quickly when the signer is hung or dead", async () => {
+test("N-102 signing fails quickly when the signer is hung or dead, and a node can reconnect to a hung signer", async () => {
   await startSigner("--new");
   const signer = await RemoteSigner.open(socket());
   child?.kill("SIGSTOP");
   expect(() => sign(signer, payloads.batch(1, 1n))).toThrow(/The signer is not responding/);
   expect(() => sign(signer, payloads.batch(1, 1n))).toThrow(/The signer is not responding/);
-  await signer.close();
   child?.kill("SIGCONT");
+  // The first connection is still open, as in a node that is waiting for its signer.
+  await expect.poll(() => isSignerAvailable(socket()), { timeout: 60_000 }).toBe(true);
+  await signer.close();
   const next = await RemoteSigner.open(socket());
   await stopSigner("SIGKILL");
   expect(() => sign(next, payloads.batch(1, 1n))).toThrow(/The signer is not responding/);
   await next.close();
   expect(await RemoteSigner.connect(socket())).toBe(undefined);
-});
-
-test("N-102 a node can reconnect to a signer that was hung", async () => {
-  await startSigner("--new");
-  const signer = await RemoteSigner.open(socket());
-  child?.kill("SIGSTOP");
-  expect(() => sign(signer, payloads.batch(1, 1n))).toThrow(/The signer is not responding/);
-  child?.kill("SIGCONT");
-  // The first connection is not closed here, as in a node that is waiting for its signer.
-  let isBack = false;
-  for (let tries = 0; tries < 50 && !isBack; tries++) isBack = await isSignerAvailable(socket());
-  expect(isBack).toBe(true);
-  await signer.close();
 });
 
 test("N-102 a signer does not start without its signing state or next to another signer", async () => {

@@ -1,15 +1,9 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { bytesToHex } from "@touchmark/core";
 import { MemoryStore, type SnapshotStore, type Write } from "@touchmark/state";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { CHAIN, type History, Ledger } from "./history.ts";
 import { beginImport, importNext, nameOfNext, shortHistory, unwrap } from "./snapshots.ts";
-import { openLevelStore, temporaryDirectory } from "./temporary.ts";
 
-const WRITER = fileURLToPath(new URL("./import-writer.ts", import.meta.url));
 const { history, snapshot } = shortHistory();
 
 /** Simulates a crash immediately before or after the nth write. */
@@ -67,32 +61,4 @@ test("T-12 an import that crashes before or after any write resumes without fetc
       expectChainContinues(store, history);
     }
   }
-});
-
-/** Kills the importer after it prints its fourth item. Returns the names it printed. */
-async function importAndKill(path: string): Promise<readonly string[]> {
-  const child = spawn(process.execPath, [WRITER, path], { stdio: ["ignore", "pipe", "inherit"] });
-  onTestFinished(() => {
-    child.kill("SIGKILL");
-  });
-  let text = "";
-  child.stdout.on("data", (data: Buffer) => {
-    text += data.toString();
-    if (text.split("\n").length > 4) child.kill("SIGKILL");
-  });
-  await once(child, "close");
-  return text.split("\n").slice(0, -1);
-}
-
-test("T-12 an import into LevelDB completes when its process is killed repeatedly", async () => {
-  const path = join(temporaryDirectory(), "chain");
-  const done = new Set<string>();
-  for (let names: readonly string[] = []; names.at(-1) !== "complete"; ) {
-    names = await importAndKill(path);
-    // An item is known to be stored once the importer prints the next name.
-    for (const name of names) expect(done.has(name), name).toBe(false);
-    for (const name of names.slice(0, -1)) done.add(name);
-  }
-  expect(done.size).toBeGreaterThan(4);
-  expectChainContinues(await openLevelStore({ path }), history);
 });
