@@ -81,8 +81,11 @@ export async function signedHome(directory: string): Promise<SignedHome> {
     return must(isRejection(response) ? undefined : response, "a response");
   });
   const { stateRoot } = must(validator.thread?.reader.outcome(height), "the snapshot's block");
-  await pay(nodes, builder, 4);
-  await waitUntilCertified(validator);
+  // A checkpoint at the latest height leaves no signed message in the WAL.
+  do {
+    await pay(nodes, builder, 4);
+    await waitUntilCertified(validator);
+  } while (!validator.records.some((it) => it.kind === "sent"));
   const records = await validator.crash();
   for (const it of nodes) await it.stop();
   const home = join(directory, "home");

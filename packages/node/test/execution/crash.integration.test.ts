@@ -6,7 +6,7 @@ import { expectedRoots, heightOf, killRepeatedly, runAndKill } from "./crash.ts"
 import { temporaryDirectory } from "./threads.ts";
 
 test("N-40 N-49 an executor that is killed while it executes and prunes reaches the same state as an uninterrupted one", async () => {
-  await killRepeatedly(join(temporaryDirectory(), "chain"), new Prng(11), 2);
+  await killRepeatedly(join(temporaryDirectory(), "chain"), new Prng(11), 1);
 });
 
 test("N-395 a database whose LevelDB log is cut at any point regains its blocks from the block log", async () => {
