@@ -14,9 +14,15 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:packages/core
+      '@touchmark/node':
+        specifier: workspace:*
+        version: link:packages/node
       '@touchmark/simulator':
         specifier: workspace:*
         version: link:packages/simulator
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:packages/state
       '@types/node':
         specifier: 24.19.2
         version: 24.19.2

@@ -3,6 +3,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } f
 import { join } from "node:path";
 import { bundle, NATIVE_PACKAGES } from "./bundle.ts";
 import { bundleClient } from "./bundle-client.ts";
+import { writeReference } from "./reference/write.ts";
 
 const HELP = `Usage: pnpm package
 
@@ -131,6 +132,7 @@ async function buildPackage(name: Package): Promise<void> {
   mkdirSync(to, { recursive: true });
   const parts = new Set(Object.values(manifest.exports).map((file) => file.split("/")[1] ?? "src"));
   for (const part of parts) emit(name, part);
+  if (name === "cli") writeReference(to);
   pack(to, publishedManifest(name, name === "node" ? await bundleNode(manifest) : manifest));
 }
 

@@ -14,7 +14,7 @@ import type { Options } from "./options.ts";
 
 const DIRECTORY = join(import.meta.dirname, "../../packages/simulator/test/scenarios");
 
-/** Runs a scenario file (docs/spec/scenarios.md) and returns the exit code. */
+/** Runs a scenario file (docs/guide/scenarios.md) and returns the exit code. */
 export function runScenarioFile(path: string, { trace, timeline, spec }: Options): number {
   const scenario = existsSync(path) ? parseScenario(readFileSync(path, "utf8")) : undefined;
   if (scenario === undefined || scenario instanceof ScenarioError) {

@@ -42,8 +42,8 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   ["examples", ["state"]],
   ["bench", ALL_ENTRIES],
   ["test", ALL_ENTRIES],
-  // The simulator has no IO, so its command line lives in scripts/sim.ts.
-  ["scripts", ["core", "consensus", "simulator"]],
+  // The simulator has no IO, so its command line lives in scripts/sim.ts. The reference needs state and node.
+  ["scripts", ["core", "consensus", "simulator", "state", "node"]],
 ]);
 
 /** Packages that run in browsers and in the simulator. They must not use Node APIs. */

@@ -59,7 +59,7 @@ describe("imports between packages", () => {
     ["bench/micro/a.ts", "../../packages/core/src/index.ts", "leaves bench"],
     ["test/e2e/a.test.ts", "../../packages/core/src/index.ts", "leaves test"],
     ["scripts/a.ts", "../packages/core/src/index.ts", "leaves scripts"],
-    ["scripts/a.ts", "@touchmark/state", "scripts must not import state: it may import core, consensus"],
+    ["scripts/a.ts", "@touchmark/client", "scripts must not import client: it may import core, consensus"],
     ["packages/node/src/a.ts", "../test/oracle.ts", "package source cannot import test code"],
     ["packages/node/src/a.ts", "../../../test/support/a.ts", "leaves packages/node"],
     ["packages/node/test/a.test.ts", "../../../test/e2e/a.ts", "leaves packages/node"],

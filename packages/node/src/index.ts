@@ -1,4 +1,6 @@
 export const PACKAGE = "@touchmark/node";
+export type { RouteVisibility } from "./api/router.ts";
+export { ROUTES } from "./api/routes/table.ts";
 export type { NodeOptions } from "./app/node.ts";
 export { runNodeMain } from "./app/program.ts";
 export { type ClockListener, NodeClock } from "./clock/clock.ts";

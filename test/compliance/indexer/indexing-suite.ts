@@ -175,7 +175,7 @@ export function indexingSuite(database: NewDatabase): void {
 
   test("N-200 the schema reference names every column, and its example queries return rows", async () => {
     const { indexer } = await caughtUp(story().chain(), await database());
-    const page = readFileSync(join(import.meta.dirname, "../../../docs/reference/index-schema.md"), "utf8");
+    const page = readFileSync(join(import.meta.dirname, "../../../docs/guide/index-database.md"), "utf8");
     const examples = [...page.matchAll(/```sql\n([^`]+)```/g)].map(([, it = ""]) => it);
     expect(examples.length).toBeGreaterThan(2);
     for (const it of examples) expect(await indexer.query(it), it).not.toEqual([]);

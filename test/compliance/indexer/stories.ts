@@ -13,7 +13,7 @@ export class PlayedStory {
 
   /** With `rows`, the story continues with those rows. */
   constructor(file: string, rows?: string) {
-    const text = `More\nrules: N-201\nafter: ${file}\n\nwhen | who | action | result\n${rows}`;
+    const text = `More\nrules: L-1\nafter: ${file}\n\nwhen | who | action | result\n${rows}`;
     this.setup = playStory(rows === undefined ? load(file) : parseStory("more.story", text), load);
   }
 

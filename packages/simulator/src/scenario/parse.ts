@@ -1,4 +1,4 @@
-/** Parser for the scenario language, which docs/spec/scenarios.md defines. */
+/** Parser for the scenario language, which docs/guide/scenarios.md defines. */
 import {
   checkParams,
   defaultParams,

@@ -1,21 +1,25 @@
 /** Generates docs/reference/operations.md from the modules and their manifests. */
 import { type Duration, durationToText, type Fields } from "@touchmark/core";
-import { DEFAULT_VIA, type Module, type Operation, type TimerDefinition } from "../../src/engine/module.ts";
-import { MODULES, registry } from "../../src/modules/all.ts";
-import { MANIFESTS } from "../../src/records/all.ts";
-import type { Manifest } from "../../src/records/manifest.ts";
-import { PARAMETERS } from "../../src/records/parameters.ts";
+import {
+  DEFAULT_VIA,
+  MANIFESTS,
+  type Manifest,
+  MODULES,
+  type Module,
+  type Operation,
+  PARAMETERS,
+  registry,
+  type TimerDefinition,
+} from "@touchmark/state";
 
 const INTRODUCTION = `# Operations reference
 
-This page lists every operation, timer, event, refusal code and parameter of the ledger. [State and execution](../spec/state.md) specifies how they run.
+This page lists every operation, timer, event, refusal code and parameter of the ledger.
 
 - An operation accepts the participant's current key, sessions and delegations, unless **Sender** lists other keys. Keys and governance cannot be delegated (L-8).
 - An *always allowed* operation is open to suspended participants and cannot be withdrawn.
 - A field marked *duration* is a length of time, such as \`30d\` (W-30).
-- **Codes** omits the [engine's codes](#engine), which apply to every operation.
-
-The page is generated. To update it, run \`TOUCHMARK_WRITE_SPEC=1 pnpm vitest run packages/state/test/operations-reference.test.ts\`.`;
+- **Codes** omits the [engine's codes](#engine), which apply to every operation.`;
 
 type Row = readonly (string | number)[];
 

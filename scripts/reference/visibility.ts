@@ -1,17 +1,10 @@
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+/** Generates docs/reference/visibility.md from the declarations of the routes, keyspaces and events. */
+import { ROUTES, type RouteVisibility } from "@touchmark/node";
 import { KEYSPACE_DEFINITIONS, registry, type Visibility } from "@touchmark/state";
-import { expect, test } from "vitest";
-import type { RouteVisibility } from "../../src/api/router.ts";
-import { ROUTES } from "../../src/api/routes/table.ts";
-
-const PATH = join(import.meta.dirname, "../../../../docs/reference/visibility.md");
 
 const OPENING = `# Who can read what
 
-This page lists who can read each route, record and event on a node with \`api.access = members\`. An operator's API key reads everything. On a channel's node, "anyone" means any key that can sign in (N-491). See the [read access guide](../guide/read-access.md) and the [rules](../spec/visibility.md).
-
-The page is generated. To update it, run \`TOUCHMARK_WRITE_SPEC=1 pnpm vitest run packages/node/test/api/visibility-reference.test.ts\`.`;
+This page lists who can read each route, record and event on a node with \`api.access = members\`. An operator's API key reads everything. On a channel's node, "anyone" means any key that can sign in.`;
 
 const READERS: Readonly<Record<RouteVisibility, string>> = {
   public: "Anyone",
@@ -40,7 +33,7 @@ function table(heading: string, subjects: readonly Subject[]): string {
   return [`| Readers | ${heading} |`, "|---|---|", ...rows].join("\n");
 }
 
-function reference(): string {
+export function visibilityReference(): string {
   const routes = ROUTES.map(({ method, path, visibility }) => ({ name: `${method} ${path}`, visibility }));
   const sections = [
     OPENING,
@@ -55,8 +48,3 @@ function reference(): string {
   ];
   return `${sections.join("\n\n")}\n`;
 }
-
-test("N-173 docs/reference/visibility.md is up to date (regenerate it with TOUCHMARK_WRITE_SPEC=1)", () => {
-  if (process.env["TOUCHMARK_WRITE_SPEC"] === "1") writeFileSync(PATH, reference());
-  expect(readFileSync(PATH, "utf8")).toBe(reference());
-});

@@ -1,0 +1,16 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { registry } from "@touchmark/state";
+import { expect, test } from "vitest";
+import { writeReference } from "../../scripts/reference/write.ts";
+import { writeFixture } from "./fixtures.ts";
+
+test("L-6 the generated reference lists every operation, timer and event, and the readers of routes", () => {
+  const root = writeFixture({});
+  writeReference(root);
+  const read = (name: string) => readFileSync(join(root, "docs/reference", name), "utf8");
+  const operations = read("operations.md");
+  for (const { name, number } of [...registry.operations, ...registry.timers, ...registry.events])
+    expect(operations).toContain(`\n| \`${name}\` | ${number} |`);
+  expect(read("visibility.md")).toMatch(/^\| The operator only \|.*`GET \/v1\/peers`/m);
+});
