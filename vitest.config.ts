@@ -11,7 +11,7 @@ const UNIT = ["{packages,examples}/*/test/**/*.test.ts", "test/{compliance,gates
 const NATIVE_SOURCES = /\/packages\/(?!web\/).*(?<!\.test)\.ts$/;
 
 /** The files that start several nodes. */
-const SLOW_FILES = /\/e2e\/(?:faults|channels)\//;
+const SLOW_FILES = /\/e2e\/(?:faults\/|channels\/|web\/channels)/;
 
 /** Without timings, Vitest starts the largest files first. A slow file that starts last leaves a core idle. */
 class SlowFilesFirst extends BaseSequencer {
@@ -32,14 +32,10 @@ function project(name: string, timeoutMs: number, options: Options): TestProject
   };
 }
 
+const RUN_DIRECTORY = "test/support/run-directory.ts";
 /** Each worker is a process, so that it can change its directory and so that its nodes stop when it exits. */
-const REAL_PROCESSES: Options = { pool: "forks", globalSetup: ["test/support/run-directory.ts"] };
-/** The browser tests share one devnet, and run one after another. */
-const BROWSER: Options = {
-  pool: "forks",
-  globalSetup: ["test/support/run-directory.ts", "test/e2e/web/support/setup.ts"],
-  fileParallelism: false,
-};
+const REAL_PROCESSES: Options = { pool: "forks", globalSetup: [RUN_DIRECTORY] };
+const BROWSER: Options = { ...REAL_PROCESSES, globalSetup: [RUN_DIRECTORY, "test/e2e/web/support/build.ts"] };
 
 export default defineConfig({
   test: {
@@ -60,7 +56,7 @@ export default defineConfig({
       project("unit", 120_000, { include: UNIT, exclude: [...SIM, ...INTEGRATION, LONG] }),
       project("sim", 120_000, { include: SIM, exclude: [...INTEGRATION, LONG] }),
       project("integration", 600_000, { ...REAL_PROCESSES, include: INTEGRATION, exclude: [LONG, WEB] }),
-      project("web", 300_000, { ...BROWSER, include: [WEB], exclude: [LONG] }),
+      project("web", 300_000, { ...BROWSER, include: [WEB] }),
       // The unit tests again, with the full sample sizes (test/support/sample-size.ts).
       project("full", 600_000, {
         include: UNIT,
@@ -68,7 +64,12 @@ export default defineConfig({
         env: { TOUCHMARK_FULL_SAMPLES: "1" },
       }),
       project("long", 3_600_000, { ...REAL_PROCESSES, include: [`{packages,test}/${LONG}`], exclude: [WEB] }),
-      project("web-long", 900_000, { ...BROWSER, include: [`test/e2e/web/${LONG}`] }),
+      // The browser tests that have a sample size, with every page and every form.
+      project("web-long", 900_000, {
+        ...BROWSER,
+        include: ["test/e2e/web/{channels,governance,members,pages}.test.ts"],
+        env: { TOUCHMARK_FULL_SAMPLES: "1" },
+      }),
     ],
   },
 });

@@ -3,9 +3,8 @@ import { delimiter, dirname, join } from "node:path";
 
 const HELP = `Usage: pnpm test [vitest arguments]               unit, vector and simulator tests
        pnpm test:integration [vitest arguments]   tests on real processes
-       pnpm test:web [vitest arguments]           the web app in Chromium, on one devnet
-       pnpm test:web:long [vitest arguments]      the slower tests of the web app
-       pnpm test:long [vitest arguments]          unit tests with full sample sizes, and *.long.test.ts
+       pnpm test:web [vitest arguments]           the web app in Chromium
+       pnpm test:long [vitest arguments]          unit and browser tests with full sample sizes, and *.long.test.ts
 
 Arguments are passed to vitest, for example part of a file path, or -t "part of a test name".
 The last line counts the passed, failed and skipped tests. A run without any test fails.

@@ -1,12 +1,23 @@
-import { join, resolve } from "node:path";
-import { type BuildEnvironmentOptions, build, createServer, type InlineConfig } from "vite";
+import { createHash } from "node:crypto";
+import { existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
+import type { BuildEnvironmentOptions, InlineConfig } from "vite";
 
-const HELP = `Usage: pnpm build [DIR]   builds the web app (default: into packages/web/dist, where nodes find it)
+const HELP = `Usage: pnpm build [DIR]   builds the web app (default: into packages/web/dist, if a source has changed)
        pnpm web [URL]     serves the web app's source with live reload, against the node at URL
                           (default: the first node of the devnet)
 `;
 
 const ROOT = join(import.meta.dirname, "../packages/web");
+const CHECKOUT = join(import.meta.dirname, "..");
+/** Every file that can change the build. */
+const INPUTS = [
+  "packages/{client,consensus,core,standards,state,web}/{package.json,src/**}",
+  "packages/web/*.html",
+  "pnpm-lock.yaml",
+  "scripts/web.ts",
+  "tsconfig.base.json",
+];
 const DEVNET_NODE = "http://127.0.0.1:7702";
 /** In KB. The 3D viewer and the SDK are each one large chunk. */
 const CHUNK_SIZE_WARNING = 1_000;
@@ -29,6 +40,7 @@ const BUILD: BuildEnvironmentOptions = {
 
 /** The passport is built separately, so that it shares no chunk with the app and stays small. */
 async function buildPage(page: string, outDir: string, emptyOutDir: boolean): Promise<void> {
+  const { build } = await import("vite");
   await build({
     ...CONFIG,
     build: {
@@ -45,16 +57,40 @@ async function buildPage(page: string, outDir: string, emptyOutDir: boolean): Pr
 async function buildStaticPassport(outDir: string): Promise<void> {
   const output = { codeSplitting: false, entryFileNames: "passport.js", assetFileNames: "passport[extname]" };
   const rolldownOptions = { input: join(ROOT, "src/passport/static-main.tsx"), output };
+  const { build } = await import("vite");
   await build({
     ...CONFIG,
     build: { ...BUILD, outDir, emptyOutDir: false, cssCodeSplit: false, rolldownOptions },
   });
 }
 
+async function buildAll(outDir: string, emptyOutDir: boolean): Promise<void> {
+  await buildPage("index.html", outDir, emptyOutDir);
+  await buildPage("passport.html", outDir, false);
+  await buildStaticPassport(join(outDir, "static"));
+}
+
+function digestOfInputs(): string {
+  const entries = globSync(INPUTS, { cwd: CHECKOUT, withFileTypes: true }).filter((it) => it.isFile());
+  const hash = createHash("sha256");
+  for (const file of entries.map((it) => join(it.parentPath, it.name)).sort((a, b) => a.localeCompare(b)))
+    hash.update(`${relative(CHECKOUT, file)}\0`).update(readFileSync(file));
+  return hash.digest("hex");
+}
+
+/** The digest is written last, so an interrupted build is repeated. */
+async function buildIfChanged(outDir: string): Promise<void> {
+  const [digest, digestFile] = [digestOfInputs(), join(outDir, "inputs.sha256")];
+  if (existsSync(digestFile) && readFileSync(digestFile, "utf8") === digest) return;
+  await buildAll(outDir, true);
+  writeFileSync(digestFile, digest);
+}
+
 async function serve(node: string): Promise<void> {
   const target = { target: node, changeOrigin: true };
   const passports = { target: node, bypass: () => "/passport.html" };
   const proxy = { "/v1/": target, "/web.json": target, "/p/": passports, "/01/": passports };
+  const { createServer } = await import("vite");
   const server = await createServer({ ...CONFIG, logLevel: "info", server: { host: "127.0.0.1", proxy } });
   (await server.listen()).printUrls();
 }
@@ -63,11 +99,9 @@ async function main(args: readonly string[]): Promise<void> {
   if (args.includes("--help")) return console.log(HELP);
   const [command, target] = args;
   if (command === "serve") return await serve(target ?? DEVNET_NODE);
-  const outDir = resolve(target ?? join(ROOT, "dist"));
   // A directory that the user names may hold other files, so it is not emptied.
-  await buildPage("index.html", outDir, target === undefined);
-  await buildPage("passport.html", outDir, false);
-  await buildStaticPassport(join(outDir, "static"));
+  if (target !== undefined) return await buildAll(resolve(target), false);
+  await buildIfChanged(join(ROOT, "dist"));
 }
 
 await main(process.argv.slice(2));

@@ -34,8 +34,6 @@ export async function startDevnetWith(
   const fixed = ["--home", home, "--port-base", `${portBase}`, "--validators", "1"];
   const child = spawn(process.execPath, [script, "devnet", ...fixed, ...flags], {
     stdio: ["ignore", "pipe", "inherit"],
-    // A node rejects a TOUCHMARK_ variable that it does not know.
-    env: { ...process.env, TOUCHMARK_WEB_DEVNET: undefined, TOUCHMARK_SCREENSHOTS: undefined },
   });
   const ended = once(child, "close");
   await new Promise<void>((resolve, reject) => {

@@ -12,5 +12,6 @@ export function launchChromium(): Promise<Browser> {
     .flatMap((name) => PATH.split(delimiter).map((directory) => resolve(directory, name)))
     .find((path) => existsSync(path));
   if (executablePath === undefined) throw new Error("Chromium was not found. Install it, or set CHROMIUM.");
-  return chromium.launch({ executablePath });
+  // Compositing on an emulated GPU costs more than compositing in software. WebGL still works.
+  return chromium.launch({ executablePath, args: ["--disable-gpu-compositing"] });
 }

@@ -10,9 +10,12 @@ declare module "vitest" {
   }
 }
 
-export function setup(project: TestProject): () => void {
+export function setup(project: TestProject): (() => void) | undefined {
+  // Projects inherit the root's values, so they all share the directory and its prepared chains.
+  const root = project.vitest.getRootProject();
+  if ("runDirectory" in root.getProvidedContext()) return undefined;
   const directory = mkdtempSync(join(tmpdir(), "touchmark-"));
-  project.provide("runDirectory", directory);
+  root.provide("runDirectory", directory);
   // The node of a shared devnet may still be writing while it shuts down.
   return () => rmSync(directory, { recursive: true, force: true, maxRetries: 20 });
 }

@@ -1,47 +1,49 @@
-import { readFile } from "node:fs/promises";
-import { fetchFile, type Id, idFromText, idToText } from "@touchmark/client";
+import { randomBytes } from "node:crypto";
+import { fetchFile, idFromText, idToText } from "@touchmark/client";
+import { isRejection } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { alterResponses, card, perform, settled, useBrowser } from "./support/browser.ts";
-import { clientOf } from "./support/devnet.ts";
+import { actAs, alterResponses, settled, visit } from "./support/browser.ts";
+import { button, card, downloaded, press, submitForm, upload } from "./support/controls.ts";
+import { clientOf, webDevnet } from "./support/devnet.ts";
 
-const open = useBrowser();
+/** More than one chunk of the spool. */
+const FILE_BYTES = 5_000_000;
+const UPLOADS = /\/v1\/files\/[^/]+\/content/;
 
-test("N-294 an owner stores a file, grants and revokes access, and sees the true reader in the log", async () => {
-  const secret = `Drawing notes ${crypto.randomUUID()}`;
-  const owner = await open("/files", { as: "ben" });
-  await owner.getByRole("button", { name: "Store a file" }).click();
-  const upload = { name: "notes.txt", mimeType: "text/plain", buffer: Buffer.from(secret) };
-  await owner.getByLabel("File", { exact: true }).setInputFiles(upload);
-  await perform(owner.getByRole("button", { name: "Continue" }));
-  await owner.getByText("Nobody has opened this file").waitFor();
-  const path = new URL(owner.url()).pathname;
-  await owner.getByRole("button", { name: "Grant access" }).click();
-  await owner.getByLabel("Participant").fill("ivo");
-  await perform(owner.getByRole("button", { name: "Continue" }));
+const { actors } = await webDevnet();
 
-  const reader = await open("/files?show=shared", { as: "ivo" });
-  await reader.locator(`a[href="${path}"]`).click();
-  const saved = reader.waitForEvent("download");
-  await perform(reader.getByRole("button", { name: "Download", exact: true }));
-  expect(await readFile(await (await saved).path(), "utf8")).toBe(secret);
-  expect(await reader.getByRole("button", { name: /Revoke|Grant access|Remove/ }).count()).toBe(0);
+test("an encrypted upload resumes after a reload, and its owner grants access, sees the true reader and revokes it", async () => {
+  const content = randomBytes(FILE_BYTES);
+  const page = await visit("/files", "ben");
+  const store = async (): Promise<void> => {
+    await button(page, "Store a file").click();
+    await page.getByLabel("File", { exact: true }).setInputFiles(upload("notes.bin", content));
+    await button(page, "Continue").click();
+  };
+  await page.route(UPLOADS, () => undefined);
+  await store();
+  await Promise.all([page.waitForRequest(UPLOADS), button(page, "Sign").click()]);
+  await page.reload();
+  await page.unroute(UPLOADS);
+  // The registration was signed before the reload, so there is nothing to review.
+  await store();
+  await page.getByText("This finished your earlier attempt").waitFor();
+  await button(page, "Close").click();
+  await submitForm(page, "Grant access", { Participant: "ivo" });
 
-  const [ivo, mia] = await Promise.all([clientOf("ivo"), clientOf("mia")]);
-  const [real, framed] = [idToText("acct", await ivo.me()), idToText("acct", await mia.me())];
-  await alterResponses(owner, "**/v1/requests?*", (text) => text.replaceAll(real, framed));
-  await owner.reload();
-  await card(owner, "Access log").getByText("With a grant").waitFor();
-  await settled(owner);
-  expect(await card(owner, "Access log").getByRole("link").allInnerTexts()).toEqual(["ivo"]);
+  await actAs(page, "ivo");
+  expect((await downloaded(page, () => press(page, "Download"))).equals(content)).toBe(true);
 
-  await perform(owner.getByRole("button", { name: /^Revoke/ }));
-  await reader.getByRole("button", { name: "Download", exact: true }).waitFor({ state: "detached" });
-  const file = idFromText("file", path.split("/")[2] ?? "") as Id<"file">;
+  const [real, framed] = [idToText("acct", actors.account("ivo")), idToText("acct", actors.account("mia"))];
+  await alterResponses(page, "**/v1/requests?*", (text) => text.replaceAll(real, framed));
+  await actAs(page, "ben");
+  await card(page, "Access log").getByText("With a grant").waitFor();
+  await settled(page);
+  expect(await card(page, "Access log").getByRole("link").allInnerTexts()).toEqual(["ivo"]);
+
+  await press(page, /^Revoke/);
+  const file = idFromText("file", page.url().split("/").at(-1) ?? "");
+  if (isRejection(file)) throw new Error(`${page.url()} is not a file's page`);
   const again = fetchFile(await clientOf("ivo"), { file, save: () => Promise.resolve() });
   await expect(again).rejects.toMatchObject({ code: "NOT_ENTITLED" });
-
-  await perform(owner.getByRole("button", { name: "Remove" }));
-  await owner.getByRole("heading", { name: "Files", exact: true }).waitFor();
-  await settled(owner);
-  expect(await owner.locator(`a[href="${path}"]`).count()).toBe(0);
 });

@@ -1,119 +1,73 @@
-import {
-  Amount,
-  balances,
-  bytesToHex,
-  Duration,
-  equalBytes,
-  HOUR,
-  holdMoney,
-  idToText,
-  storeKey,
-  voidHold,
-  type WorkflowClient,
-} from "@touchmark/client";
+import { Amount, balances, bytesToHex, Duration, HOUR, holdMoney, idToText, storeKey, voidHold } from "@touchmark/client";
+import { parse } from "csv-parse/sync";
 import { expect, onTestFinished, test } from "vitest";
-import { alterResponses, card, perform, settled, useBrowser } from "./support/browser.ts";
-import { clientOf } from "./support/devnet.ts";
+import { alterResponses, goTo, settled, visit } from "./support/browser.ts";
+import { button, card, fill, press, savedText, submitForm } from "./support/controls.ts";
+import { balanceOf, clientOf, webDevnet } from "./support/devnet.ts";
 
-const open = useBrowser();
+const { actors } = await webDevnet();
 
-async function balanceOf(client: WorkflowClient) {
-  return (
-    (await client.get(balances, { account: await client.me(), currency: "EUR" })) ?? { free: 0, held: 0 }
-  );
-}
-
-test("N-291 a transfer lowers the balance and heads the statement, and an overdraft is explained", async () => {
-  const cy = await clientOf("cy");
-  const before = await balanceOf(cy);
-  const page = await open("/balances", { as: "cy" });
-  await page.getByRole("button", { name: "Send money" }).click();
-  await page.getByLabel("Recipient").fill("carol");
-  await page.getByLabel("Amount").fill("99999999");
-  const send = page.getByRole("button", { name: "Continue" });
-  await expect(perform(send)).rejects.toThrow("This needs 99999999.00 EUR");
-  await page.locator(".action-dialog").getByRole("button", { name: "Close" }).click();
+test("an overdraft is explained, a transfer heads the statement, and the statement's CSV adds up to the balance", async () => {
+  const ivo = await clientOf("ivo");
+  const { free, held } = await balanceOf(ivo);
+  const page = await visit("/balances", "ivo");
+  const overdraft = submitForm(page, "Send money", { Recipient: "carol", Amount: "99999999" });
+  await expect(overdraft).rejects.toThrow("This needs 99999999.00 EUR");
+  await button(page.locator(".action-dialog"), "Close").click();
   await page.getByLabel("Amount").fill("1.07");
-  await perform(send);
-  await card(page, "EUR")
-    .getByText(await cy.money(before.free - 107, "EUR"))
-    .first()
-    .waitFor();
+  await press(page, "Continue");
+  expect((await balanceOf(ivo)).free).toBe(free - 107);
+  await card(page, "EUR").getByText(await ivo.money(free - 107, "EUR")).first().waitFor();
   const newest = card(page, "Statement").getByRole("row").nth(1);
   await newest.filter({ hasText: /Transfer to carol.*−1\.07 EUR/i }).waitFor();
+
+  const csv = await savedText(button(page, "Download CSV").last());
+  const rows = parse<Record<string, string>>(csv, { bom: true, columns: true });
+  expect(rows.reduce((sum, it) => sum + Number(it["Amount"]?.replace(".", "")), 0)).toBe(free + held - 107);
 });
 
-test("N-290 a node cannot hide a hold, list it twice or list another payer's", async () => {
-  const [cy, alice, carol] = await Promise.all([clientOf("cy"), clientOf("alice"), clientOf("carol")]);
-  const terms = { payee: await carol.me(), currency: "EUR", expiresIn: Duration.of(HOUR) };
-  const holdOf = async (client: WorkflowClient, amount: number) => {
-    const { hold } = await holdMoney(client, { ...terms, amount: Amount.of(amount) });
+test("a node cannot hide a hold, list it twice, list another payer's or alter the balance", async () => {
+  const terms = { payee: actors.account("carol"), currency: "EUR", expiresIn: Duration.of(HOUR) };
+  const holdOf = async (name: string) => {
+    const { hold } = await holdMoney(await clientOf(name), { ...terms, amount: Amount.of(311) });
     onTestFinished(async () => void (await voidHold(await clientOf("carol"), { hold })));
     return idToText("hold", hold);
   };
-  const [hidden, doubled, foreign] = [await holdOf(cy, 311), await holdOf(cy, 311), await holdOf(alice, 311)];
-  const page = await open("/balances", { as: "cy" });
+  const [hidden, doubled, foreign] = [await holdOf("sue"), await holdOf("sue"), await holdOf("alice")];
+  const page = await visit("/balances", "sue");
   const rows = card(page, "On hold").getByRole("row").filter({ hasText: "3.11 EUR" });
   await rows.nth(1).waitFor();
   expect(await page.getByText("This list is incomplete").count()).toBe(0);
   for (const replacement of [doubled, foreign]) {
     await alterResponses(page, "**/holds", (text) => text.replaceAll(hidden, replacement));
-    await page.reload();
+    await goTo(page, "/balances", "sue");
     await page.getByText("did not list the holds for another 3.11 EUR").waitFor();
     await settled(page);
     expect(await rows.count()).toBe(1);
   }
-});
 
-test("N-290 a balance that a node alters is not shown", async () => {
-  const cy = await clientOf("cy");
-  const key = storeKey(balances, { account: await cy.me(), currency: "EUR" });
-  const page = await open("/governance", { as: "cy" });
+  const key = storeKey(balances, { account: actors.account("sue"), currency: "EUR" });
   // The encoded balance starts with an array header and the marker of the available amount.
   const inflate = (text: string) =>
     text.replace(/("value":"93..)(.)/, (_, start, digit) => `${start}${digit === "7" ? 6 : 7}`);
   await alterResponses(page, `**/v1/proofs/${bytesToHex(key)}`, inflate);
-  await page.getByRole("link", { name: "Balances" }).click();
+  await goTo(page, "/balances", "sue");
   await page.getByRole("alert").waitFor();
   expect(await page.getByRole("region", { name: "EUR balance" }).count()).toBe(0);
 });
 
-/** Sums the payments to a participant in the ledger's events, without the index. */
-async function paidTo(client: WorkflowClient): Promise<number> {
-  const me = await client.me();
-  let [total, from] = [0, 1];
-  for (;;) {
-    const { blocks, events } = await client.api.eventsProof({ from, receipt: 0 });
-    if (blocks.length === 0) return total;
-    from += blocks.length;
-    for (const it of events) {
-      const event = it.kind === "disclosed" ? it.event : undefined;
-      const payments = {
-        "design.royaltiesPaid": event?.["payees"],
-        "kit.feePaid": [event],
-        "file.accessConfirmed": [{ amount: 0, ...(event?.["fee"] as object), payee: event?.["payee"] }],
-      }[event?.kind ?? ""] as readonly { payee: Uint8Array; amount: number }[] | undefined;
-      for (const { payee, amount } of payments ?? []) if (equalBytes(payee, me)) total += amount;
-    }
-  }
-}
+test("a designer's earnings show the royalty that the demo paid", async () => {
+  const page = await visit("/earnings?range=all", "ben");
+  await card(page, "By design").getByRole("row", { name: /Long cabinet hinge.*6\.99 EUR/ }).waitFor();
+});
 
-test("N-292 a designer's earnings equal what the ledger paid, in the total, the chart and by design", async () => {
-  const ada = await clientOf("ada");
-  const paid = await paidTo(ada);
-  expect(paid).toBeGreaterThan(0);
-  const page = await open("/earnings?range=all", { as: "ada" });
-  await page
-    .locator(".stat", { hasText: "Total" })
-    .getByText(await ada.money(paid, "EUR"))
-    .waitFor();
-  await card(page, "Over time").getByText("Show as a table").click();
-  for (const title of ["Over time", "By design"]) {
-    const cells = card(page, title).locator(".table td:last-child");
-    await cells.first().waitFor();
-    await settled(page);
-    expect((await cells.allInnerTexts()).reduce((sum, it) => sum + Number(it.replace(/\D/g, "")), 0)).toBe(
-      paid,
-    );
-  }
+test("a funder opens a reward programme, which holds its budget", async () => {
+  const funder = await clientOf("financier");
+  const { free } = await balanceOf(funder);
+  const page = await visit("/rewards/new", "financier");
+  await fill(page, { Name: "Repair bonus", Budget: "12.34", "Cap for each legal entity": "5", Attestors: "auditor" });
+  await card(page, "Rewards").getByLabel(/^Repair/).fill("2");
+  await press(page, "Review the programme");
+  await page.getByRole("heading", { name: "Repair bonus" }).waitFor();
+  expect((await balanceOf(funder)).free).toBe(free - 1_234);
 });

@@ -1,45 +1,101 @@
-import { idToText } from "@touchmark/client";
+import { randomUUID } from "node:crypto";
+import { Amount, bytesSource, idToText, keyRequestToJson, newKey, proposeSpending, requestValidator, signerOf, voteOnProposal } from "@touchmark/client";
+import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
-import { actAs, alterResponses, card, perform, settled, useBrowser } from "./support/browser.ts";
-import { clientOf } from "./support/devnet.ts";
-import { fillProposal } from "./support/proposal-form.ts";
+import { sampleSize } from "../../support/sample-size.ts";
+import { alterResponses, goTo, settled, visit } from "./support/browser.ts";
+import { button, card, press, upload } from "./support/controls.ts";
+import { clientOf, webDevnet } from "./support/devnet.ts";
 
-const open = useBrowser();
+const { actors } = await webDevnet();
 
-test("N-293 an operator proposes a payment, a member votes against it once, and a node cannot disguise it", async () => {
-  const page = await open("/governance", { as: "operator-0" });
-  await page.getByRole("button", { name: "New proposal" }).click();
-  const Justification = Buffer.from(`Grant ${crypto.randomUUID()}`);
-  await fillProposal(page, "Pay from the community fund", {
-    Recipient: "carol",
-    "Currency…": "EUR",
-    Amount: "0.01",
-    Justification,
-  });
-  await perform(page.getByRole("button", { name: "Continue" }));
-  const title = "Pay carol 0.01 EUR from the community fund";
-  await page.getByRole("heading", { name: title }).waitFor();
-  await page.getByRole("link", { name: "Open the document" }).waitFor();
+/** Values by label. A label that ends in "…" is a list to choose from, and a buffer is a file. */
+type Values = Readonly<Record<string, string | Buffer>>;
+
+async function fillProposal(page: Page, kind: string, values: Values): Promise<void> {
+  const form = page.getByRole("dialog");
+  await form.getByLabel("Kind of proposal").selectOption({ label: kind });
+  for (const [label, value] of Object.entries(values)) {
+    const field = form.getByLabel(label.replace("…", ""), { exact: true });
+    if (typeof value !== "string") await field.setInputFiles(upload("file.txt", value));
+    else if (label.endsWith("…")) await field.selectOption({ label: value });
+    else await field.fill(value);
+  }
+}
+
+test("the proposal form asks to sign exactly what was entered, and opens a proposal for a payment", async () => {
+  const request = await requestValidator(await clientOf("dave"), { signer: signerOf(newKey()) });
+  const dave = { Participant: "dave" };
+  const cases: readonly (readonly [kind: string, Values, review: string])[] = [
+    ["Change a parameter", { "New value": "200" }, "Set fundBps to 200"],
+    [
+      "Change a parameter",
+      { "Parameter…": "Longest hold on money", "New value": "365d" },
+      "Set holdMax to 365d",
+    ],
+    [
+      "Grant a role",
+      { ...dave, "Role…": "Seal issuer", "Valid for": "3" },
+      "Grant dave the role sealIssuer until",
+    ],
+    ["Withdraw a role", { ...dave, "Role…": "Maker" }, "Withdraw the role maker from dave"],
+    ["Suspend a participant", dave, "Suspend dave indefinitely"],
+    ["Reinstate a participant", dave, "Reinstate dave"],
+    ["Stop the recovery of an account", dave, "Stop the recovery of dave"],
+    ["Add an arbiter", dave, "Add dave to the list of arbiters"],
+    ["Remove an arbiter", dave, "Remove dave from the list of arbiters"],
+    [
+      "Add a validator",
+      { "Validator request": Buffer.from(JSON.stringify(keyRequestToJson(request))) },
+      "Add a validator operated by dave",
+    ],
+    ["Remove a validator", dave, "Remove the validator of dave"],
+    [
+      "Create a currency",
+      { "Currency code": "chf", Issuer: "bank", Attestor: "attestor" },
+      "CHF with 2 decimals, issued by bank and attested by attestor",
+    ],
+    ["Pause a currency", { "Currency…": "EUR" }, "Pause the currency EUR"],
+    ["Resume a currency", { "Currency…": "EUR" }, "Resume the currency EUR"],
+    ["Disable an operation", { "Operation…": "lot.merge" }, "Disable the operation lot.merge"],
+    ["Enable an operation", { "Operation…": "lot.merge" }, "Enable the operation lot.merge"],
+  ];
+  const page = await visit("/governance?show=parameters", "operator-0");
+  await page.getByRole("row", { name: /Longest hold on money.*730 days/ }).waitFor();
+  await button(page, "New proposal").click();
+  const review = page.locator(".action-dialog");
+  for (const [kind, values, text] of cases.slice(0, sampleSize(1, cases.length))) {
+    await fillProposal(page, kind, values);
+    await button(page, "Continue").click();
+    await button(review, "Sign").or(review.getByRole("alert")).waitFor();
+    expect(await review.innerText()).toContain(text);
+    await button(review, "Cancel").click();
+    await review.waitFor({ state: "detached" });
+  }
+  const payment = { Recipient: "carol", "Currency…": "EUR", Amount: "0.01" };
+  await fillProposal(page, "Pay from the community fund", { ...payment, Justification: Buffer.from(randomUUID()) });
+  await press(page, "Continue");
+  await page.getByRole("heading", { name: "Pay carol 0.01 EUR from the community fund" }).waitFor();
   await page.getByText("1 in favour, 0 against").waitFor();
-  const path = new URL(page.url()).pathname;
-  await perform(
-    page.getByRole("region", { name: "As an operator" }).getByRole("button", { name: "Vote against" }),
-  );
-  await page.getByText("0 in favour, 1 against").waitFor();
+});
 
-  await actAs(page, "cy");
-  await page.getByRole("region", { name: "As an operator" }).waitFor({ state: "detached" });
-  await perform(page.getByRole("button", { name: "Vote against" }));
+test("a member votes against a proposal once, and a node cannot disguise the proposal", async () => {
+  const operator = await clientOf("operator-0");
+  const [carol, ada] = [actors.account("carol"), actors.account("ada")];
+  const document = { name: "reasons.txt", source: bytesSource(Buffer.from(randomUUID())) };
+  const { proposal } = await proposeSpending(operator, { to: carol, amount: Amount.of(2), currency: "EUR", document });
+  // The only operator withdraws its approval, so the proposal stays open.
+  await voteOnProposal(operator, { proposal, approves: false, asMember: false });
+  const path = `/governance/${idToText("prop", proposal)}`;
+  const page = await visit(path, "cy");
+  await press(page, "Vote against");
   await card(page, "Members' votes").getByText("the proposal will be vetoed").waitFor();
-  await page.getByText("You voted against.").first().waitFor();
-  expect(await page.getByRole("button", { name: /^Vote/ }).count()).toBe(0);
+  await card(page, "Your vote").getByText("You voted against.").waitFor();
+  expect(await button(page, /^Vote/).count()).toBe(0);
 
-  const [carol, ada] = await Promise.all(
-    ["carol", "ada"].map(async (it) => idToText("acct", await (await clientOf(it)).me())),
-  );
-  await alterResponses(page, "**/v1/proposals?*", (text) => text.replaceAll(`${carol}`, `${ada}`));
-  await page.goto("/governance");
+  const disguise = (text: string) => text.replaceAll(idToText("acct", carol), idToText("acct", ada));
+  await alterResponses(page, "**/v1/proposals?*", disguise);
+  await goTo(page, "/governance");
   await settled(page);
-  expect(await page.locator(`a[href="${path}"]`).innerText()).toBe(title);
-  expect(await page.getByRole("button", { name: "New proposal" }).count()).toBe(0);
+  expect(await page.locator(`a[href="${path}"]`).innerText()).toBe("Pay carol 0.02 EUR from the community fund");
 });

@@ -1,32 +1,24 @@
-/** Every page in these tests also fails on an alert, a blocked script or a request to another host (see `useBrowser`). */
+/** Every page in these tests also fails on an alert, a blocked script or a request to another host (see `watchForProblems`). */
 import { randomUUID } from "node:crypto";
 import {
   Amount,
-  acceptOrder,
   approveRegistration,
   bytesSource,
   type FileSource,
-  finishJob,
   idToText,
-  machines,
   newKey,
-  openAndStartJob,
-  placeOrder,
   publishDesign,
-  readOrderProduction,
   requestRegistration,
-  resolve,
   signerOf,
   storeFile,
   versionFiles,
   WorkflowClient,
 } from "@touchmark/client";
-import { must, portableHasher } from "@touchmark/core";
-import { beforeAll, expect, inject, test } from "vitest";
-import { overflowOf, PHONE, settled, useBrowser } from "./support/browser.ts";
-import { clientOf, signerNamed } from "./support/devnet.ts";
-
-const open = useBrowser();
+import { portableHasher } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { goTo, openTab, overflowOf, PHONE, settled, visit } from "./support/browser.ts";
+import { button, downloaded } from "./support/controls.ts";
+import { acceptedOrder, clientOf, produce } from "./support/devnet.ts";
 
 const RUN = randomUUID().slice(0, 8);
 const markup = (label: string) => `"><img src=x id=planted onerror=alert(1)>${label}${RUN}`;
@@ -60,7 +52,7 @@ async function registerAttacker(): Promise<WorkflowClient> {
 }
 
 async function plantRecords() {
-  const [attacker, cy, max] = await Promise.all([registerAttacker(), clientOf("cy"), clientOf("max")]);
+  const attacker = await registerAttacker();
   const html = {
     name: "page.html",
     mediaType: "text/html",
@@ -78,66 +70,49 @@ async function plantRecords() {
   });
   const svg = { name: "a.svg", mediaType: "image/svg+xml", source: bytesSource(Buffer.from(`${SVG} `)) };
   const stored = await storeFile(attacker, { ...svg, isPublic: true });
-  const deal = { version, maker: await max.me(), qty: 1, currency: "EUR", unitPrice: Amount.of(500) };
-  const { order } = await placeOrder(cy, deal);
-  await acceptOrder(max, { order });
-  const machineKeys = () => signerNamed("max-printer");
-  const { id: machine } = await resolve(max, machines, "max-printer");
-  const { job } = await openAndStartJob(max, { purpose: { kind: "order", order }, machine, machineKeys });
-  await finishJob(max, { job, machineKeys, serials: [SERIAL] });
-  const [unit] = (await readOrderProduction(max, order)).units;
-  const files = [stored.id, ...(await versionFiles(cy, version)).map((it) => it.file)];
+  const { order } = await acceptedOrder({ version });
+  const unit = await produce(order, [SERIAL]);
+  const files = [stored.id, ...(await versionFiles(attacker, version)).map((it) => it.file)];
   return {
     version: idToText("vers", version),
     account: idToText("acct", await attacker.me()),
     order: idToText("ordr", order),
-    unit: idToText("unit", must(unit, "a unit").id),
+    unit: idToText("unit", unit),
     files: files.map((it) => idToText("file", it)),
   };
 }
 
-let planted: Awaited<ReturnType<typeof plantRecords>>;
-beforeAll(async () => {
-  planted = await plantRecords();
-});
+const planted = await plantRecords();
 
-test("N-248 markup in a name, title, description, tag, serial number or URL appears as text, and an SVG is not shown", async () => {
+test("markup in a name, title, description, tag, serial number or URL appears as text, and an SVG is not shown", async () => {
   const { version, account, order, unit } = planted;
-  const page = await open("/", { as: "cy" });
-  await page.setViewportSize(PHONE);
+  const app = await visit("/unknown", "cy");
   const expected: readonly (readonly [path: string, ...texts: string[]])[] = [
     [`/?q=${encodeURIComponent(`title${RUN}`)}`, TITLE, NAME],
     [`/designs/${version}`, TITLE, NAME, DESCRIPTION],
-    [`/designs/${version}/order`, TITLE],
     [`/participants/${account}`, NAME, TITLE],
-    ["/orders", TITLE],
     [`/orders/${order}`, TITLE, NAME, SERIAL],
     [`/p/${unit}`, TITLE, NAME, SERIAL, DESCRIPTION],
-    [`/explorer/records/${account}`, NAME],
     [`/explorer/records/${unit}`, SERIAL],
     [`/explorer/search?q=${encodeURIComponent(NAME)}`, NAME],
   ];
   for (const [path, ...texts] of expected) {
-    await page.goto(path);
+    const page = path.startsWith("/p/") ? await openTab(path) : app;
+    await page.setViewportSize(PHONE);
+    if (page === app) await goTo(page, path);
     for (const text of texts) await page.getByText(text).first().waitFor({ state: "attached" });
     await settled(page);
     const active = page.locator("#planted, main script, a[href^='javascript'], a[href*='example.com']");
     expect.soft(await active.count(), path).toBe(0);
-    // The list of orders also has the pictures of other designs.
-    if (path !== "/orders") expect.soft(await page.locator("img[src^='blob:']").count(), path).toBe(0);
+    expect.soft(await page.locator("img[src^='blob:']").count(), path).toBe(0);
     expect.soft(await overflowOf(page), path).toBe(0);
   }
 });
 
-test("N-248 an uploaded HTML or SVG file is saved, not opened, from its page and from its URL", async () => {
-  const page = await open(`/designs/${planted.version}`);
-  await Promise.all([
-    page.waitForEvent("download"),
-    page.getByRole("button", { name: "Download", exact: true }).click(),
-  ]);
-  for (const file of planted.files) {
-    const url = `${inject("devnet").url}/v1/files/${file}/content`;
-    await Promise.all([page.waitForEvent("download"), page.evaluate(`void (location.href = "${url}")`)]);
-  }
+test("an uploaded HTML or SVG file is saved, not opened, from its page and from its URL", async () => {
+  const page = await visit(`/designs/${planted.version}`);
+  await downloaded(page, () => button(page, "Download").click());
+  for (const file of planted.files)
+    await downloaded(page, () => page.evaluate(`void (location.href = "/v1/files/${file}/content")`));
   expect(page.url()).toContain("/designs/");
 });

@@ -1,29 +1,23 @@
-/** Checks every page for accessibility and layout. Set TOUCHMARK_SCREENSHOTS to a directory to keep pictures of them. */
+/** Checks pages for errors, accessibility, layout and CSV downloads. `pnpm test:long` checks every page in both views. */
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, expect, test } from "vitest";
-import { seriousViolations } from "./support/accessibility.ts";
-import { DESKTOP, overflowOf, PHONE, settled, useBrowser } from "./support/browser.ts";
-import { CHANNEL_PAGES, demoPaths, PAGES } from "./support/pages.ts";
+import { parse } from "csv-parse/sync";
+import type { Page } from "playwright-core";
+import { expect, test } from "vitest";
+import { sampleSize } from "../../support/sample-size.ts";
+import { checkLayout, seriousViolations, VIEWS } from "./support/accessibility.ts";
+import { openTab, settled, visit } from "./support/browser.ts";
+import { button, savedText } from "./support/controls.ts";
+import { webDevnet } from "./support/devnet.ts";
+import { CHANNEL_PAGES, demoPaths, PAGES, readPage } from "./support/pages.ts";
 
-const open = useBrowser();
-const { TOUCHMARK_SCREENSHOTS } = process.env;
 const SOURCE = join(import.meta.dirname, "../../../packages/web/src");
+const SAMPLE: typeof PAGES = {
+  cy: ["/designs/:version", "/orders/:order", "/contracts/new"],
+  mia: ["/workshop", "/workshop/jobs"],
+};
 
-/** axe checks the first two, which cover both widths and both themes. */
-const VIEWS = [
-  { name: "desktop-light", size: DESKTOP, colorScheme: "light" },
-  { name: "phone-dark", size: PHONE, colorScheme: "dark" },
-  { name: "desktop-dark", size: DESKTOP, colorScheme: "dark" },
-  { name: "phone-light", size: PHONE, colorScheme: "light" },
-] as const;
-const AXE_VIEWS = 2;
-
-let pathOf: (pattern: string) => string;
-
-beforeAll(async () => {
-  pathOf = await demoPaths();
-});
+const pathOf = await demoPaths((await webDevnet()).actors);
 
 test("the list of pages has every route of the app", () => {
   const listed = [...Object.values(PAGES), CHANNEL_PAGES].flatMap((paths) =>
@@ -36,36 +30,35 @@ test("the list of pages has every route of the app", () => {
   expect(routes.filter((it) => !listed.includes(it))).toEqual([]);
 });
 
-test.each(Object.keys(PAGES))(
-  "the pages of %j have no error, no serious axe violation and no sideways scrolling",
-  async (name) => {
-    const page = await open("/", name === "" ? {} : { as: name });
-    for (const pattern of PAGES[name] ?? []) {
-      await page.goto(pathOf(pattern));
-      await settled(page);
-      if (!pattern.endsWith("/unknown"))
-        expect.soft(await page.getByRole("alert").allInnerTexts(), pattern).toEqual([]);
-      for (const [index, view] of VIEWS.slice(
-        0,
-        TOUCHMARK_SCREENSHOTS === undefined ? AXE_VIEWS : undefined,
-      ).entries()) {
-        const label = `${name || "visitor"} ${pattern} ${view.name}`;
-        await page.setViewportSize(view.size);
-        await page.emulateMedia({ colorScheme: view.colorScheme });
-        if (index < AXE_VIEWS) expect.soft(await seriousViolations(page), label).toEqual([]);
-        expect.soft(await overflowOf(page), label).toBe(0);
-        if (TOUCHMARK_SCREENSHOTS !== undefined)
-          await page.screenshot({
-            path: join(TOUCHMARK_SCREENSHOTS, `${label.replaceAll(/\W+/g, "-")}.png`),
-            fullPage: true,
-          });
-      }
+/** Every table has a download, with complete ids and loaded values. */
+async function checkCsvDownloads(page: Page, name: string): Promise<void> {
+  const buttons = await button(page, "Download CSV").all();
+  expect.soft(buttons.length, name).toBeGreaterThanOrEqual(await page.locator("table.table:visible").count());
+  for (const it of buttons) {
+    const text = await savedText(it);
+    await button(page, "Preparing CSV…").waitFor({ state: "detached" });
+    expect.soft(parse(text, { bom: true }).length, name).toBeGreaterThan(1);
+    expect.soft(text, name).not.toMatch(/Unavailable|\[object|undefined|\w…\w|\b[a-z]{3,4}1[a-z0-9]{8}\b/);
+  }
+}
+
+test.each(Object.entries(sampleSize(SAMPLE, PAGES)))(
+  "the pages of %j have no error, no serious axe violation and no sideways scrolling, and their lists download as CSV",
+  async (name, patterns) => {
+    const page = await visit("/unknown", name);
+    for (const [at, pattern] of patterns.entries()) {
+      await readPage(page, await pathOf(pattern));
+      await checkCsvDownloads(page, pattern);
+      const oneView = VIEWS.filter((_, index) => index === at % VIEWS.length);
+      await checkLayout(page, `${name || "visitor"} ${pattern}`, sampleSize(oneView, [...VIEWS]));
     }
   },
 );
 
 test("a keyboard user skips the navigation, opens a dialog, and returns to its button", async () => {
-  const page = await open("/balances", { as: "cy" });
+  await visit("/unknown", "cy");
+  // The focus starts at the top only in a new document.
+  const page = await openTab("/balances");
   await settled(page);
   const focused = page.locator(":focus");
   await page.keyboard.press("Tab");
@@ -75,15 +68,10 @@ test("a keyboard user skips the navigation, opens a dialog, and returns to its b
   const opener = await page.locator("main button:focus").innerText();
   await page.keyboard.press("Enter");
   await page.locator("dialog :focus").waitFor();
-  expect(await seriousViolations(page)).toEqual([]);
+  // A planted violation shows that axe can fail.
+  await page.evaluate("document.querySelector('dialog').append(document.createElement('button'))");
+  expect(await seriousViolations(page)).toEqual(["button-name: <button></button>"]);
   await page.keyboard.press("Escape");
   await page.getByRole("dialog").waitFor({ state: "detached" });
   expect(await focused.innerText()).toBe(opener);
-});
-
-test("axe reports a planted violation", async () => {
-  const page = await open("/unknown");
-  await settled(page);
-  await page.evaluate("document.querySelector('main').append(document.createElement('button'))");
-  expect(await seriousViolations(page)).toEqual(["button-name: <button></button>"]);
 });

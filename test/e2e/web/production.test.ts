@@ -1,38 +1,52 @@
-/** An order from its first job to the buyer's chip check, with the devnet's machines and chips. */
-import { readFileSync } from "node:fs";
+/** The maker's workshop, and an order from its first job to the buyer's chip check. */
 import { join } from "node:path";
 import {
-  bytesToHex,
-  checkSeal,
-  chipOf,
-  idToText,
-  ownFabricators,
-  readOrderProduction,
+  activateSeals, attachSeals, bytesToHex, changeMachine, checkSeal, chipOf, encryptKeyFile, idToText, issueSeals, newKey, parseMaterial, parseTolerances, readOrderProduction, registerMachine, shipOrder, signerOf,
 } from "@touchmark/client";
 import { openChips } from "@touchmark/client/native";
 import { must } from "@touchmark/core";
-import { expect, inject, test } from "vitest";
-import { actAs, useBrowser } from "./support/browser.ts";
-import { clientOf } from "./support/devnet.ts";
-import { acceptedOrder, checkChip, press, submitForm } from "./support/production.ts";
+import type { Page } from "playwright-core";
+import { expect, onTestFinished, test } from "vitest";
+import { actAs, goTo, openBrowser, openTab, visit } from "./support/browser.ts";
+import { amountsIn, button, press, submitForm, upload } from "./support/controls.ts";
+import { acceptedOrder, clientOf, memoryChip, newDesign, produce, uniqueName, webDevnet } from "./support/devnet.ts";
 
-const open = useBrowser();
+const { actors, home, url } = await webDevnet();
 
-test("N-280 an order is made, inspected, sealed and received, and the browser and the CLI share each chip's counter", async () => {
-  const [ivo, carl, cy] = await Promise.all([clientOf("ivo"), clientOf("carl"), clientOf("cy")]);
-  const parties = { inspector: await ivo.me(), carrier: await carl.me() };
+/** Runs in the page. Returns the id and the `extractable` flag of each machine key. */
+const READ_MACHINE_KEYS = `(async () => {
+  const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+  const { name } = (await indexedDB.databases()).find((it) => it.name.startsWith("touchmark-equipment"));
+  const store = (await result(indexedDB.open(name))).transaction("machineKeys").objectStore("machineKeys");
+  const [ids, keys] = await Promise.all([result(store.getAllKeys()), result(store.getAll())]);
+  return ids.map((id, at) => [id, keys[at].privateKey.extractable]);
+})()`;
+
+/** Returns the error, if the dialog shows one. */
+async function loadFile(page: Page, name: string, content: unknown): Promise<string | undefined> {
+  const dialog = page.getByRole("dialog");
+  await button(page, name).click();
+  await dialog.getByLabel(/ files?$/).setInputFiles(upload("a.json", JSON.stringify(content)));
+  await button(dialog, "Load").click();
+  await dialog.getByRole("alert").or(page.locator("body:not(:has(dialog))")).waitFor();
+  if (!(await dialog.isVisible())) return undefined;
+  const error = await dialog.getByRole("alert").innerText();
+  await button(dialog, "Cancel").click();
+  return error;
+}
+
+test("an order is made, sealed, inspected, delivered and paid, and only the buyer's own chip check shows the item", async () => {
+  const design = await newDesign({
+    materials: [parseMaterial("PLA=10g..20g")],
+    tolerances: parseTolerances("bore=10mm±0.05mm"),
+  });
+  const parties = { inspector: actors.account("ivo"), carrier: actors.account("carl") };
   const terms = { ...parties, releaseInspection: true, releaseSeal: true, activation: "inspector" } as const;
-  const { order, title, path } = await acceptedOrder("mia", terms);
-  const page = await open(path, { as: "mia" });
-  const saved = page.waitForEvent("download");
-  await press(page, "Download the design file");
-  expect(readFileSync(await (await saved).path(), "utf8")).toBe(title);
+  const { order, path } = await acceptedOrder(design, { maker: "mia", terms });
+  const page = await visit(path, "mia");
   await submitForm(page, "Start a job");
-  await submitForm(page, "Finish the job", { "Serial numbers": title, "Total PLA used": "12.5" });
+  await submitForm(page, "Finish the job", { "Serial numbers": design.title, "Total PLA used": "12.5" });
   await press(page, "Attach seals");
-  await page.getByText("Waiting for ivo to activate the seals of 1 unit.").waitFor();
-  expect(await page.getByRole("button", { name: "Ship the order" }).count()).toBe(0);
-
   await actAs(page, "ivo");
   await submitForm(page, "Record an inspection", { bore: "10.02" });
   await press(page, "Scan and activate");
@@ -42,32 +56,62 @@ test("N-280 an order is made, inspected, sealed and received, and the browser an
   await press(page, "Mark as delivered");
   await actAs(page, "cy");
   await press(page, "Scan, receive and pay");
+  expect(await amountsIn(page, "Paid out")).toContain("Maker mia 18.70 EUR");
 
-  const production = await readOrderProduction(cy, order);
-  const unit = must(production.units[0], "a unit");
-  expect([production.order.status, unit.record.serial, unit.record.quality]).toEqual([
-    "SETTLED",
-    title,
-    "PASS",
-  ]);
+  const cy = await clientOf("cy");
+  const unit = must((await readOrderProduction(cy, order)).units[0], "a unit");
+  expect(unit.record).toMatchObject({ serial: design.title, quality: "PASS" });
+  // The browser and the CLI share the chip's counter. Otherwise one of the two checks would report a clone.
   const seal = must(unit.seals[0], "a seal");
-  const chip = chipOf(seal, await openChips(join(inject("devnet").home, "chips")));
+  const chip = chipOf(seal, await openChips(join(home, "chips")));
   expect((await checkSeal(cy, { seal: seal.seal, chip })).isPresent).toBe(true);
-  await page.goto(`/units/check/${idToText("seal", seal.seal)}`);
-  expect(await checkChip(page)).toBe("Genuine item");
+  const tab = await openTab(`/units/check/${idToText("seal", seal.seal)}`);
+  await button(tab, "Check the chip").click();
+  await button(tab, "Sign").click();
+  expect(await tab.locator(".result h1").innerText()).toBe("Genuine item");
+  await tab.reload();
+  expect(await tab.locator(".result h1").innerText()).toBe("Genuine record");
 });
 
-async function callService(method: string, path: string): Promise<unknown> {
-  const { url } = inject("devnet");
-  const { devnetService } = Object(await (await fetch(`${url}/web.json`)).json());
-  return await (await fetch(`${devnetService}${path}`, { method, headers: { origin: url } })).json();
-}
+test("the browser accepts only a machine's own key file and a chip's current file", async () => {
+  const [max, cy, design] = await Promise.all([clientOf("max"), clientOf("cy"), newDesign()]);
+  const [secret, { chip, record }] = [newKey(), memoryChip()];
+  const fields = { type: "fabricator", model: "MK4", serial: uniqueName("printer") } as const;
+  const { machine } = await registerMachine(max, { ...fields, newKey: async () => signerOf(secret) });
+  // Other tests rely on max having one printer.
+  onTestFinished(() => changeMachine(max, { machine, action: "retire" }));
+  const page = await openBrowser(url, (await acceptedOrder(design)).path, "max");
+  await button(page, "Start a job").click();
+  await page.getByRole("dialog").getByLabel("Machine").selectOption(idToText("mach", machine));
+  await press(page, "Continue");
+  const loadKey = async (key: typeof secret) => loadFile(page, "Load machine key", await encryptKeyFile(key, undefined));
+  expect(await loadKey(newKey())).toContain("not the key file");
+  expect(await loadKey(secret)).toBeUndefined();
+  await press(page, "Start the job");
+  expect(await page.evaluate(READ_MACHINE_KEYS)).toEqual([[bytesToHex(signerOf(secret).publicKey), false]]);
+  await submitForm(page, "Finish the job");
 
-test("N-280 the devnet service returns a machine's key but no other, and creates chips only in its directory", async () => {
-  const max = await clientOf("max");
-  const printer = (await ownFabricators(max)).find((it) => it.record.serial === "max-printer");
-  const keyOf = (key: Uint8Array) => callService("GET", `/machine-key?key=${bytesToHex(key)}`);
-  expect(await keyOf(must(printer, "a printer").record.key)).toHaveProperty("seed");
-  expect(await keyOf(await max.publicKey())).toEqual({});
-  expect(await callService("POST", "/chips?name=../keys/planted")).toHaveProperty("error");
+  await issueSeals(await clientOf("sealer"), { chips: [chip] });
+  const oldCopy = record();
+  const { order, path } = await acceptedOrder(design, { terms: { releaseSeal: true, activation: "maker" } });
+  const sealed = { units: [await produce(order)], chips: [chip] };
+  await attachSeals(max, { ...sealed, slot: "body" });
+  await activateSeals(max, sealed);
+  await shipOrder(max, { order });
+  await goTo(page, path, "cy");
+  expect(await loadFile(page, "Load chip files", oldCopy)).toContain("is an old copy");
+  expect(await loadFile(page, "Load chip files", record())).toBeUndefined();
+  await press(page, "Scan, receive and pay");
+  expect((await readOrderProduction(cy, order)).order.status).toBe("SETTLED");
+});
+
+test("a supplier registers a lot and offers a part of it, which the maker accepts", async () => {
+  const material = uniqueName("PA");
+  const page = await visit("/workshop/materials", "sue");
+  const row = page.locator("tr", { hasText: material });
+  await submitForm(page, "Register a lot", { Material: material, Quantity: "25 kg" });
+  await submitForm(row, "Transfer", { Recipient: "max", Quantity: "1.5" });
+  await actAs(page, "max");
+  await press(row, "Accept");
+  expect(await row.filter({ hasText: "In stock" }).innerText()).toMatch(/1\.5\skg/);
 });

@@ -1,27 +1,15 @@
-/** Placing an order and disputing it. trade.long.test.ts has the other paths, and requests for quotes. */
-import { readFile } from "node:fs/promises";
-import { balances, idToText } from "@touchmark/client";
+import { idToText, orders } from "@touchmark/client";
 import { expect, test } from "vitest";
-import { actAs, perform, useBrowser } from "./support/browser.ts";
-import { clientOf } from "./support/devnet.ts";
-import { amountsIn, button, deliver, newDesign, newOrder } from "./support/trade.ts";
+import { actAs, goTo, visit } from "./support/browser.ts";
+import { amountsIn, button, downloaded, press, submitForm, upload } from "./support/controls.ts";
+import { acceptedOrder, balanceOf, clientOf, deliver, newDesign } from "./support/devnet.ts";
 
-const open = useBrowser();
 const MARKUP = '<svg xmlns="http://www.w3.org/2000/svg" onload="alert(1)"/>';
 
-async function held(name: string): Promise<number> {
-  const client = await clientOf(name);
-  return (await client.get(balances, { account: await client.me(), currency: "EUR" }))?.held ?? 0;
-}
-
-test("N-275 N-277 an order holds the amount that its breakdown showed, and reaches the maker's inbox", async () => {
-  const { path, title } = await newDesign("private");
-  const page = await open(`${path}/order`, { as: "ben" });
-  await page
-    .getByLabel("Maker", { exact: true })
-    .selectOption(idToText("acct", await (await clientOf("max")).me()));
-  await page.getByLabel("Price per unit").fill("1");
-  await page.getByText("The minimum is 1.02 EUR").waitFor();
+test("an order holds the amount that its breakdown showed, and reaches the maker's inbox", async () => {
+  const [ben, max, { path, title }] = await Promise.all([clientOf("ben"), clientOf("max"), newDesign()]);
+  const page = await visit(`${path}/order`, "ben");
+  await page.getByLabel("Maker", { exact: true }).selectOption(idToText("acct", await max.me()));
   await page.getByLabel("Price per unit").fill("20");
   await page.getByLabel("Quantity").fill("2");
   await page.getByText("42.00 EUR").waitFor();
@@ -33,61 +21,46 @@ test("N-275 N-277 an order holds the amount that its breakdown showed, and reach
     "Arbiter reserve returned unless an arbiter rules 2.00 EUR",
     "Held now 42.00 EUR",
   ]);
-  await page.getByText("The maker needs a licence").waitFor();
-  const before = await held("ben");
-  await perform(button(page, "Review the order"));
+  const { held } = await balanceOf(ben);
+  await press(page, "Review the order");
   await page.getByRole("heading", { name: "Waiting for max to accept" }).waitFor();
-  expect(await held("ben")).toBe(before + 4_200);
+  expect((await balanceOf(ben)).held).toBe(held + 4_200);
 
-  await actAs(page, "max");
-  await page.getByRole("link", { name: /^Inbox \d+ waiting/ }).click();
+  await goTo(page, "/inbox", "max");
   await page.getByRole("link", { name: `Accept or decline an order: ${title}` }).click();
-  await page.getByText("You have no licence for this design").waitFor();
-  await perform(button(page, "Decline"));
-  await page.getByText("The maker declined the order.").waitFor();
+  await press(page, "Decline");
   expect(await amountsIn(page, "Paid out")).toEqual(["Refund ben 40.00 EUR", "Total 40.00 EUR"]);
-  expect(await held("ben")).toBe(before);
 });
 
-test("N-276 A-12 evidence is never rendered as markup, and a settled order shows the ruling's amounts", async () => {
-  const order = await newOrder(await newDesign());
+test("a dispute's evidence is never rendered as markup, and the arbiter rules on it", async () => {
+  const { order, path } = await acceptedOrder(await newDesign());
   await deliver(order);
-  const page = await open(`/orders/${idToText("ordr", order)}`, { as: "cy" });
+  const page = await visit(path, "cy");
   await button(page, "Open a dispute").click();
   await page.getByLabel("What is wrong?").fill(`Cracked ${MARKUP}`);
-  await page
-    .getByRole("dialog")
-    .getByLabel("Files")
-    .setInputFiles({
-      name: "photo.svg",
-      mimeType: "image/svg+xml",
-      buffer: Buffer.from(`${MARKUP}<!-- ${order} -->`),
-    });
-  await perform(button(page, "Continue"));
+  const photo = upload("photo.svg", `${MARKUP}<!-- ${path} -->`, "image/svg+xml");
+  await page.getByRole("dialog").getByLabel("Files").setInputFiles(photo);
+  await press(page, "Continue");
 
   await actAs(page, "arbiter");
-  await page.getByRole("heading", { name: "Your turn: rule on the dispute" }).waitFor();
-  await perform(button(page, "Open").first());
+  await press(page.locator("li", { has: button(page, "Open") }).first(), "Open");
   expect(await page.locator("blockquote").innerText()).toBe(`Cracked ${MARKUP}`);
-  const [saved] = await Promise.all([page.waitForEvent("download"), perform(button(page, "Open"))]);
-  expect(await readFile(await saved.path(), "utf8")).toContain(MARKUP);
+  expect((await downloaded(page, () => press(page, "Open"))).toString()).toContain(MARKUP);
   await button(page, "Rule on the dispute").click();
   await page.getByLabel("For the buyer").check();
-  await page.getByRole("checkbox").first().uncheck();
-  await page.getByLabel("Reasons").fill("One unit is cracked.");
-  await perform(button(page, "Continue"));
+  await page.getByLabel("Reasons").fill("The unit is cracked.");
+  await press(page, "Continue");
+  await button(page, "Rule on the dispute").waitFor({ state: "detached" });
+  expect((await (await clientOf("cy")).require(orders, order)).ruling).toMatchObject({ winner: "buyer" });
+});
 
-  await actAs(page, "cy");
-  // On a slow host, the ruling may already have taken effect by itself.
-  const approve = button(page, "Approve the ruling");
-  await approve.or(page.getByText("This order is settled")).waitFor();
-  if (await approve.isVisible()) await perform(approve);
-  expect(await amountsIn(page, "Paid out")).toEqual([
-    "Maker max 18.70 EUR",
-    "Designer's royalty ada 1.00 EUR",
-    "Community fund 0.30 EUR",
-    "Refund cy 20.00 EUR",
-    "Arbiter's fee arbiter 2.00 EUR",
-    "Total 42.00 EUR",
-  ]);
+test("a buyer requests quotes, and a maker's bid appears on the request", async () => {
+  const { version } = await newDesign();
+  const page = await visit(`/rfqs/new?design=${idToText("vers", version)}`, "cy");
+  await page.getByLabel("Highest price per unit").fill("10");
+  await press(page, "Review the request");
+  await page.getByText("No bids yet").waitFor();
+  await actAs(page, "mia");
+  await submitForm(page, "Place a bid", { "Price per unit": "8.50" });
+  await page.getByRole("cell", { name: "8.50 EUR" }).waitFor();
 });

@@ -1,5 +1,14 @@
+import { join } from "node:path";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
+import { expect } from "vitest";
+import { DESKTOP, overflowOf, PHONE } from "./browser.ts";
+
+/** Together they cover both widths and both themes. */
+export const VIEWS = [
+  { name: "phone-dark", size: PHONE, colorScheme: "dark" },
+  { name: "desktop-light", size: DESKTOP, colorScheme: "light" },
+] as const;
 
 export async function seriousViolations(page: Page): Promise<readonly string[]> {
   await page.evaluate(`if (window.axe === undefined) { ${axe.source} }`);
@@ -7,4 +16,22 @@ export async function seriousViolations(page: Page): Promise<readonly string[]> 
   return violations
     .filter(({ impact }) => impact === "serious" || impact === "critical")
     .flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html}`));
+}
+
+/** Checks for serious axe violations and sideways scrolling. SCREENSHOTS names a directory for a picture of each view. */
+export async function checkLayout(
+  page: Page,
+  name: string,
+  views: readonly (typeof VIEWS)[number][],
+): Promise<void> {
+  const { SCREENSHOTS } = process.env;
+  for (const view of views) {
+    const label = `${name} ${view.name}`;
+    await page.setViewportSize(view.size);
+    await page.emulateMedia({ colorScheme: view.colorScheme });
+    expect.soft(await seriousViolations(page), label).toEqual([]);
+    expect.soft(await overflowOf(page), label).toBe(0);
+    if (SCREENSHOTS !== undefined)
+      await page.screenshot({ path: join(SCREENSHOTS, `${label.replaceAll(/\W+/g, "-")}.png`), fullPage: true });
+  }
 }

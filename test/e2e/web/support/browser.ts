@@ -1,55 +1,40 @@
-/** Drives the web app in Chromium. */
-import { existsSync } from "node:fs";
-import { extname, join } from "node:path";
-import type { Browser, BrowserContext, Locator, Page } from "playwright-core";
-import { afterAll, expect, inject, onTestFinished } from "vitest";
+/**
+ * Opens the web app in Chromium. Loading the app costs more than most forms do. A worker therefore keeps one tab,
+ * which changes its page and its participant without a reload.
+ */
+import type { Browser, BrowserContext, Page } from "playwright-core";
+import { expect, onTestFinished } from "vitest";
 import { launchChromium } from "../../../support/chromium.ts";
+import { webDevnet } from "./devnet.ts";
 
-const { TOUCHMARK_WEB_DEVNET } = process.env;
-const BUILT_APP = join(import.meta.dirname, "../../../../packages/web/dist");
 /** Only catches a page that hangs, so it leaves room for a slow host. */
 const TIMEOUT_MS = 60_000;
+/** The "not found" page, which reads no records. */
+const IDLE_PAGE = "/unknown";
+/** The node serves the passport as a separate document. */
+const PASSPORT_PATH = /^\/(?:p|01)\//;
+const NEXT_FRAME = "new Promise((resolve) => requestAnimationFrame(resolve))";
 
 export const DESKTOP = { width: 1_280, height: 860 };
 export const PHONE = { width: 390, height: 844 };
 
-export interface OpenOptions {
-  /** The devnet participant to act as. The default is a visitor. */
-  readonly as?: string;
-  /** The default is the first node of the shared devnet. */
-  readonly origin?: string;
+/** The browser exits with the worker. */
+let browser: Promise<Browser> | undefined;
+let sharedTab: Page | undefined;
+const problems: string[] = [];
+
+async function newTab(origin: string): Promise<Page> {
+  browser ??= launchChromium();
+  // Without a GPU, every frame of a spinner costs CPU time.
+  const options = { baseURL: origin, viewport: DESKTOP, timezoneId: "UTC", reducedMotion: "reduce" } as const;
+  const context = await (await browser).newContext(options);
+  context.setDefaultTimeout(TIMEOUT_MS);
+  watchForProblems(context);
+  return await context.newPage();
 }
 
-/** Call it once at the top of a test file. Each page that it opens has its own storage. */
-export function useBrowser(): (path: string, options?: OpenOptions) => Promise<Page> {
-  let launched: Promise<Browser> | undefined;
-  afterAll(async () => await (await launched)?.close());
-  return async (path, { as, origin = inject("devnet").url } = {}) => {
-    launched ??= launchChromium();
-    const context = await (await launched).newContext({
-      baseURL: origin,
-      viewport: DESKTOP,
-      timezoneId: "UTC",
-    });
-    context.setDefaultTimeout(TIMEOUT_MS);
-    if (TOUCHMARK_WEB_DEVNET !== undefined) await useLatestBuild(context);
-    const problems = watchForProblems(context);
-    onTestFinished(async () => {
-      await context.close();
-      expect(problems).toEqual([]);
-    });
-    const page = await context.newPage();
-    await page.goto(as === undefined ? path : "/");
-    if (as === undefined) return page;
-    await actAs(page, as);
-    await page.goto(path);
-    return page;
-  };
-}
-
-/** N-248: every test fails on an uncaught exception, a blocked script, a script's alert or a request to another host. */
-function watchForProblems(context: BrowserContext): readonly string[] {
-  const problems: string[] = [];
+/** Every test fails on an uncaught exception, a blocked script, a script's alert or a request to another host. */
+function watchForProblems(context: BrowserContext): void {
   context.on("weberror", (it) => problems.push(`uncaught: ${it.error().stack}`));
   context.on("console", (it) => {
     if (/Content Security Policy|Trusted ?(?:Type|HTML|Script)/.test(it.text())) problems.push(it.text());
@@ -62,60 +47,87 @@ function watchForProblems(context: BrowserContext): readonly string[] {
     const { protocol, hostname } = new URL(it.url());
     if (protocol.startsWith("http") && hostname !== "127.0.0.1") problems.push(`request to ${it.url()}`);
   });
-  return problems;
 }
 
-/** A running node keeps serving the build that it first read. This keeps its headers and replaces the files. */
-async function useLatestBuild(context: BrowserContext): Promise<void> {
-  // Chromium treats a replaced page as a public website.
-  await context.grantPermissions(["local-network-access"]);
-  await context.route(
-    (url) => url.protocol === "http:" && !/^\/(?:v1|ntag)\b/.test(url.pathname),
-    async (route, request) => {
-      const { pathname } = new URL(request.url());
-      const asset = join(BUILT_APP, pathname);
-      if (extname(pathname) !== "" && existsSync(asset)) return await route.fulfill({ path: asset });
-      if (!request.isNavigationRequest()) return await route.continue();
-      const served = await fetch(request.url(), { headers: { accept: "text/html" } });
-      const policy = served.headers.get("content-security-policy") ?? "";
-      const isApp = (await served.text()).includes("<title>Touchmark</title>");
-      const path = join(BUILT_APP, isApp ? "index.html" : "passport.html");
-      await route.fulfill({ path, headers: { "content-security-policy": policy } });
-    },
-  );
+function afterTest(cleanUp: (hasFailed: boolean) => Promise<void>): void {
+  onTestFinished(async ({ task }) => {
+    await cleanUp(task.result?.state === "fail");
+    expect(problems.splice(0)).toEqual([]);
+  });
 }
 
-/** Uses the devnet's switcher. */
+async function getSharedTab(): Promise<Page> {
+  if (sharedTab?.isClosed() !== false) sharedTab = await newTab((await webDevnet()).url);
+  return sharedTab;
+}
+
+/** Shows a page in the worker's tab, as a devnet participant or as a visitor. Call it once in a test. */
+export async function visit(path: string, as = ""): Promise<Page> {
+  const page = await getSharedTab();
+  afterTest(async (hasFailed) => {
+    if (hasFailed || (await page.locator("dialog").count()) > 0) return await page.context().close();
+    await page.unrouteAll({ behavior: "ignoreErrors" });
+    await page.setViewportSize(DESKTOP);
+    await page.emulateMedia({ colorScheme: "light" });
+    await navigate(page, IDLE_PAGE);
+  });
+  await goTo(page, path, as);
+  return page;
+}
+
+/** Loads a document in a second tab, which shares the cache and the storage of the worker's tab. */
+export async function openTab(url: string): Promise<Page> {
+  const page = await (await getSharedTab()).context().newPage();
+  afterTest(() => page.close());
+  await page.goto(url);
+  return page;
+}
+
+/** Opens a page with empty storage, for a test that stores keys, sets the clock or uses another node. */
+export async function openBrowser(origin: string, path: string, as?: string): Promise<Page> {
+  const page = await newTab(origin);
+  afterTest(() => page.context().close());
+  await goTo(page, path, as);
+  return page;
+}
+
+/** Follows an address as a link would. With `as`, it first changes the participant. "" is a visitor. */
+export async function goTo(page: Page, path: string, as?: string): Promise<void> {
+  if (as !== undefined) {
+    await navigate(page, IDLE_PAGE);
+    await actAs(page, as);
+  }
+  await navigate(page, path);
+}
+
+async function navigate(page: Page, path: string): Promise<void> {
+  if (PASSPORT_PATH.test(path) || (await page.locator(".shell").count()) === 0) {
+    await page.goto(path);
+    return;
+  }
+  // The main chain's router listens to the first event, and a channel's router to the second.
+  await page.evaluate(`history.pushState(null, "", ${JSON.stringify(path)});
+    for (const type of ["popstate", "hashchange"]) dispatchEvent(new Event(type));
+    ${NEXT_FRAME}`);
+}
+
+/** Uses the devnet's switcher. "" is a visitor. */
 export async function actAs(page: Page, name: string): Promise<void> {
-  await page.getByLabel("Act as").selectOption(name);
-  await page.getByRole("button", { name: `Account menu for ${name}`, exact: true }).waitFor();
+  const switcher = page.getByLabel("Act as");
+  if ((await switcher.inputValue()) === name) return;
+  await switcher.selectOption(name);
+  await page.locator(name === "" ? ".join-link" : `[aria-label="Account menu for ${name}"]`).waitFor();
 }
 
 /** Waits until the page has rendered and nothing on it is loading. */
 export async function settled(page: Page): Promise<void> {
-  await page.locator("h1, [role=alert]").first().waitFor();
-  await page.locator("[aria-busy=true]").first().waitFor({ state: "detached" });
-}
-
-/** Clicks a button that starts an action, and signs until the action has finished. Throws the action's error. */
-export async function perform(button: Locator): Promise<void> {
-  const page = button.page();
-  const dialog = page.locator(".action-dialog");
-  const sign = dialog.getByRole("button", { name: "Sign", exact: true });
-  const error = dialog.getByRole("alert");
-  await button.click();
-  await dialog.waitFor();
-  for (;;) {
-    await sign.or(error).or(page.locator("body:not(:has(.action-dialog))")).first().waitFor();
-    if (await error.isVisible()) throw new Error(await error.innerText());
-    if (await sign.isVisible()) await sign.click();
-    else if (!(await dialog.isVisible())) return;
-  }
-}
-
-/** The card with this heading. */
-export function card(page: Page, title: string): Locator {
-  return page.locator(".card", { has: page.getByRole("heading", { name: title, exact: true }) });
+  await page.waitForFunction(
+    // The page's Content Security Policy forbids evaluating a string here.
+    () => {
+      const { document } = Object(globalThis);
+      return document.querySelector("h1, [role=alert]") && !document.querySelector("[aria-busy=true]");
+    },
+  );
 }
 
 /** Plays a dishonest node. A later call for the same URLs replaces an earlier one. */
@@ -132,8 +144,19 @@ export async function alterResponses(
   });
 }
 
+/** Collects the URL, headers and body of every request until the test ends. The body appears as text and as hex. */
+export function recordRequests(page: Page): readonly string[] {
+  const sent: string[] = [];
+  page.on("request", (it) => {
+    const body = it.postDataBuffer();
+    sent.push(`${it.url()} ${JSON.stringify(it.headers())} ${body?.toString("latin1")} ${body?.toString("hex")}`);
+  });
+  onTestFinished(() => void page.removeAllListeners("request"));
+  return sent;
+}
+
 /** By how many pixels the page is wider than the window, once charts have adapted to its size. */
 export function overflowOf(page: Page): Promise<number> {
-  return page.evaluate(`new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))
+  return page.evaluate(`${NEXT_FRAME}.then(() => ${NEXT_FRAME})
     .then(() => document.documentElement.scrollWidth - document.documentElement.clientWidth)`);
 }

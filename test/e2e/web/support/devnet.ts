@@ -1,30 +1,104 @@
-/** Prepares records on the shared devnet without the browser. */
-import { execFile } from "node:child_process";
-import { join } from "node:path";
-import { promisify } from "node:util";
-import { Actors, existingDevnet } from "@touchmark/cli";
-import type { Signer, WorkflowClient } from "@touchmark/client";
-import { inject } from "vitest";
+/** The devnet that the browser tests of one worker share, and the records that they prepare on it. */
+import { randomUUID } from "node:crypto";
+import {
+  Amount,
+  acceptOrder,
+  balances,
+  bytesSource,
+  type ChipRecord,
+  DEFAULT_CHIP_TYPE,
+  type DesignOptions,
+  finishJob,
+  type Id,
+  idToText,
+  machines,
+  newChipRecord,
+  type OrderTerms,
+  openAndStartJob,
+  placeOrder,
+  publishDesign,
+  receiveOrder,
+  resolve,
+  SoftwareChip,
+  shipOrder,
+  type WorkflowClient,
+} from "@touchmark/client";
+import { must } from "@touchmark/core";
+import { privateDevnet, type TestDevnet } from "../../../support/devnet.ts";
 
-const TOUCHMARK = join(import.meta.dirname, "../../../../scripts/touchmark.ts");
+let shared: Promise<TestDevnet> | undefined;
 
-/** Runs a command with --json, and returns the last JSON value that it printed. Pass --yes to confirm. */
-export async function touchmark<T = Record<string, string>>(...args: readonly string[]): Promise<T> {
-  const all = [TOUCHMARK, "--home", inject("devnet").home, "--json", ...args];
-  const { stdout } = await promisify(execFile)(process.execPath, all);
-  return JSON.parse(stdout.trim().split("\n").at(-1) ?? "");
+/** A public devnet with the records of the manufacturing demo. The rules of `sharedDevnet` apply to it too. */
+export function webDevnet(): Promise<TestDevnet> {
+  shared ??= privateDevnet("manufacturing", "public");
+  return shared;
 }
 
-/** A client that runs workflows as a devnet participant. It is much faster than the CLI. */
-export function clientOf(name: string, home?: string): Promise<WorkflowClient> {
-  return actors(home).as(name);
+export async function clientOf(name: string): Promise<WorkflowClient> {
+  return await (await webDevnet()).actors.as(name);
 }
 
-/** A key in the devnet's key store, such as a machine's. */
-export function signerNamed(name: string): Promise<Signer> {
-  return actors().signer(name);
+export function uniqueName(name: string): string {
+  return `${name}-${randomUUID().slice(0, 8)}`;
 }
 
-function actors(home = inject("devnet").home): Actors {
-  return new Actors(existingDevnet(home), new AbortController().signal);
+/** In euro cents. */
+export async function balanceOf(client: WorkflowClient): Promise<{ free: number; held: number }> {
+  const balance = await client.get(balances, { account: await client.me(), currency: "EUR" });
+  return balance ?? { free: 0, held: 0 };
+}
+
+/** A chip that is not in the devnet's chip directory. `record` returns its current key and counter. */
+export function memoryChip(initial: ChipRecord = newChipRecord(DEFAULT_CHIP_TYPE)) {
+  let record = initial;
+  const chip = new SoftwareChip(record, (change) => {
+    record = change(record);
+    return Promise.resolve(record);
+  });
+  return { chip, record: () => record };
+}
+
+/** Publishes a design by ada, which is open and has a royalty of 1.00 EUR by default. Its file contains its title. */
+export async function newDesign(options: Partial<DesignOptions> = {}) {
+  const title = uniqueName("Spacer");
+  const file = { name: "spacer.step", source: bytesSource(Buffer.from(title)) };
+  const defaults = { file, title, policy: "open", currency: "EUR", price: Amount.of(100) } as const;
+  const { version } = await publishDesign(await clientOf("ada"), { ...defaults, ...options });
+  return { version, title, path: `/designs/${idToText("vers", version)}` };
+}
+
+interface OrderOptions {
+  readonly maker?: string;
+  readonly qty?: number;
+  readonly terms?: OrderTerms;
+}
+
+/** An order by cy at 20.00 EUR per unit, which the maker has accepted. */
+export async function acceptedOrder(
+  { version }: { readonly version: Id<"vers"> },
+  { maker = "max", qty = 1, terms = {} }: OrderOptions = {},
+) {
+  const client = await clientOf(maker);
+  const deal = { version, qty, terms, maker: await client.me(), currency: "EUR", unitPrice: Amount.of(2_000) };
+  const { order } = await placeOrder(await clientOf("cy"), deal);
+  await acceptOrder(client, { order });
+  return { order, path: `/orders/${idToText("ordr", order)}` };
+}
+
+/** Makes the units of an order that max has accepted, and returns the first. */
+export async function produce(order: Id<"ordr">, serials?: readonly string[]): Promise<Id<"unit">> {
+  const { actors } = await webDevnet();
+  const max = await actors.as("max");
+  const machineKeys = () => actors.signer("max-printer");
+  const { id: machine } = await resolve(max, machines, "max-printer");
+  const { job } = await openAndStartJob(max, { purpose: { kind: "order", order }, machine, machineKeys });
+  const { units } = await finishJob(max, { job, machineKeys, serials });
+  return must(units[0], "a unit").unit;
+}
+
+/** Continues an order that max has accepted, until cy has the units and can still open a dispute. */
+export async function deliver(order: Id<"ordr">): Promise<void> {
+  await produce(order);
+  await shipOrder(await clientOf("max"), { order });
+  await receiveOrder(await clientOf("cy"), { order, chips: [], isCustodyOnly: true });
 }

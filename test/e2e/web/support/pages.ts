@@ -1,4 +1,6 @@
 /** Every page of the app, with the records of the demo. */
+import { randomUUID } from "node:crypto";
+import type { Actors } from "@touchmark/cli";
 import {
   Amount,
   acceptOrder,
@@ -9,7 +11,10 @@ import {
   cancelContract,
   consentToChange,
   DAY,
+  type Found,
   fundAdvance,
+  type Order,
+  type WorkflowClient,
   idToText,
   offerContract,
   openRecall,
@@ -27,7 +32,9 @@ import {
   versionFiles,
 } from "@touchmark/client";
 import { equalBytes, type Id, must } from "@touchmark/core";
-import { clientOf } from "./devnet.ts";
+import type { Page } from "playwright-core";
+import { expect } from "vitest";
+import { goTo, settled } from "./browser.ts";
 
 /** The paths to open as each participant. A visitor has no name. */
 export const PAGES: Readonly<Record<string, readonly string[]>> = {
@@ -100,15 +107,15 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** The shared devnet has no channel, so channels.long.test.ts opens these. */
+/** The shared devnet has no channel, so channels.test.ts opens these. */
 export const CHANNEL_PAGES: readonly string[] = ["/channels/:channel"];
 
 /** Max borrows against an order that is then cancelled, which is the quickest way to an invoice. */
-async function financedOrder(version: Id<"vers">, home: string | undefined) {
+async function financedOrder(version: Id<"vers">, actors: Actors) {
   const [cy, max, financier] = await Promise.all([
-    clientOf("cy", home),
-    clientOf("max", home),
-    clientOf("financier", home),
+    actors.as("cy"),
+    actors.as("max"),
+    actors.as("financier"),
   ]);
   const deal = { version, qty: 1, currency: "EUR", unitPrice: Amount.of(2_000), maker: await max.me() };
   const { order } = await placeOrder(cy, deal);
@@ -123,57 +130,82 @@ async function financedOrder(version: Id<"vers">, home: string | undefined) {
   return { financedOrder: idToText("ordr", order), invoice: idToText("inv", invoice) };
 }
 
-/** Finds the demo's records, and opens a proposal. Returns a function that fills in the parameters of a path. */
-export async function demoPaths(home?: string): Promise<(pattern: string) => string> {
-  const client = await clientOf("cy", home);
-  const { id: version } = await resolveVersion(client, "Long cabinet hinge");
-  const settledOrders = await client.api.list(orders, { status: "SETTLED", limit: 1_000 });
+/** How to find or create the record for each parameter of a path. */
+function recordsFor(actors: Actors, cy: WorkflowClient, order: Found<"ordr", Order>) {
+  const { version, maker, arbiter } = order.record.terms;
+  const unit = must(order.record.units[0], "a unit");
+  const amount = Amount.of(10);
+  const block = async () =>
+    must(
+      (await cy.api.blocks()).items.find((it) => it.transactionCount > 0),
+      "a block",
+    );
+  return {
+    version: () => idToText("vers", version),
+    account: () => idToText("acct", maker),
+    order: () => idToText("ordr", order.id),
+    id: () => idToText("ordr", order.id),
+    unit: () => idToText("unit", unit),
+    seal: async () => idToText("seal", must((await sealsOnUnits(cy, [unit]))[0], "a seal").seal),
+    rfq: async () => idToText("rfq", must((await cy.api.list(rfqs, { status: "AWARDED" })).items[0], "an RFQ").id),
+    async file() {
+      const content = (await versionFiles(cy, version)).find((it) => it.role === "content");
+      return idToText("file", must(content, "a file").file);
+    },
+    async proposal() {
+      const document = { name: "reasons.txt", source: bytesSource(Buffer.from(randomUUID())) };
+      const spending = { to: maker, amount, currency: "EUR", document };
+      return idToText("prop", (await proposeSpending(await actors.as("operator-0"), spending)).proposal);
+    },
+    async contract() {
+      const rental = { unit, customer: maker, currency: "EUR", periodPrice: amount, period: DAY, periods: 7 };
+      const { contract } = await offerContract(cy, rental);
+      // Cancelled at once, so that other tests find the unit unchanged.
+      await cancelContract(cy, { contract });
+      return idToText("ctrt", contract);
+    },
+    async reward() {
+      const terms = { name: "Repairs", currency: "EUR", budget: amount, cap: amount, endsIn: DAY };
+      const { reward } = await openReward(cy, { ...terms, rates: [{ activity: "repair", amount }], attestors: [arbiter] });
+      return idToText("rwrd", reward);
+    },
+    async recall() {
+      // No unit is made from this lot, so other tests see no recall.
+      const sue = await actors.as("sue");
+      const { lot } = await registerLot(sue, { material: "TPU", quantity: parseMeasurement("1kg") });
+      const { recall } = await openRecall(sue, { source: { kind: "lot", id: lot }, reason: "Wrong hardness" });
+      return idToText("rcll", recall);
+    },
+    financedOrder: async () => (await financedOrder(version, actors)).financedOrder,
+    invoice: async () => (await financedOrder(version, actors)).invoice,
+    height: async () => `${(await block()).height}`,
+    async txid() {
+      const { transactions } = await cy.api.block((await block()).height);
+      return bytesToHex(must(transactions[0], "a transaction").txid);
+    },
+  };
+}
+
+/** Returns a function that fills in the parameter of a path, on a devnet with the manufacturing demo. */
+export async function demoPaths(actors: Actors): Promise<(pattern: string) => Promise<string>> {
+  const cy = await actors.as("cy");
+  const { id: version } = await resolveVersion(cy, "Long cabinet hinge");
+  const { items } = await cy.api.list(orders, { status: "SETTLED", limit: 1_000 });
   const order = must(
-    settledOrders.items.find((it) => equalBytes(it.record.terms.version, version)),
+    items.find((it) => equalBytes(it.record.terms.version, version)),
     "the demo's order",
   );
-  const unit = must(order.record.units[0], "a unit");
-  const [seal] = await sealsOnUnits(client, [unit]);
-  const [rfq] = (await client.api.list(rfqs, { status: "AWARDED" })).items;
-  const file = (await versionFiles(client, version)).find((it) => it.role === "content");
-  const document = { name: "reasons.txt", source: bytesSource(Buffer.from(`A workshop on ${Date.now()}`)) };
-  const spending = { to: order.record.terms.maker, amount: Amount.of(100), currency: "EUR", document };
-  const { proposal } = await proposeSpending(await clientOf("operator-0", home), spending);
-  // Cancelled at once, so that other tests can still transfer the unit.
-  const rental = { customer: order.record.terms.maker, currency: "EUR", periodPrice: Amount.of(100) };
-  const { contract } = await offerContract(client, { unit, ...rental, period: DAY, periods: 7 });
-  await cancelContract(client, { contract });
-  const amount = Amount.of(10);
-  const { reward } = await openReward(client, {
-    ...{ name: "Repairs", currency: "EUR", budget: amount, cap: amount, endsIn: DAY },
-    rates: [{ activity: "repair", amount }],
-    attestors: [order.record.terms.arbiter],
-  });
-  // No unit is made from this lot, so other tests see no recall.
-  const sue = await clientOf("sue", home);
-  const { lot } = await registerLot(sue, { material: "TPU", quantity: parseMeasurement("1kg") });
-  const { recall } = await openRecall(sue, { source: { kind: "lot", id: lot }, reason: "Wrong hardness" });
-  const block = must(
-    (await client.api.blocks()).items.find((it) => it.transactionCount > 0),
-    "a block",
-  );
-  const [transaction] = (await client.api.block(block.height)).transactions;
-  const parameters: Readonly<Record<string, string>> = {
-    version: idToText("vers", version),
-    account: idToText("acct", order.record.terms.maker),
-    order: idToText("ordr", order.id),
-    id: idToText("ordr", order.id),
-    unit: idToText("unit", unit),
-    recall: idToText("rcll", recall),
-    seal: idToText("seal", must(seal, "a seal").seal),
-    rfq: idToText("rfq", must(rfq, "an RFQ").id),
-    contract: idToText("ctrt", contract),
-    file: idToText("file", must(file, "a file").file),
-    reward: idToText("rwrd", reward),
-    ...(await financedOrder(version, home)),
-    proposal: idToText("prop", proposal),
-    height: `${block.height}`,
-    txid: bytesToHex(must(transaction, "a transaction").txid),
+  const records: Readonly<Record<string, () => string | Promise<string>>> = recordsFor(actors, cy, order);
+  return async (pattern) => {
+    const key = /:(\w+)/.exec(pattern)?.[1];
+    return key === undefined ? pattern : pattern.replace(`:${key}`, await must(records[key], key)());
   };
-  return (pattern) => pattern.replaceAll(/:(\w+)/g, (_, key) => must(parameters[key], key));
+}
+
+/** Opens a page, checks that it shows no error, and returns its text. */
+export async function readPage(page: Page, path: string): Promise<string> {
+  await goTo(page, path);
+  await settled(page);
+  if (!path.endsWith("/unknown")) expect.soft(await page.locator("[role=alert]").allInnerTexts(), path).toEqual([]);
+  return await page.locator("main").innerText();
 }

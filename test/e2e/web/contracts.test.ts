@@ -1,0 +1,27 @@
+import { makeStock, publishProduct } from "@touchmark/cli";
+import { verifyRightOfUse } from "@touchmark/client";
+import { must } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { actAs, visit } from "./support/browser.ts";
+import { card, downloaded, press, submitForm } from "./support/controls.ts";
+import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
+
+const { actors } = await webDevnet();
+
+test("a rental is offered and accepted, and gives a right-of-use file that verifies", async () => {
+  const { units, serials } = await makeStock(actors, await publishProduct(actors, { title: uniqueName("Pump") }));
+  const unit = must(units[0], "a unit");
+  const page = await visit("/contracts/new", "mia");
+  await page.getByLabel("Product").selectOption({ label: must(serials[0], "a serial") });
+  await page.getByLabel("Customer").fill("cy");
+  await page.getByLabel("Price per period").fill("12");
+  await press(page, "Review the offer");
+  await page.getByText("Waiting for the customer to accept").waitFor();
+
+  await actAs(page, "cy");
+  await submitForm(page, "Accept the contract");
+  await card(page, "Money").getByText("36.00 EUR").first().waitFor();
+  const file = JSON.parse((await downloaded(page, () => press(page, "Right-of-use file"))).toString());
+  const cy = await clientOf("cy");
+  expect(verifyRightOfUse(cy.options.trusted, file, { unit, now: cy.now() }).holder).toEqual(await cy.me());
+});

@@ -1,0 +1,59 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { acceptOrder, confirmOrder, idFromText, idToText } from "@touchmark/client";
+import { isRejection } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { textsAt } from "../../../packages/standards/test/ubl/schematron.ts";
+import { actAs, visit } from "./support/browser.ts";
+import { amountsIn, button, fill, press, savedText, submitForm, upload } from "./support/controls.ts";
+import { acceptedOrder, balanceOf, clientOf, deliver, newDesign } from "./support/devnet.ts";
+
+const PARTIES = join(import.meta.dirname, "../../../examples/integrations/invoices/parties.yaml");
+
+test("an order on credit becomes an invoice, a part of which is sold to a financier and then paid", async () => {
+  const [max, financier, { path }] = await Promise.all([clientOf("max"), clientOf("financier"), newDesign()]);
+  const page = await visit(`${path}/order`, "cy");
+  await page.getByLabel("Maker", { exact: true }).selectOption(idToText("acct", await max.me()));
+  await page.getByLabel("Price per unit").fill("40");
+  await page.getByText("More terms").click();
+  await fill(page, { "Payment terms": "60" });
+  await page.getByText("Of which paid later").waitFor();
+  expect(await amountsIn(page, "Summary")).toContain("Maker, by invoice max 38.40 EUR");
+  await press(page, "Review the order");
+  await page.getByRole("heading", { name: "Waiting for max to accept" }).waitFor();
+  const order = idFromText("ordr", page.url().split("/").at(-1) ?? "");
+  if (isRejection(order)) throw new Error(`${page.url()} is not an order's page`);
+  await acceptOrder(max, { order });
+  await deliver(order);
+  await confirmOrder(await clientOf("cy"), { order });
+
+  await actAs(page, "max");
+  await page.getByRole("link", { name: "See the invoice" }).click();
+  await button(page, "Sell, pledge or pass on").click();
+  await page.getByRole("radio", { name: /^Sell/ }).check();
+  await fill(page, { Recipient: "financier", Price: "29" });
+  await page.getByLabel("Face value").fill("30");
+  await press(page, "Continue");
+
+  const { free } = await balanceOf(financier);
+  await actAs(page, "financier");
+  await press(page, "Accept the offer");
+  await actAs(page, "cy");
+  await submitForm(page, "Pay");
+  expect((await balanceOf(financier)).free).toBe(free + 100);
+});
+
+test("a settled order is exported as an e-invoice with a parties file", async () => {
+  const { order, path } = await acceptedOrder(await newDesign());
+  await deliver(order);
+  await confirmOrder(await clientOf("cy"), { order });
+  const page = await visit(path, "max");
+  await button(page, "Export e-invoice").click();
+  const parties = readFileSync(PARTIES, "utf8").replace("  mia:", "  max:");
+  await page.getByLabel("Parties file").setInputFiles(upload("parties.yaml", parties));
+  await page.getByLabel("Invoice number").fill("2027-1");
+  const xml = await savedText(button(page, "Download XML"));
+  const fields = ["ID", "LegalMonetaryTotal/TaxInclusiveAmount"].flatMap((it) => textsAt(xml, it));
+  expect(fields).toEqual(["2027-1", "20.00"]);
+  await page.keyboard.press("Escape");
+});

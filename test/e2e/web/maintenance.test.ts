@@ -1,0 +1,31 @@
+import { makeStock, publishProduct } from "@touchmark/cli";
+import { bytesToHex, idToText, newKey, signedReadingSchema, signerOf, signReading, toJson } from "@touchmark/client";
+import { must } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { actAs, goTo, openTab, visit } from "./support/browser.ts";
+import { card, submitForm } from "./support/controls.ts";
+import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
+
+const { actors } = await webDevnet();
+
+test("a unit with a service plan becomes overdue and is serviced, and its passport shows the history", async () => {
+  const title = uniqueName("Winch");
+  const { units } = await makeStock(actors, await publishProduct(actors, { title }));
+  const unit = must(units[0], "a unit");
+  const [mia, device] = [await clientOf("mia"), signerOf(newKey())];
+  const page = await visit("/maintenance", "ada");
+  const plan = { Design: title, "Maximum per day": "100000000000", "Service every": "500" };
+  await submitForm(page, "Declare a service plan", plan);
+  await goTo(page, `/maintenance/${idToText("unit", unit)}`, "mia");
+  await submitForm(page, "Authorise", { "Workshop or certifier": "certifier" });
+  await actAs(page, "certifier");
+  await submitForm(page, "Bind a device", { "Device key": bytesToHex(device.publicKey) });
+  await actAs(page, "mia");
+  const reading = await signReading(mia.chainId, device, { unit, at: mia.now(), values: [{ meter: "hours", value: 520 }] });
+  await submitForm(page, "Submit readings", { Readings: JSON.stringify(toJson(signedReadingSchema, reading)) });
+  await card(page, "Limits").getByText("Overdue").waitFor();
+  await submitForm(page, "Record service", { Summary: "New cable" });
+  await card(page, "Limits").getByText("520 of 1,020 hours").waitFor();
+  const passport = await openTab(`/p/${idToText("unit", unit)}`);
+  expect(await card(passport, "Usage and service").innerText()).toMatch(/520 hours.*New cable/s);
+});

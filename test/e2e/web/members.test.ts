@@ -1,0 +1,73 @@
+/** The pages on a node in members mode that has no devnet service, as on a real network. */
+import { join } from "node:path";
+import { activeSessions, revokeSession } from "@touchmark/client";
+import type { Page } from "playwright-core";
+import { afterAll, expect, test } from "vitest";
+import { privateDevnet } from "../../support/devnet.ts";
+import { sampleSize } from "../../support/sample-size.ts";
+import { goTo, openBrowser } from "./support/browser.ts";
+import { button, press, submitForm } from "./support/controls.ts";
+import { balanceOf } from "./support/devnet.ts";
+import { hideDevnetService, PASSPHRASE, restoreKey } from "./support/membership.ts";
+import { demoPaths, PAGES, readPage } from "./support/pages.ts";
+
+const devnet = await privateDevnet("manufacturing", "members");
+afterAll(() => devnet.stop());
+const pathOf = await demoPaths(devnet.actors);
+
+async function openAsVisitor(): Promise<Page> {
+  const page = await openBrowser(devnet.url, "about:blank");
+  await hideDevnetService(page);
+  return page;
+}
+
+/** Follows the link of a private page to sign in. The session can spend 10 EUR. */
+async function signIn(page: Page, name: string): Promise<void> {
+  await goTo(page, "/balances");
+  await page.getByRole("main").getByRole("link", { name: "Sign in" }).click();
+  await restoreKey(page, join(devnet.home, "keys", `${name}.json`), "10");
+  await page.waitForURL("/balances");
+}
+
+async function expectTexts(page: Page, expected: Readonly<Record<string, string>>): Promise<void> {
+  for (const [pattern, text] of Object.entries(expected))
+    expect.soft(await readPage(page, await pathOf(pattern)), pattern).toContain(text);
+}
+
+test("a visitor is asked to sign in, and a member's session reads only its own records and pays up to its limit", async () => {
+  const page = await openAsVisitor();
+  await expectTexts(page, {
+    "/designs/:version": "Sign in to see makers' prices",
+    "/orders/:order": "Sign in to see",
+  });
+  expect(await page.getByLabel("Act as").count()).toBe(0);
+
+  const sue = await devnet.actors.as("sue");
+  const { free } = await balanceOf(sue);
+  await signIn(page, "sue");
+  await submitForm(page, "Send money", { Recipient: "bob", Amount: "6" });
+  await button(page, "Send money").click();
+  await page.getByLabel("Recipient").fill("bob");
+  await page.getByLabel("Amount").fill("6");
+  await button(page, "Continue").click();
+  await button(page, "Sign").click();
+  await page.getByText("above your session's spending limit").waitFor();
+  expect((await balanceOf(sue)).free).toBe(free - 600);
+  await page.getByLabel("Passphrase").fill(PASSPHRASE);
+  await press(page, "Sign");
+  expect((await balanceOf(sue)).free).toBe(free - 1_200);
+
+  await expectTexts(page, { "/orders/:order": "It is private to its parties", "/balances": "Send money" });
+  for (const { id } of await activeSessions(sue)) await revokeSession(sue, { session: id });
+  await page.getByRole("main").getByRole("link", { name: "Sign in" }).first().waitFor();
+});
+
+test.each(sampleSize(["cy"], ["cy", "ben", "mia", "operator-0"]))(
+  "the pages of %s withhold nothing that it needs",
+  async (name) => {
+    const page = await openBrowser(devnet.url, "/unknown", name);
+    const all = (PAGES[name] ?? []).filter((it) => !it.startsWith("/explorer"));
+    for (const pattern of sampleSize(["/orders/:order", "/rfqs/:rfq"], all))
+      expect.soft(await readPage(page, await pathOf(pattern)), pattern).not.toMatch(/Sign in to|You cannot see this/);
+  },
+);

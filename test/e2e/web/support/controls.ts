@@ -1,0 +1,79 @@
+/** Finds and operates the controls of the app. */
+import { readFileSync } from "node:fs";
+import type { Locator, Page } from "playwright-core";
+
+export function button(scope: Page | Locator, name: string | RegExp): Locator {
+  return scope.getByRole("button", { name, exact: true });
+}
+
+/** The card with this heading. */
+export function card(page: Page, title: string): Locator {
+  return page.locator(".card", { has: page.getByRole("heading", { name: title, exact: true }) });
+}
+
+/** Clicks a button that starts an action, and signs until the action has finished. Throws the action's error. */
+export async function press(scope: Page | Locator, name: string | RegExp): Promise<void> {
+  const trigger = button(scope, name);
+  await trigger.click();
+  await signUntilDone(trigger.page());
+}
+
+/** The click that starts an action also opens its dialog. */
+async function signUntilDone(page: Page): Promise<void> {
+  for (;;) {
+    // Checked on every frame. A locator would check less and less often, and so wait longer than necessary.
+    const state = await page.waitForFunction(() => {
+      const dialog = Object(globalThis).document.querySelector(".action-dialog");
+      if (dialog === null) return "done";
+      const canSign = dialog.querySelector("[type=submit]")?.textContent === "Sign";
+      return dialog.querySelector("[role=alert]")?.innerText ?? (canSign && "sign");
+    });
+    const step = await state.jsonValue();
+    if (step === "done") return;
+    if (step !== "sign") throw new Error(step);
+    await page.locator(".action-dialog [type=submit]").click();
+  }
+}
+
+/** Fills in the fields with these labels. */
+export async function fill(scope: Page | Locator, fields: Readonly<Record<string, string>>): Promise<void> {
+  for (const [label, value] of Object.entries(fields))
+    await scope.getByLabel(label, { exact: true }).fill(value);
+}
+
+/** Presses a button that opens a form, fills in the fields whose labels contain these texts, and signs. */
+export async function submitForm(
+  scope: Page | Locator,
+  name: string,
+  fields: Readonly<Record<string, string>> = {},
+): Promise<void> {
+  const opener = button(scope, name);
+  const dialog = opener.page().locator("dialog");
+  await opener.click();
+  for (const [label, value] of Object.entries(fields)) await dialog.getByLabel(label).first().fill(value);
+  await press(dialog, "Continue");
+}
+
+/** A file for `setInputFiles`. */
+export function upload(name: string, content: string | Uint8Array, mimeType = "text/plain") {
+  return { name, mimeType, buffer: Buffer.from(content) };
+}
+
+/** The content of the file that `start` makes the page save. */
+export async function downloaded(page: Page, start: () => Promise<unknown>): Promise<Buffer> {
+  const [download] = await Promise.all([page.waitForEvent("download"), start()]);
+  return readFileSync(await download.path());
+}
+
+/** Clicks a button that saves a text file without signing anything. */
+export async function savedText(trigger: Locator): Promise<string> {
+  return (await downloaded(trigger.page(), () => trigger.click())).toString();
+}
+
+/** The rows of amounts in the card with this heading, such as "Maker max 37.40 EUR". */
+export async function amountsIn(page: Page, heading: string): Promise<readonly string[]> {
+  const section = page.locator(".card", { has: page.getByRole("heading", { name: heading }) });
+  await section.locator(".amounts").waitFor();
+  await section.locator("[aria-busy=true]").first().waitFor({ state: "detached" });
+  return (await section.locator(".amounts > div").allInnerTexts()).map((it) => it.replaceAll(/\s+/g, " "));
+}
