@@ -1,4 +1,4 @@
-/** Chooses the size of a randomised test: `quick` under `pnpm test`, and `full` under `pnpm test:long`. */
-export function sampleSize({ quick, full }: { readonly quick: number; readonly full: number }): number {
+/** Chooses the size of a test: `quick` under `pnpm test`, and `full` under `pnpm test:long`. */
+export function sampleSize<T>({ quick, full }: { readonly quick: T; readonly full: T }): T {
   return process.env["TOUCHMARK_FULL_SAMPLES"] === "1" ? full : quick;
 }

@@ -10,7 +10,9 @@ const { actors } = await webDevnet();
 test("a maker installs the parts of an order, and the passport then shows a complete unit", async () => {
   const title = uniqueName("Castor");
   const part = await publishProduct(actors, { title });
-  const { order, path } = await acceptedOrder(await newDesign({ parts: [{ version: part.version, qty: 2 }] }));
+  const { order, path } = await acceptedOrder(
+    await newDesign({ parts: [{ version: part.version, qty: 2 }] }),
+  );
   const unit = await produce(order);
   await makeStock(actors, part, { qty: 2, maker: "max" });
   const page = await visit(path, "max");

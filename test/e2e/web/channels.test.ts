@@ -2,7 +2,18 @@
 import { join } from "node:path";
 import { DevnetChannel } from "@touchmark/cli";
 import {
-  Amount, activateSeals, attachSeals, bytesSource, bytesToHex, finishJob, idToText, issueSeals, openAndStartJob, publishDesign, registerMachine, toId,
+  Amount,
+  activateSeals,
+  attachSeals,
+  bytesSource,
+  bytesToHex,
+  finishJob,
+  idToText,
+  issueSeals,
+  openAndStartJob,
+  publishDesign,
+  registerMachine,
+  toId,
 } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import type { Page } from "playwright-core";
@@ -30,10 +41,26 @@ const [main, mia] = await Promise.all([devnet.actors.as("mia"), actors.as("mia")
 /** Mia designs, makes and seals a unit in the channel. */
 async function makeUnit() {
   const file = { name: "winch.step", source: bytesSource(Buffer.from(TITLE)) };
-  const { version } = await publishDesign(mia, { file, title: TITLE, policy: "open", currency: "EUR", price: Amount.of(0) });
+  const { version } = await publishDesign(mia, {
+    file,
+    title: TITLE,
+    policy: "open",
+    currency: "EUR",
+    price: Amount.of(0),
+  });
   const machineKeys = () => actors.signer("printer");
-  const { machine } = await registerMachine(mia, { type: "fabricator", model: "MK4", serial: "printer", newKey: machineKeys });
-  const { job } = await openAndStartJob(mia, { purpose: { kind: "stock", version }, qty: 1, machine, machineKeys });
+  const { machine } = await registerMachine(mia, {
+    type: "fabricator",
+    model: "MK4",
+    serial: "printer",
+    newKey: machineKeys,
+  });
+  const { job } = await openAndStartJob(mia, {
+    purpose: { kind: "stock", version },
+    qty: 1,
+    machine,
+    machineKeys,
+  });
   const { unit } = must((await finishJob(mia, { job, machineKeys, serials: [SERIAL] })).units[0], "a unit");
   const sealed = { units: [unit], chips: [memoryChip().chip] };
   await issueSeals(await actors.as("sealer"), { chips: sealed.chips });
@@ -48,7 +75,11 @@ const ids = {
   version: idToText("vers", version),
   account: idToText("acct", actors.account("mia")),
 };
-const parameters: Readonly<Record<string, string>> = { ...ids, id: ids.unit, channel: idToText("chan", supply.id) };
+const parameters: Readonly<Record<string, string>> = {
+  ...ids,
+  id: ids.unit,
+  channel: idToText("chan", supply.id),
+};
 const secrets = [
   ...Object.values(ids),
   ...[unit, version, actors.account("mia")].map(bytesToHex),
@@ -82,7 +113,7 @@ test("a member deposits money, uses the channel's pages and discloses a unit, an
   await submitForm(page, "Deposit EUR", { Amount: "12.50" });
   expect((await balanceOf(main)).free).toBe(before.free - 1_250);
   expect((await balanceOf(mia)).free).toBe(beforeInChannel.free + 1_250);
-  await checkLayout(page, "channel", sampleSize([VIEWS[1]], [...VIEWS]));
+  await checkLayout(page, "channel", sampleSize({ quick: [VIEWS[1]], full: [...VIEWS] }));
 
   await switchChain(page, "supply");
   // A Digital Link leads to the main chain, and the channel has no record for some parameters.
@@ -90,7 +121,7 @@ test("a member deposits money, uses the channel's pages and discloses a unit, an
     (it) => !it.startsWith("/01/") && !pathOf(it).includes(":"),
   );
   const search = `/explorer/search?q=${encodeURIComponent(TITLE)}`;
-  for (const pattern of [...sampleSize(["/designs/:version"], all), search, "/p/:unit"]) {
+  for (const pattern of [...sampleSize({ quick: ["/designs/:version"], full: all }), search, "/p/:unit"]) {
     await readPage(page, inChannel(pattern));
     // A browser requests a link's address when the user opens it in a new tab.
     expect.soft(await page.locator('a[href^="/"]').count(), pattern).toBe(0);
@@ -100,7 +131,9 @@ test("a member deposits money, uses the channel's pages and discloses a unit, an
   await page.getByLabel("Title").fill("Winch");
   await button(page, "Continue").click();
   await page.getByText("This is revealed").waitFor();
-  expect(secretsSent(sent, mia.api.url)).toEqual(expect.arrayContaining([ids.unit, encodeURIComponent(TITLE)]));
+  expect(secretsSent(sent, mia.api.url)).toEqual(
+    expect.arrayContaining([ids.unit, encodeURIComponent(TITLE)]),
+  );
   expect(secretsSent(sent, devnet.url)).toEqual([]);
   await button(page, "Sign").click();
 

@@ -9,7 +9,10 @@ import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
 const { actors } = await webDevnet();
 
 test("a rental is offered and accepted, and gives a right-of-use file that verifies", async () => {
-  const { units, serials } = await makeStock(actors, await publishProduct(actors, { title: uniqueName("Pump") }));
+  const { units, serials } = await makeStock(
+    actors,
+    await publishProduct(actors, { title: uniqueName("Pump") }),
+  );
   const unit = must(units[0], "a unit");
   const page = await visit("/contracts/new", "mia");
   await page.getByLabel("Product").selectOption({ label: must(serials[0], "a serial") });

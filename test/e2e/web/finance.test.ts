@@ -1,4 +1,14 @@
-import { Amount, balances, bytesToHex, Duration, HOUR, holdMoney, idToText, storeKey, voidHold } from "@touchmark/client";
+import {
+  Amount,
+  balances,
+  bytesToHex,
+  Duration,
+  HOUR,
+  holdMoney,
+  idToText,
+  storeKey,
+  voidHold,
+} from "@touchmark/client";
 import { parse } from "csv-parse/sync";
 import { expect, onTestFinished, test } from "vitest";
 import { alterResponses, goTo, settled, visit } from "./support/browser.ts";
@@ -17,7 +27,10 @@ test("an overdraft is explained, a transfer heads the statement, and the stateme
   await page.getByLabel("Amount").fill("1.07");
   await press(page, "Continue");
   expect((await balanceOf(ivo)).free).toBe(free - 107);
-  await card(page, "EUR").getByText(await ivo.money(free - 107, "EUR")).first().waitFor();
+  await card(page, "EUR")
+    .getByText(await ivo.money(free - 107, "EUR"))
+    .first()
+    .waitFor();
   const newest = card(page, "Statement").getByRole("row").nth(1);
   await newest.filter({ hasText: /Transfer to carol.*−1\.07 EUR/i }).waitFor();
 
@@ -58,15 +71,24 @@ test("a node cannot hide a hold, list it twice, list another payer's or alter th
 
 test("a designer's earnings show the royalty that the demo paid", async () => {
   const page = await visit("/earnings?range=all", "ben");
-  await card(page, "By design").getByRole("row", { name: /Long cabinet hinge.*6\.99 EUR/ }).waitFor();
+  await card(page, "By design")
+    .getByRole("row", { name: /Long cabinet hinge.*6\.99 EUR/ })
+    .waitFor();
 });
 
 test("a funder opens a reward programme, which holds its budget", async () => {
   const funder = await clientOf("financier");
   const { free } = await balanceOf(funder);
   const page = await visit("/rewards/new", "financier");
-  await fill(page, { Name: "Repair bonus", Budget: "12.34", "Cap for each legal entity": "5", Attestors: "auditor" });
-  await card(page, "Rewards").getByLabel(/^Repair/).fill("2");
+  await fill(page, {
+    Name: "Repair bonus",
+    Budget: "12.34",
+    "Cap for each legal entity": "5",
+    Attestors: "auditor",
+  });
+  await card(page, "Rewards")
+    .getByLabel(/^Repair/)
+    .fill("2");
   await press(page, "Review the programme");
   await page.getByRole("heading", { name: "Repair bonus" }).waitFor();
   expect((await balanceOf(funder)).free).toBe(free - 1_234);

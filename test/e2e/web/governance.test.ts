@@ -1,5 +1,15 @@
 import { randomUUID } from "node:crypto";
-import { Amount, bytesSource, idToText, keyRequestToJson, newKey, proposeSpending, requestValidator, signerOf, voteOnProposal } from "@touchmark/client";
+import {
+  Amount,
+  bytesSource,
+  idToText,
+  keyRequestToJson,
+  newKey,
+  proposeSpending,
+  requestValidator,
+  signerOf,
+  voteOnProposal,
+} from "@touchmark/client";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../support/sample-size.ts";
@@ -64,7 +74,7 @@ test("the proposal form asks to sign exactly what was entered, and opens a propo
   await page.getByRole("row", { name: /Longest hold on money.*730 days/ }).waitFor();
   await button(page, "New proposal").click();
   const review = page.locator(".action-dialog");
-  for (const [kind, values, text] of cases.slice(0, sampleSize(1, cases.length))) {
+  for (const [kind, values, text] of cases.slice(0, sampleSize({ quick: 1, full: cases.length }))) {
     await fillProposal(page, kind, values);
     await button(page, "Continue").click();
     await button(review, "Sign").or(review.getByRole("alert")).waitFor();
@@ -73,7 +83,10 @@ test("the proposal form asks to sign exactly what was entered, and opens a propo
     await review.waitFor({ state: "detached" });
   }
   const payment = { Recipient: "carol", "Currency…": "EUR", Amount: "0.01" };
-  await fillProposal(page, "Pay from the community fund", { ...payment, Justification: Buffer.from(randomUUID()) });
+  await fillProposal(page, "Pay from the community fund", {
+    ...payment,
+    Justification: Buffer.from(randomUUID()),
+  });
   await press(page, "Continue");
   await page.getByRole("heading", { name: "Pay carol 0.01 EUR from the community fund" }).waitFor();
   await page.getByText("1 in favour, 0 against").waitFor();
@@ -83,7 +96,12 @@ test("a member votes against a proposal once, and a node cannot disguise the pro
   const operator = await clientOf("operator-0");
   const [carol, ada] = [actors.account("carol"), actors.account("ada")];
   const document = { name: "reasons.txt", source: bytesSource(Buffer.from(randomUUID())) };
-  const { proposal } = await proposeSpending(operator, { to: carol, amount: Amount.of(2), currency: "EUR", document });
+  const { proposal } = await proposeSpending(operator, {
+    to: carol,
+    amount: Amount.of(2),
+    currency: "EUR",
+    document,
+  });
   // The only operator withdraws its approval, so the proposal stays open.
   await voteOnProposal(operator, { proposal, approves: false, asMember: false });
   const path = `/governance/${idToText("prop", proposal)}`;
@@ -97,5 +115,7 @@ test("a member votes against a proposal once, and a node cannot disguise the pro
   await alterResponses(page, "**/v1/proposals?*", disguise);
   await goTo(page, "/governance");
   await settled(page);
-  expect(await page.locator(`a[href="${path}"]`).innerText()).toBe("Pay carol 0.02 EUR from the community fund");
+  expect(await page.locator(`a[href="${path}"]`).innerText()).toBe(
+    "Pay carol 0.02 EUR from the community fund",
+  );
 });

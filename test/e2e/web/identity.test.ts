@@ -1,5 +1,13 @@
 import {
-  activeSessions, approveRegistration, bytesToHex, keyRequestToJson, newKey, parseKeyFile, requestRegistration, signerOf, WorkflowClient,
+  activeSessions,
+  approveRegistration,
+  bytesToHex,
+  keyRequestToJson,
+  newKey,
+  parseKeyFile,
+  requestRegistration,
+  signerOf,
+  WorkflowClient,
 } from "@touchmark/client";
 import { readKeyFile } from "@touchmark/client/native";
 import { must } from "@touchmark/core";
@@ -25,7 +33,12 @@ const READ_STORED_KEYS = `(async () => {
 
 async function newRequest(name: string) {
   const signer = () => Promise.resolve(signerOf(newKey()));
-  return await requestRegistration(registrar, { name, country: "DE", registrar: await registrar.me(), signer });
+  return await requestRegistration(registrar, {
+    name,
+    country: "DE",
+    registrar: await registrar.me(),
+    signer,
+  });
 }
 
 test("a newcomer joins and signs out, a damaged backup does not replace the key, and no request contains it", async () => {
@@ -53,12 +66,15 @@ test("a newcomer joins and signs out, a damaged backup does not replace the key,
   expect(await activeSessions(new WorkflowClient({ ...registrar.options, key: signerOf(key) }))).toEqual([]);
 
   await goTo(page, "/sign-in");
-  await page.getByLabel("Backup file").setInputFiles(upload("nia.json", backup.replace('"salt": "', '"salt": "00')));
+  await page
+    .getByLabel("Backup file")
+    .setInputFiles(upload("nia.json", backup.replace('"salt": "', '"salt": "00')));
   await page.getByLabel("Passphrase").fill(PASSPHRASE);
   await button(page, "Restore and sign in").click();
   await page.getByText("The passphrase is wrong").waitFor();
   expect(await page.evaluate(READ_STORED_KEYS)).toEqual([[secret, undefined]]);
-  for (const hidden of [bytesToHex(key.bytes), secret.box, PASSPHRASE]) expect(sent.join()).not.toContain(hidden);
+  for (const hidden of [bytesToHex(key.bytes), secret.box, PASSPHRASE])
+    expect(sent.join()).not.toContain(hidden);
 });
 
 test("an application that was altered cannot be approved", async () => {

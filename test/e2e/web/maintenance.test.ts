@@ -1,5 +1,13 @@
 import { makeStock, publishProduct } from "@touchmark/cli";
-import { bytesToHex, idToText, newKey, signedReadingSchema, signerOf, signReading, toJson } from "@touchmark/client";
+import {
+  bytesToHex,
+  idToText,
+  newKey,
+  signedReadingSchema,
+  signerOf,
+  signReading,
+  toJson,
+} from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { actAs, goTo, openTab, visit } from "./support/browser.ts";
@@ -21,8 +29,14 @@ test("a unit with a service plan becomes overdue and is serviced, and its passpo
   await actAs(page, "certifier");
   await submitForm(page, "Bind a device", { "Device key": bytesToHex(device.publicKey) });
   await actAs(page, "mia");
-  const reading = await signReading(mia.chainId, device, { unit, at: mia.now(), values: [{ meter: "hours", value: 520 }] });
-  await submitForm(page, "Submit readings", { Readings: JSON.stringify(toJson(signedReadingSchema, reading)) });
+  const reading = await signReading(mia.chainId, device, {
+    unit,
+    at: mia.now(),
+    values: [{ meter: "hours", value: 520 }],
+  });
+  await submitForm(page, "Submit readings", {
+    Readings: JSON.stringify(toJson(signedReadingSchema, reading)),
+  });
   await card(page, "Limits").getByText("Overdue").waitFor();
   await submitForm(page, "Record service", { Summary: "New cable" });
   await card(page, "Limits").getByText("520 of 1,020 hours").waitFor();

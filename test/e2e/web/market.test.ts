@@ -51,7 +51,10 @@ test("an open design's image, 3D view and file appear only if they match their d
   await button(deceived, "Download").click();
   await deceived.getByRole("alert").waitFor();
   await settled(deceived);
-  expect({ downloads, images: await deceived.locator("main img").count() }).toEqual({ downloads: 0, images: 0 });
+  expect({ downloads, images: await deceived.locator("main img").count() }).toEqual({
+    downloads: 0,
+    images: 0,
+  });
 });
 
 test("a dropped file is published without sending its plaintext, a maker pays to decrypt it, and its owner reprices it", async () => {
@@ -64,7 +67,12 @@ test("a dropped file is published without sending its plaintext, a maker pays to
   );
   await page.getByLabel("Design file").dispatchEvent("drop", { dataTransfer });
   await page.getByText("10 × 20 × 30 mm").waitFor();
-  await fill(page, { Title: title, "Royalty per unit": "2.50", "Access fee": "0.75", "Size tolerance (±)": "0.2" });
+  await fill(page, {
+    Title: title,
+    "Royalty per unit": "2.50",
+    "Access fee": "0.75",
+    "Size tolerance (±)": "0.2",
+  });
   await press(page, "Publish");
   await page.getByAltText(`Picture of ${title}`).waitFor();
   await page.getByText(/Width: 9.8 ?mm to 10.2 ?mm/).waitFor();

@@ -62,12 +62,14 @@ test("a visitor is asked to sign in, and a member's session reads only its own r
   await page.getByRole("main").getByRole("link", { name: "Sign in" }).first().waitFor();
 });
 
-test.each(sampleSize(["cy"], ["cy", "ben", "mia", "operator-0"]))(
+test.each(sampleSize({ quick: ["cy"], full: ["cy", "ben", "mia", "operator-0"] }))(
   "the pages of %s withhold nothing that it needs",
   async (name) => {
     const page = await openBrowser(devnet.url, "/unknown", name);
     const all = (PAGES[name] ?? []).filter((it) => !it.startsWith("/explorer"));
-    for (const pattern of sampleSize(["/orders/:order", "/rfqs/:rfq"], all))
-      expect.soft(await readPage(page, await pathOf(pattern)), pattern).not.toMatch(/Sign in to|You cannot see this/);
+    for (const pattern of sampleSize({ quick: ["/orders/:order", "/rfqs/:rfq"], full: all }))
+      expect
+        .soft(await readPage(page, await pathOf(pattern)), pattern)
+        .not.toMatch(/Sign in to|You cannot see this/);
   },
 );

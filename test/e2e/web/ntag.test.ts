@@ -29,7 +29,10 @@ function startVerifier(config: string): Promise<void> {
 /** Attaches a software tag to a unit of max. Returns a function that taps the tag and returns its URL. */
 async function attachTag(unit: string): Promise<() => Promise<string>> {
   const port = (await claimPorts()) + 1;
-  const config = scratchFile("integrations.yaml", `port: ${port}\ndata: data\nntag:\n  master-key-file: master.key\n`);
+  const config = scratchFile(
+    "integrations.yaml",
+    `port: ${port}\ndata: data\nntag:\n  master-key-file: master.key\n`,
+  );
   const [key, tag] = [join(dirname(config), "master.key"), join(dirname(config), "tag.json")];
   const uid = `04${randomBytes(6).toString("hex").toUpperCase()}`;
   await devnet.run(`ntag create-key ${key}`);
@@ -45,7 +48,11 @@ function resultOf(page: Page): Promise<string> {
 }
 
 test("the inspector activates a tag with a tap, and the next tap is fresh once, even if the verifier repeats its answer", async () => {
-  const terms = { releaseSeal: true, activation: "inspector", inspector: devnet.actors.account("ivo") } as const;
+  const terms = {
+    releaseSeal: true,
+    activation: "inspector",
+    inspector: devnet.actors.account("ivo"),
+  } as const;
   const { order } = await acceptedOrder(await newDesign(), { terms });
   const tap = await attachTag(idToText("unit", await produce(order)));
   await visit("/unknown", "ivo");

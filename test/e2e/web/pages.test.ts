@@ -42,7 +42,7 @@ async function checkCsvDownloads(page: Page, name: string): Promise<void> {
   }
 }
 
-test.each(Object.entries(sampleSize(SAMPLE, PAGES)))(
+test.each(Object.entries(sampleSize({ quick: SAMPLE, full: PAGES })))(
   "the pages of %j have no error, no serious axe violation and no sideways scrolling, and their lists download as CSV",
   async (name, patterns) => {
     const page = await visit("/unknown", name);
@@ -50,7 +50,11 @@ test.each(Object.entries(sampleSize(SAMPLE, PAGES)))(
       await readPage(page, await pathOf(pattern));
       await checkCsvDownloads(page, pattern);
       const oneView = VIEWS.filter((_, index) => index === at % VIEWS.length);
-      await checkLayout(page, `${name || "visitor"} ${pattern}`, sampleSize(oneView, [...VIEWS]));
+      await checkLayout(
+        page,
+        `${name || "visitor"} ${pattern}`,
+        sampleSize({ quick: oneView, full: [...VIEWS] }),
+      );
     }
   },
 );

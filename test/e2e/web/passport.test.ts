@@ -4,7 +4,16 @@ import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import { makeStock, publishProduct } from "@touchmark/cli";
 import {
-  activateSeals, attachSeals, bytesToHex, checkSeal, gtinUnits, idToText, issueSeals, newChipRecord, publicSeals, storeKey,
+  activateSeals,
+  attachSeals,
+  bytesToHex,
+  checkSeal,
+  gtinUnits,
+  idToText,
+  issueSeals,
+  newChipRecord,
+  publicSeals,
+  storeKey,
 } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import type { Page } from "playwright-core";
@@ -48,7 +57,12 @@ async function resultOf(page: Page): Promise<string> {
 }
 
 /** Loads a page through a proxy that edits the responses for `urls`. */
-async function loadAltered(page: Page, path: string, urls: string, alter: (body: string) => string): Promise<void> {
+async function loadAltered(
+  page: Page,
+  path: string,
+  urls: string,
+  alter: (body: string) => string,
+): Promise<void> {
   await page.unrouteAll({ behavior: "ignoreErrors" });
   await alterResponses(page, urls, alter);
   await page.goto(path);
@@ -58,7 +72,15 @@ test("a visitor sees the verified product on an accessible page of at most 150 K
   const page = await openTab(gear.path);
   expect(await resultOf(page)).toBe("Genuine record");
   const text = await page.locator("main").innerText();
-  for (const expected of [title, "The item itself was not checked", "ada", "MK4", "20 g", "Produced by sue", "Seal activated"])
+  for (const expected of [
+    title,
+    "The item itself was not checked",
+    "ada",
+    "MK4",
+    "20 g",
+    "Produced by sue",
+    "Seal activated",
+  ])
     expect(text).toContain(expected);
   await page.getByRole("img", { name: "Within the tolerance of 18 g to 22 g" }).waitFor();
 
@@ -77,7 +99,9 @@ test("a visitor sees the verified product on an accessible page of at most 150 K
   await page.evaluate("print = () => undefined");
   await button(page, "Print certificate").click();
   await page.emulateMedia({ media: "print" });
-  expect((await page.locator("body").innerText()).trim()).toMatch(/^Product certificate.*Genuine record.*20 g/s);
+  expect((await page.locator("body").innerText()).trim()).toMatch(
+    /^Product certificate.*Genuine record.*20 g/s,
+  );
 });
 
 test("an altered or omitted event, or a forged finality certificate, hides the whole product", async () => {

@@ -1,7 +1,22 @@
 /** The maker's workshop, and an order from its first job to the buyer's chip check. */
 import { join } from "node:path";
 import {
-  activateSeals, attachSeals, bytesToHex, changeMachine, checkSeal, chipOf, encryptKeyFile, idToText, issueSeals, newKey, parseMaterial, parseTolerances, readOrderProduction, registerMachine, shipOrder, signerOf,
+  activateSeals,
+  attachSeals,
+  bytesToHex,
+  changeMachine,
+  checkSeal,
+  chipOf,
+  encryptKeyFile,
+  idToText,
+  issueSeals,
+  newKey,
+  parseMaterial,
+  parseTolerances,
+  readOrderProduction,
+  registerMachine,
+  shipOrder,
+  signerOf,
 } from "@touchmark/client";
 import { openChips } from "@touchmark/client/native";
 import { must } from "@touchmark/core";
@@ -9,7 +24,15 @@ import type { Page } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
 import { actAs, goTo, openBrowser, openTab, visit } from "./support/browser.ts";
 import { amountsIn, button, press, submitForm, upload } from "./support/controls.ts";
-import { acceptedOrder, clientOf, memoryChip, newDesign, produce, uniqueName, webDevnet } from "./support/devnet.ts";
+import {
+  acceptedOrder,
+  clientOf,
+  memoryChip,
+  newDesign,
+  produce,
+  uniqueName,
+  webDevnet,
+} from "./support/devnet.ts";
 
 const { actors, home, url } = await webDevnet();
 
@@ -84,7 +107,8 @@ test("the browser accepts only a machine's own key file and a chip's current fil
   await button(page, "Start a job").click();
   await page.getByRole("dialog").getByLabel("Machine").selectOption(idToText("mach", machine));
   await press(page, "Continue");
-  const loadKey = async (key: typeof secret) => loadFile(page, "Load machine key", await encryptKeyFile(key, undefined));
+  const loadKey = async (key: typeof secret) =>
+    loadFile(page, "Load machine key", await encryptKeyFile(key, undefined));
   expect(await loadKey(newKey())).toContain("not the key file");
   expect(await loadKey(secret)).toBeUndefined();
   await press(page, "Start the job");

@@ -51,7 +51,9 @@ test("a dispute's evidence is never rendered as markup, and the arbiter rules on
   await page.getByLabel("Reasons").fill("The unit is cracked.");
   await press(page, "Continue");
   await button(page, "Rule on the dispute").waitFor({ state: "detached" });
-  expect((await (await clientOf("cy")).require(orders, order)).ruling).toMatchObject({ winner: "buyer" });
+  expect((await (await clientOf("cy")).require(orders, order)).ruling?.ruling).toMatchObject({
+    winner: "buyer",
+  });
 });
 
 test("a buyer requests quotes, and a maker's bid appears on the request", async () => {

@@ -32,6 +32,9 @@ export async function checkLayout(
     expect.soft(await seriousViolations(page), label).toEqual([]);
     expect.soft(await overflowOf(page), label).toBe(0);
     if (SCREENSHOTS !== undefined)
-      await page.screenshot({ path: join(SCREENSHOTS, `${label.replaceAll(/\W+/g, "-")}.png`), fullPage: true });
+      await page.screenshot({
+        path: join(SCREENSHOTS, `${label.replaceAll(/\W+/g, "-")}.png`),
+        fullPage: true,
+      });
   }
 }

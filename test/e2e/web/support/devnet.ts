@@ -79,7 +79,14 @@ export async function acceptedOrder(
   { maker = "max", qty = 1, terms = {} }: OrderOptions = {},
 ) {
   const client = await clientOf(maker);
-  const deal = { version, qty, terms, maker: await client.me(), currency: "EUR", unitPrice: Amount.of(2_000) };
+  const deal = {
+    version,
+    qty,
+    terms,
+    maker: await client.me(),
+    currency: "EUR",
+    unitPrice: Amount.of(2_000),
+  };
   const { order } = await placeOrder(await clientOf("cy"), deal);
   await acceptOrder(client, { order });
   return { order, path: `/orders/${idToText("ordr", order)}` };

@@ -13,9 +13,8 @@ import {
   DAY,
   type Found,
   fundAdvance,
-  type Order,
-  type WorkflowClient,
   idToText,
+  type Order,
   offerContract,
   openRecall,
   openReward,
@@ -30,6 +29,7 @@ import {
   rfqs,
   sealsOnUnits,
   versionFiles,
+  type WorkflowClient,
 } from "@touchmark/client";
 import { equalBytes, type Id, must } from "@touchmark/core";
 import type { Page } from "playwright-core";
@@ -112,11 +112,7 @@ export const CHANNEL_PAGES: readonly string[] = ["/channels/:channel"];
 
 /** Max borrows against an order that is then cancelled, which is the quickest way to an invoice. */
 async function financedOrder(version: Id<"vers">, actors: Actors) {
-  const [cy, max, financier] = await Promise.all([
-    actors.as("cy"),
-    actors.as("max"),
-    actors.as("financier"),
-  ]);
+  const [cy, max, financier] = await Promise.all([actors.as("cy"), actors.as("max"), actors.as("financier")]);
   const deal = { version, qty: 1, currency: "EUR", unitPrice: Amount.of(2_000), maker: await max.me() };
   const { order } = await placeOrder(cy, deal);
   await acceptOrder(max, { order });
@@ -147,7 +143,8 @@ function recordsFor(actors: Actors, cy: WorkflowClient, order: Found<"ordr", Ord
     id: () => idToText("ordr", order.id),
     unit: () => idToText("unit", unit),
     seal: async () => idToText("seal", must((await sealsOnUnits(cy, [unit]))[0], "a seal").seal),
-    rfq: async () => idToText("rfq", must((await cy.api.list(rfqs, { status: "AWARDED" })).items[0], "an RFQ").id),
+    rfq: async () =>
+      idToText("rfq", must((await cy.api.list(rfqs, { status: "AWARDED" })).items[0], "an RFQ").id),
     async file() {
       const content = (await versionFiles(cy, version)).find((it) => it.role === "content");
       return idToText("file", must(content, "a file").file);
@@ -166,14 +163,21 @@ function recordsFor(actors: Actors, cy: WorkflowClient, order: Found<"ordr", Ord
     },
     async reward() {
       const terms = { name: "Repairs", currency: "EUR", budget: amount, cap: amount, endsIn: DAY };
-      const { reward } = await openReward(cy, { ...terms, rates: [{ activity: "repair", amount }], attestors: [arbiter] });
+      const { reward } = await openReward(cy, {
+        ...terms,
+        rates: [{ activity: "repair", amount }],
+        attestors: [arbiter],
+      });
       return idToText("rwrd", reward);
     },
     async recall() {
       // No unit is made from this lot, so other tests see no recall.
       const sue = await actors.as("sue");
       const { lot } = await registerLot(sue, { material: "TPU", quantity: parseMeasurement("1kg") });
-      const { recall } = await openRecall(sue, { source: { kind: "lot", id: lot }, reason: "Wrong hardness" });
+      const { recall } = await openRecall(sue, {
+        source: { kind: "lot", id: lot },
+        reason: "Wrong hardness",
+      });
       return idToText("rcll", recall);
     },
     financedOrder: async () => (await financedOrder(version, actors)).financedOrder,
@@ -206,6 +210,7 @@ export async function demoPaths(actors: Actors): Promise<(pattern: string) => Pr
 export async function readPage(page: Page, path: string): Promise<string> {
   await goTo(page, path);
   await settled(page);
-  if (!path.endsWith("/unknown")) expect.soft(await page.locator("[role=alert]").allInnerTexts(), path).toEqual([]);
+  if (!path.endsWith("/unknown"))
+    expect.soft(await page.locator("[role=alert]").allInnerTexts(), path).toEqual([]);
   return await page.locator("main").innerText();
 }
