@@ -17,7 +17,9 @@ const SLOW_FILES = /\/e2e\/(?:faults\/|channels\/|web\/channels)/;
 class SlowFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const isSlow = (it: TestSpecification) => Number(SLOW_FILES.test(it.moduleId));
-    return (await super.sort(files)).toSorted((a, b) => isSlow(b) - isSlow(a));
+    // A worker restarts when its next file is in another project, so the files of a project stay together.
+    const projects = Map.groupBy(await super.sort(files), (it) => it.project.name);
+    return [...projects.values()].flatMap((it) => it.toSorted((a, b) => isSlow(b) - isSlow(a)));
   }
 }
 

@@ -12,7 +12,7 @@ import {
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Actors, existingDevnet } from "@touchmark/cli";
-import { inject } from "vitest";
+import { inject, vi } from "vitest";
 import { type RunOptions, type RunResult, TestUser } from "../../packages/cli/test/support/test-io.ts";
 import { claimPorts } from "./ports.ts";
 
@@ -26,6 +26,7 @@ type Access = "public" | "members";
 type NodeEnv = Readonly<Record<string, string>>;
 
 const POLL_INTERVAL_MS = 100;
+const NEW_BLOCK_TIMEOUT_MS = 120_000;
 const CONFIRMATIONS = ["y", "y", "y"];
 
 /** Splits a command line at spaces. Quotes keep a phrase together. */
@@ -200,6 +201,9 @@ export async function stoppedDevnet(
 export async function privateDevnet(...args: Parameters<typeof stoppedDevnet>): Promise<TestDevnet> {
   const devnet = await stoppedDevnet(...args);
   await devnet.start();
+  // A light client rejects the last block of a chain that was prepared minutes ago. The node soon adds a new one.
+  const { light } = await devnet.actors.as("alice");
+  await vi.waitFor(() => light.readHead(), { timeout: NEW_BLOCK_TIMEOUT_MS, interval: POLL_INTERVAL_MS });
   return devnet;
 }
 

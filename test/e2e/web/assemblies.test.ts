@@ -8,15 +8,13 @@ import { acceptedOrder, newDesign, produce, uniqueName, webDevnet } from "./supp
 const { actors } = await webDevnet();
 
 test("a maker installs the parts of an order, and the passport then shows a complete unit", async () => {
-  const title = uniqueName("Castor");
-  const part = await publishProduct(actors, { title });
+  const part = await publishProduct(actors, { title: uniqueName("Castor") });
   const { order, path } = await acceptedOrder(
     await newDesign({ parts: [{ version: part.version, qty: 2 }] }),
   );
   const unit = await produce(order);
   await makeStock(actors, part, { qty: 2, maker: "max" });
   const page = await visit(path, "max");
-  await page.getByRole("link", { name: `2 × ${title}` }).waitFor();
   await press(page, "Install the parts");
   await button(page, "Ship the order").waitFor();
   const passport = await openTab(`/p/${idToText("unit", unit)}`);

@@ -15,7 +15,7 @@ test("a rental is offered and accepted, and gives a right-of-use file that verif
   );
   const unit = must(units[0], "a unit");
   const page = await visit("/contracts/new", "mia");
-  await page.getByLabel("Product").selectOption({ label: must(serials[0], "a serial") });
+  await page.getByLabel("Product", { exact: true }).selectOption({ label: must(serials[0], "a serial") });
   await page.getByLabel("Customer").fill("cy");
   await page.getByLabel("Price per period").fill("12");
   await press(page, "Review the offer");

@@ -26,6 +26,7 @@ test("a new transaction appears live with its operation and block, and is not sh
   await card(page, "Summary").getByText("Verified in this browser").waitFor();
 
   await alterResponses(page, "**/v1/transactions/*", (it) => it.replaceAll('"amount":123', '"amount":999'));
+  await goTo(page, "/explorer");
   await search(page, hex);
   await page.getByRole("alert").getByText("Not verified").waitFor();
   expect(await page.locator("main").innerText()).not.toContain("9.99");

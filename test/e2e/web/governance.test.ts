@@ -94,10 +94,10 @@ test("the proposal form asks to sign exactly what was entered, and opens a propo
 
 test("a member votes against a proposal once, and a node cannot disguise the proposal", async () => {
   const operator = await clientOf("operator-0");
-  const [carol, ada] = [actors.account("carol"), actors.account("ada")];
+  const [bob, ada] = [actors.account("bob"), actors.account("ada")];
   const document = { name: "reasons.txt", source: bytesSource(Buffer.from(randomUUID())) };
   const { proposal } = await proposeSpending(operator, {
-    to: carol,
+    to: bob,
     amount: Amount.of(2),
     currency: "EUR",
     document,
@@ -111,11 +111,11 @@ test("a member votes against a proposal once, and a node cannot disguise the pro
   await card(page, "Your vote").getByText("You voted against.").waitFor();
   expect(await button(page, /^Vote/).count()).toBe(0);
 
-  const disguise = (text: string) => text.replaceAll(idToText("acct", carol), idToText("acct", ada));
+  const disguise = (text: string) => text.replaceAll(idToText("acct", bob), idToText("acct", ada));
   await alterResponses(page, "**/v1/proposals?*", disguise);
   await goTo(page, "/governance");
   await settled(page);
   expect(await page.locator(`a[href="${path}"]`).innerText()).toBe(
-    "Pay carol 0.02 EUR from the community fund",
+    "Pay bob 0.02 EUR from the community fund",
   );
 });

@@ -1,3 +1,4 @@
+import { chmodSync } from "node:fs";
 import {
   activeSessions,
   approveRegistration,
@@ -62,7 +63,9 @@ test("a newcomer joins and signs out, a damaged backup does not replace the key,
   await button(page, `Account menu for ${name}`).click();
   // The session revokes itself, so this needs no passphrase.
   await press(page, "Sign out");
-  const key = await readKeyFile(scratchFile("backup.json", backup), () => Promise.resolve(PASSPHRASE));
+  const file = scratchFile("backup.json", backup);
+  chmodSync(file, 0o600);
+  const key = await readKeyFile(file, () => Promise.resolve(PASSPHRASE));
   expect(await activeSessions(new WorkflowClient({ ...registrar.options, key: signerOf(key) }))).toEqual([]);
 
   await goTo(page, "/sign-in");

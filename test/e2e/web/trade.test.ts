@@ -52,7 +52,8 @@ test("a dispute's evidence is never rendered as markup, and the arbiter rules on
   await press(page, "Continue");
   await button(page, "Rule on the dispute").waitFor({ state: "detached" });
   expect((await (await clientOf("cy")).require(orders, order)).ruling?.ruling).toMatchObject({
-    winner: "buyer",
+    voidUnits: [expect.anything()],
+    feeOnBuyerBps: 0,
   });
 });
 

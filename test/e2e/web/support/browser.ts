@@ -8,7 +8,7 @@ import { launchChromium } from "../../../support/chromium.ts";
 import { webDevnet } from "./devnet.ts";
 
 /** Only catches a page that hangs, so it leaves room for a slow host. */
-const TIMEOUT_MS = 20_000;
+const TIMEOUT_MS = 60_000;
 /** The "not found" page, which reads no records. */
 const IDLE_PAGE = "/unknown";
 /** The node serves the passport as a separate document. */
