@@ -177,6 +177,7 @@ test("a channel's own node shows a passport only after a member signs in with it
   await page.getByLabel("Backup file").setInputFiles(join(devnet.home, "keys/mia.json"));
   await fill(page, NEW_PASSPHRASE_FIELDS);
   await button(page, "Continue").click();
-  await press(page, "Sign in");
+  await button(page, "Sign in").click();
+  await press(page, "Sign");
   await page.getByText(SERIAL).filter({ visible: true }).first().waitFor();
 });
