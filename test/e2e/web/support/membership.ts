@@ -18,7 +18,9 @@ export async function restoreKey(page: Page, file: string, limit: string): Promi
   await page.getByLabel("Backup file").setInputFiles(file);
   await fill(page, NEW_PASSPHRASE_FIELDS);
   await page.getByLabel("Spending limit in EUR").fill(limit);
-  await press(page, "Restore and sign in");
+  // The review opens only after the key has been encrypted.
+  await button(page, "Restore and sign in").click();
+  await press(page, "Sign");
 }
 
 /** From the next page load on, the node seems to belong to a real network. */
