@@ -18,9 +18,9 @@ import {
 import { must } from "@touchmark/core";
 import type { Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
-import { silentIo } from "../../support/channel-network.ts";
 import { privateDevnet } from "../../support/devnet.ts";
 import { sampleSize } from "../../support/sample-size.ts";
+import { silentIo } from "../channels/support/channel-network.ts";
 import { checkLayout, VIEWS } from "./support/accessibility.ts";
 import { alterResponses, goTo, openBrowser, recordRequests, settled } from "./support/browser.ts";
 import { button, card, fill, press, submitForm } from "./support/controls.ts";

@@ -97,7 +97,7 @@ export class ChannelNetwork {
   }
 }
 
-function silentIo(homeDirectory: string): Io {
+export function silentIo(homeDirectory: string): Io {
   const none = () => Promise.resolve(undefined);
   return {
     out: () => undefined,
