@@ -1,3 +1,4 @@
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
@@ -21,6 +22,13 @@ class SlowFilesFirst extends BaseSequencer {
     const projects = Map.groupBy(await super.sort(files), (it) => it.project.name);
     return [...projects.values()].flatMap((it) => it.toSorted((a, b) => isSlow(b) - isSlow(a)));
   }
+}
+
+/** The unit and simulator tests that have a larger size (test/support/sample-size.ts). */
+function sampledFiles(): string[] {
+  const root = import.meta.dirname;
+  const files = globSync([...UNIT, ...SIM], { cwd: root });
+  return [...new Set(files)].filter((it) => readFileSync(join(root, it), "utf8").includes("sampleSize("));
 }
 
 type Options = NonNullable<TestProjectInlineConfiguration["test"]>;
@@ -49,7 +57,9 @@ export default defineConfig({
     maxConcurrency: 4,
     sequence: { sequencer: SlowFilesFirst },
     server: { deps: { external: [NATIVE_SOURCES] } },
-    setupFiles: [join(import.meta.dirname, "test/support/bundled-workers.ts")],
+    setupFiles: ["bundled-workers.ts", "byte-equality.ts"].map((it) =>
+      join(import.meta.dirname, "test/support", it),
+    ),
     passWithNoTests: true,
     // A focused test would skip all others and still pass.
     allowOnly: false,
@@ -59,10 +69,9 @@ export default defineConfig({
       project("sim", 120_000, { include: SIM, exclude: [...INTEGRATION, LONG] }),
       project("integration", 600_000, { ...REAL_PROCESSES, include: INTEGRATION, exclude: [LONG, WEB] }),
       project("web", 300_000, { ...BROWSER, include: [WEB] }),
-      // The unit tests again, with the full sample sizes (test/support/sample-size.ts).
-      project("full", 600_000, {
-        include: UNIT,
-        exclude: [...SIM, ...INTEGRATION, LONG],
+      project("full", 900_000, {
+        include: sampledFiles(),
+        exclude: [...INTEGRATION, LONG],
         env: { TOUCHMARK_FULL_SAMPLES: "1" },
       }),
       project("long", 3_600_000, { ...REAL_PROCESSES, include: [`{packages,test}/${LONG}`], exclude: [WEB] }),

@@ -2,7 +2,9 @@ import { test } from "vitest";
 import { sampleSize } from "../support/sample-size.ts";
 import { expectDeterministicRoots } from "./determinism.ts";
 
-test.each([2, 4].slice(0, sampleSize({ quick: 1, full: 2 })))(
-  "L-1 L-12 T-11 T-12 random blocks give the same roots in memory, on disk and after a snapshot import, seed %i",
-  (seed) => expectDeterministicRoots({ seed, length: 150, share: 0.22, codes: ["EXPIRED"] }),
-);
+const BLOCKS = sampleSize({ quick: 150, full: 1_000 });
+/** A cache of one entry almost always misses. A cache of a million entries never evicts. */
+const CACHES = sampleSize({ quick: [100], full: [1, 100, 1_000_000] });
+
+test("L-1 L-12 T-11 T-12 random blocks give the same roots in memory, on disk and after a snapshot import", () =>
+  expectDeterministicRoots({ seed: 2, length: BLOCKS, share: 0.22, codes: ["EXPIRED"], caches: CACHES }));

@@ -12,9 +12,6 @@ import { CHAIN, type History, Ledger, makeHistory } from "./history.ts";
 import { importAll, SnapshotCopier } from "./snapshots.ts";
 import { openLevelStore, temporaryDirectory } from "./temporary.ts";
 
-/** A cache of one entry almost always misses. A cache of a million entries never evicts. */
-const CACHES = [1, 100, 1_000_000];
-
 const EVENTS = new Set(
   [...registry.operations, ...registry.timers].flatMap((it) => it.events.map((event) => event.name)),
 );
@@ -26,7 +23,7 @@ export interface HistoryOptions {
   readonly share: number;
   /** Refusal codes that the history must contain. */
   readonly codes: readonly RefusalCode[];
-  readonly caches?: readonly number[];
+  readonly caches: readonly number[];
 }
 
 /**
@@ -34,7 +31,7 @@ export interface HistoryOptions {
  * restarts, and whether the store was imported from a snapshot.
  */
 export async function expectDeterministicRoots(options: HistoryOptions): Promise<void> {
-  const { seed, length, share, codes, caches = CACHES } = options;
+  const { seed, length, share, codes, caches } = options;
   const prng = new Prng(seed);
   const history = makeHistory(seed, length);
   const { outcomes, events } = history;

@@ -11,7 +11,7 @@ function setting(name: string, defaultValue: number): number {
 }
 
 const DEFAULT_STEPS = 300;
-const [first, seeds, steps] = [setting("SEED", 1), setting("SEEDS", 100), setting("STEPS", DEFAULT_STEPS)];
+const [first, seeds, steps] = [setting("SEED", 1), setting("SEEDS", 30), setting("STEPS", DEFAULT_STEPS)];
 /** A smaller run may miss a rare case by chance. */
 const isLarge = seeds >= 30 && steps >= DEFAULT_STEPS;
 

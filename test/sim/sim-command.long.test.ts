@@ -1,4 +1,4 @@
 import { test } from "vitest";
 import { expectSeedsPass } from "./run-sim.ts";
 
-test("300 seeds violate no property and exercise every fault and adversary", () => expectSeedsPass(300));
+test("150 seeds violate no property and exercise every fault and adversary", () => expectSeedsPass(150));

@@ -1,4 +1,7 @@
-/** Chooses the size of a test: `quick` under `pnpm test`, and `full` under `pnpm test:long`. */
+/**
+ * Chooses the size of a test: `quick` under `pnpm test`, and `full` under `pnpm test:long`. A unit or simulator test
+ * must call it in the test file itself, because the project `full` runs only the files that do.
+ */
 export function sampleSize<T>({ quick, full }: { readonly quick: T; readonly full: T }): T {
   return process.env["TOUCHMARK_FULL_SAMPLES"] === "1" ? full : quick;
 }

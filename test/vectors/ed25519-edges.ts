@@ -207,18 +207,6 @@ function formCases(): SignatureCase[] {
   ];
 }
 
-export function ed25519Edges(): readonly SignatureCase[] {
-  return [
-    ...ordinaryCases(),
-    ...smallOrderCases(),
-    ...mixedOrderCases(),
-    ...nonCanonicalCases(),
-    ...offCurveCases(),
-    ...scalarCases(),
-    ...formCases(),
-  ];
-}
-
 /** A key for each torsion component, and whether the registration check must accept it. */
 export function keysByTorsion(): readonly {
   readonly publicKey: Uint8Array;
@@ -229,3 +217,13 @@ export function keysByTorsion(): readonly {
     ...allEncodings(torsion).map((publicKey) => ({ publicKey, isPrimeOrder: false })),
   ]);
 }
+
+export const ED25519_EDGES: readonly SignatureCase[] = [
+  ...ordinaryCases(),
+  ...smallOrderCases(),
+  ...mixedOrderCases(),
+  ...nonCanonicalCases(),
+  ...offCurveCases(),
+  ...scalarCases(),
+  ...formCases(),
+];

@@ -3,9 +3,9 @@ import { nativeVerifier } from "@touchmark/core/native";
 import { describe, expect, test } from "vitest";
 import { readDer } from "./der.ts";
 import { derEdges } from "./der-edges.ts";
-import { ed25519Edges } from "./ed25519-edges.ts";
+import { ED25519_EDGES } from "./ed25519-edges.ts";
 import { createOracle, type Deviations } from "./oracle.ts";
-import { p256Edges } from "./p256-edges.ts";
+import { P256_EDGES } from "./p256-edges.ts";
 import { type Implementation, implementation, runSource, type Source } from "./suite.ts";
 
 /**
@@ -13,8 +13,8 @@ import { type Implementation, implementation, runSource, type Source } from "./s
  * alone must detect it, both as a wrong result and as a disagreement with a correct verifier.
  */
 const REFERENCE = implementation("right", nativeVerifier);
-const ED25519: Source = { name: "Ed25519 edge cases", cases: ed25519Edges() };
-const P256: Source = { name: "P-256 edge cases", cases: p256Edges() };
+const ED25519: Source = { name: "Ed25519 edge cases", cases: ED25519_EDGES };
+const P256: Source = { name: "P-256 edge cases", cases: P256_EDGES };
 const DER: Source = { name: "DER edge cases", cases: derEdges() };
 
 function expectCaught(wrong: Implementation, source: Source, pattern: RegExp): void {

@@ -21,6 +21,19 @@ export interface Deviations {
 
 const { TORSION } = edwards;
 
+/** Remembers a result that no deviation changes. The suite verifies each item many times, and bigints are slow. */
+function oncePerItem<T>(): (item: SignedItem, compute: () => T) => T {
+  const results = new WeakMap<SignedItem, T>();
+  return (item, compute) => {
+    const result = results.get(item) ?? compute();
+    results.set(item, result);
+    return result;
+  };
+}
+
+const ed25519Point = oncePerItem<edwards.EdwardsPoint>();
+const p256Point = oncePerItem<weierstrass.WeierstrassPoint>();
+
 function sha512(...parts: readonly Uint8Array[]): Uint8Array {
   const hash = createHash("sha512");
   for (const part of parts) hash.update(part);
@@ -71,7 +84,9 @@ function verifyEd25519(item: SignedItem, deviations: Deviations): boolean {
   if (key === undefined || r === undefined || !checkKey(key, publicKey, deviations)) return false;
   if (s >= edwards.ORDER && deviations.reducesS !== true) return false;
   const challenge = ed25519Challenge(encodedR, publicKey, message);
-  const computed = edwards.multiplyBoth(s % edwards.ORDER, edwards.BASE, challenge, edwards.negate(key));
+  const computed = ed25519Point(item, () =>
+    edwards.multiplyBoth(s % edwards.ORDER, edwards.BASE, challenge, edwards.negate(key)),
+  );
   return checkR(computed, r, encodedR, deviations);
 }
 
@@ -99,9 +114,11 @@ function verifyP256(item: SignedItem, deviations: Deviations): boolean {
   if (r < 1n || r >= ORDER || s < 1n || s >= ORDER) return false;
   if (deviations.refusesHighS === true && 2n * s > ORDER) return false;
   const w = edwards.inverse(s, ORDER);
-  const point = weierstrass.add(
-    weierstrass.multiply(p256MessageScalar(item.message) * w, weierstrass.BASE),
-    weierstrass.multiply(r * w, key),
+  const point = p256Point(item, () =>
+    weierstrass.add(
+      weierstrass.multiply(p256MessageScalar(item.message) * w, weierstrass.BASE),
+      weierstrass.multiply(r * w, key),
+    ),
   );
   return point.z !== 0n && weierstrass.toAffine(point).x % ORDER === r;
 }

@@ -176,17 +176,6 @@ function lengthCases(): SignatureCase[] {
   ];
 }
 
-export function p256Edges(): readonly SignatureCase[] {
-  return [
-    ...ordinaryCases(),
-    ...rangeCases(),
-    ...smallScalarCases(),
-    ...meetingCases(),
-    ...keyCases(),
-    ...lengthCases(),
-  ];
-}
-
 /** Valid signatures that cover each form of DER integer: padded, full length and short. */
 export function validForDer(): readonly SignedItem[] {
   const { key, r, s } = sign(MESSAGE);
@@ -204,3 +193,12 @@ export function validForDer(): readonly SignedItem[] {
     smallScalarSignature(),
   ];
 }
+
+export const P256_EDGES: readonly SignatureCase[] = [
+  ...ordinaryCases(),
+  ...rangeCases(),
+  ...smallScalarCases(),
+  ...meetingCases(),
+  ...keyCases(),
+  ...lengthCases(),
+];

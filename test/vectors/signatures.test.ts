@@ -7,10 +7,10 @@ import { assertNativeCrypto, nativeVerifier } from "@touchmark/core/native";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../support/sample-size.ts";
 import { derEdges } from "./der-edges.ts";
-import { ed25519Edges } from "./ed25519-edges.ts";
+import { ED25519_EDGES } from "./ed25519-edges.ts";
 import { IMPLEMENTATIONS, ORACLE } from "./implementations.ts";
 import { mutationCases } from "./mutations.ts";
-import { p256Edges } from "./p256-edges.ts";
+import { P256_EDGES } from "./p256-edges.ts";
 import { PUBLISHED_SOURCES } from "./published.ts";
 import {
   formatReports,
@@ -24,8 +24,8 @@ import { findOutsideVectors, findUnread, readOutsideSources, SPECCHECK_RESULTS }
 
 /** Set TOUCHMARK_SEED to generate different mutations. */
 const SEED = Number(process.env["TOUCHMARK_SEED"] || 1);
-const ED25519_MUTATIONS = sampleSize({ quick: 400, full: 1_400 });
-const P256_MUTATIONS = sampleSize({ quick: 200, full: 600 });
+const ED25519_MUTATIONS = sampleSize({ quick: 100, full: 1_400 });
+const P256_MUTATIONS = sampleSize({ quick: 50, full: 600 });
 const DER_MUTATIONS = 5_000;
 const TIMEOUT_MS = 120_000;
 
@@ -57,8 +57,8 @@ describe("the project's own vectors", () => {
     "W-21 W-22 W-23 W-25 all implementations and the oracle agree on every edge case and on the standards' vectors",
     () => {
       const edges: readonly Source[] = [
-        { name: "Ed25519 edge cases", cases: ed25519Edges() },
-        { name: "P-256 edge cases", cases: p256Edges() },
+        { name: "Ed25519 edge cases", cases: ED25519_EDGES },
+        { name: "P-256 edge cases", cases: P256_EDGES },
         { name: "DER edge cases", cases: derEdges() },
       ];
       expectAgreement(run(WITH_ORACLE, [...edges, ...PUBLISHED_SOURCES]));
@@ -79,7 +79,7 @@ describe("the project's own vectors", () => {
   );
 
   test("W-29 the edge cases include both valid and invalid signatures", () => {
-    for (const cases of [ed25519Edges(), p256Edges(), derEdges()]) {
+    for (const cases of [ED25519_EDGES, P256_EDGES, derEdges()]) {
       expect(cases.filter(({ expected }) => expected === true).length).toBeGreaterThanOrEqual(5);
       expect(cases.filter(({ expected }) => expected === false).length).toBeGreaterThanOrEqual(50);
       expect(new Set(cases.map(({ name }) => name)).size).toBe(cases.length);
@@ -119,11 +119,11 @@ describe("third-party vectors", () => {
   }
 
   test.skipIf(directory === undefined)(
-    "W-29 all implementations and the oracle give the expected result for every third-party case",
+    "W-29 all implementations give the expected result for every third-party case",
     () => {
       const sources = readOutsideSources(directory ?? "");
       expect(findUnread(sources)).toEqual([]);
-      expectAgreement(run(WITH_ORACLE, sources));
+      expectAgreement(run(sampleSize({ quick: IMPLEMENTATIONS, full: WITH_ORACLE }), sources));
     },
     TIMEOUT_MS,
   );

@@ -2,7 +2,9 @@ import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { operationTexts } from "@touchmark/client";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { subcommand } from "../src/common/flags.ts";
 import { EXIT } from "../src/index.ts";
+import { helpOf, parser } from "./support/parser.ts";
 import { ACCOUNT } from "./support/stub-api.ts";
 import { TestUser } from "./support/test-io.ts";
 
@@ -125,13 +127,13 @@ describe("N-92 operations and transactions", () => {
 
   test("N-92 every operation has a command and appears in op list", async () => {
     const listed = (await user.run("op", "list")).out;
+    const op = subcommand(parser(), "op");
     for (const { name, fields } of operationTexts()) {
       expect(listed).toContain(name);
-      const help = await user.run("op", ...name.split("."), "--help");
-      expect(help.code, name).toBe(EXIT.ok);
+      const help = helpOf(name.split(".").reduce(subcommand, op));
       for (const field of fields) {
         const flag = field.name.replaceAll(/[A-Z]/g, (it) => `-${it.toLowerCase()}`);
-        expect(help.out).toContain(`--${flag === "channel" ? "channel-id" : flag} <value>`);
+        expect(help).toContain(`--${flag === "channel" ? "channel-id" : flag} <value>`);
       }
     }
   });

@@ -19,3 +19,10 @@ export function parser(): Command {
   }
   return program;
 }
+
+/** The text that --help prints. Unlike `helpInformation`, it includes the examples. */
+export function helpOf(command: Command): string {
+  const parts: string[] = [];
+  command.configureOutput({ writeOut: (text) => parts.push(text) }).outputHelp();
+  return parts.join("");
+}

@@ -5,17 +5,17 @@ import {
   hexToBytes,
   must,
   Nanos,
-  portableHasher,
   Seq,
   toDigest,
   toTxid,
 } from "@touchmark/core";
+import { nativeHasher } from "@touchmark/core/native";
 import type { LaneAdvance, OrderPoint, SightedBatch } from "../../src/order/point.ts";
 import type { TransactionRecord, TransactionTable } from "../../src/order/transaction-table.ts";
 import { isValidatorKey, type ValidatorKey } from "../../src/protocol/committee.ts";
 
 /** Helpers for building cuts by hand in the order tests. */
-export const hasher: Hasher = portableHasher;
+export const hasher: Hasher = nativeHasher;
 
 /** Derives 32 deterministic bytes from a name. */
 export function hashName(name: string): Uint8Array {

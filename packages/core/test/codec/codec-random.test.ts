@@ -5,7 +5,7 @@ import { drawEnvelope, drawShape, sampleSchemas } from "./sample-schemas.ts";
 
 /** W-6: the limit on decoding steps per input byte. */
 const STEPS_PER_BYTE_MAX = 8;
-const INPUTS = sampleSize({ quick: 250_000, full: 1_000_000 });
+const INPUTS = sampleSize({ quick: 50_000, full: 1_000_000 });
 /** Set TOUCHMARK_SEED to generate different inputs. */
 const SEED = Number(process.env["TOUCHMARK_SEED"] || 1);
 

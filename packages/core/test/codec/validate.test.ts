@@ -1,12 +1,13 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { drawEnvelope, sampleSchemas } from "./sample-schemas.ts";
 
 const { binary, boolean, integer, list, optional, text, tuple, variant, where } = core;
 
 /** Set TOUCHMARK_SEED to generate different values. */
 const SEED = Number(process.env["TOUCHMARK_SEED"] || 1);
-const INPUTS = 30_000;
+const INPUTS = sampleSize({ quick: 8_000, full: 100_000 });
 
 const flag = tuple({ a: boolean });
 const flags = list(optional(boolean), 0, 9);

@@ -166,7 +166,6 @@ async function init(run: Invocation, flags: InitFlags, command: Command): Promis
 }
 
 async function start(run: Invocation, command: Command, options: NodeOptions): Promise<void> {
-  limitHeapGrowth();
   const { io } = run;
   const passphrase = () => run.requirePassphrase();
   const home = await openHome(run.home, { flags: settingsOf(command), env: io.env, passphrase });
@@ -456,5 +455,7 @@ export async function runNodeMain(options: NodeOptions = {}): Promise<void> {
       onParentExit(stop);
     },
   };
+  // The limits apply to the whole process, so a caller of `runNode` does not get them.
+  if (process.argv.includes("start")) limitHeapGrowth();
   process.exitCode = await runNode(process.argv.slice(2), io, options);
 }

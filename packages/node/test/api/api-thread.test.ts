@@ -6,8 +6,9 @@ import { ApiThread } from "../../src/api/api-thread.ts";
 import { API_LIMITS } from "../../src/api/limits.ts";
 import type { NodeLink } from "../../src/api/node-link.ts";
 import { finalityOf } from "../execution/test-chain.ts";
-import { Driver, temporaryDirectory } from "../execution/threads.ts";
+import { temporaryDirectory } from "../execution/threads.ts";
 import { testFileSettings } from "../files/settings.ts";
+import { openExecutor } from "./executor.ts";
 import { FeedClient } from "./feed-client.ts";
 import { call, GENESIS, hexTxid, payment, post, problem, TestLoop } from "./node.ts";
 
@@ -43,7 +44,7 @@ function ledgerOf({ builder }: TestLoop) {
 
 async function start(overrides: Partial<NodeLink> = {}): Promise<Started> {
   const path = join(temporaryDirectory(), "chain");
-  const loop = new TestLoop(await Driver.start({ path, genesis: GENESIS }));
+  const loop = new TestLoop(await openExecutor({ path, genesis: GENESIS }));
   const errors: string[] = [];
   const thread = await ApiThread.start({
     path,
@@ -60,7 +61,7 @@ async function start(overrides: Partial<NodeLink> = {}): Promise<Started> {
   });
   onTestFinished(() => thread.close());
   loop.final = (height, block) => {
-    const { stateRoot } = must(loop.driver.thread.reader.outcome(height), "an outcome");
+    const { stateRoot } = loop.executor.store.outcome(height);
     thread.final(height, finalityOf(block, stateRoot));
     return Promise.resolve();
   };
@@ -125,7 +126,7 @@ test("N-70 start fails with a specific code when the port is in use or the datab
   const address = occupant.address();
   const port = typeof address === "object" && address !== null ? address.port : 0;
   const path = join(temporaryDirectory(), "chain");
-  const loop = new TestLoop(await Driver.start({ path, genesis: GENESIS }));
+  const loop = new TestLoop(await openExecutor({ path, genesis: GENESIS }));
   const options = {
     finalHeight: Height.of(0),
     access: "public" as const,

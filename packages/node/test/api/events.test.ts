@@ -1,6 +1,7 @@
 import { PassThrough, Writable } from "node:stream";
 import { Amount, addNanos, Height, SECOND } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { EventFeed } from "../../src/api/event-feed.ts";
 import { API_LIMITS } from "../../src/api/limits.ts";
 import type { ChainReader } from "../../src/execution/chain-reader.ts";
@@ -10,10 +11,8 @@ import { advanceTime, call, EUR, hexTxid, payment, problem, startNode } from "./
 
 const CLIENT = { address: "192.0.2.7", viewer: { canSeeEvent: () => true }, isAllowed: () => true };
 
-test("N-73 subscribers that reconnect at random receive each of 5,000 events exactly once", {
-  timeout: 60_000,
-}, async () => {
-  await readAllWithDisconnects(5_000, 3, 7);
+test("N-73 subscribers that reconnect at random receive each event exactly once", async () => {
+  await readAllWithDisconnects(sampleSize({ quick: 5_000, full: 50_000 }), 3, 7);
 });
 
 test("N-73 an event carries its cursor, its time and the transaction or timer that caused it", async () => {

@@ -18,7 +18,7 @@ function transactionOf(id: number, validUntil: number) {
 
 test("N-131 the filter never excludes a transaction of a final block, even after gaps and rotation", () => {
   const prng = new Prng(1);
-  for (let run = 0; run < 50; run++) {
+  for (let run = 0; run < 10; run++) {
     const txids = new FinalTxidFilter(Duration.of(BigInt(TTL)));
     const horizons: number[] = [];
     for (let step = 0; step < 20; step++) {

@@ -71,7 +71,7 @@ export async function plant(
   receipts: readonly Receipt[] = [],
 ): Promise<void> {
   // An unflushed write to the same key would hide the planted one.
-  await loop.driver.durable();
+  loop.executor.store.flush();
   const db = await attachLevel(path);
   const writes = unpack(pack([...entries, ...linkWrites(receipts)], true));
   await db.batch(writes.map(({ key, value }) => ({ type: "put", key, value: must(value, "a value") })));

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import type { SubmitResult } from "@touchmark/consensus";
 import {
   addNanos,
@@ -23,6 +24,7 @@ import { startMetricsServer } from "../../src/api/metrics-server.ts";
 import type { NodeLink, NodeStatus, ValidatorClocks } from "../../src/api/node-link.ts";
 import { ApiServer } from "../../src/api/server.ts";
 import type { WebSettings } from "../../src/api/web-app.ts";
+import type { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
 import type { EntryProof } from "../../src/execution/executor-thread.ts";
 import type { FileSettings } from "../../src/files/file-settings.ts";
@@ -36,9 +38,10 @@ import {
   keyOf,
   validatorName,
 } from "../execution/test-chain.ts";
-import { Driver, type OnFinished, temporaryDirectory } from "../execution/threads.ts";
+import { type OnFinished, temporaryDirectory } from "../execution/threads.ts";
 import { testFileSettings } from "../files/settings.ts";
 import { lazyIndex } from "../indexer/lazy-index.ts";
+import { openExecutor } from "./executor.ts";
 
 const LOCAL = { host: "127.0.0.1", port: 0 } as const;
 const envelope = envelopeSchema(registry);
@@ -49,7 +52,7 @@ export const EUR = "EUR";
 /** Stands in for the consensus thread. Submitted transactions wait until the test puts them in a block. */
 export class TestLoop implements NodeLink {
   readonly builder: ChainBuilder;
-  readonly driver: Driver;
+  readonly executor: BlockExecutor;
   readonly waiting = new Map<string, Uint8Array>();
   /** Overrides the result of submissions. */
   submitOverride: ((bytes: Uint8Array) => SubmitResult | undefined) | undefined;
@@ -58,9 +61,9 @@ export class TestLoop implements NodeLink {
   submissions = 0;
   final: (height: Height, block: FullBlock) => Promise<void> = () => Promise.resolve();
 
-  constructor(driver: Driver, builder = new ChainBuilder(GENESIS)) {
+  constructor(executor: BlockExecutor, builder = new ChainBuilder(GENESIS)) {
     this.builder = builder;
-    this.driver = driver;
+    this.executor = executor;
   }
 
   submit(transactions: readonly HashedTransaction[]): Promise<readonly SubmitResult[]> {
@@ -143,7 +146,7 @@ export class TestLoop implements NodeLink {
   }
 
   prove(key: Uint8Array): Promise<EntryProof> {
-    return this.driver.thread.prove(key);
+    return new Promise((resolve) => resolve(this.executor.prove(key)));
   }
 
   proveAll(keys: readonly Uint8Array[]): Promise<readonly EntryProof[]> {
@@ -165,8 +168,10 @@ export class TestLoop implements NodeLink {
     return block.block.height;
   }
 
-  async execute(block: FullBlock): Promise<void> {
-    await this.driver.runOne(block);
+  async execute({ block, bodies }: FullBlock): Promise<void> {
+    // The server handles its pending input first, as it would while another thread executes.
+    await setImmediate();
+    this.executor.execute(block, bodies, block.isCheckpoint);
   }
 
   private respond<T>(value: T): Promise<T> {
@@ -215,8 +220,8 @@ export async function startNode({
 }: TestNodeOptions = {}): Promise<TestNode> {
   const limits = { ...API_LIMITS, ...limitOverrides };
   const path = join(temporaryDirectory(onFinished), "chain");
-  const driver = await Driver.start({ path, genesis, keepsHistory, ...(secret && { secret }) }, onFinished);
-  const loop = new TestLoop(driver, new ChainBuilder(genesis, secret));
+  const executor = await openExecutor({ path, genesis, keepsHistory, ...(secret && { secret }) }, onFinished);
+  const loop = new TestLoop(executor, new ChainBuilder(genesis, secret));
   const { builder } = loop;
   await loop.commit(builder.funding(builder.nextTime));
   for (const bodies of blocks?.(builder) ?? []) await loop.commit(bodies);

@@ -1,8 +1,19 @@
 import { proofResponse } from "@touchmark/client";
-import { bytesToHex, fromJson, hexToBytes, idToText, isRejection, must, Nanos } from "@touchmark/core";
+import { laneBatch } from "@touchmark/consensus";
+import {
+  bytesToHex,
+  encode,
+  fromJson,
+  hexToBytes,
+  idToText,
+  isRejection,
+  must,
+  Nanos,
+} from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { balances, participants, storeKey, toStateRoot, verifyProof } from "@touchmark/state";
 import { expect, test } from "vitest";
+import { laneHeaderOf } from "../../src/execution/lane-history.ts";
 import { archivedOf, batchOf, keyOf, START, validatorName } from "../execution/test-chain.ts";
 import { call, EUR, hexTxid, payment, problem, startNode, type TestResponse, txidOf } from "./node.ts";
 
@@ -26,8 +37,12 @@ test("N-70 a transaction response has its position, timestamps, events and signe
   const batches = [2, 0, 1].map((index) =>
     batchOf(index, 1, [{ txid: txidOf(bytes), timestamp: timestampOf(index) }]),
   );
-  loop.driver.thread.archive(archivedOf(block, batches));
-  await loop.driver.durable();
+  const archived = archivedOf(block, batches);
+  loop.executor.store.storeFinality(archived.finality);
+  loop.executor.store.archive(
+    laneHeaderOf(archived),
+    batches.map((it) => encode(laneBatch, it)),
+  );
   const { height, transactions } = block.block;
   expect((await call(url, `/v1/transactions/${hexTxid(bytes)}`)).body).toEqual({
     txid: hexTxid(bytes),

@@ -10,7 +10,7 @@ import { ChainReader } from "../../src/execution/chain-reader.ts";
 import { serveHistory } from "../../src/execution/history-protocol.ts";
 import { Wal } from "../../src/storage/wal/wal.ts";
 import { call, GENESIS, hexTxid, post, TestLoop, type TestResponse } from "../api/node.ts";
-import { type Driver, temporaryDirectory } from "../execution/threads.ts";
+import { temporaryDirectory } from "../execution/threads.ts";
 import { testFileSettings } from "../files/settings.ts";
 import { type CertifiedChain, copyHome } from "./certified-chain.ts";
 
@@ -39,8 +39,7 @@ export async function openNode(home: string): Promise<OpenNode> {
     closers.push(() => wal.close());
     const chain = await ChainReader.open(paths.chain);
     closers.push(() => chain.close());
-    const link = new TestLoop({} as Driver);
-    link.prove = (key) => new Promise((resolve) => resolve(executor.prove(key)));
+    const link = new TestLoop(executor);
     link.submitOverride = () => ({ status: "rejected", code: "OUTSIDE_WINDOW" });
     const server = await ApiServer.start({
       ...{ access: "public", ledger: executor.start.chain, files: testFileSettings(), hasher: nativeHasher },

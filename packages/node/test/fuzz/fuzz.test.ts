@@ -1,9 +1,10 @@
 import { assert } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { fuzz, type Target } from "./fuzz.ts";
 import { TARGETS } from "./targets.ts";
 
-const CASES = 400;
+const CASES = sampleSize({ quick: 200, full: 4_000 });
 
 test.each(TARGETS.map((target) => [target.name, target] as const))(
   "N-104 %s accepts or rejects every input without throwing",

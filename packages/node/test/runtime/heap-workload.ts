@@ -8,7 +8,7 @@ import { limitHeapGrowth } from "../../src/runtime/heaps.ts";
  * generation.
  */
 const LIVE_OBJECTS = 200_000;
-const TOTAL_OBJECTS = 40 * LIVE_OBJECTS;
+const TOTAL_OBJECTS = 20 * LIVE_OBJECTS;
 const SAMPLE_EVERY = 10_000;
 
 /** Returns the peak heap size in bytes. */

@@ -1,7 +1,10 @@
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { catchUpTests, wipeTests } from "./catch-up.ts";
 import { range } from "./plans.ts";
 
-// The long test also runs the slower cases.
-catchUpTests(200, 1);
+catchUpTests(
+  sampleSize({ quick: 200, full: 1_000 }),
+  sampleSize({ quick: 1, full: Number.POSITIVE_INFINITY }),
+);
 // Regression: seed 79 once sent a FINAL that was in the restored WAL but had never been sent before.
-wipeTests([...range(5), 79]);
+wipeTests([...range(sampleSize({ quick: 2, full: 79 })), 79]);

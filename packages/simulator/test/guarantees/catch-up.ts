@@ -99,7 +99,7 @@ const RATE_SHARE = 0.9;
 /** Dead leaders slow the chain, so the host misses fewer heights than planned. */
 const MISSED_SHARE = 0.75;
 
-export function catchUpTests(heights: number, caseCount = CASES.length): void {
+export function catchUpTests(heights: number, caseCount: number): void {
   test.each(CASES.slice(0, caseCount))(
     `Y-1 a validator$name that was down for ${heights} heights catches up without slowing the others`,
     (testCase) => {

@@ -1,3 +1,4 @@
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { longAbsenceTests } from "./long-absence.ts";
 
-longAbsenceTests(1);
+longAbsenceTests(sampleSize({ quick: 1, full: 24 }));

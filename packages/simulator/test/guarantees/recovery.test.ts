@@ -1,4 +1,5 @@
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { recoveryTests } from "./recovery.ts";
 
 // View timeouts reach their cap after 61 s.
-recoveryTests(4);
+recoveryTests(sampleSize({ quick: 4, full: 30 }));

@@ -1,12 +1,13 @@
 import { must } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { SECONDS } from "../../src/world/time.ts";
 import { expectBlockSync, JOINER, LAST, lateJoinerPlan, offlinePlan, recordHost } from "./sync.ts";
 
 const SMALL = { snapshotEvery: 10, retainedHeights: 12 };
 
-test("Y-1 a validator that was down for 60 heights catches up through block sync and votes again", () => {
-  expectBlockSync(60);
+test("Y-1 a validator that was down for many heights catches up through block sync and votes again", () => {
+  expectBlockSync(sampleSize({ quick: 60, full: 1_000 }));
 });
 
 test("Y-1 a validator that was down for longer than blocks are retained adopts a snapshot and votes again", () => {

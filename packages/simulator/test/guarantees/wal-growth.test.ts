@@ -1,12 +1,14 @@
 import { laneBatch, type Params } from "@touchmark/consensus";
 import { encode, must } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import type { Fault, Plan } from "../../src/plan/plan.ts";
+import { randomPlan } from "../../src/plan/random-plan.ts";
 import { Cluster } from "../../src/run/cluster.ts";
 import type { RunEvent } from "../../src/world/events.ts";
 import { MILLIS, SECONDS } from "../../src/world/time.ts";
 import { adversaries, FLOOD } from "./lane-flood.ts";
-import { byzantinePlan, runChecked, touchmark } from "./plans.ts";
+import { byzantinePlan, range, runChecked, touchmark } from "./plans.ts";
 
 const SNAPSHOT_BYTES = 32 * 1_024;
 const TRANSACTIONS = 60;
@@ -63,3 +65,14 @@ test("S-8 a host that restarts or adopts a snapshot during a flood agrees on lat
   expect(new Set(blocks.map((it) => it.height)).size).toBeLessThan(expected.size - 10);
   expect(events.some((it) => it.kind === "adopted" && it.host === 1)).toBe(true);
 });
+
+test.each(range(sampleSize({ quick: 1, full: 50 })))(
+  "S-8 seed %i stays safe and live with a flooding lane and random faults",
+  (seed) => {
+    const plan = randomPlan(seed, { epochs: true, adversary: FLOOD, validators: 4 });
+    // The shortest retention, so that hosts that fall behind need the snapshots of early checkpoints.
+    const retainedHeights = Math.max(2 * plan.params.window, plan.params.snapshotEvery);
+    const params = { ...plan.params, snapshotBytes: 32 * 1_024, retainedHeights };
+    expect(runChecked({ ...plan, params }, { adversaries }).violations).toEqual([]);
+  },
+);

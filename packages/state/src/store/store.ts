@@ -63,7 +63,10 @@ export class MemoryStore implements SnapshotStore, PinnedReader {
     const prefix = bytesToKey(numberPrefix(number));
     const start = bytesToKey(from);
     // These strings compare in the same order as the bytes they encode.
-    const found = [...this.values].filter(([key]) => key.startsWith(prefix) && key >= start);
+    const found: [key: string, value: Uint8Array][] = [];
+    this.values.forEach((value, key) => {
+      if (key >= start && key.startsWith(prefix)) found.push([key, value]);
+    });
     found.sort(([a], [b]) => (a < b ? -1 : 1));
     return found.map(([key, value]) => ({ key: keyToBytes(key), value }));
   }

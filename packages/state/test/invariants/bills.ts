@@ -6,7 +6,7 @@ import { orders } from "../../src/records/orders.ts";
 import { rfqs } from "../../src/records/rfqs.ts";
 import { units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
-import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
 
 function hexOf(id: Uint8Array | undefined): string {
   return id === undefined ? "none" : bytesToHex(id);

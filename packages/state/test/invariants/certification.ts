@@ -14,7 +14,7 @@ import {
 import { machines, participants } from "../../src/records/identity.ts";
 import { lots } from "../../src/records/materials.ts";
 import type { Keyspace } from "../../src/store/keyspace.ts";
-import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Describes a broken invariant and the record that breaks it. */
 type Violation = string;

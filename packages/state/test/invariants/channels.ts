@@ -15,7 +15,7 @@ import {
 import { participants } from "../../src/records/identity.ts";
 import { currencies } from "../../src/records/payments.ts";
 import { SINGLETON_KEY, type StateView } from "../../src/store/keyspace.ts";
-import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
 
 type Problem = string | false;
 

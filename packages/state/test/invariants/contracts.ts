@@ -5,7 +5,7 @@ import { type Contract, contractStatements, contracts, rightsOfUse } from "../..
 import { holds } from "../../src/records/payments.ts";
 import { units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
-import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** The timer that ends each status of an open contract. */
 export const CONTRACT_TIMERS: Readonly<Partial<Record<Contract["status"], string>>> = {

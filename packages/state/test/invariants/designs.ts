@@ -13,7 +13,7 @@ import { kitSettings, kits, settingsAuthors } from "../../src/records/kits.ts";
 import { licences } from "../../src/records/licences.ts";
 import { holds } from "../../src/records/payments.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
-import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Checks D-1 to D-10. */
 export function designViolations(reader: Reader): readonly string[] {

@@ -9,7 +9,7 @@ import { lots } from "../../src/records/materials.ts";
 import { orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
 import { units } from "../../src/records/units.ts";
-import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
 
 class Sums {
   private readonly sums = new Map<string, bigint>();

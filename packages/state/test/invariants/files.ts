@@ -17,7 +17,7 @@ import {
   storedFiles,
 } from "../../src/records/files.ts";
 import { holds } from "../../src/records/payments.ts";
-import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Checks F-1, F-4, F-6, F-7 and F-9. */
 export function fileViolations(reader: Reader): readonly string[] {

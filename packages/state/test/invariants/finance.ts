@@ -12,7 +12,7 @@ import {
 import { orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
-import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
 
 function isOwed({ status }: Invoice): boolean {
   return status === "OPEN" || status === "DEFAULTED";

@@ -11,7 +11,7 @@ import { isVetoed } from "../../src/modules/governance/proposals.ts";
 import { VALIDATORS_MAX } from "../../src/records/engine.ts";
 import { memberVotes, openProposalKey, openProposals, proposals } from "../../src/records/governance.ts";
 import { keys, participants } from "../../src/records/identity.ts";
-import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
 
 type Violation = string;
 

@@ -8,7 +8,7 @@ import {
   lotGtins,
   unitGtins,
 } from "../../src/records/gtins.ts";
-import { type Reader, readAll } from "../../src/store/store.ts";
+import { type Reader, readAll } from "./reader.ts";
 
 const PREFIX_DIGITS_MIN = 4;
 

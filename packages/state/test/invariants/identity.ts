@@ -15,7 +15,7 @@ import {
 } from "../../src/records/identity.ts";
 import { balances } from "../../src/records/payments.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
-import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Describes a broken invariant and the record that breaks it. */
 type Violation = string;

@@ -3,7 +3,7 @@ import { bytesToHex, bytesToKey } from "@touchmark/core";
 import { certificates, programmes } from "../../src/records/certification.ts";
 import { participants } from "../../src/records/identity.ts";
 import { type Lot, lots } from "../../src/records/materials.ts";
-import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Describes a broken invariant and the record that breaks it. */
 type Violation = string;

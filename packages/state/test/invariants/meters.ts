@@ -14,7 +14,7 @@ import {
 } from "../../src/records/meters.ts";
 import { units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
-import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
 
 export function meterViolations(reader: Reader): readonly string[] {
   const view = viewOf(reader);

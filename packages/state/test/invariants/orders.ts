@@ -7,7 +7,7 @@ import { type Order, offers, orderBonuses, orderOutcomes, orders } from "../../s
 import { holds } from "../../src/records/payments.ts";
 import { units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
-import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
 
 export function orderViolations(reader: Reader): readonly string[] {
   const view = viewOf(reader);

@@ -2,7 +2,7 @@
 import { bytesToKey } from "@touchmark/core";
 import { channelPools } from "../../src/records/channels.ts";
 import { balances, currencies, holds } from "../../src/records/payments.ts";
-import { type Reader, readAll } from "../../src/store/store.ts";
+import { type Reader, readAll } from "./reader.ts";
 
 /** Describes a broken invariant and the record that breaks it. */
 export type Violation = string;

@@ -2,7 +2,7 @@
 import { bytesToHex, equalBytes, must } from "@touchmark/core";
 import { ENTITIES } from "../../src/records/all.ts";
 import { projectedKey, storeKey } from "../../src/store/keyspace.ts";
-import { type Reader, readAll } from "../../src/store/store.ts";
+import { type Reader, readAll } from "./reader.ts";
 
 export function projectionViolations(reader: Reader): readonly string[] {
   const violations: string[] = [];

@@ -14,7 +14,7 @@ import {
   remedyOffers,
 } from "../../src/records/recalls.ts";
 import { units } from "../../src/records/units.ts";
-import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
 
 export function recallViolations(reader: Reader): readonly string[] {
   return [...markFaults(reader), ...partFaults(reader), ...fundFaults(reader), ...remedyFaults(reader)];

@@ -18,7 +18,7 @@ import {
   unitWarranties,
   warrantyClaims,
 } from "../../src/records/warranties.ts";
-import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
 
 export function remanufactureViolations(reader: Reader): readonly string[] {
   return [

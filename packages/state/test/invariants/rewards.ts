@@ -20,7 +20,7 @@ import {
 import { rfqs } from "../../src/records/rfqs.ts";
 import { units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
-import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
 
 type ClaimEntry = readonly [Id<"rwcl">, RewardClaim];
 

@@ -3,7 +3,7 @@ import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
 import { holds } from "../../src/records/payments.ts";
 import { bids, type Rfq, rfqs } from "../../src/records/rfqs.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
-import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
 
 export function rfqViolations(reader: Reader): readonly string[] {
   const view = viewOf(reader);

@@ -5,7 +5,7 @@ import { holds } from "../../src/records/payments.ts";
 import { attestations, type Seal, sealCases, sealSlots, seals, sealUids } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
-import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
 
 export function sealViolations(reader: Reader): readonly string[] {
   const view = viewOf(reader);

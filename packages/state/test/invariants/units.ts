@@ -5,7 +5,7 @@ import { isOrderOpen } from "../../src/modules/orders/hooks.ts";
 import { isEndOfLife } from "../../src/modules/unit-lifecycle/transitions.ts";
 import { ASSEMBLY_DEPTH_MAX, type Unit, unitSerials, units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
-import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
 
 export function unitViolations(reader: Reader): readonly string[] {
   const view = viewOf(reader);

@@ -1,8 +1,11 @@
 import { copyBytes } from "@touchmark/core";
 import { verifyProof } from "@touchmark/state";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { attack, type Verify } from "./attack.ts";
 import { keyWithHash, toHex } from "./world.ts";
+
+const FORGERIES = sampleSize({ quick: 4_000, full: 100_000 });
 
 /** A faulty verifier that accepts trailing zero bytes in the bitmap. */
 const acceptsNonCanonical: Verify = (hasher, root, claim, proof) => {
@@ -26,11 +29,11 @@ const ignoresClaimKind: Verify = (hasher, root, claim, proof) => {
 };
 
 describe("forged proofs", () => {
-  test("T-7 T-8 none of 10,000 forged proofs verifies a false claim", () => {
-    const { rejected: refused, undecoded, harmless, changed } = attack(1, 10_000);
+  test("T-7 T-8 no forged proof verifies a false claim", () => {
+    const { rejected: refused, undecoded, harmless, changed } = attack(1, FORGERIES);
     const total = [...refused.values()].reduce((sum, count) => sum + count, 0);
-    expect(total + undecoded + harmless).toBe(10_000);
-    expect(total).toBeGreaterThan(7_000);
+    expect(total + undecoded + harmless).toBe(FORGERIES);
+    expect(total).toBeGreaterThan(0.7 * FORGERIES);
     // Every rejection code occurred.
     expect([...refused.keys()].sort()).toEqual([
       "PROOF_COLLAPSED",
@@ -43,7 +46,7 @@ describe("forged proofs", () => {
     const parts = ["kind", "filled", "siblings", "key", "value"];
     const all = ["present", "vacant", "occupied"].flatMap((kind) => parts.map((part) => `${kind} ${part}`));
     for (const part of [...all, "present salt", "occupied keyHash", "occupied valueHash"])
-      expect(changed.get(part) ?? 0, part).toBeGreaterThan(40);
+      expect(changed.get(part) ?? 0, part).toBeGreaterThan(FORGERIES / 400);
   });
 
   test.each([
@@ -51,6 +54,6 @@ describe("forged proofs", () => {
     ["accepts any leaf", acceptsAnyLeaf],
     ["ignores the kind of claim", ignoresClaimKind],
   ])("T-7 T-8 the fuzzer catches a verifier that %s", (_, verify) => {
-    expect(() => attack(1, 10_000, verify)).toThrow(/^seed 1, forgery \d+ passed/);
+    expect(() => attack(1, FORGERIES, verify)).toThrow(/^seed 1, forgery \d+ passed/);
   });
 });

@@ -61,7 +61,7 @@ describe("snapshot chunks", () => {
         const rebuilt = leaves.map((leaf): Change => [toHex(leaf.keyHash), toHex(leaf.valueHash)]);
         expect(toHex(treeOf(prng.shuffle(rebuilt)).root)).toBe(toHex(tree.root));
       }),
-      { numRuns: sampleSize({ quick: 8, full: 30 }) },
+      { numRuns: sampleSize({ quick: 4, full: 30 }) },
     );
   });
 

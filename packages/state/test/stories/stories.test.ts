@@ -69,7 +69,7 @@ function mutantsOf(story: Story): readonly Mutant[] {
   );
 }
 
-const MUTANT_STRIDE = sampleSize({ quick: 4, full: 1 });
+const MUTANT_STRIDE = sampleSize({ quick: 16, full: 1 });
 
 describe.each(STORIES)("%s", (file) => {
   test("passes", () => {

@@ -9,13 +9,12 @@ import {
   isRejection,
   must,
   type Nanos,
-  portableHasher,
   SECOND,
   SIGNATURE_BYTES,
   type SignedItem,
   toTxid,
 } from "@touchmark/core";
-import { nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
+import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { type AppliedBlock, Engine } from "../../src/engine/engine.ts";
 import { type GenesisBody, initialStateOf } from "../../src/engine/genesis.ts";
 import type { Chain } from "../../src/engine/module.ts";
@@ -101,7 +100,7 @@ export class Ledger {
     ...limits
   }: LedgerOptions = {}) {
     const ports = {
-      hasher: portableHasher,
+      hasher: nativeHasher,
       verifier: nativeVerifier,
       isRegistrableKey: nativeIsRegistrableKey,
       certificates: referenceCertificates,

@@ -1,5 +1,5 @@
-import { type Digest, portableHasher, type Signer, secretKeyFromSeed, utf8ToBytes } from "@touchmark/core";
-import { nativeSigner } from "@touchmark/core/native";
+import { type Digest, type Signer, secretKeyFromSeed, utf8ToBytes } from "@touchmark/core";
+import { nativeHasher, nativeSigner } from "@touchmark/core/native";
 
 /** Deterministic keys and digests, derived from names. */
 const signers = new Map<string, Signer>();
@@ -17,5 +17,5 @@ export function keyOf(name: string): Uint8Array {
 }
 
 export function digestOf(text: string): Digest {
-  return portableHasher.sha256(utf8ToBytes(text));
+  return nativeHasher.sha256(utf8ToBytes(text));
 }

@@ -5,10 +5,10 @@ import {
   type Digest,
   hexToBytes,
   must,
-  portableHasher,
   toDigest,
   u32ToBytes,
 } from "@touchmark/core";
+import { nativeHasher } from "@touchmark/core/native";
 import type { Write } from "../../src/store/store.ts";
 
 const MODULUS = 1n << 256n;
@@ -36,7 +36,7 @@ export class SumCommitment {
       const after =
         value === undefined
           ? 0n
-          : number(portableHasher.sha256(concatBytes(u32ToBytes(key.length), key, value)));
+          : number(nativeHasher.sha256(concatBytes(u32ToBytes(key.length), key, value)));
       if (value === undefined) this.digests.delete(name);
       else this.digests.set(name, after);
       this.sum = (this.sum - before + after + MODULUS) % MODULUS;

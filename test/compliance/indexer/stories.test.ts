@@ -1,24 +1,28 @@
 import { test } from "vitest";
 import { STORIES } from "../../../packages/state/test/stories/files.ts";
 import { makeHistory, START } from "../../../packages/state/test/walk/history.ts";
+import { sampleSize } from "../../support/sample-size.ts";
 import { expectSameAsScan } from "./indexing-suite.ts";
 import { newSqlite } from "./sqlite-database.ts";
 import { expectStatementsAddUp } from "./statement-suite.ts";
 import { PlayedStory } from "./stories.ts";
 
+const STRIDE = sampleSize({ quick: 40, full: 1 });
+const SAMPLE = STORIES.filter((_, i) => i % STRIDE === 0);
+
 // Together the stories use every operation, so this finds a record that changes without an event.
-test.each(STORIES)("N-201 the index of %s equals one built from a snapshot", async (file) => {
+test.each(SAMPLE)("N-201 the index of %s equals one built from a snapshot", async (file) => {
   await expectSameAsScan(new PlayedStory(file), newSqlite);
 });
 
 // This finds a payment that no movement accounts for.
-test.each(STORIES)("N-290 N-291 N-292 the statements of %s add up to the balances", async (file) => {
+test.each(SAMPLE)("N-290 N-291 N-292 the statements of %s add up to the balances", async (file) => {
   await expectStatementsAddUp(new PlayedStory(file).ledger, newSqlite);
 });
 
-const WALK_BLOCKS = 1_000;
+const WALK_BLOCKS = sampleSize({ quick: 60, full: 1_000 });
 
-test.each([1, 2])(
+test.each(sampleSize({ quick: [1], full: [1, 2] }))(
   "N-290 N-291 N-292 the statements of random walk %i add up to the balances",
   async (seed) => {
     const blocks = makeHistory(seed, WALK_BLOCKS).applied;

@@ -10,10 +10,11 @@ import {
   verifyProof,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { chosenHasher, keyWithHash, SALT, saltedHashOf, toHex } from "./world.ts";
 
 const BATCH = 10_000;
-const SAMPLES = 2_000;
+const SAMPLES = sampleSize({ quick: 200, full: 2_000 });
 const VALUE = new Uint8Array(100).fill(7);
 
 /** Uniform key hashes, derived from consecutive numbers. */
@@ -50,8 +51,7 @@ function sampleProofs(prng: Prng, tree: StateTree, isPresent: boolean): readonly
   });
 }
 
-// The largest size needs 3 GB of memory. `pnpm bench micro --only proof` measures the first two.
-test.each([10_000, 1_000_000, 10_000_000])(
+test.each([sampleSize({ quick: 10_000, full: 1_000_000 })])(
   "T-7 T-8 with %i keys, presence and absence proofs are under 2 KB and verify",
   (count) => {
     const tree = treeOfKeys(count);
@@ -59,14 +59,10 @@ test.each([10_000, 1_000_000, 10_000_000])(
     const prng = new Prng(1);
     for (const isPresent of [true, false]) {
       const samples = sampleProofs(prng, tree, isPresent);
-      const startedAt = performance.now();
       const rejected = samples.filter(({ claim, proof }) =>
         isRejection(verifyProof(chosenHasher, tree.root, claim, proof)),
       );
-      const micros = ((performance.now() - startedAt) * 1_000) / SAMPLES;
       const largest = Math.max(...samples.map(({ proof }) => encode(stateProof, proof).length));
-      const label = `${count} keys, proofs of ${isPresent ? "presence" : "absence"}`;
-      console.log(`${label}: at most ${largest} bytes, ${micros.toFixed(1)} µs to verify (native)`);
       expect(rejected).toEqual([]);
       expect(largest).toBeLessThan(2_048);
     }

@@ -1,4 +1,0 @@
-import { growthTests } from "./growth.ts";
-import { range } from "./plans.ts";
-
-growthTests(range(30));

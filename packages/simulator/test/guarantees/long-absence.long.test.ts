@@ -1,3 +1,0 @@
-import { longAbsenceTests } from "./long-absence.ts";
-
-longAbsenceTests(24);

@@ -1,3 +1,0 @@
-import { recoveryTests } from "./recovery.ts";
-
-recoveryTests(30);
