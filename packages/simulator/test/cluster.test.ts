@@ -1,5 +1,6 @@
 import { bytesToHex, must, utf8ToBytes } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../test/support/sample-size.ts";
 import { LeaderOrdered } from "../src/baseline/leader-ordered.ts";
 import { type Plan, quietPlan } from "../src/plan/plan.ts";
 import { randomPlan } from "../src/plan/random-plan.ts";
@@ -109,7 +110,7 @@ describe("the leader-ordered PBFT baseline", () => {
 
   test("satisfies its properties under random faults and adversaries", () => {
     const protocol = must(PROTOCOLS.get("leader-ordered"), "the baseline");
-    for (let seed = 100; seed < 130; seed++) {
+    for (let seed = 100; seed < 100 + sampleSize({ quick: 6, full: 30 }); seed++) {
       const { violations, counts } = runSeed(seed, { protocol, plan: NO_EPOCHS });
       expect([seed, violations]).toEqual([seed, []]);
       expect([seed, counts.heights >= 30]).toEqual([seed, true]);

@@ -13,7 +13,7 @@ import { ChainReader } from "../execution/chain-reader.ts";
 import { installImport } from "../execution/state-import.ts";
 import type { RecordSource } from "../execution/tables.ts";
 import { NodeError } from "../runtime/errors.ts";
-import { toStoreError } from "../storage/level-client.ts";
+import { toStoreError } from "../storage/level-protocol.ts";
 import { LevelReader } from "../storage/level-reader.ts";
 import { LevelStore, openSharedDatabase } from "../storage/level-store.ts";
 import { attachLevel, type Database, LEVEL_OPTIONS } from "../storage/open-level.ts";

@@ -1,6 +1,6 @@
 import type { StoredEntry } from "@touchmark/state";
-import { toStoreError } from "./level-client.ts";
 import { checkAllFiles } from "./level-files/check-files.ts";
+import { toStoreError } from "./level-protocol.ts";
 import { FIRST_DATA_KEY, openLevel, toPlainBytes, UNCONVERTED_FORMAT } from "./open-level.ts";
 
 const PAGE_ENTRIES = 4_096;

@@ -1,7 +1,7 @@
 import type { StoredEntry } from "@touchmark/state";
 import { checkedValue } from "./level-checksum.ts";
-import { toStoreError } from "./level-client.ts";
 import { RangeChecker } from "./level-files/range-checker.ts";
+import { toStoreError } from "./level-protocol.ts";
 import { attachLevel, type Database, FIRST_DATA_KEY, toPlainBytes } from "./open-level.ts";
 
 export type LevelSnapshot = ReturnType<Database["snapshot"]>;

@@ -10,7 +10,8 @@ import {
 } from "@touchmark/state";
 import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
 import { EntryCache } from "./entry-cache.ts";
-import { BlockingLevelClient, pack, toStoreError, unpack } from "./level-client.ts";
+import { BlockingLevelClient } from "./level-client.ts";
+import { pack, toStoreError, unpack } from "./level-protocol.ts";
 import { LevelReader } from "./level-reader.ts";
 import { type Database, openLevel } from "./open-level.ts";
 

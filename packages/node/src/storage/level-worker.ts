@@ -11,7 +11,7 @@ import {
   type PageRequest,
   pack,
   unpack,
-} from "./level-client.ts";
+} from "./level-protocol.ts";
 import { LevelReader } from "./level-reader.ts";
 import { attachLevel, type Database } from "./open-level.ts";
 import { Scrubber } from "./scrubber.ts";

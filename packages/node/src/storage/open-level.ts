@@ -5,8 +5,8 @@ import { equalBytes, utf8ToBytes } from "@touchmark/core";
 import { ClassicLevel } from "classic-level";
 import { syncPath } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
-import { levelCodes, toStoreError } from "./level-client.ts";
 import { checkBeforeOpening } from "./level-files/check-files.ts";
+import { levelCodes, toStoreError } from "./level-protocol.ts";
 
 export type Database = ClassicLevel<Uint8Array, Uint8Array>;
 

@@ -2,12 +2,12 @@ import { closeSync, rmSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { isDamage, reportDamage } from "./damage-reports.ts";
 import { checkedValue } from "./level-checksum.ts";
-import { toStoreError } from "./level-client.ts";
 import { checkLogFiles, checkTable } from "./level-files/check-files.ts";
 import { markDamaged } from "./level-files/damage-marker.ts";
 import { Manifest, type TableFile } from "./level-files/manifest.ts";
 import { replacedTables, retain, retainedDirectory } from "./level-files/retained-tables.ts";
 import { openTable, TableIndex } from "./level-files/table.ts";
+import { toStoreError } from "./level-protocol.ts";
 import { FIRST_DATA_KEY } from "./open-level.ts";
 
 const STEP_INTERVAL_MS = 1_000;

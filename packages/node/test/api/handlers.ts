@@ -5,7 +5,7 @@ import type { Caller } from "../../src/api/caller.ts";
 import { Problem } from "../../src/api/problems.ts";
 import { ROUTES } from "../../src/api/routes/table.ts";
 import { linkWrites } from "../../src/execution/block-records.ts";
-import { pack, unpack } from "../../src/storage/level-client.ts";
+import { pack, unpack } from "../../src/storage/level-protocol.ts";
 import { attachLevel } from "../../src/storage/open-level.ts";
 import type { TestNode } from "./node.ts";
 

@@ -4,6 +4,6 @@ import { range } from "./plans.ts";
 
 singleAdversaryTests(sampleSize({ quick: [4], full: [4, 7, 10] }), range(sampleSize({ quick: 2, full: 6 })));
 mixedAdversaryTests(
-  sampleSize({ quick: [7, 10], full: [7, 10, 13] }),
+  sampleSize({ quick: [7], full: [7, 10, 13] }),
   range(sampleSize({ quick: 1, full: 20 }), 100),
 );

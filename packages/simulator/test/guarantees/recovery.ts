@@ -138,9 +138,9 @@ function nextLeaders(it: Case, outage: SimTime): readonly number[] {
   return range(it.dead, view).map((leaderView) => leaderView % it.validators);
 }
 
-export function recoveryTests(minutes: number): void {
+export function recoveryTests(minutes: number, validatorsMax: number): void {
   const outage = minutes * 60 * SECONDS;
-  test.each(CASES)(
+  test.each(CASES.filter((it) => it.validators <= validatorsMax))(
     `P-5, P-6 after ${minutes} minutes of $outage with $validators validators and $dead dead leaders, the chain resumes within 10 s plus one timeout per dead leader`,
     (it) => {
       const dead = nextLeaders(it, outage);

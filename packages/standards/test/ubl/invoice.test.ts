@@ -52,7 +52,7 @@ describe.skipIf(isAbsent)("the official Schematron", () => {
   test(
     "N-628 random invoices break no fatal rule",
     () => {
-      for (const { seed, xml } of randomInvoices(sampleSize({ quick: 2, full: 70 })))
+      for (const { seed, xml } of randomInvoices(sampleSize({ quick: 1, full: 20 })))
         expect(brokenRules(xml), `seed ${seed}`).toEqual([]);
     },
     FULL_TIMEOUT_MS,

@@ -15,6 +15,7 @@ import {
 } from "@touchmark/state";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { modelProof, modelProofBytes } from "./model.ts";
 import {
   bytesOf,
@@ -69,7 +70,7 @@ describe("proofs", () => {
           expect(verify(tree, isPresent ? absence(key) : presence(key), proof)).toBe("PROOF_OTHER_KIND");
         }
       }),
-      { numRuns: 8 },
+      { numRuns: sampleSize({ quick: 2, full: 20 }) },
     );
   });
 

@@ -3,6 +3,7 @@ import { nativeHasher } from "@touchmark/core/native";
 import { ChangeList, EMPTY_ROOT, StateTree } from "@touchmark/state";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { modelRoot } from "./model.ts";
 import {
   type Change,
@@ -78,7 +79,7 @@ describe("the state tree", () => {
         for (const [key, value] of state) expect(toHex(tree.get(keyOf(key)) ?? EMPTY_ROOT)).toBe(value);
         expect(tree.get(keyOf(drawHash(prng)))).toBeUndefined();
       }),
-      { numRuns: 30 },
+      { numRuns: sampleSize({ quick: 12, full: 60 }) },
     );
   });
 
@@ -195,7 +196,7 @@ describe("undo", () => {
         }
         expect(toHex(tree.root)).toBe(modelRoot(state));
       }),
-      { numRuns: 6 },
+      { numRuns: sampleSize({ quick: 3, full: 12 }) },
     );
   });
 

@@ -7,7 +7,7 @@ import { type Chain, WalCodec, type WalRecord } from "@touchmark/consensus";
 import { bytesToHex, concatBytes, isRejection, u64ToBytes } from "@touchmark/core";
 import { ClassicLevel } from "classic-level";
 import { NodeError } from "../../runtime/errors.ts";
-import { toStoreError } from "../level-client.ts";
+import { toStoreError } from "../level-protocol.ts";
 import { readUint32 } from "../record-frame.ts";
 
 const [HEAD, COMMIT, CHUNK, BODY] = [1, 2, 3, 4];
