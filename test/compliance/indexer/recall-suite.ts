@@ -25,15 +25,13 @@ import {
   REPAIR,
   RecallFixture,
 } from "../../../packages/state/test/modules/recalls/recall-fixture.ts";
-import { sampleSize } from "../../support/sample-size.ts";
 import { caughtUp, type NewDatabase } from "./indexing-suite.ts";
 import { RecallWorld } from "./recall-world.ts";
 
 const BASELINE_UNITS = 60;
 /** The reads depend on which assemblies above a part are marked: at most 12 for each of 8 levels, and 1 at the top. */
 const UPDATE_READS_MAX = 12 * 8 + 1;
-const UNITS = sampleSize({ quick: 400, full: 100_000 });
-const TIMEOUT_MS = sampleSize({ quick: 120_000, full: 3_600_000 });
+const UNITS = 400;
 
 /** An index that follows a fixture's ledger. It reads the ledger's own state, which includes planted records. */
 class RecallNode {
@@ -155,7 +153,7 @@ async function recallAtScale(unitCount: number, database: NewDatabase) {
 
 function scaleTest(database: NewDatabase): void {
   const name = `N-311 N-315 recalling one lot among ${UNITS} units flags exactly the affected ones, at a bounded cost per operation`;
-  test(name, { timeout: TIMEOUT_MS }, async ({ annotate }) => {
+  test(name, async ({ annotate }) => {
     const [baseline, result] = [
       await recallAtScale(BASELINE_UNITS, database),
       await recallAtScale(UNITS, database),

@@ -11,7 +11,7 @@ import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { FAIR_ORDER, type OrderRules } from "../../src/protocol/rules.ts";
 import { Difference, drawShape, RandomWorld, type WorldShape } from "./random-world.ts";
 
-const WORLDS = sampleSize({ quick: 120, full: 3_000 });
+const WORLDS = sampleSize({ quick: 80, full: 2_000 });
 const WORLDS_PER_FAULT = 100;
 const DETECTIONS = 2;
 

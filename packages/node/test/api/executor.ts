@@ -8,7 +8,10 @@ import type { OnFinished } from "../execution/threads.ts";
  * Opens an executor on the test's thread, because starting a thread costs more than most API tests. Readers see
  * its unflushed writes through the shared write buffer, as they do in a node.
  */
-export async function openExecutor(options: Omit<ExecutorOptions, "sync">, onFinished: OnFinished = onTestFinished): Promise<BlockExecutor> {
+export async function openExecutor(
+  options: Omit<ExecutorOptions, "sync">,
+  onFinished: OnFinished = onTestFinished,
+): Promise<BlockExecutor> {
   const database = await openSharedDatabase(options.path);
   WriteBuffer.share(options.path);
   const executor = await BlockExecutor.open({ ...options, sync: false });

@@ -34,7 +34,7 @@ test("L-18 a walk that starts at ledger version 1 has operations refused until t
   expect(codesOf(summary.coverage)).toContain("KIND_NOT_ACTIVE");
 });
 
-/** A few walks reach most transitions. The long test requires all of them. */
+/** A few walks reach most transitions. */
 const UNCOVERED_MAX = sampleSize({ quick: 130, full: 25 });
 
 test("L-5 L-10 the walks cover most operations and timers, and many refusals", () => {

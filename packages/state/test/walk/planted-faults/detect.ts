@@ -2,7 +2,6 @@ import { must } from "@touchmark/core";
 import { walk } from "../walk.ts";
 import { PLANTED_FAULTS } from "./faults.ts";
 
-/** The same seeds as walk.long.test.ts. */
 const WALKS = 200;
 const OPS = 2_000;
 
