@@ -31,7 +31,7 @@ import { RecallWorld } from "./recall-world.ts";
 const BASELINE_UNITS = 60;
 /** The reads depend on which assemblies above a part are marked: at most 12 for each of 8 levels, and 1 at the top. */
 const UPDATE_READS_MAX = 12 * 8 + 1;
-const UNITS = 400;
+export const RECALL_UNITS = 400;
 
 /** An index that follows a fixture's ledger. It reads the ledger's own state, which includes planted records. */
 class RecallNode {
@@ -151,12 +151,12 @@ async function recallAtScale(unitCount: number, database: NewDatabase) {
   return { ...sizes, ...steps, costs: Object.fromEntries(world.costs) };
 }
 
-function scaleTest(database: NewDatabase): void {
-  const name = `N-311 N-315 recalling one lot among ${UNITS} units flags exactly the affected ones, at a bounded cost per operation`;
+function scaleTest(database: NewDatabase, units: number): void {
+  const name = `N-311 N-315 recalling one lot among ${units} units flags exactly the affected ones, at a bounded cost per operation`;
   test(name, async ({ annotate }) => {
     const [baseline, result] = [
       await recallAtScale(BASELINE_UNITS, database),
-      await recallAtScale(UNITS, database),
+      await recallAtScale(units, database),
     ];
     await annotate(JSON.stringify(result));
     const update = "recall.updateAssemblies";
@@ -288,8 +288,8 @@ function reportTests(database: NewDatabase): void {
   });
 }
 
-export function recallSuite(database: NewDatabase): void {
-  scaleTest(database);
+export function recallSuite(database: NewDatabase, units = RECALL_UNITS): void {
+  scaleTest(database, units);
   linkTests(database);
   reportTests(database);
 }
