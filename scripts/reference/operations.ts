@@ -65,11 +65,10 @@ function sectionOf({ name, refusals }: Manifest): readonly string[] {
   const events = registry.events.filter((it) => ownerOf(it.number)?.name === name);
   const tables = [
     ...table(
-      ["Operation", "Number", "Since", "Fields", "Sender", "Description", "Codes", "Events"],
+      ["Operation", "Number", "Fields", "Sender", "Description", "Codes", "Events"],
       operations.map((it) => [
         code(it.name),
         it.number,
-        it.since,
         fieldsOf(it),
         senderOf(it),
         ...outcomeOf(it),

@@ -16,7 +16,7 @@ const { NOTE_EMPTY } = tm.codesOf(manifest);
 const fields = { count: tm.integer(0, 9) };
 const posted = tm.event("note.posted", 30000, fields, "members");
 const post = tm.operation({
-  name: "note.post", number: 30000, since: 3, fields, who: "Anyone", description: "Post a note.",
+  name: "note.post", number: 30000, fields, who: "Anyone", description: "Post a note.",
   codes: [NOTE_EMPTY], events: [posted],
   run(ctx, { count }) {
     tm.check(count > 0, NOTE_EMPTY);

@@ -68,7 +68,6 @@ const overdue = tm.timer({
 const offer = tm.operation({
   name: "loan.offer",
   number: 30_000,
-  since: 3,
   fields: { borrower: tm.acct, ...terms },
   who: "A maker",
   description: "Offer to lend a tool until a due date, against a deposit.",
@@ -91,7 +90,6 @@ const offer = tm.operation({
 const accept = tm.operation({
   name: "loan.accept",
   number: 30_001,
-  since: 3,
   fields: { loan: loanId },
   who: "The borrower",
   description: "Take the tool, and put the deposit in escrow.",
@@ -110,7 +108,6 @@ const accept = tm.operation({
 const confirm = tm.operation({
   name: "loan.confirm",
   number: 30_002,
-  since: 3,
   fields: { loan: loanId },
   who: "The lender",
   description: "Confirm that the tool is back, which returns the deposit.",

@@ -5,7 +5,7 @@
 import { finalityCertificate, VALIDATORS_MAX, validatorKey } from "@touchmark/consensus";
 import {
   Amount,
-  added,
+  trailing,
   binary,
   boolean,
   Duration,
@@ -105,7 +105,7 @@ const refusal = tuple({
 });
 
 /** N-475: present and true if the object has an operation or event of a custom module. */
-const hasCustomKinds = added(3, boolean);
+const hasCustomKinds = trailing(boolean);
 
 export const signedEnvelope = envelopeSchema(registry);
 
@@ -133,7 +133,7 @@ const validatorVersion = tuple({ key: publicKey, supported: optional(ledgerVersi
 export type ValidatorVersion = ValueOf<typeof validatorVersion>;
 
 /** N-373. */
-const ledgerVersions = tuple({
+export const versionsResponse = tuple({
   /** The ledger version of the latest executed block. */
   active: ledgerVersion,
   scheduled: list(tuple({ version: ledgerVersion, from: Height.schema }), 0, ACTIVATIONS_MAX),
@@ -141,7 +141,7 @@ const ledgerVersions = tuple({
   supported: ledgerVersion,
   validators: list(validatorVersion, 0, VALIDATORS_MAX),
 });
-export type LedgerVersions = ValueOf<typeof ledgerVersions>;
+export type LedgerVersions = ValueOf<typeof versionsResponse>;
 
 export const statusResponse = tuple({
   chainId: text(1, 64),
@@ -165,8 +165,6 @@ export const statusResponse = tuple({
   fastPeriods: optional(boolean),
   /** The reason the node halted, if it has. */
   halted: optional(text(0, 1_024)),
-  /** Present with `include=versions`. */
-  versions: optional(ledgerVersions),
 });
 export type StatusResponse = ValueOf<typeof statusResponse>;
 

@@ -53,8 +53,6 @@ export interface GenesisPlan {
   readonly parameters?: GenesisBody["parameters"];
   /** L-30: the ledger secret, from `newLedgerSecret`. Omit it for a public chain. */
   readonly secret?: LedgerSecret;
-  /** L-18: the version that the chain starts at. The default is the latest. */
-  readonly ledgerVersion?: number | undefined;
   /** H-1: makes the chain a channel. */
   readonly channel?: GenesisBody["channel"];
 }
@@ -65,11 +63,6 @@ export interface BuiltGenesis {
   readonly chainId: string;
   /** The account id of a participant in the plan. */
   idOf(signer: Signer): Id<"acct">;
-}
-
-/** A version 1 genesis has no such field, so that binaries of that version can read it. */
-export function genesisVersionField(version = SUPPORTED_VERSION): number | undefined {
-  return version === 1 ? undefined : version;
 }
 
 const hashing = { hasher: portableHasher };
@@ -101,7 +94,7 @@ export function buildGenesis(plan: GenesisPlan): BuiltGenesis {
     arbiters: (plan.arbiters ?? []).map((it) => it.publicKey),
     parameters: plan.parameters ?? [],
     secretDigest: plan.secret && ledgerSecretDigest(portableHasher, plan.name, plan.secret),
-    ledgerVersion: genesisVersionField(plan.ledgerVersion),
+    ledgerVersion: SUPPORTED_VERSION,
     channel: plan.channel,
   };
   const digest = genesisDigest(hashing, body);

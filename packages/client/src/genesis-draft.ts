@@ -6,7 +6,7 @@
  * complete draft is therefore the genesis, and nodes reject an incomplete one.
  */
 import {
-  added,
+  trailing,
   binary,
   bytesToKey,
   type Digest,
@@ -83,8 +83,8 @@ const draftSchema = tuple({
     arbiters: list(key, 0, ENTRIES_MAX),
     parameters: list(tuple({ number: integer(1, 65_535), value: parameterValueSchema }), 0, ENTRIES_MAX),
     secretDigest: optional(digestSchema),
-    ledgerVersion: added(2, integer(2, SUPPORTED_VERSION)),
-    channel: added(3, genesisChannel),
+    ledgerVersion: integer(1, SUPPORTED_VERSION),
+    channel: trailing(genesisChannel),
   }),
   proofs: list(binary(SIGNATURE_BYTES), 0, 3 * ENTRIES_MAX),
 });
@@ -117,8 +117,6 @@ export interface DraftPlan extends Pick<DraftBody, "name" | "time" | "parameters
   readonly currencies: readonly { readonly code: string; readonly decimals: number }[];
   /** L-30: the ledger secret, from `newLedgerSecret`. The draft holds only its digest. Omit it for a public chain. */
   readonly secret?: LedgerSecret | undefined;
-  /** L-18: the version that the chain starts at. The default is the latest. */
-  readonly ledgerVersion?: number | undefined;
   /** H-1: makes the chain a channel. */
   readonly channel?: GenesisChannel | undefined;
 }
@@ -152,7 +150,6 @@ export class GenesisDraft {
     parameters,
     currencies: currencyList,
     secret,
-    ledgerVersion,
     channel,
   }: DraftPlan): GenesisDraft {
     const fund = signerOf(newKey());
@@ -160,7 +157,7 @@ export class GenesisDraft {
       ...{ name, time, parameters, participants: [], validators: [], arbiters: [], fund: fund.publicKey },
       currencies: currencyList.map((it) => ({ ...it, issuer: undefined, attestor: undefined })),
       secretDigest: secret && ledgerSecretDigest(portableHasher, name, secret),
-      ledgerVersion: genesisVersionField(ledgerVersion),
+      ledgerVersion: SUPPORTED_VERSION,
       channel,
     };
     const draft = GenesisDraft.parse(toJson(draftSchema, { body, proofs: [] }));
@@ -194,7 +191,7 @@ export class GenesisDraft {
   }
 
   get ledgerVersion(): number {
-    return this.body.ledgerVersion ?? 1;
+    return this.body.ledgerVersion;
   }
 
   /** Adds a participant, or replaces the entry that has the same key. */

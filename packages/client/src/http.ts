@@ -177,16 +177,9 @@ export class Api extends LightApi {
     return this.json(schemas.statusResponse, { path: "/v1/status", signal });
   }
 
-  /** N-373: the status with `versions`, which is absent only if the node supports no version but 1. */
-  async statusWithVersions({ signal }: CallOptions = {}): Promise<schemas.StatusResponse> {
-    try {
-      const query = { include: "versions" };
-      return await this.json(schemas.statusResponse, { path: "/v1/status", query, signal });
-    } catch (error) {
-      if (error instanceof ApiError && error.code === "PARAMETER_UNKNOWN")
-        return await this.status({ signal });
-      throw error;
-    }
+  /** N-373: the active and scheduled ledger versions, and those that the node and the validators support. */
+  versions({ signal }: CallOptions = {}): Promise<schemas.LedgerVersions> {
+    return this.json(schemas.versionsResponse, { path: "/v1/versions", signal });
   }
 
   /** Lists blocks below `before`, newest first. */

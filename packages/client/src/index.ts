@@ -144,7 +144,6 @@ export {
   isTraceEvent,
   JOB_UNITS_MAX,
   type Job,
-  jobOpenings,
   jobs,
   type KeyShare,
   type Kit,

@@ -85,14 +85,13 @@ function pathOf(recall: Id<"rcll">, name: string): string {
   return `/v1/recalls/${idToText("rcll", recall)}/${name}`;
 }
 
-/** With `sender: "issuer"`, the result includes the links that only the issuer may submit. */
 export function readRecallSteps(
   api: Api,
   recall: Id<"rcll">,
   {
     signal,
     ...query
-  }: CallOptions & { readonly after?: string | undefined; readonly sender: "issuer" | "other" },
+  }: CallOptions & { readonly after?: string | undefined },
 ): Promise<RecallSteps> {
   return api.json(recallSteps, { path: pathOf(recall, "steps"), query, signal });
 }

@@ -47,10 +47,10 @@ export {
   VERSION_MAX,
   type VersionSchedule,
   versionAt,
-  versionOfNumber,
   versionSchedule,
   versions,
 } from "./engine/versions.ts";
+export { versionOfNumber } from "./engine/version-numbers.ts";
 export { CHANGES_MAX, ChangeList } from "./merkle/changes.ts";
 export {
   CHUNK_LEAVES_MAX,
@@ -129,7 +129,6 @@ export {
 } from "./modules/identity/key-registry.ts";
 export { consentDigest, TRADING_ROLES } from "./modules/identity/participants.ts";
 export { licenceCovers } from "./modules/licences/module.ts";
-export { materialShareOf } from "./modules/materials/shares.ts";
 export { meterReadingDigest, signedReadingFields } from "./modules/meters/reading-digest.ts";
 export { needsConsent } from "./modules/orders/financing.ts";
 export { earnedUnder, ORDER_PROPOSAL_STATUSES } from "./modules/orders/proposals.ts";

@@ -68,13 +68,13 @@ class RecallNode {
   }
 
   /** Runs the recall command's loop. It fails instead of sending transaction number `failAt`. */
-  extend(recall: Id<"rcll">, { by = "Cy", sender = "other", failAt = 0 } = {}) {
+  extend(recall: Id<"rcll">, { by = "Cy", failAt = 0 } = {}) {
     const id = idToText("rcll", recall);
     let sent = 0;
     return followRecallSteps(
       recall,
       (after) =>
-        this.get(recallSteps, "/v1/recalls/{id}/steps", { id, query: { sender, ...(after && { after }) } }),
+        this.get(recallSteps, "/v1/recalls/{id}/steps", { id, query: { ...(after && { after }) } }),
       (ops) =>
         ++sent === failAt
           ? Promise.reject(new Error("interrupted"))
@@ -168,24 +168,17 @@ function scaleTest(database: NewDatabase, units: number): void {
 }
 
 function linkTests(database: NewDatabase): void {
-  test("N-311 a machine recall reaches the jobs in its period, and older jobs only through its issuer", async () => {
+  test("N-311 a machine recall reaches only the jobs in its period", async () => {
     const it = new RecallFixture();
     const lot = it.giveLot("Mia", 100);
-    const [early, oldEarly] = [it.madeFrom(lot), it.madeFrom(lot)];
+    const early = it.madeFrom(lot);
     const from = it.ledger.now;
-    const [inside, oldInside] = [it.madeFrom(lot), it.madeFrom(lot)];
+    const inside = it.madeFrom(lot);
     const to = it.ledger.now;
-    const [late, oldLate] = [it.madeFrom(lot), it.madeFrom(lot)];
-    for (const { job } of [oldEarly, oldInside, oldLate])
-      it.ledger.plant(jobPeriods, job, { from: undefined, to: Nanos.max });
+    const late = it.madeFrom(lot);
     const node = await RecallNode.start(it, database);
-    const recall = it.recall("Mia", { kind: "machine", id: it.printer, from, to });
-    const affected = () =>
-      [early, oldEarly, inside, oldInside, late, oldLate].filter(({ unit }) => it.isAffected(unit));
-    await node.extend(recall);
-    expect(affected()).toEqual([inside]);
-    await node.extend(recall, { by: "Mia", sender: "issuer" });
-    expect(affected()).toEqual([inside, oldInside]);
+    await node.extend(it.recall("Mia", { kind: "machine", id: it.printer, from, to }));
+    expect([early, inside, late].filter(({ unit }) => it.isAffected(unit))).toEqual([inside]);
   });
 
   test("N-310 N-311 a recall reaches the units made from a recycled unit, and lots that are split later", async () => {

@@ -3,7 +3,6 @@ import { type Id, idToText, shortId, systemTimer } from "@touchmark/client";
 import { type Command, Option } from "commander";
 import { toCliError, usageError } from "../common/errors.ts";
 import { parseInteger, withExample } from "../common/flags.ts";
-import { LEDGER_VERSION_FLAG, parseLedgerVersion } from "../common/ledger-version.ts";
 import { type GlobalOptions, Session, type SessionOf } from "../common/session.ts";
 import { withTask } from "../common/task.ts";
 import { Actors } from "../devnet/actors.ts";
@@ -39,7 +38,6 @@ interface DevnetOptions {
   readonly validators?: string;
   readonly portBase?: string;
   readonly access?: Access;
-  readonly ledgerVersion?: string;
   readonly demo?: true | readonly string[];
   readonly exit?: boolean;
 }
@@ -60,7 +58,6 @@ export function addDevnetCommand(
         ACCESS_MODES,
       ),
     )
-    .option(...LEDGER_VERSION_FLAG)
     .option("--demo [names...]", `Run the manufacturing demo, or those named: ${DEMO_NAMES}`)
     .option("--exit", "Stop after startup and any demo")
     .action(async (options: DevnetOptions, command: Command) => {
@@ -125,7 +122,7 @@ function checkDemoNames(demo: DevnetOptions["demo"]): void {
 async function runDevnet(
   session: Session,
   directory: string,
-  { validators, portBase, access, ledgerVersion, demo, exit }: DevnetOptions,
+  { validators, portBase, access, demo, exit }: DevnetOptions,
 ) {
   const { io, out } = session;
   checkDemoNames(demo);
@@ -135,7 +132,6 @@ async function runDevnet(
     validators:
       validators === undefined ? undefined : parseInteger("--validators", validators, 1, VALIDATORS_MAX),
     portBase: parsePortBase(portBase),
-    ledgerVersion: parseLedgerVersion(ledgerVersion),
   });
   out.note(`Starting a local network of ${devnet.validators} validators.`);
   out.note(`  Chain id:   ${devnet.chainId}`, `  Directory:  ${directory}`);

@@ -22,7 +22,6 @@ import { withCsv } from "../common/csv.ts";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { readJson, writeDurably } from "../common/files.ts";
 import { collect, requiredOption, withExample } from "../common/flags.ts";
-import { LEDGER_VERSION_FLAG, parseLedgerVersion } from "../common/ledger-version.ts";
 import type { Session, SessionOf } from "../common/session.ts";
 
 /** N-120: commands that let several organisations build a genesis by passing one file around. */
@@ -84,7 +83,6 @@ function addNew(genesis: Command, sessionOf: SessionOf): void {
     .option("--time <time>", "Genesis time, such as 2027-01-31T12:00:00Z or +30m", "+0s")
     .option("--parameter <name=value>", "Override a ledger parameter (repeatable)", collect)
     .option("--fast-periods", "Allow waiting periods as short as one second. For test chains only")
-    .option(...LEDGER_VERSION_FLAG)
     .option("--public", "Create no ledger secret. Nodes then cannot restrict who reads the ledger")
     .action((file: string, options: NewOptions, self: Command) => {
       const secret = options.public === true ? undefined : newLedgerSecret();
@@ -99,7 +97,6 @@ function addNew(genesis: Command, sessionOf: SessionOf): void {
         name: options.name,
         time,
         secret,
-        ledgerVersion: parseLedgerVersion(options.ledgerVersion),
         currencies: (options.currency ?? []).map(parseCurrency),
         parameters: [...(isFast ? ["fastPeriods=1"] : []), ...(options.parameter ?? [])].map((pair) => {
           const at = pair.indexOf("=");
@@ -124,7 +121,6 @@ interface NewOptions {
   readonly time: string;
   readonly parameter?: readonly string[];
   readonly fastPeriods?: true;
-  readonly ledgerVersion?: string;
   readonly public?: true;
 }
 
@@ -241,7 +237,7 @@ const ERROR_EXPLANATIONS: Readonly<Record<string, string>> = {
     "an issuer or attestor lacks the matching role, or a currency's issuer and attestor are the same legal entity",
   GENESIS_SHARED_OPERATOR: "a legal entity has more than one validator",
   GENESIS_CHANNEL: "a channel needs a ledger secret, and exactly one validator for each member",
-  GENESIS_PARAMETER: "the parameters are inconsistent, or belong to a later ledger version",
+  GENESIS_PARAMETER: "the parameters are inconsistent",
 };
 
 function addShow(genesis: Command, sessionOf: SessionOf): void {

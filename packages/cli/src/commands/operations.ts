@@ -81,8 +81,7 @@ function parseSubmitFlags({ timeoutMs, io }: Session, { wait = "final", spread =
 async function requireVersionOf({ api }: Session, op: Op): Promise<void> {
   const need = versionNeedOf([op]);
   if (need === undefined) return;
-  const { versions = { active: 1, scheduled: [] } } = await api.statusWithVersions();
-  requireActive(versions, need);
+  requireActive(await api.versions(), need);
 }
 
 /**

@@ -18,6 +18,7 @@ import {
   idToText,
   isRejection,
   type LedgerVersions,
+  versionsResponse,
   type LightClient,
   parseCursor,
   participants,
@@ -134,10 +135,7 @@ function addBlockCommand(program: Command, sessionOf: SessionOf): void {
   withExample(command, "block", "block 12");
 }
 
-/** N-373: a node that reports no versions has only version 1. */
-function versionFields(versions: LedgerVersions | undefined): Row {
-  if (versions === undefined) return { ledgerVersion: 1, supportedVersion: 1 };
-  const { active, scheduled, supported, validators } = versions;
+function versionFields({ active, scheduled, supported, validators }: LedgerVersions): Row {
   const counts = Map.groupBy(validators, (it) => it.supported ?? "unknown");
   const warning = (version: number) => (version > supported ? " (upgrade this node before then)" : "");
   return {
@@ -159,9 +157,9 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
     .description("Show the node's status and the ledger versions")
     .action(async (_: object, command: Command) => {
       const { api, out, isJson } = sessionOf(command);
-      const { versions, ...rest } = await api.statusWithVersions();
-      const fields = objectOf(toJson(statusResponse, { ...rest, versions: isJson ? versions : undefined }));
-      out.record(isJson ? fields : { ...fields, ...versionFields(versions) });
+      const [nodeStatus, versions] = await Promise.all([api.status(), api.versions()]);
+      const details = isJson ? { versions: toJson(versionsResponse, versions) } : versionFields(versions);
+      out.record({ ...objectOf(toJson(statusResponse, nodeStatus)), ...details });
     });
   withExample(status, "status --node http://127.0.0.1:7702");
   addBlockCommand(program, sessionOf);
@@ -269,7 +267,7 @@ export function addAccountCommands(program: Command, sessionOf: SessionOf): void
       session.out.unproven();
       if (session.isJson || height !== undefined || (await session.trusted()) === undefined) return;
       await withTask(session, {}, async ({ client }) => {
-        if (await client.hasVersion(2)) session.out.note(await describeCredit(client, account));
+        session.out.note(await describeCredit(client, account));
       });
     });
   withExample(reputation, "participant reputation mia");

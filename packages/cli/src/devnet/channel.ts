@@ -32,7 +32,7 @@ import {
   createChain,
   type Devnet,
   existingDevnet,
-  parametersAt,
+  devnetParameters,
 } from "./devnet-home.ts";
 import { NodeProcesses } from "./node-processes.ts";
 import { PARTICIPANTS } from "./participants.ts";
@@ -137,7 +137,6 @@ export class DevnetChannel {
     if (new Channels(main.devnet.directory).names.includes(CHANNEL_NAME))
       throw usageError(`the devnet already has another channel named ${CHANNEL_NAME}`, "Use a new --home.");
     const client = await main.as("mia");
-    await client.requireVersion({ version: 3, subject: "a channel" });
     const chain = await client.get(chainSpace, SINGLETON_KEY);
     if (chain === undefined) throw client.light.unproven("the state has no chain record");
     const people = await Promise.all(
@@ -160,7 +159,7 @@ export class DevnetChannel {
       name: CHANNEL_NAME,
       currencies: [],
       arbiters: members.map(signerNamed),
-      parameters: [...parametersAt(), genesisParameter("fundBps", "0", true)],
+      parameters: [...devnetParameters(), genesisParameter("fundBps", "0", true)],
       channel: {
         main: {
           name: chain.name,

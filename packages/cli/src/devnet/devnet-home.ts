@@ -57,7 +57,6 @@ export interface DevnetPlan {
   readonly validators: number | undefined;
   readonly portBase: number | undefined;
   readonly access: Access | undefined;
-  readonly ledgerVersion?: number | undefined;
 }
 
 const FOLLOWER = "follower";
@@ -145,7 +144,7 @@ export async function openDevnet(io: Io, plan: DevnetPlan): Promise<Devnet> {
   return await createDevnet(io, plan);
 }
 
-function loadDevnet({ directory, validators, portBase, access, ledgerVersion }: DevnetPlan): Devnet {
+function loadDevnet({ directory, validators, portBase, access }: DevnetPlan): Devnet {
   const found: unknown = JSON.parse(readFileSync(join(directory, DEVNET_FILE), "utf8"));
   if (!isDevnet(found))
     throw usageError(
@@ -166,19 +165,7 @@ function loadDevnet({ directory, validators, portBase, access, ledgerVersion }: 
       `the devnet in ${directory} already has ${found.access} access`,
       "Omit --access, or choose another directory with --home.",
     );
-  if (ledgerVersion !== undefined) requireGenesisVersion(directory, ledgerVersion);
   return { ...found, directory };
-}
-
-function requireGenesisVersion(directory: string, expected: number): void {
-  const { ledgerVersion } = GenesisDraft.parse(
-    JSON.parse(readFileSync(join(directory, "genesis.json"), "utf8")),
-  );
-  if (ledgerVersion === expected) return;
-  throw usageError(
-    `the devnet in ${directory} started at ledger version ${ledgerVersion}`,
-    "Omit --ledger-version. To move to a later version, see `touchmark proposal open activate-version --help`.",
-  );
 }
 
 function isDevnet(value: unknown): value is Devnet {
@@ -187,7 +174,7 @@ function isDevnet(value: unknown): value is Devnet {
   return hasFields && typeof value.portBase === "number" && typeof value.validators === "number";
 }
 
-async function createDevnet(io: Io, { directory, ledgerVersion, ...plan }: DevnetPlan) {
+async function createDevnet(io: Io, { directory, ...plan }: DevnetPlan) {
   const { validators = DEFAULT_VALIDATORS, portBase = DEFAULT_PORT_BASE, access = "public" } = plan;
   const operators = Array.from({ length: validators }, (_, index) => `operator-${index}`);
   const people = [
@@ -196,7 +183,6 @@ async function createDevnet(io: Io, { directory, ledgerVersion, ...plan }: Devne
   ];
   return await createChain(io, { directory, portBase, access, people, operators }, (signerNamed) => ({
     name: "devnet",
-    ledgerVersion,
     currencies: [
       {
         code: CURRENCY,
@@ -206,7 +192,7 @@ async function createDevnet(io: Io, { directory, ledgerVersion, ...plan }: Devne
       },
     ],
     arbiters: [signerNamed("arbiter"), signerNamed("backup")],
-    parameters: parametersAt(ledgerVersion),
+    parameters: devnetParameters(),
   }));
 }
 
@@ -280,11 +266,8 @@ export async function createChain(
   return { ...devnet, directory };
 }
 
-/** A genesis can set only the parameters that its version has. The others start at their defaults. */
-export function parametersAt(version = SUPPORTED_VERSION) {
-  return Object.entries(PARAMETERS)
-    .map(([name, value]) => genesisParameter(name, value, true))
-    .filter(({ number }) => versionOfNumber("record", number) <= version);
+export function devnetParameters() {
+  return Object.entries(PARAMETERS).map(([name, value]) => genesisParameter(name, value, true));
 }
 
 function writePlain(path: string, secret: SecretKey): Promise<void> {

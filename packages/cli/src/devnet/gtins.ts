@@ -13,12 +13,7 @@ const PREFIXES = { mia: "9521234", sue: "9525678" } as const;
 const HINGE_GTIN = "9521234000013";
 const MATERIAL_GTIN = "9525678000011";
 
-async function hasGtins(actors: Actors): Promise<boolean> {
-  return await (await actors.as("registrar")).hasVersion(4);
-}
-
 export async function confirmPrefixes(actors: Actors): Promise<void> {
-  if (!(await hasGtins(actors))) return;
   await Promise.all(
     Object.entries(PREFIXES).map(async ([name, prefix]) =>
       confirmCompanyPrefix(await actors.once("registrar", prefix), { prefix, holder: actors.account(name) }),
@@ -32,9 +27,7 @@ export async function assignDemoGtins(
   [unit]: readonly Id<"unit">[],
   [lot]: readonly Id<"lot">[],
 ): Promise<void> {
-  if (unit === undefined || lot === undefined || !(await hasGtins(actors))) return;
-  // The devnet may have been set up before its chain reached ledger version 4.
-  await confirmPrefixes(actors);
+  if (unit === undefined || lot === undefined) return;
   const mia = await actors.as("mia");
   // After a few demos, the maker's serial numbers are too long for GS1.
   const serial = (await mia.get(publicUnits, unit))?.serial.slice(-GS1_TEXT_LENGTH_MAX);

@@ -85,7 +85,6 @@ async function findPrefix({ client }: Task, text: string) {
 }
 
 async function showPrefix(task: Task, text: string): Promise<void> {
-  await task.client.requireVersion({ subject: "a GTIN", version: 4 });
   const found = await findPrefix(task, text);
   if (found === undefined)
     throw new InputError(

@@ -153,8 +153,9 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
           validators: 4,
           peers: options.peers,
         },
-        versions: { active: SUPPORTED_VERSION, scheduled: [], supported: SUPPORTED_VERSION, validators: [] },
       };
+    case "versions":
+      return { active: SUPPORTED_VERSION, scheduled: [], supported: SUPPORTED_VERSION, validators: [] };
     case "transactions":
       return body.length > 0 ? submit(options, body) : getTransaction(options, name);
     case "blocks": {

@@ -25,7 +25,6 @@ export async function listChannels(
   main: WorkflowClient,
   matches: (record: Channel) => boolean,
 ): Promise<readonly Found<"chan", Channel>[]> {
-  await main.requireVersion({ subject: "a channel", version: 3 });
   const found: Found<"chan", Channel>[] = [];
   let position: { readonly after?: string } = {};
   for (let count = 0; count < PAGES_MAX; count++) {

@@ -131,9 +131,8 @@ function nodeDigests(
   };
 }
 
-/** Throws unless the client's chain is a main chain that has channels. */
+/** Throws unless the client's chain is a main chain. */
 export async function requireChannelHost(main: WorkflowClient): Promise<void> {
-  await main.requireVersion({ version: 3, subject: "a channel" });
   if ((await main.get(channelLink, SINGLETON_KEY)) !== undefined)
     throw new InputError(
       `${main.chainId} is a channel, and cannot have channels of its own`,

@@ -199,7 +199,7 @@ class AuthenticityCheck {
     job: new Map<string, CheckedJob>(),
     lot: new Map<string, PublicLot>(),
   };
-  /** Undefined while the chain runs ledger version 1, which has no recalls. */
+  /** Undefined until the unit has been read. */
   private recalls: RecallFinder | undefined;
   /** RC-5: the subject's count of affected parts is positive, and the parts themselves have not all been read. */
   private hasRecalledParts = false;
@@ -361,7 +361,6 @@ class AuthenticityCheck {
   }
 
   private async startRecalls(unit: CheckedUnit): Promise<void> {
-    if (!(await isVersionActive({ read: (space, key) => this.prove(space, key) }, 2))) return;
     const readCount = async <K, V>(space: Keyspace<K, V>, key: K) => (await this.prove(space, key)).value;
     this.recalls = new RecallFinder((space, key) => this.read(space, key), readCount);
     const parts = unit.record.children.length === 0 ? undefined : await readCount(recalledParts, unit.id);

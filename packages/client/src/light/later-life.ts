@@ -36,13 +36,6 @@ export interface LaterLife<Party> {
   readonly recycledContent: readonly RecycledShare[];
 }
 
-export const NO_LATER_LIFE: LaterLife<never> = {
-  label: undefined,
-  work: [],
-  warranties: [],
-  recycledContent: [],
-};
-
 /** `get` must prove every entry and every absence. `partyOf` describes a participant. */
 export async function readLaterLife<Party>(
   get: <K, V>(space: Keyspace<K, V>, key: K) => Promise<V | undefined>,

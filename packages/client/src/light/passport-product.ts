@@ -422,11 +422,8 @@ class ProductReader {
     const serialsOf = (ids: readonly Id<"unit">[]) =>
       Promise.all(ids.map(async (it) => (await this.require(publicUnits, it)).serial));
     const recorded = this.limit("service records", this.eventsOf(serviceRecordedEvent));
-    const hasMeters = await isVersionActive(this.source, 2);
     const [usage, ...services] = await Promise.all([
-      hasMeters
-        ? readUsage(async (space, key) => (await this.source.read(space, key)).value, id, this.unit.version)
-        : NO_USAGE_YET,
+      readUsage(async (space, key) => (await this.source.read(space, key)).value, id, this.unit.version),
       ...recorded.map(async ({ time, work, summary, totals, ...event }) => ({
         ...{ time, work, summary, totals },
         organisation: await this.party(event.organisation),
@@ -443,7 +440,6 @@ class ProductReader {
 
   private async laterLife(id: Id<"unit">): Promise<LaterLife<PassportParty>> {
     const { source } = this;
-    if (!(await isVersionActive(source, 2))) return NO_LATER_LIFE;
     return await readLaterLife(
       async (space, key) => (await source.read(space, key)).value,
       (it) => this.party(it),

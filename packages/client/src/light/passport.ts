@@ -77,7 +77,6 @@ export async function findPassportUnit(
   source: PassportSource,
   gtin: Pick<UnitGtin, "gtin" | "serial">,
 ): Promise<Id<"unit"> | undefined> {
-  if (!(await isVersionActive(source, 4))) return undefined;
   return await findUnitByGtin({ get: async (space, key) => (await source.read(space, key)).value }, gtin);
 }
 

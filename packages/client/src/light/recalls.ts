@@ -74,7 +74,7 @@ export class RecallFinder {
   async onMachineOf(id: Id<"job">, job: PublicJob): Promise<readonly OpenRecall[]> {
     const open = await this.on({ kind: "machine", id: job.machine });
     const period = open.length === 0 ? undefined : await this.read(jobPeriods, id);
-    return open.filter((it) => machineRecallCovers(it.record, job, period) === "yes");
+    return open.filter((it) => machineRecallCovers(it.record, job, period));
   }
 
   /** The first finding for a unit and recall is kept, so recorded recalls must be added first. */

@@ -42,9 +42,6 @@ export interface Usage {
   readonly faults: readonly UnitFault[];
 }
 
-/** The usage of every unit before ledger version 2. */
-export const NO_USAGE_YET: Usage = { plan: undefined, chain: [NO_UNIT_USAGE], meters: [], faults: [] };
-
 export const FAULT_TEXT: Readonly<Record<UnitFault, string>> = {
   expired: "Life limit reached",
   unknownLife: "Usage unknown",

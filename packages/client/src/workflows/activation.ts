@@ -77,10 +77,9 @@ export async function activationOutlook(
   { version, height }: Pick<ActivationAction, "version" | "height">,
   hasPassed: boolean,
 ): Promise<ActivationOutlook> {
-  const status = await client.api.statusWithVersions();
+  const [status, { validators: reports }] = await Promise.all([client.api.status(), client.api.versions()]);
   const blocks = Math.max(0, height - status.finalHeight);
   const wait = Duration.of(BigInt(blocks) * (await blockInterval(client)));
-  const reports = status.versions?.validators ?? [];
   const namesOf = async (items: typeof reports) => {
     const records = await Promise.all(items.map(({ key }) => client.get(validators, key)));
     const names = records.flatMap((it) =>
@@ -93,7 +92,6 @@ export async function activationOutlook(
   const ready = reports.length - outdated.length - unknown.length;
   const faultsMax = Math.floor((status.validators - 1) / 3);
   const warnings = [
-    status.versions === undefined && "This node supports only version 1, and cannot ask the validators.",
     outdated.length > 0 &&
       `These validators must upgrade before block ${height}: ${await namesOf(outdated)}.`,
     outdated.length > faultsMax && "Unless they do, the whole network stops at that block.",

@@ -55,7 +55,6 @@ export async function publishDesign(
 ): Promise<PublishedDesign> {
   const request = await withDigests(client, input);
   const draft = await draftVersion(request, await client.me());
-  await checkToleranceCount(client, request);
   return await client.run("design.publish", identityOf(request), (run) =>
     publishVersion(client, run, request, draft, undefined),
   );
@@ -74,22 +73,11 @@ export async function reviseDesign(
     const previous = toId("vers", head);
     const revision = await inherit(client, previous, request);
     const draft = await draftVersion(revision, await client.me());
-    await checkToleranceCount(client, revision);
     const published = await publishVersion(client, run, revision, draft, design);
     if (input.retirePrevious === true && (await client.require(designVersions, previous)).status === "LIVE")
       await run.submit("retire", () => op("design.retire", { version: previous }));
     return published;
   });
-}
-
-/** N-374: fails before the claim and the uploads, and not at the last step. */
-async function checkToleranceCount(
-  client: WorkflowClient,
-  { tolerances = [] }: DesignOptions,
-): Promise<void> {
-  const max = CHARACTERISTICS_MAX_BEFORE_VERSION_4;
-  if (tolerances.length > max)
-    await client.requireVersion({ subject: `a design with more than ${max} tolerances`, version: 4 });
 }
 
 async function withDigests<Input extends PublishDesignInput>(

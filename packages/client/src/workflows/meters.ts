@@ -80,13 +80,12 @@ export function parseReadings(text: string): readonly SignedReading[] {
 
 /** The unit's public record, with its proven totals, limits and faults. */
 export async function readUnitUsage(
-  client: Pick<WorkflowClient, "get" | "hasVersion">,
+  client: Pick<WorkflowClient, "get">,
   id: Id<"unit">,
 ): Promise<Usage & { readonly unit: PublicUnit }> {
   const unit = await client.get(publicUnits, id);
   if (unit === undefined)
     throw new InputError(`unit ${shortId("unit", id)} does not exist`, "Check the id.", "NOT_FOUND");
-  if (!(await client.hasVersion(2))) return { unit, ...NO_USAGE_YET };
   return { unit, ...(await readUsage((space, key) => client.get(space, key), id, unit.version)) };
 }
 
@@ -212,12 +211,12 @@ export async function refreshLimits(client: WorkflowClient, input: FieldsOf<"met
 
 /** N-304: asks before a removal that would make a part's life unknown. `reading` is submitted with the removal. */
 export async function confirmRemoval(
-  client: Pick<WorkflowClient, "get" | "hasVersion" | "now" | "confirm">,
+  client: Pick<WorkflowClient, "get" | "now" | "confirm">,
   assembly: Id<"unit">,
   parts: readonly Id<"unit">[],
   reading?: { readonly at: Nanos },
 ): Promise<void> {
-  if (parts.length === 0 || !(await client.hasVersion(2))) return;
+  if (parts.length === 0) return;
   const device = (await client.get(unitUsage, assembly))?.device;
   if (device === undefined) return;
   const lines: { label: string; value: string }[] = [];

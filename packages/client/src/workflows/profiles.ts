@@ -54,7 +54,7 @@ export async function readProfile(client: WorkflowClient, who: Id<"acct">): Prom
       validCertificates(client, { kind: "machine", id }, `${record.model} (${record.serial})`),
     ),
   );
-  const credit = (await client.hasVersion(2)) ? await client.get(creditRecords, who) : undefined;
+  const credit = await client.get(creditRecords, who);
   return { machines: owned, qualifications: [...held, ...certified.flat()], asMaker, asBuyer, credit };
 }
 

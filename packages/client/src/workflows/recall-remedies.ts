@@ -33,7 +33,6 @@ export async function acknowledgementFor(
   unit: Id<"unit">,
   { acknowledgeRecall = false }: Acknowledgement,
 ): Promise<number | undefined> {
-  if (!(await client.hasVersion(2))) return undefined;
   // The number is read first, so that it covers no recall that the user is not shown.
   const marks = await withProvenState(client, (state) =>
     isAffected(state, unit) ? markCountOf(state, unit) : undefined,

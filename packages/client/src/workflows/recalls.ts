@@ -118,14 +118,13 @@ export function extendRecall(client: WorkflowClient, recall: Id<"rcll">): Promis
 }
 
 async function extendInRun(client: WorkflowClient, run: Run, recall: Id<"rcll">): Promise<Extension> {
-  const { issuer } = await client.require(recalls, recall);
-  const sender = equalBytes(issuer, await client.me()) ? "issuer" : "other";
+  await client.require(recalls, recall);
   // The ledger records the progress, and ignores a repeated step. A new attempt therefore needs no earlier outcome.
   const attempt = client.now();
   let done = 0;
   return await followRecallSteps(
     recall,
-    (after) => readRecallSteps(client.api, recall, { after, sender, signal: client.signal }),
+    (after) => readRecallSteps(client.api, recall, { after, signal: client.signal }),
     async (ops) => {
       client.progress({ message: `Extending the recall (${done} steps done)` });
       await run.submit(`extend ${attempt} ${done}`, () => ops);

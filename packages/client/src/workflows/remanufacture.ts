@@ -39,7 +39,6 @@ import { requireLive } from "./units.ts";
 
 /** N-320: like the passport's, with participants as names. */
 export async function laterLifeOf(client: WorkflowClient, unit: Id<"unit">): Promise<LaterLife<string>> {
-  if (!(await isVersionActive(client.light, 2))) return NO_LATER_LIFE;
   return await readLaterLife(
     (space, key) => client.get(space, key),
     (id) => participantName(client, id),
@@ -234,13 +233,8 @@ export async function recyclableMaterial(
   client: WorkflowClient,
   unit: Id<"unit">,
 ): Promise<readonly MaterialQuantity[]> {
-  const [{ version }, recorded] = await Promise.all([
-    client.require(units, unit),
-    client.get(unitMaterials, unit),
-  ]);
-  return materialShareOf(recorded, await client.require(designVersions, version)).filter(
-    (it) => it.quantity > 0,
-  );
+  await client.require(units, unit);
+  return ((await client.get(unitMaterials, unit)) ?? []).filter((it) => it.quantity > 0);
 }
 
 export interface RecycleInput {

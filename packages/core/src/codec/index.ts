@@ -37,7 +37,7 @@ export {
   type VariantOf,
   variant,
 } from "./tuple.ts";
-export { type AddedField, added, extended } from "./versioned.ts";
+export { added, extended, type TrailingField, trailing } from "./versioned.ts";
 export { Writer } from "./writer.ts";
 
 /** Reused across calls, because allocating a buffer costs more than a typical encoding. */

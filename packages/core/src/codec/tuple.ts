@@ -15,17 +15,17 @@ import type { Writer } from "./writer.ts";
 
 export type Fields = Readonly<Record<string, Schema<unknown>>>;
 
-interface Added {
-  readonly isAdded: true;
+interface Trailing {
+  readonly isTrailing: true;
 }
 
 /** One object type instead of an intersection, which is much slower to check in a large union. */
 type Merged<T> = { [Name in keyof T]: T[Name] };
 
-/** Added fields (W-31) are optional properties, so code that predates them still compiles. */
+/** Trailing fields (W-31) are optional properties. */
 export type TupleOf<F extends Fields> = Merged<
-  { readonly [Name in keyof F as F[Name] extends Added ? never : Name]: ValueOf<F[Name]> } & {
-    readonly [Name in keyof F as F[Name] extends Added ? Name : never]?: ValueOf<F[Name]>;
+  { readonly [Name in keyof F as F[Name] extends Trailing ? never : Name]: ValueOf<F[Name]> } & {
+    readonly [Name in keyof F as F[Name] extends Trailing ? Name : never]?: ValueOf<F[Name]>;
   }
 >;
 
@@ -54,7 +54,7 @@ const FAST_PROPERTIES_MAX = 12;
 /** The fields of a tuple or of one variant kind, in declaration order. */
 class FieldList {
   private readonly fields: readonly { readonly name: string; readonly schema: Schema<unknown> }[];
-  /** W-31: the number of fields that precede the added fields. */
+  /** W-31: the number of fields that precede the trailing fields. */
   private readonly minLength: number;
   readonly maxBytes: number;
   readonly maxVersion: number;
@@ -71,10 +71,10 @@ class FieldList {
       this.fields.every((field) => /^[a-z]/i.test(field.name)),
       "field names must start with a letter",
     );
-    this.minLength = this.fields.filter((field) => !("isAdded" in field.schema)).length;
+    this.minLength = this.fields.filter((field) => !("isTrailing" in field.schema)).length;
     assert(
-      this.fields.slice(this.minLength).every((field) => "isAdded" in field.schema),
-      "added fields must come last",
+      this.fields.slice(this.minLength).every((field) => "isTrailing" in field.schema),
+      "trailing fields must come last",
     );
     this.maxBytes = this.fields.reduce((sum, field) => sum + field.schema.maxBytes, 0);
     this.maxVersion = Math.max(1, ...this.fields.map((field) => field.schema.maxVersion));

@@ -5,8 +5,8 @@
 import { optional, type Schema } from "./schema.ts";
 
 /** An optional field at the end of a tuple or variant kind, which takes no bytes while it is absent. */
-export interface AddedField<T> extends Schema<T | undefined> {
-  readonly isAdded: true;
+export interface TrailingField<T> extends Schema<T | undefined> {
+  readonly isTrailing: true;
 }
 
 /** Marks the values for which `isNew` is true, such as a new choice or a longer list, as new in `version`. */
@@ -24,7 +24,12 @@ export function extended<T>(version: number, schema: Schema<T>, isNew: (value: T
   };
 }
 
+/** An optional field that must follow all other kinds of field. Callers can leave it out. */
+export function trailing<T>(schema: Schema<T>): TrailingField<T> {
+  return { ...optional(schema), isTrailing: true };
+}
+
 /** A field that `version` adds. It must follow all fields of earlier versions. */
-export function added<T>(version: number, schema: Schema<T>): AddedField<T> {
-  return { ...extended(version, optional(schema), (value) => value !== undefined), isAdded: true };
+export function added<T>(version: number, schema: Schema<T>): TrailingField<T> {
+  return { ...extended(version, optional(schema), (value) => value !== undefined), isTrailing: true };
 }

@@ -83,5 +83,5 @@ test("W-31 an extension is found inside every kind of schema", () => {
 });
 
 test("W-31 an added field before an original field is a programming error", () => {
-  expect(() => tuple({ c: added(2, small), a: small })).toThrow("added fields must come last");
+  expect(() => tuple({ c: added(2, small), a: small })).toThrow("trailing fields must come last");
 });

@@ -6,38 +6,37 @@ import { type InputError, inputErrorFrom } from "@touchmark/client";
 
 export const DATABASE_FILE = "buffer.db";
 const LOCK_FILE = "lock.db";
-const FORMAT_VERSION = 2;
+const FORMAT_VERSION = 1;
 /** `gateway retry` and `gateway discard` write while the gateway runs. */
 const BUSY_TIMEOUT_MS = 10_000;
 const SQLITE_BUSY = 5;
 
-/** It also upgrades a buffer of an earlier format. */
 const SCHEMA = `
-  CREATE TABLE IF NOT EXISTS settings (name TEXT PRIMARY KEY, value TEXT NOT NULL) STRICT;
-  CREATE TABLE IF NOT EXISTS problems (source TEXT PRIMARY KEY, text TEXT NOT NULL) STRICT;
-  CREATE TABLE IF NOT EXISTS samples (
+  CREATE TABLE settings (name TEXT PRIMARY KEY, value TEXT NOT NULL) STRICT;
+  CREATE TABLE problems (source TEXT PRIMARY KEY, text TEXT NOT NULL) STRICT;
+  CREATE TABLE samples (
     id INTEGER PRIMARY KEY, series TEXT NOT NULL, line TEXT NOT NULL, UNIQUE (series, line)
   ) STRICT;
-  CREATE TABLE IF NOT EXISTS events (
+  CREATE TABLE events (
     id INTEGER PRIMARY KEY AUTOINCREMENT,
     series TEXT NOT NULL, starts INTEGER NOT NULL, ends INTEGER NOT NULL, tag TEXT NOT NULL,
     status TEXT NOT NULL, size INTEGER NOT NULL, reason TEXT, job BLOB, retries INTEGER NOT NULL DEFAULT 0,
     body TEXT NOT NULL, telemetry BLOB,
     UNIQUE (series, starts, tag)
   ) STRICT;
-  CREATE INDEX IF NOT EXISTS events_by_status ON events (status, id, size);
-  CREATE TABLE IF NOT EXISTS queue_size (id INTEGER PRIMARY KEY, bytes INTEGER NOT NULL) STRICT;
+  CREATE INDEX events_by_status ON events (status, id, size);
+  CREATE TABLE queue_size (id INTEGER PRIMARY KEY, bytes INTEGER NOT NULL) STRICT;
   INSERT OR REPLACE INTO queue_size
     SELECT 1, coalesce(sum(size), 0) FROM events WHERE status IN ('pending', 'refused');
-  CREATE TRIGGER IF NOT EXISTS event_added AFTER INSERT ON events WHEN NEW.status = 'pending'
+  CREATE TRIGGER event_added AFTER INSERT ON events WHEN NEW.status = 'pending'
     BEGIN UPDATE queue_size SET bytes = bytes + NEW.size; END;
-  CREATE TRIGGER IF NOT EXISTS event_finished AFTER UPDATE OF status ON events
+  CREATE TRIGGER event_finished AFTER UPDATE OF status ON events
     WHEN OLD.status IN ('pending', 'refused') AND NEW.status NOT IN ('pending', 'refused')
     BEGIN UPDATE queue_size SET bytes = bytes - OLD.size; END;
-  CREATE TABLE IF NOT EXISTS outbox (
+  CREATE TABLE outbox (
     name TEXT NOT NULL, key TEXT NOT NULL, fingerprint TEXT NOT NULL, bytes BLOB NOT NULL, PRIMARY KEY (name, key)
   ) STRICT;
-  CREATE TABLE IF NOT EXISTS malformed (
+  CREATE TABLE malformed (
     id INTEGER PRIMARY KEY AUTOINCREMENT, input TEXT NOT NULL, time INTEGER NOT NULL,
     reason TEXT NOT NULL, data BLOB NOT NULL
   ) STRICT;

@@ -82,8 +82,7 @@ export async function assignJob(
   }
   const job = currentJob(await activeJobs(client, machine));
   // During an outage, the owner may have closed the job that this work was for, and opened the next one.
-  const openedAt = isImported || event.isRetried ? undefined : await client.get(jobOpenings, job.id);
-  if (openedAt === undefined || openedAt <= event.to + CLOCK_TOLERANCE) return job;
+  if (isImported || event.isRetried || job.record.openedAt <= event.to + CLOCK_TOLERANCE) return job;
   throw new InputError(
     `the machine's job ${shortId("job", job.id)} was opened after this work had ended`,
     "If the work belongs to it, run `touchmark gateway retry`.",

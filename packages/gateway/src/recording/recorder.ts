@@ -19,9 +19,6 @@ import type { Log } from "../common/input.ts";
 import { formatTimestamp } from "../common/time.ts";
 import { recordEvent } from "./record-event.ts";
 
-/** Machines can store files and report their condition from this version. */
-const LEDGER_VERSION_MIN = 4;
-
 /** N-552: these say nothing about the event, and would affect every event in the queue. */
 const TEMPORARY_CODES: ReadonlySet<string> = new Set([
   "EXPIRED",
@@ -52,9 +49,8 @@ export function bindBuffer(database: Database, name: "chain" | "machine", value:
   database.setSetting(name, value);
 }
 
-/** Returns the machine of the client's key. Throws if there is none, or if the chain cannot run a gateway. */
+/** Returns the machine of the client's key. Throws if there is none. */
 export async function requireMachine(client: WorkflowClient): Promise<Id<"mach">> {
-  await client.requireVersion({ subject: "the gateway", version: LEDGER_VERSION_MIN });
   const machine = await actingMachine(client);
   if (machine === undefined)
     throw new InputError(

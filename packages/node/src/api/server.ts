@@ -57,8 +57,8 @@ export interface ApiServerOptions extends ApiSettings {
   readonly onFailure: (error: unknown) => void;
 }
 
-/** Served during a replay too, so that an operator can follow it. */
-const STATUS_PATH = "/v1/status";
+/** Served during a replay too, so that an operator can follow it with `touchmark status`. */
+const STATUS_PATHS = ["/v1/status", "/v1/versions"];
 
 type ParsedParameters = Readonly<Record<string, unknown>>;
 interface RouteTypes {
@@ -239,7 +239,7 @@ export class ApiServer {
     request: FastifyRequest<RouteTypes>,
     reply: FastifyReply,
   ): Promise<void> {
-    if (this.finality.finalHeight < this.replayHeight && route.path !== STATUS_PATH) await this.awaitReplay();
+    if (this.finality.finalHeight < this.replayHeight && !STATUS_PATHS.includes(route.path)) await this.awaitReplay();
     const { headers } = request;
     const { authorization } = headers;
     const { source, isLocal, host } = request.origin;

@@ -80,7 +80,7 @@ export class FollowerSet {
     return Promise.reject(new Error("malformed request or forged record"));
   }
 
-  /** A failure is not a fault, because earlier releases do not have this request. */
+  /** A failure is not a fault, because the peer may be busy or may have disconnected. */
   async exchange(key: PeerKey): Promise<void> {
     const { transport, fault } = this.options;
     const body = this.directory.createRequest();

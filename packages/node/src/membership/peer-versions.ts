@@ -13,12 +13,6 @@ export function encodeVersionResponse(): Uint8Array {
 
 type Requester = (peer: PeerKey, name: string, body: Uint8Array, timeoutMs: number) => Promise<Uint8Array>;
 
-/** Binaries that support only version 1 do not have this request. */
-function versionAfter(error: unknown): number | undefined {
-  const cause = error instanceof Error ? error.cause : undefined;
-  return cause instanceof Error && cause.name === "UnsupportedProtocolError" ? 1 : undefined;
-}
-
 export class PeerVersions {
   private readonly request: Requester;
   /** A peer is asked once per connection, because an upgrade restarts it. */
@@ -35,7 +29,8 @@ export class PeerVersions {
     if (known !== undefined) return known;
     const answer = this.request(peer, VERSION_REQUEST, new Uint8Array(0), TIMEOUT_MS)
       .then((bytes) => decode(response, bytes))
-      .then((version) => (isRejection(version) ? undefined : version), versionAfter)
+      .then((version) => (isRejection(version) ? undefined : version))
+      .catch(() => undefined)
       .then((version) => {
         if (version === undefined && this.answers.get(name) === answer) this.answers.delete(name);
         return version;

@@ -38,9 +38,9 @@ import { FrameStream } from "./frame-stream.ts";
 import type { Peer, Session } from "./peer.ts";
 import type { ConnectionRejection, RejectionCode, StreamName, TransportLimits } from "./transport.ts";
 
-/** The libp2p protocol name of a stream. It says "channel" for compatibility with released nodes. */
+/** The libp2p protocol name of a stream. */
 export function protocolOf(streamName: StreamName): string {
-  return `/touchmark/channel/${streamName}/1`;
+  return `/touchmark/stream/${streamName}/1`;
 }
 
 export interface HandshakeHost {

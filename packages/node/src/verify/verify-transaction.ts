@@ -12,11 +12,9 @@ import {
 
 const envelope = envelopeSchema(registry);
 
-/** N-370. Finding the required version encodes each operation, so the latest version skips it. */
+/** N-370. */
 function isActive({ ops }: Transaction, activeVersion: number): boolean {
-  return (
-    activeVersion >= SUPPORTED_VERSION || ops.every((op) => requiredVersion(registry, op) <= activeVersion)
-  );
+  return ops.every((op) => requiredVersion(registry, op) <= activeVersion);
 }
 
 /** L-2: checks a transaction's encoding, chain id and signature. Returns a rejection code if it is invalid. */

@@ -15,7 +15,6 @@ function mainAccountOf(name: string): Id<"acct"> {
 /** The test chain as a channel, whose members are its four validators' operators. */
 export function channelGenesis(changes: Partial<GenesisBody> = {}): Uint8Array {
   return genesisOf({
-    ledgerVersion: 3,
     secretDigest: ledgerSecretDigest(nativeHasher, "payments", CHANNEL_SECRET),
     channel: {
       main: {

@@ -16,7 +16,7 @@ import { NATIVE, NO_DELAY, ProvableNode, readAll } from "../../../../test/suppor
 import { genesisOf } from "../execution/test-chain.ts";
 import { txidOf } from "./node.ts";
 
-const genesis = genesisOf({ ledgerVersion: 3 });
+const genesis = genesisOf();
 const decoded = decode(genesisSchema, genesis);
 if (isRejection(decoded)) throw new Error(`invalid test genesis: ${decoded}`);
 const trusted = trustGenesis(toJson(genesisSchema, decoded), NATIVE);

@@ -236,6 +236,8 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
     { route: "POST /v1/auth/token", path: "/v1/auth/token", status: 400, body: Uint8Array.of(1) },
     get("/v1/status", "/v1/status"),
     get("/v1/status", "/v1/status?full", 400),
+    get("/v1/versions", "/v1/versions"),
+    get("/v1/versions", "/v1/versions?full", 400),
     get("/v1/validators", "/v1/validators"),
     get("/v1/validators", "/v1/validators?epoch=1", 400),
     get("/v1/validators/changes", "/v1/validators/changes?from=1"),

@@ -11,7 +11,7 @@ function failureOf(via: "key" | "timer", run: () => void): NodeError {
   const common = { fields: {}, description: "Fails.", run };
   const { operations, timers } = tm.customModule({
     manifest: { name: "tips", keyspaces: [], commands: { tip: "Give tips" }, refusals: {} },
-    operations: [tm.operation({ ...common, name: "tip.give", number: 30_000, since: 3, who: "Anyone" })],
+    operations: [tm.operation({ ...common, name: "tip.give", number: 30_000, who: "Anyone" })],
     timers: [tm.timer({ ...common, name: "tip.expire", number: 30_001 })],
   });
   const handler = vi.fn(must(via === "timer" ? timers[0] : operations["tip.give"], "a handler").run);

@@ -111,6 +111,7 @@ export function genesisOf(changes: Partial<GenesisBody> = {}): Uint8Array {
     arbiters: [],
     parameters: [],
     secretDigest: undefined,
+    ledgerVersion: 1,
     ...changes,
   };
   const ports = { hasher: nativeHasher };

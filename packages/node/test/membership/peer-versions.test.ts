@@ -6,16 +6,12 @@ import { encodeVersionResponse, PeerVersions } from "../../src/membership/peer-v
 
 const PEER = must(toValidatorKeys([new Uint8Array(32)])[0], "a key");
 
-function failure(name: string): Error {
-  return new Error("failed", { cause: Object.assign(new Error("cause"), { name }) });
-}
-
-test("N-373 a peer is asked once per connection, and one without the request supports version 1", async () => {
-  const request = vi.fn<() => Promise<Uint8Array>>().mockRejectedValue(failure("UnsupportedProtocolError"));
+test("N-373 a peer is asked once per connection", async () => {
+  const request = vi.fn<() => Promise<Uint8Array>>().mockResolvedValue(Uint8Array.of(7));
   const versions = new PeerVersions(request);
-  expect(await Promise.all([versions.versionOf(PEER), versions.versionOf(PEER)])).toEqual([1, 1]);
+  expect(await Promise.all([versions.versionOf(PEER), versions.versionOf(PEER)])).toEqual([7, 7]);
   request.mockResolvedValue(encodeVersionResponse());
-  expect(await versions.versionOf(PEER)).toBe(1);
+  expect(await versions.versionOf(PEER)).toBe(7);
   versions.forget(PEER);
   expect(await versions.versionOf(PEER)).toBe(SUPPORTED_VERSION);
   expect(request).toHaveBeenCalledTimes(2);
@@ -24,7 +20,7 @@ test("N-373 a peer is asked once per connection, and one without the request sup
 test("N-373 after a timeout or a malformed response the version is unknown, and the peer is asked again", async () => {
   const request = vi
     .fn<() => Promise<Uint8Array>>()
-    .mockRejectedValueOnce(failure("TimeoutError"))
+    .mockRejectedValueOnce(new Error("timed out"))
     .mockResolvedValueOnce(Uint8Array.of(0))
     .mockResolvedValueOnce(Uint8Array.of(7));
   const versions = new PeerVersions(request);

@@ -72,7 +72,7 @@ test("N-55 if both sides start a handshake, the connection dialled by the smalle
     closers.push(() => peer.close());
     let dialled: Connection | undefined;
     // The peer receives the hello and never responds.
-    await peer.node.handle("/touchmark/channel/consensus/1", async (stream, from) => {
+    await peer.node.handle("/touchmark/stream/consensus/1", async (stream, from) => {
       await new RawStream(stream).frame();
       dialled = from;
     });

@@ -62,7 +62,7 @@ test("N-51 a hello cannot be replayed to another node or to its sender", async (
   const { at, transport } = await victim();
   const evil = await rawPeer(201);
   let remoteHello: Uint8Array | undefined;
-  await evil.node.handle("/touchmark/channel/consensus/1", async (stream) => {
+  await evil.node.handle("/touchmark/stream/consensus/1", async (stream) => {
     remoteHello = await new RawStream(stream).frame();
   });
   // Node 2 dials the attacker as validator 3, and so sends it a hello.
@@ -98,7 +98,7 @@ test("N-51 a silent or slow handshake times out", async () => {
   const silent = await evil.dial(at);
   const slow = await evil.dial(at);
   const hello = framed(makeHello(signerOf(2), evil.id, silent.remotePeer.toString()));
-  const stream = await slow.newStream(["/touchmark/channel/consensus/1"]);
+  const stream = await slow.newStream(["/touchmark/stream/consensus/1"]);
   for (const byte of hello) {
     if (stream.status !== "open") break;
     stream.send(Uint8Array.of(byte));
@@ -136,13 +136,13 @@ test("N-51 the dialled side cannot start a handshake on the same connection", as
   const evil = await rawPeer(208);
   let dialled: Connection | undefined;
   let [remoteHello, sent]: Uint8Array[] = [];
-  await evil.node.handle("/touchmark/channel/consensus/1", async (stream, from) => {
+  await evil.node.handle("/touchmark/stream/consensus/1", async (stream, from) => {
     const raw = new RawStream(stream);
     remoteHello = await raw.frame();
     sent = makeHello(signerOf(2), evil.id, from.remotePeer.toString());
     raw.send(framed(sent));
   });
-  await evil.node.handle("/touchmark/channel/content/1", async (stream, from) => {
+  await evil.node.handle("/touchmark/stream/content/1", async (stream, from) => {
     const raw = new RawStream(stream);
     await raw.frame();
     raw.send(framed(makeProof(signerOf(2), must(sent, "the local hello"), must(remoteHello, "a hello"))));

@@ -193,7 +193,7 @@ export class RawPeer {
     readonly response: string | undefined;
     readonly remoteHello: Uint8Array;
   }> {
-    const raw = new RawStream(await connection.newStream([`/touchmark/channel/${streamName}/1`]));
+    const raw = new RawStream(await connection.newStream([`/touchmark/stream/${streamName}/1`]));
     raw.send(framed(hello));
     const frame = await raw.frame();
     if (frame === undefined) return { raw, response: undefined, remoteHello: new Uint8Array() };

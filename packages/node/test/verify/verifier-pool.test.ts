@@ -61,27 +61,6 @@ function verifyAll(all: readonly Uint8Array[]): Promise<readonly VerificationRes
   return must(pool, "an open pool").verifyTransactions(all);
 }
 
-test("N-370 L-8 a transaction that needs version 2 is invalid until that version is active", async () => {
-  let active = 1;
-  const options = { chainId: CHAIN_ID, threads: 1, activeVersion: () => active };
-  pool = new VerifierPool({ ...options, onFailure: (error) => failures.push(error) });
-  const at = Nanos.of(AT);
-  const withScopeOf = (length: number) => {
-    const scope = { ops: Array.from({ length }, (_, i) => i + 1), objects: undefined, limits: [], until: at };
-    const to = toId("acct", new Uint8Array(20));
-    const ops = [
-      { kind: "pay.transfer", to, currency: "EUR", amount: 1 },
-      { kind: "delegation.offer", to, ...scope },
-    ];
-    const unsigned = { chainId: CHAIN_ID, for: undefined, at, validUntil: at, ops };
-    return signTransaction(schema, nativeHasher, signerOf(1), unsigned);
-  };
-  const codes = async () => (await verifyAll([withScopeOf(128), withScopeOf(129)])).map((it) => it.code);
-  expect(await codes()).toEqual([undefined, "VERSION_NOT_ACTIVE"]);
-  active = 2;
-  expect(await codes()).toEqual([undefined, undefined]);
-});
-
 test.each([1, 2])(
   "N-60 a pool of %i threads returns the metadata of each valid transaction and the code of each invalid one",
   async (threads) => {

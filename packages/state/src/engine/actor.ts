@@ -61,11 +61,6 @@ export const MACHINE_KEY_OPERATIONS: ReadonlySet<string> = new Set([
   "meter.submit",
 ]);
 
-/** L-7: an operation that is older than its use by machine keys. Earlier versions must keep refusing it. */
-export function machineKeySince({ name, since }: Operation): number {
-  return name === "meter.submit" ? 4 : since;
-}
-
 const NON_DELEGABLE_GROUPS =
   /^(?:participant|session|delegation|credential|proposal|currency|validator|params)\./;
 /** These decide which machine keys act for a participant. Such a key would outlive the scope. */

@@ -38,7 +38,7 @@ import {
 import { EVENTS_MAX } from "./receipt.ts";
 import { catchRefusal, type Refusal, refuse } from "./refusal.ts";
 import type { Named, Registry, TimerKey } from "./registry.ts";
-import { SUPPORTED_VERSION, versionOfNumber } from "./versions.ts";
+import { latestVersion, versionOfNumber } from "./version-numbers.ts";
 
 /** Timer changes made by a transaction or timer. They reach the timer queue only if it succeeds. */
 export interface TimerChanges {
@@ -137,9 +137,9 @@ export class RunContext implements Context {
   }
 
   put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V): void {
-    if (this.version < SUPPORTED_VERSION) {
+    if (this.isBeforeLatestVersion) {
       const format = Math.max(versionOf(keyspace.key, key), versionOf(keyspace.value, value));
-      this.assertActive(keyspace.name, Math.max(versionOfNumber("record", keyspace.number), format));
+      this.assertActive(keyspace.name, "record", keyspace.number, format);
     }
     this.overlay.put(keyspace, key, value);
   }
@@ -162,9 +162,9 @@ export class RunContext implements Context {
     // L-15: refuse here, because exceeding the limit would otherwise fail later when the receipt is encoded.
     if (this.events.length === EVENTS_MAX) refuse("OVERFLOW", { events: EVENTS_MAX });
     const value = { kind: event.name, ...fields };
-    if (this.version < SUPPORTED_VERSION) {
+    if (this.isBeforeLatestVersion) {
       const format = versionOf(event.schema, value);
-      this.assertActive(event.name, Math.max(versionOfNumber("handler", event.number), format));
+      this.assertActive(event.name, "handler", event.number, format);
     }
     this.events.push(value);
   }
@@ -173,10 +173,10 @@ export class RunContext implements Context {
     // L-10: a timer in the past would have to run before the transaction that set it.
     if (due <= this.now) refuse("DEADLINE_PASSED", { due, now: this.now });
     const { key, value } = this.timerEntry(timer.name, due, fields);
-    if (this.version < SUPPORTED_VERSION) {
+    if (this.isBeforeLatestVersion) {
       const { number } = this.registry.timer(timer.name);
       const format = versionOf(this.registry.timerSchema, value);
-      this.assertActive(timer.name, Math.max(versionOfNumber("handler", number), format));
+      this.assertActive(timer.name, "handler", number, format);
     }
     if (this.overlay.get(this.registry.timerSpace, key) !== undefined) return;
     this.overlay.put(this.registry.timerSpace, key, value);
@@ -226,8 +226,19 @@ export class RunContext implements Context {
     return this.registry.operations.find((it) => it.number === number && it.since <= this.version);
   }
 
+  parameterNameOf(number: number): ParameterName | undefined {
+    if (versionOfNumber("record", number, this.registry.laterVersions) > this.version) return undefined;
+    return PARAMETER_NAMES.find((it) => parameterOf(it).number === number);
+  }
+
+  /** The checks of L-42 encode each value a second time, so a chain at the latest version skips them. */
+  get isBeforeLatestVersion(): boolean {
+    return this.version < latestVersion(this.registry.laterVersions);
+  }
+
   /** L-42: older binaries would compute another state root, so stopping is safer than continuing. */
-  assertActive(name: string, since: number): void {
+  assertActive(name: string, range: "handler" | "record", number: number, formatVersion = 1): void {
+    const since = Math.max(versionOfNumber(range, number, this.registry.laterVersions), formatVersion);
     if (since > this.version)
       throw new AssertionFailed(`${name} needs ledger version ${since}, but ${this.version} is active`);
   }

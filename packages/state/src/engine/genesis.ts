@@ -6,7 +6,7 @@
  * because participant ids are derived from the body's digest.
  */
 import {
-  added,
+  trailing,
   binary,
   bytesToHex,
   bytesToKey,
@@ -76,7 +76,7 @@ import {
 import { type Chain, chainDigest } from "./module.ts";
 import { indexName } from "./participant-names.ts";
 import { validatorSet, validators } from "./validators.ts";
-import { SUPPORTED_VERSION, versionOfNumber, versions } from "./versions.ts";
+import { SUPPORTED_VERSION, versions } from "./versions.ts";
 
 const PARTICIPANTS_MAX = 1_024;
 const CURRENCIES_MAX = 64;
@@ -120,10 +120,10 @@ export const genesisBody = tuple({
   ),
   /** L-30: the digest of the ledger secret. A public chain has none. */
   secretDigest: optional(digestSchema),
-  /** L-18: the ledger version at height 0. Absent for version 1. */
-  ledgerVersion: added(2, integer(2, SUPPORTED_VERSION)),
+  /** L-18: the ledger version at height 0. */
+  ledgerVersion: integer(1, SUPPORTED_VERSION),
   /** H-1: present if the chain is a channel. */
-  channel: added(3, genesisChannel),
+  channel: trailing(genesisChannel),
 });
 export type GenesisBody = ValueOf<typeof genesisBody>;
 
@@ -289,7 +289,7 @@ function isValidChannel(body: GenesisBody, channel: GenesisChannel): boolean {
     [...body.currencies, ...channel.currencies].map((it) => it.code),
     modules.map((it) => it.name),
   ];
-  const isPrivate = body.secretDigest !== undefined && (body.ledgerVersion ?? 1) >= 3;
+  const isPrivate = body.secretDigest !== undefined;
   return isPrivate && areOperators && lists.every(isUnique) && isAscending(main.validators);
 }
 
@@ -299,8 +299,7 @@ function validateParameters(body: GenesisBody): GenesisCode | undefined {
   const isFast = overrides.get(parameterOf("fastPeriods").number) === 1;
   const areValid = body.parameters.every(({ number, value }) => {
     const name = PARAMETER_NAMES.find((it) => parameterOf(it).number === number);
-    const isActive = versionOfNumber("record", number) <= (body.ledgerVersion ?? 1);
-    return name !== undefined && isActive && isParameterValue(name, value, isFast);
+    return name !== undefined && isParameterValue(name, value, isFast);
   });
   const conflict = findParameterConflict((name) => {
     const { number, defaultValue } = parameterOf(name);
@@ -365,7 +364,7 @@ function writeState({ hasher }: GenesisPorts, body: GenesisBody, digest: Digest,
     overlay.put(currencies, code, newCurrency(idOf(issuer), idOf(attestor), decimals));
   }
   for (const { number, value } of body.parameters) overlay.put(parameters, number, value);
-  if (body.ledgerVersion !== undefined)
+  if (body.ledgerVersion > 1)
     overlay.put(versions, SINGLETON_KEY, [{ version: body.ledgerVersion, from: Height.of(0) }]);
   for (const { key, participant, encryptionKey } of body.validators) {
     const record = {

@@ -134,6 +134,8 @@ export interface Context {
   attempt(run: () => void, mode: "apply" | "dryRun"): Refusal | undefined;
   /** Undefined for an operation of a later ledger version, because older binaries do not know it. */
   operationOf(number: number): Operation | undefined;
+  /** Undefined for a parameter of a later ledger version, for the same reason. */
+  parameterNameOf(number: number): ParameterName | undefined;
 }
 
 /** An event that operations and timers emit into receipts, for indexers and clients. */
@@ -174,7 +176,7 @@ export interface Operation<F extends Fields = Fields> extends Handler<F> {
   readonly by?: readonly Via[];
   /** L-18: suspended participants can run the operation, and governance cannot disable it. */
   readonly alwaysAllowed?: boolean;
-  /** L-18: the first ledger version that supports the operation. */
+  /** L-18: the first ledger version that supports the operation. Defaults to 1. */
   readonly since: number;
   /**
    * L-24: `run` verifies a seal chip's signature and writes nothing before that, so the engine can find the
@@ -198,9 +200,13 @@ export type TimerName<F extends Fields = Fields> = Pick<TimerDefinition<F>, "nam
 type WithDefaults<T extends Handler<Fields>> = Omit<T, "codes" | "events"> &
   Partial<Pick<T, "codes" | "events">>;
 
+type OperationDefinition<F extends Fields> = WithDefaults<Omit<Operation<F>, "since">> & {
+  readonly since?: number;
+};
+
 /** Defines an operation and infers the types of its fields. `codes` and `events` default to none. */
-export function operation<const F extends Fields>(definition: WithDefaults<Operation<F>>): Operation<F> {
-  return { codes: [], events: [], ...definition };
+export function operation<const F extends Fields>(definition: OperationDefinition<F>): Operation<F> {
+  return { codes: [], events: [], since: 1, ...definition };
 }
 
 export function timer<const F extends Fields>(

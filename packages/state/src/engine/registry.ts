@@ -18,6 +18,7 @@ import { assertUnique } from "../records/all.ts";
 import { ENGINE_KEYSPACES } from "../records/engine.ts";
 import { type Keyspace, keyspace } from "../store/keyspace.ts";
 import type { EventDefinition, Module, Operation, TimerDefinition } from "./module.ts";
+import { LATER_VERSIONS, type VersionStart } from "./version-numbers.ts";
 
 /** A decoded operation, timer or event: its name in `kind`, plus its fields. */
 export type Named = { readonly kind: string } & Readonly<Record<string, unknown>>;
@@ -29,6 +30,8 @@ export interface TimerKey {
 }
 
 export interface Registry {
+  /** L-40: the ledger versions after version 1 that the modules implement. */
+  readonly laterVersions: readonly VersionStart[];
   /** In ascending number order. */
   readonly operations: readonly Operation[];
   readonly timers: readonly TimerDefinition[];
@@ -94,7 +97,7 @@ function operationsOf(module: Module): readonly Operation[] {
   });
 }
 
-export function createRegistry(modules: readonly Module[]): Registry {
+export function createRegistry(modules: readonly Module[], laterVersions = LATER_VERSIONS): Registry {
   const operations = modules.flatMap(operationsOf).sort(byNumber);
   const timers = modules.flatMap((it) => it.timers).sort(byNumber);
   const events = [...new Set([...operations, ...timers].flatMap((it) => it.events))].sort(byNumber);
@@ -103,6 +106,7 @@ export function createRegistry(modules: readonly Module[]): Registry {
   assertDistinct(events, "event");
   const timerSchema = schemaOf(timers);
   return {
+    laterVersions,
     operations,
     timers,
     events,

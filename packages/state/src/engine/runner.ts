@@ -13,7 +13,7 @@ import {
 import { REFUSALS, type RefusalCode } from "../records/all.ts";
 import { keys } from "../records/identity.ts";
 import type { Overlay } from "../store/overlay.ts";
-import { type Actor, checkPermission, machineKeySince, payerOf, resolveActor } from "./actor.ts";
+import { type Actor, checkPermission, payerOf, resolveActor } from "./actor.ts";
 import { RunContext } from "./context.ts";
 import type { Chain, Operation, TimerDefinition } from "./module.ts";
 import type { Charged } from "./quota.ts";
@@ -23,7 +23,7 @@ import { COMMON_CODES, catchRefusal, Refusal, refuse } from "./refusal.ts";
 import type { Named, Registry, TimerKey } from "./registry.ts";
 import type { TimerQueue } from "./timer-queue.ts";
 import type { Transaction } from "./transaction.ts";
-import { isWithdrawn, requiredVersion, SUPPORTED_VERSION, versionAt, versionOfNumber } from "./versions.ts";
+import { isWithdrawn, requiredVersion, versionAt } from "./versions.ts";
 
 interface RunnerDependencies {
   readonly overlay: Overlay;
@@ -203,13 +203,9 @@ export class Runner {
 
   private checkOperation(operation: Operation, op: Named, actor: Actor): RefusalCode | undefined {
     const { overlay, registry, context } = this.deps;
-    // The second check may encode the operation, so a chain at the latest version skips it.
-    if (operation.since > context.version) return "KIND_NOT_ACTIVE";
-    if (context.version < SUPPORTED_VERSION && requiredVersion(registry, op) > context.version)
-      return "KIND_NOT_ACTIVE";
+    if (requiredVersion(registry, op) > context.version) return "KIND_NOT_ACTIVE";
     // L-18: a vote cannot disable the always-allowed operations, which let participants recover their money.
     if (operation.alwaysAllowed !== true && isWithdrawn(overlay, operation.number)) return "KIND_WITHDRAWN";
-    if (actor.via === "machine" && context.version < machineKeySince(operation)) return "NOT_PERMITTED";
     return checkPermission(overlay, actor, operation, op);
   }
 
@@ -251,12 +247,12 @@ function runHandler(
   if (refusal === undefined) return undefined;
   const { code } = refusal;
   assert(COMMON.has(code) || codes.includes(code), `${name} refused with ${code}, which it does not declare`);
-  if (context.version < SUPPORTED_VERSION) {
+  if (context.isBeforeLatestVersion) {
     const { number } = must(
       REFUSALS.find((it) => it.code === code),
       "the number of a refusal code",
     );
-    context.assertActive(code, versionOfNumber("handler", number));
+    context.assertActive(code, "handler", number);
   }
   return refusal;
 }

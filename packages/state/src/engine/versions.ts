@@ -3,36 +3,15 @@
  */
 
 import { Height, integer, list, tuple, type ValueOf, versionOf } from "@touchmark/core";
-import { isCustomNumber } from "../records/custom.ts";
 import { ENGINE_KEYSPACES } from "../records/engine.ts";
 import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA, type StateView } from "../store/keyspace.ts";
 import type { Named, Registry } from "./registry.ts";
+import { LATER_VERSIONS, latestVersion } from "./version-numbers.ts";
 
 export const VERSION_MAX = 65_535;
 
 /** The newest ledger version that this binary supports. It must not execute newer blocks (N-41). */
-export const SUPPORTED_VERSION = 4;
-
-/**
- * L-40: where each version's numbers start. `handler` covers timers, events and refusal codes, and `record`
- * covers keyspaces and parameters. Lower numbers belong to earlier versions.
- */
-const FIRST_NUMBERS = [
-  { version: 2, handler: 1_200, record: 200 },
-  { version: 3, handler: 2_000, record: 400 },
-  { version: 4, handler: 2_100, record: 500 },
-] as const;
-
-/** N-471: channels start at this version or a later one, so a custom module always works. */
-const CUSTOM_MODULES_VERSION = 3;
-
-/** L-40: the ledger version that introduced a number. */
-export function versionOfNumber(range: "handler" | "record", number: number): number {
-  if (isCustomNumber(number)) return CUSTOM_MODULES_VERSION;
-  let version = 1;
-  for (const first of FIRST_NUMBERS) if (first[range] <= number) version = first.version;
-  return version;
-}
+export const SUPPORTED_VERSION = latestVersion(LATER_VERSIONS);
 
 /** L-41: the first ledger version that supports the operation with these field values. */
 export function requiredVersion(

@@ -4,7 +4,7 @@
  */
 import {
   Amount,
-  added,
+  trailing,
   boolean,
   Duration,
   digestSchema,
@@ -40,7 +40,6 @@ export const REPRESENTATIONS_MAX = 8;
 export const REQUIRED_STEPS_MAX = 16;
 export const VERSION_MATERIALS_MAX = 8;
 export const CHARACTERISTICS_MAX = 128;
-export const CHARACTERISTICS_MAX_BEFORE_VERSION_4 = 32;
 /** Limits on a version's lineage: ancestors in total, and generations. */
 export const ANCESTORS_MAX = 32;
 export const DEPTH_MAX = 8;
@@ -121,8 +120,7 @@ export type Characteristic = ValueOf<typeof characteristic>;
 
 /** A list with at most one item for each characteristic of a version. */
 export function perCharacteristic<T>(item: Schema<T>) {
-  const schema = list(item, 0, CHARACTERISTICS_MAX);
-  return extended(4, schema, (items) => items.length > CHARACTERISTICS_MAX_BEFORE_VERSION_4);
+  return list(item, 0, CHARACTERISTICS_MAX);
 }
 
 export const policySchema = choice(["open", "licensed", "private"]);
@@ -175,7 +173,7 @@ const version = tuple({
   wrongful: boolean,
   status: choice(["LIVE", "CONTESTED", "RETIRED"]),
   /** BM-1: set if the version has an entry in `bills`. */
-  hasBill: added(2, boolean),
+  hasBill: trailing(boolean),
 });
 export type Version = ValueOf<typeof version>;
 export const designVersions = entity(keyspace("designVersions", 82, versionId, version, "public"), {

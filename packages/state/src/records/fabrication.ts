@@ -63,6 +63,10 @@ const job = tuple({
   /** Counts of inspection verdicts. A kit can be published only from a job with passes and no failures. */
   passed: countSchema,
   failed: countSchema,
+  /** J-1: a gateway attributes no earlier machine activity to the job. */
+  openedAt: Nanos.schema,
+  /** RW-3: the machine's region when the job started. The machine's owner can change it later. */
+  region: optional(text(0, 32)),
   dueBy: Nanos.schema,
   status: choice(["OPEN", "RUNNING", "COMPLETED", "ABORTED"]),
 });
@@ -100,15 +104,9 @@ export const jobs = entity(withProjection(jobSpace, publicJobs, toPublicJob), {
   linkIndex: 9,
 });
 
-/** J-1: when a job was opened, from ledger version 4. A gateway attributes no earlier machine activity to it. */
-export const jobOpenings = keyspace("jobOpenings", 540, jobId, Nanos.schema, {
-  who: "Readers of the job",
-  includes: (member, { key }) => canRead(member, jobs, key),
-});
-
 export const fabricationManifest = {
   name: "fabrication",
-  keyspaces: [jobs, publicJobs, jobOpenings],
+  keyspaces: [jobs, publicJobs],
   commands: { job: "Run production jobs on machines" },
   refusals: {
     MACHINE_UNSUITABLE: [700, "Machine is unsuitable", "Use an active machine of the right kind and model."],

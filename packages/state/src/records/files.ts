@@ -3,7 +3,7 @@
  * shares, one per custodian, and a custodian releases its share only for a request that the ledger accepted.
  */
 import {
-  added,
+  trailing,
   binary,
   boolean,
   Duration,
@@ -84,7 +84,7 @@ const fileSchema = tuple({
   registeredAt: Nanos.schema,
   status: choice(["LIVE", "REMOVED"]),
   /** F-9: the machine that registered the file for its owner, if one did. */
-  machine: added(4, idSchema("mach")),
+  machine: trailing(idSchema("mach")),
 });
 export type FileRecord = ValueOf<typeof fileSchema>;
 

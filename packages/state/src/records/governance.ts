@@ -72,11 +72,7 @@ export const ACTION_KINDS = {
   "member.remove": [21, participant],
 } as const satisfies Kinds;
 
-export const actionSchema = extended(
-  3,
-  extended(2, variant(ACTION_KINDS), (it) => it.kind === "recall.withdraw"),
-  (it) => it.kind === "member.add" || it.kind === "member.remove",
-);
+export const actionSchema = variant(ACTION_KINDS);
 export type Action = ValueOf<typeof actionSchema>;
 export type ActionKind = Action["kind"];
 

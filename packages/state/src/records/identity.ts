@@ -236,19 +236,13 @@ export const machineConditions = keyspace(
 
 /** Enough to list every operation. */
 const SCOPE_OPS_MAX = 512;
-const SCOPE_OPS_MAX_IN_VERSION_1 = 128;
 const SCOPE_OBJECTS_MAX = 32;
 const SCOPE_LIMITS_MAX = 16;
 const operationNumber = integer(1, 65_535);
 
-function scopeOperations(min: number) {
-  const schema = list(operationNumber, min, SCOPE_OPS_MAX);
-  return extended(2, schema, (ops) => ops.length > SCOPE_OPS_MAX_IN_VERSION_1);
-}
-
 /** L-8: what a session or delegation may do: its operations, the ids they may touch, and spending limits. */
 export const scopeFields = {
-  ops: scopeOperations(1),
+  ops: list(operationNumber, 1, SCOPE_OPS_MAX),
   objects: optional(list(binary(20), 1, SCOPE_OBJECTS_MAX)),
   limits: list(tuple({ currency: currencyCode, left: countSchema }), 0, SCOPE_LIMITS_MAX),
   until: Nanos.schema,
@@ -257,7 +251,7 @@ const scope = tuple(scopeFields);
 export type Scope = ValueOf<typeof scope>;
 
 /** A session that only reads has no operations. */
-export const sessionScopeFields = { ...scopeFields, ops: scopeOperations(0) } as const;
+export const sessionScopeFields = { ...scopeFields, ops: list(operationNumber, 0, SCOPE_OPS_MAX) } as const;
 
 const sessionSchema = tuple({
   grantor: acct,

@@ -1,6 +1,6 @@
 import {
   Amount,
-  added,
+  trailing,
   boolean,
   Duration,
   idSchema,
@@ -69,7 +69,7 @@ const licence = tuple({
   until: Nanos.schema,
   status: choice(["ACTIVE", "REVOKED", "EXPIRED"]),
   /** Set on a licence to remanufacture, whose `quota` of new units is zero. */
-  remanufacture: added(2, remanufactureTerms),
+  remanufacture: trailing(remanufactureTerms),
 });
 export type Licence = ValueOf<typeof licence>;
 export const licences = entity(

@@ -1,7 +1,7 @@
 /** Lot records. Their quantities account for all of a lot's material, whether left, used, moved or lost. */
 import {
   Amount,
-  added,
+  trailing,
   boolean,
   digestSchema,
   idSchema,
@@ -34,9 +34,9 @@ const offer = tuple({ to: acct, price: priceSchema, until: Nanos.schema });
 
 const recyclingFields = {
   /** RM-9: the recycled fraction of the material, in basis points. Absent if zero. */
-  recycledBps: added(2, integer(1, 10_000)),
+  recycledBps: trailing(integer(1, 10_000)),
   /** RM-8: the unit whose recycling created this lot. Lots that are split or merged from it have `parents`. */
-  recycledFrom: added(2, idSchema("unit")),
+  recycledFrom: trailing(idSchema("unit")),
 } as const;
 
 const lot = tuple({

@@ -4,7 +4,7 @@
  */
 import {
   Amount,
-  added,
+  trailing,
   boolean,
   Duration,
   digestSchema,
@@ -79,7 +79,7 @@ const agreementFields = {
   configDigest: optional(digestSchema),
 } as const;
 /** FI-1: absent if the maker is paid from the escrow. */
-const paymentTerms = added(2, paymentTermsSchema);
+const paymentTerms = trailing(paymentTermsSchema);
 export const offerTermsSchema = tuple({ ...offerTermsFields, paymentTerms });
 export const agreementSchema = tuple({ ...agreementFields, paymentTerms });
 
@@ -175,17 +175,17 @@ const order = tuple({
       by: acct,
       digest: digestSchema,
       /** FI-13: set once the financier of the order's advance has consented. */
-      hasConsent: added(2, boolean),
+      hasConsent: trailing(boolean),
     }),
   ),
   until: optional(Nanos.schema),
   status: choice(ORDER_STATUSES),
   /** FI-12: the advance that the maker has requested or received against this order. */
-  advance: added(2, advanceId),
+  advance: trailing(advanceId),
   /** BM-2: set if the version has a bill of materials. */
-  hasBill: added(2, boolean),
+  hasBill: trailing(boolean),
   /** BM-4: the buyer's own order, for which these units are parts. */
-  parent: added(2, orderId),
+  parent: trailing(orderId),
 });
 export type Order = ValueOf<typeof order>;
 export const orders = entity(
@@ -252,7 +252,7 @@ const orderOutcome = variant({
       earned: Amount.schema,
       forfeited: Amount.schema,
       feeOnBuyerBps: bps,
-      invoice: added(2, invoiceId),
+      invoice: trailing(invoiceId),
     },
   ],
   cancelled: [2, { at: Nanos.schema, reason: cancellationReason }],

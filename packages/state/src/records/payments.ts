@@ -1,7 +1,7 @@
 /** Payment records: currencies, balances and holds. */
 import {
   Amount,
-  added,
+  trailing,
   binary,
   boolean,
   digestSchema,
@@ -32,7 +32,7 @@ const currency = tuple({
   attestor: acct,
   paused: boolean,
   /** H-7: true in a channel for a main-chain currency. The fund, which cannot sign, is its issuer. */
-  bridged: added(3, boolean),
+  bridged: trailing(boolean),
 });
 export type Currency = ValueOf<typeof currency>;
 /** Keyed by currency code, such as `EUR`. */

@@ -4,7 +4,7 @@
  */
 import {
   Amount,
-  added,
+  trailing,
   binary,
   boolean,
   digestSchema,
@@ -124,17 +124,17 @@ export type AffectedParts = ValueOf<typeof affectedParts>;
 export const recalledParts = keyspace("recalledParts", 224, unitId, affectedParts, "public");
 
 const jobPeriod = tuple({
-  /** When the job started. Absent if that was before ledger version 2. */
-  from: optional(Nanos.schema),
+  /** When the job started. */
+  from: Nanos.schema,
   /** When the job last made a unit, or else when it started. */
   to: Nanos.schema,
 });
 export type JobPeriod = ValueOf<typeof jobPeriod>;
-/** Absent for a job that has neither started nor made a unit under ledger version 2. */
+/** Absent for a job that has not started. Unlike the job, it is public, so that anyone can check a machine recall. */
 export const jobPeriods = keyspace("jobPeriods", 225, jobId, jobPeriod, "public");
 
 /** RC-6: the number of marks that the recipient of a unit has seen. */
-export const recallAcknowledgement = added(2, countSchema);
+export const recallAcknowledgement = trailing(countSchema);
 
 const recallFund = tuple({
   currency: currencyCode,

@@ -40,7 +40,7 @@ const materialQuantity = tuple(materialQuantityFields);
 export type MaterialQuantity = ValueOf<typeof materialQuantity>;
 export const materialQuantities = list(materialQuantity, 0, VERSION_MATERIALS_MAX);
 
-/** RM-7: the unit's share of the material that its batch consumed. See `materialShareOf` for absent entries. */
+/** RM-7: the unit's share of the material that its batch consumed. Absent if it consumed none. */
 export const unitMaterials = keyspace("unitMaterials", 241, unitId, materialQuantities, {
   who: "Readers of the unit",
   includes: (member, { key }) => canRead(member, units, key),

@@ -165,13 +165,7 @@ export const rewardTotals = keyspace(
   },
 );
 
-/** RW-3: the region of a job's machine when the job started. The machine's owner can change it later. */
-export const jobRegions = keyspace("jobRegions", 324, jobId, text(0, 32), {
-  who: "Readers of the job",
-  includes: (member, { key }) => canRead(member, jobs, key),
-});
-
-/** RW-3: the first kit for each design version and machine model, among those published since ledger version 2. */
+/** RW-3: the first kit for each design version and machine model. */
 export const firstKits = keyspace(
   "firstKits",
   325,
@@ -182,7 +176,7 @@ export const firstKits = keyspace(
 
 export const rewardsManifest = {
   name: "rewards",
-  keyspaces: [rewards, rewardClaims, claimedWork, rewardTotals, jobRegions, firstKits],
+  keyspaces: [rewards, rewardClaims, claimedWork, rewardTotals, firstKits],
   commands: { reward: "Fund and claim rewards for repair, recycling and local production" },
   refusals: {
     REWARD_TERMS_INVALID: [

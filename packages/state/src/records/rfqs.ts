@@ -1,6 +1,6 @@
 import {
   Amount,
-  added,
+  trailing,
   Duration,
   digestSchema,
   idSchema,
@@ -106,9 +106,9 @@ const rfq = tuple({
   /** The deadline of the current status. */
   until: optional(Nanos.schema),
   status: choice(RFQ_STATUSES),
-  bonus: added(2, rfqBonus),
+  bonus: trailing(rfqBonus),
   /** BM-4: the buyer's own order, for which these units are parts. */
-  parent: added(2, orderId),
+  parent: trailing(orderId),
 });
 export type Rfq = ValueOf<typeof rfq>;
 export const rfqs = entity(

@@ -1,7 +1,7 @@
 /** Unit records. A unit can be installed as a part (child) of another unit, which forms an assembly. */
 import {
   Amount,
-  added,
+  trailing,
   Duration,
   digestSchema,
   idSchema,
@@ -39,7 +39,7 @@ export const offeredRight = choice(["ownership", "custody", "both"]);
 /** RM-5: a deposit that the buyer pays on top of the price, and gets back for a used unit returned within `term`. */
 const coreCharge = tuple({ currency: currencyCode, amount: Amount.schema, term: Duration.schema });
 export type CoreCharge = ValueOf<typeof coreCharge>;
-export const coreChargeField = { coreCharge: added(2, coreCharge) } as const;
+export const coreChargeField = { coreCharge: trailing(coreCharge) } as const;
 
 const publicFields = {
   job: idSchema("job"),
@@ -89,7 +89,7 @@ const unit = tuple({
     tuple({ what: offeredRight, to: acct, price: priceSchema, until: Nanos.schema, ...coreChargeField }),
   ),
   /** SC-12: the service contract that is offered or running for the unit. */
-  contract: added(2, idSchema("ctrt")),
+  contract: trailing(idSchema("ctrt")),
 });
 export type Unit = ValueOf<typeof unit>;
 const unitSpace = keyspace(

@@ -128,7 +128,7 @@ test("L-17 a stored parameter overrides its default", () => {
 });
 
 test("L-18 an operation is refused until the height at which its version activates", () => {
-  const ledger = new Ledger({ genesis: AT_VERSION_1, registry: toyRegistry });
+  const ledger = new Ledger({ registry: toyRegistry });
   const send = () => codeOf(ledger.sendAny({ by: "Cy", ops: [{ kind: "toy.future" }] }));
   ledger.plant(versions, SINGLETON_KEY, [{ version: 2, from: Height.of(ledger.engine.height + 2) }]);
   expect(send()).toBe("KIND_NOT_ACTIVE");

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { encode, type Fields, isRejection, must, type Result } from "@touchmark/core";
 import { afterEach, expect, onTestFinished, test } from "vitest";
 import { diffStores, StateStore } from "../../src/engine/state-store.ts";
-import { versionOfNumber } from "../../src/engine/versions.ts";
+import { versionOfNumber } from "../../src/engine/version-numbers.ts";
 import * as tm from "../../src/module-api.ts";
 import { KEYSPACE_DEFINITIONS, registry, setCustomModules } from "../../src/modules/all.ts";
 import { ENTITIES, KEYSPACE_NUMBERS, REFUSALS } from "../../src/records/all.ts";
@@ -47,7 +47,6 @@ function tips(changes: Partial<typeof DEFAULTS> = {}): tm.CustomModule {
   const give = tm.operation({
     name: operation || `${noun}.give`,
     number,
-    since: 3,
     fields: { to: tm.acct, amount: tm.Amount.schema },
     who: "Anyone",
     description: "Give a tip.",
@@ -84,9 +83,9 @@ function runRows(rows: string): void {
   runStoryFile(join(directory, "tips.story"), tips());
 }
 
-test("N-471 no built-in module uses a custom number, and custom numbers belong to version 3", () => {
+test("N-471 no built-in module uses a custom number, and custom numbers belong to version 1", () => {
   expect(Math.max(...allNumbers())).toBeLessThan(CUSTOM_NUMBERS.first);
-  expect(versionOfNumber("handler", CUSTOM_NUMBERS.last)).toBe(3);
+  expect(versionOfNumber("handler", CUSTOM_NUMBERS.last, [{ version: 2, handler: 1, record: 1 }])).toBe(1);
 });
 
 test.each([

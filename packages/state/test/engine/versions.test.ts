@@ -3,14 +3,22 @@ import { expect, test } from "vitest";
 import { type Context, event, operation, timer } from "../../src/engine/module.ts";
 import { refuse } from "../../src/engine/refusal.ts";
 import { createRegistry } from "../../src/engine/registry.ts";
-import { versionOfNumber, versions } from "../../src/engine/versions.ts";
-import { registry as ledgerRegistry } from "../../src/modules/all.ts";
+import { versionOfNumber } from "../../src/engine/version-numbers.ts";
+import { versions } from "../../src/engine/versions.ts";
+import { registry as ledgerRegistry, MODULES } from "../../src/modules/all.ts";
 import { REFUSALS } from "../../src/records/all.ts";
 import { PARAMETER_NAMES, parameterOf } from "../../src/records/parameters.ts";
 import { keyspace, SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { open } from "../modules/governance/support.ts";
 import { AT_VERSION_1 } from "../support/genesis.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
+
+/** A version that exists only here. It takes over the higher numbers of the real codes and parameters. */
+const WITH_VERSION_2 = [{ version: 2, handler: 1_200, record: 200 }];
+
+function activateVersion2(ledger: Ledger, from: number): void {
+  ledger.plant(versions, SINGLETON_KEY, [{ version: 2, from: Height.of(from) }]);
+}
 
 const small = integer(0, 100);
 const grown = { size: small, colour: added(2, small) } as const;
@@ -23,11 +31,10 @@ const newTimer = timer({ ...oldTimer, name: "toy.new", number: 1_200 });
 const newCodes = REFUSALS.filter((it) => it.number >= 1_200).map((it) => it.code);
 
 /** A ledger whose only operation, from version 1, runs `body`. */
-function ledgerRunning(body: (ctx: Context) => void, genesis = AT_VERSION_1) {
+function ledgerRunning(body: (ctx: Context) => void) {
   const run = operation({
     name: "toy.run",
     number: 1,
-    since: 1,
     fields: { box: tuple(grown) },
     who: "Anyone",
     description: "–",
@@ -36,7 +43,7 @@ function ledgerRunning(body: (ctx: Context) => void, genesis = AT_VERSION_1) {
     run: body,
   });
   const toy = { name: "toy", operations: { "toy.run": run }, timers: [oldTimer, newTimer] };
-  const ledger = new Ledger({ genesis, registry: createRegistry([toy]) });
+  const ledger = new Ledger({ registry: createRegistry([toy], WITH_VERSION_2) });
   const send = (box: object = { size: 1 }) =>
     codeOf(ledger.sendAny({ by: "Cy", ops: [{ kind: "toy.run", box }] }));
   return { ledger, send };
@@ -45,7 +52,7 @@ function ledgerRunning(body: (ctx: Context) => void, genesis = AT_VERSION_1) {
 test("L-41 an old operation with a new field is refused until the field's version is active", () => {
   const seen: number[] = [];
   const { ledger, send } = ledgerRunning((ctx) => seen.push(ctx.version));
-  ledger.plant(versions, SINGLETON_KEY, [{ version: 2, from: Height.of(3) }]);
+  activateVersion2(ledger, 3);
   expect([send(), send({ size: 1, colour: 0 }), send({ size: 1, colour: 0 })]).toEqual([
     "ok",
     "KIND_NOT_ACTIVE",
@@ -67,7 +74,9 @@ const NEW_OUTPUTS: Readonly<Record<string, (ctx: Context) => void>> = {
 
 test.each(Object.entries(NEW_OUTPUTS))("L-42 using %s at version 1 stops the engine", (_, body) => {
   expect(() => ledgerRunning(body).send()).toThrow(AssertionFailed);
-  expect(() => ledgerRunning(body, {}).send()).not.toThrow();
+  const { ledger, send } = ledgerRunning(body);
+  activateVersion2(ledger, 1);
+  expect(send).not.toThrow();
 });
 
 test("L-42 version 1 can write old values of extended formats", () => {
@@ -86,7 +95,7 @@ test("L-40 every operation has a number from the range of its version", () => {
   expect(misplaced.map((it) => it.name)).toEqual([]);
 });
 
-test("L-40 a parameter of version 2 cannot be set at version 1, by vote or in the genesis", () => {
+test("L-40 a parameter of version 2 cannot be set before that version is active", () => {
   const [{ number, defaultValue } = parameterOf("window")] = PARAMETER_NAMES.map(parameterOf).filter(
     (it) => it.number >= 200,
   );
@@ -95,8 +104,8 @@ test("L-40 a parameter of version 2 cannot be set at version 1, by vote or in th
       ? ({ kind: "number", value: defaultValue } as const)
       : ({ kind: "duration", value: defaultValue } as const);
   const action = { kind: "params.set", parameter: number, value } as const;
-  expect(codeOf(open(new Ledger({ genesis: AT_VERSION_1 }), "Reg", action))).toBe("NOT_FOUND");
-  expect(codeOf(open(new Ledger(), "Reg", action))).toBe("ok");
-  const parameters = [{ number, value }];
-  expect(() => new Ledger({ genesis: { ...AT_VERSION_1, parameters } })).toThrow("GENESIS_PARAMETER");
+  const ledger = new Ledger({ registry: createRegistry(MODULES, WITH_VERSION_2) });
+  expect(codeOf(open(ledger, "Reg", action))).toBe("NOT_FOUND");
+  activateVersion2(ledger, 1);
+  expect(codeOf(open(ledger, "Reg", action))).toBe("ok");
 });

@@ -40,11 +40,8 @@ class Allowances extends Map<string, bigint> {
 function* conservationFaults(reader: Reader): Iterable<string> {
   const view = viewOf(reader);
   const left = new Allowances();
-  for (const [id, { version }] of readAll(reader, units)) {
-    const minimum = view
-      .get(designVersions, version)
-      ?.materials.map((it) => ({ ...it, in: it.unit, quantity: it.min }));
-    for (const { class: name, in: measure, quantity } of view.get(unitMaterials, id) ?? minimum ?? []) {
+  for (const [id] of readAll(reader, units)) {
+    for (const { class: name, in: measure, quantity } of view.get(unitMaterials, id) ?? []) {
       const bps = view.get(recycledContent, id)?.find((it) => it.class === name)?.bps ?? 0;
       left.add(`${name} ${measure} in units`, quantity, -1);
       left.add(`recycled ${name} ${measure}`, quantity, -bps);

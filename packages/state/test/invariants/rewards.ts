@@ -2,6 +2,7 @@
 import { bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
 import { designVersions } from "../../src/records/designs.ts";
 import { participants } from "../../src/records/identity.ts";
+import { jobs } from "../../src/records/fabrication.ts";
 import { kits } from "../../src/records/kits.ts";
 import { services } from "../../src/records/meters.ts";
 import { orderBonuses, orders } from "../../src/records/orders.ts";
@@ -108,11 +109,7 @@ function proofsOf(reader: Reader, { regions }: Reward, { work, service }: Reward
   const view = viewOf(reader);
   if (work.kind === "kit") {
     const { author, publishedAt, version, machineModel } = must(view.get(kits, work.id), "a kit");
-    // Only a test job with a region proves that its kit was published under ledger version 2.
-    const counted = [...readAll(reader, kits)].filter(
-      ([, it]) => view.get(jobRegions, it.testJob) !== undefined,
-    );
-    const hasEarlier = counted.some(
+    const hasEarlier = [...readAll(reader, kits)].some(
       ([, it]) =>
         equalBytes(it.version, version) && it.machineModel === machineModel && it.publishedAt < publishedAt,
     );
@@ -121,7 +118,7 @@ function proofsOf(reader: Reader, { regions }: Reward, { work, service }: Reward
   if (work.kind === "production") {
     const { job, maker, royalty } = must(view.get(units, work.id), "a unit");
     const at = view.get(jobPeriods, job)?.from;
-    const isLocal = regions.some((it) => `${view.get(jobRegions, job)}-`.startsWith(`${it}-`));
+    const isLocal = regions.some((it) => `${view.get(jobs, job)?.region}-`.startsWith(`${it}-`));
     return at !== undefined && isLocal && royalty === "PAID" ? [{ by: maker, at }] : [];
   }
   const record = service && view.get(services, service);

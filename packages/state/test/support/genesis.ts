@@ -98,12 +98,6 @@ export function genesisBytesOf(changes: Partial<GenesisBody> = {}): Uint8Array {
   return encode(genesisSchema, genesisOf(genesisBodyOf(changes)));
 }
 
-/** Genesis changes for a chain that starts at ledger version 1. */
-export const AT_VERSION_1: Partial<GenesisBody> = { ledgerVersion: undefined };
-
-/** Genesis changes for a chain that starts at ledger version 2. */
-export const AT_VERSION_2: Partial<GenesisBody> = { ledgerVersion: 2 };
-
 /** A cache key for genesis changes. A field that is set to undefined differs from one that is left out. */
 export function genesisName(changes: Partial<GenesisBody>): string {
   return JSON.stringify(changes, (_, value) => (typeof value === "bigint" ? `${value}` : (value ?? null)));

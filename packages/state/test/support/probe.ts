@@ -27,7 +27,6 @@ export function probeRegistry(
     description: "–",
     codes,
     events,
-    since: 1,
     run: (ctx, { body }) => bodies.get(Buffer.from(body).toString("hex"))?.(ctx),
   });
   return createRegistry([...MODULES, { name: "probe", operations: { "probe.run": run }, timers: [] }]);

@@ -40,7 +40,6 @@ const set = operation({
   description: "due > now",
   codes: [],
   events: [],
-  since: 1,
   run(ctx, { due, tag, left }) {
     ctx.setTimer(ring, due, { tag, left });
   },
@@ -54,7 +53,6 @@ const cancel = operation({
   description: "–",
   codes: [],
   events: [],
-  since: 1,
   run(ctx, { due, tag, left }) {
     ctx.cancelTimer(ring, due, { tag, left });
   },
@@ -68,7 +66,6 @@ const fail = operation({
   description: "never",
   codes: ["SAME_PARTY"],
   events: [],
-  since: 1,
   run() {
     refuse("SAME_PARTY");
   },
@@ -82,7 +79,6 @@ const read = operation({
   description: "always refuses, after many reads",
   codes: ["SAME_PARTY"],
   events: [],
-  since: 1,
   run(ctx) {
     for (let i = 0; i < 1_600; i++) ctx.get(rings, 1);
     refuse("SAME_PARTY");
@@ -97,7 +93,6 @@ const undeclared = operation({
   description: "refuses with an undeclared code",
   codes: [],
   events: [],
-  since: 1,
   run() {
     refuse("FROZEN");
   },
@@ -126,7 +121,6 @@ const exit = operation({
   codes: [],
   events: [],
   alwaysAllowed: true,
-  since: 1,
   run(ctx) {
     ctx.put(rings, 1, 1);
   },

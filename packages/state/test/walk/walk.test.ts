@@ -29,11 +29,6 @@ test.each([
   expect(verbs.filter((it) => timesOf(result.coverage, `channel.${it}`, "ok") === 0)).toEqual([]);
 });
 
-test("L-18 a walk that starts at ledger version 1 has operations refused until the activation", () => {
-  expect(SEEDS.filter(isUpgradeWalk)).not.toEqual([]);
-  expect(codesOf(summary.coverage)).toContain("KIND_NOT_ACTIVE");
-});
-
 /** A few walks reach most transitions. */
 const UNCOVERED_MAX = sampleSize({ quick: 130, full: 25 });
 

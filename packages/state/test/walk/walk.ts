@@ -124,17 +124,6 @@ function genesisParticipants(): Pick<GenesisBody, "participants" | "arbiters"> {
   return { participants, arbiters };
 }
 
-const UPGRADE_CHANCE = 0.2;
-/** About the average of a walk. */
-const OPS_PER_BLOCK = 6;
-/** The blocks in which the validators schedule the activation come first. */
-const ACTIVATION_HEIGHT_MIN = 8;
-
-/** L-18: whether the walk starts at ledger version 1, and activates the latest version in its first half. */
-export function isUpgradeWalk(seed: number): boolean {
-  return !isChannelWalk(seed) && new Prng(seed).fork("version").chance(UPGRADE_CHANCE);
-}
-
 export function settingsOf(seed: number, { registry, createEngine }: PlantedFault): LedgerSettings {
   const prng = new Prng(seed).fork("settings");
   const parameters = [
@@ -145,12 +134,8 @@ export function settingsOf(seed: number, { registry, createEngine }: PlantedFaul
   ];
   const cacheSize = prng.pick([undefined, undefined, 0, 10, 200]);
   const blockTimersMax = prng.pick([undefined, undefined, undefined, undefined, 2, 1, 0]);
-  // Without timers, the proposal to activate the version would never execute.
-  const upgrades = isUpgradeWalk(seed) && blockTimersMax !== 0;
-  const inVersion1 = parameters.filter((it) => versionOfNumber("record", it.number) === 1);
-  const start = upgrades ? { ...AT_VERSION_1, parameters: inVersion1 } : { parameters };
   return {
-    genesis: { ...genesisParticipants(), ...start, ...(isChannelWalk(seed) && channelGenesisOf()) },
+    genesis: { ...genesisParticipants(), parameters, ...(isChannelWalk(seed) && channelGenesisOf()) },
     registry,
     createEngine,
     cacheSize,
@@ -213,8 +198,7 @@ class Walk {
   }
 
   run(seed: number, ops: number): WalkResult {
-    const startsAtVersion1 = versionAt(this.ledger.store.view, 0) === 1;
-    let violations = startsAtVersion1 ? catchAssertion(() => this.scheduleUpgrade(ops)) : [];
+    let violations: readonly Violation[] = [];
     while (this.ops < ops && violations.length === 0) violations = catchAssertion(() => this.block(ops));
     if (violations.length === 0) violations = this.rootViolations();
     const { coverage, ledger, transactions, timers } = this;
@@ -224,33 +208,6 @@ class Walk {
 
   record({ blocks }: Recorder): void {
     while (this.ledger.height < blocks) this.block(Number.POSITIVE_INFINITY);
-  }
-
-  /** L-18: the validators vote for the latest version, to start between a tenth and half of the walk. */
-  private scheduleUpgrade(ops: number): readonly Violation[] {
-    const { ledger, world } = this;
-    const blocks = Math.floor(ops / OPS_PER_BLOCK);
-    const height = Height.of(
-      ACTIVATION_HEIGHT_MIN + this.prng.between(Math.floor(blocks / 10), Math.floor(blocks / 2)),
-    );
-    const action = { kind: "version.activate", version: SUPPORTED_VERSION, height } as const;
-    const violations: Violation[] = [];
-    for (const { participant } of readMembers(ledger.store.view)) {
-      world.now = addNanos(ledger.now, SECOND);
-      const [proposal] = world.all(proposals)[0] ?? [];
-      const op: Op =
-        proposal === undefined
-          ? { kind: "proposal.open", action, closesAt: world.after(HOUR) }
-          : { kind: "proposal.vote", proposal, approves: true };
-      const bytes = encode(ledger.envelope, plainTransaction(world, world.by(participant, op)));
-      violations.push(...this.execute([this.decoded(world.now, bytes)], world.now));
-    }
-    violations.push(...this.execute([], world.after(world.parameter("versionDelay"))));
-    const isScheduled = versionAt(ledger.store.view, height) === SUPPORTED_VERSION;
-    return [
-      ...violations,
-      ...violationsNamed("version", isScheduled ? [] : ["the vote scheduled no activation"]),
-    ];
   }
 
   /** Generates and executes one block, and returns its violations. */

@@ -15,7 +15,7 @@ test.each([
   ["order.place", { parent }, ID],
   ["offer.take", { parent }, ID],
   ["rfq.publish", { bonus: undefined, parent }, `c0${ID}`],
-])("BM-1 BM-4 the new field of %s is encoded after the fields of version 1", (kind, fields, suffix) => {
+])("BM-1 BM-4 the trailing field of %s is encoded last", (kind, fields, suffix) => {
   const sample = must(
     SAMPLES.flatMap((it) => it.operations).find((it) => it.kind === kind),
     "a sample",

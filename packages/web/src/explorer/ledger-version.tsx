@@ -4,16 +4,12 @@ import { Stat } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { formatCount } from "./format.ts";
 
-interface VersionProps {
-  readonly versions: LedgerVersions | undefined;
+export function LedgerVersionStat({ versions }: { readonly versions: LedgerVersions }) {
+  const note = `This node supports up to ${versions.supported}`;
+  return <Stat label="Ledger version" value={versions.active} note={note} />;
 }
 
-export function LedgerVersionStat({ versions }: VersionProps) {
-  const note = `This node supports up to ${versions?.supported ?? 1}`;
-  return <Stat label="Ledger version" value={versions?.active ?? 1} note={note} />;
-}
-
-export function ActivationNotice({ versions }: VersionProps) {
+export function ActivationNotice({ versions }: { readonly versions: LedgerVersions | undefined }) {
   const next = versions?.scheduled[0];
   if (versions === undefined || next === undefined) return null;
   const { validators, supported } = versions;

@@ -29,21 +29,23 @@ const BLOCK_ROWS = 12;
 const TRANSACTION_ROWS = 8;
 
 async function readLatest(api: Api) {
-  const [status, blocks, transactions] = await Promise.all([
-    api.statusWithVersions(),
+  const [status, versions, blocks, transactions] = await Promise.all([
+    api.status(),
+    api.versions(),
     api.blocks({ limit: BLOCK_ROWS }),
     listTransactions(api, { limit: TRANSACTION_ROWS }),
   ]);
-  return { status, blocks: blocks.items, transactions: transactions.items };
+  return { status, versions, blocks: blocks.items, transactions: transactions.items };
 }
 
 interface FiguresProps {
   readonly status: StatusResponse | undefined;
+  readonly ledgerVersion: number | undefined;
   readonly activity: ActivityResponse | undefined;
   readonly period: ActivityPeriod;
 }
 
-function Figures({ status, activity, period }: FiguresProps) {
+function Figures({ status, ledgerVersion, activity, period }: FiguresProps) {
   const totals = activity && totalsOf(activity);
   const during = activity && coverageOf(activity, period);
   const latency = totals?.latency === undefined ? "–" : formatNanos(totals.latency);
@@ -60,7 +62,7 @@ function Figures({ status, activity, period }: FiguresProps) {
       <Stat
         label="Validators"
         value={status?.validators ?? loading}
-        note={status && `Epoch ${status.epoch}, ledger version ${status.versions?.active ?? 1}`}
+        note={status && `Epoch ${status.epoch}, ledger version ${ledgerVersion}`}
       />
     </div>
   );
@@ -100,7 +102,7 @@ export function OverviewPage() {
   // The `live` option of `useLoad` would read once more on pausing, and move the rows under the pointer.
   useEffect(() => (isLive ? ledgerRevision.subscribe(latest.reload) : undefined), [isLive, latest.reload]);
   usePolling(activity.reload, isLive);
-  const status = valueOfLoad(latest)?.status;
+  const { status, versions } = valueOfLoad(latest) ?? {};
   return (
     <ExplorerPage title="Explorer" description={`Blocks, transactions and validators of ${chainId}.`}>
       {status?.halted && (
@@ -108,7 +110,7 @@ export function OverviewPage() {
           {status.halted}
         </Notice>
       )}
-      <ActivationNotice versions={status?.versions} />
+      <ActivationNotice versions={versions} />
       <div class="row-between">
         <div class="row">
           <span role="status">
@@ -122,7 +124,7 @@ export function OverviewPage() {
           <Select label="Period" value={period} onChange={setPeriod} options={PERIODS} />
         </div>
       </div>
-      <Figures status={status} activity={valueOfLoad(activity)} period={period} />
+      <Figures status={status} ledgerVersion={versions?.active} activity={valueOfLoad(activity)} period={period} />
       <Loaded load={activity}>{(it) => <ActivityCharts activity={it} />}</Loaded>
       <LatestLists load={latest} />
       <p class="muted small">

@@ -43,8 +43,9 @@ type Row = ValidatorsResponse["items"][number] & {
 
 async function readValidators(api: Api) {
   const withheld = (error: unknown) => (isAccessError(error) ? undefined : Promise.reject(error));
-  const [status, { items }, clocks] = await Promise.all([
-    api.statusWithVersions(),
+  const [status, versions, { items }, clocks] = await Promise.all([
+    api.status(),
+    api.versions(),
     api.validators(),
     api.clocks().catch(withheld),
   ]);
@@ -53,7 +54,7 @@ async function readValidators(api: Api) {
     const clock = clocks?.items.find(
       (it) => equalBytes(it.key, item.key) && clocks.time - it.measuredAt <= MEASUREMENT_AGE_MAX,
     );
-    const supported = status.versions?.validators.find((it) => equalBytes(it.key, item.key))?.supported;
+    const supported = versions.validators.find((it) => equalBytes(it.key, item.key))?.supported;
     return {
       ...item,
       supported,
@@ -62,7 +63,7 @@ async function readValidators(api: Api) {
       clock,
     };
   });
-  return { status, rows, clocks };
+  return { status, versions, rows, clocks };
 }
 
 function healthOf({ record, isMeasured, clock }: Row): readonly [Tone, string] {
@@ -120,16 +121,16 @@ const DEFINITIONS = [
   ["Lag", "How many final blocks the validator was behind this node at its latest ping."],
 ] as const;
 
-function Validators({ status, rows, clocks }: Awaited<ReturnType<typeof readValidators>>) {
+function Validators({ status, versions, rows, clocks }: Awaited<ReturnType<typeof readValidators>>) {
   const tolerated = Math.floor((status.validators - 1) / 3);
   return (
     <>
-      <ActivationNotice versions={status.versions} />
+      <ActivationNotice versions={versions} />
       <div class="columns explorer-figures">
         <Stat label="Validators" value={status.validators} note="In the current set" />
         <Stat label="Faults tolerated" value={tolerated} note="Offline or dishonest" />
         <Stat label="Epoch" value={formatCount(status.epoch)} note="Of the validator set" />
-        <LedgerVersionStat versions={status.versions} />
+        <LedgerVersionStat versions={versions} />
         {clocks?.uncertainty !== undefined && (
           <Stat
             label="This node's clock"

@@ -55,7 +55,7 @@ export async function recallTasks(
       sql,
       ctx,
       { id, record: ctx.require(recalls, id) },
-      { isIssuer: true, limit: 1 },
+      1,
     );
     const otherwise = "Some affected units can be sold without an acknowledgement.";
     if (links.length > 0) tasks.push(about("rcll", id, task("recall.extend", undefined, otherwise)));

@@ -12,6 +12,7 @@ import {
   stateExcerpt,
   statusResponse,
   validatorsResponse,
+  versionsResponse,
 } from "@touchmark/client";
 import {
   bytesToHex,
@@ -53,18 +54,9 @@ export const NODE_ROUTES: readonly Route[] = [
     path: "/v1/status",
     visibility: "public",
     description: "Returns the chain id, the current heights and the state of this node.",
-    query: {
-      include: choiceParameter(
-        "`versions` adds the active and scheduled ledger versions, and those that this node and each validator support.",
-        ["none", "versions"],
-        "none",
-      ),
-    },
     responses: { 200: json("The node status.", statusResponse) },
     problems: ["NODE_UNRESPONSIVE"],
-    async handle({ link, finality: tracker, chain }, { query }) {
-      // N-373: only on request, because clients of version 1 reject unknown fields.
-      const supported = query.include === "versions" ? await link.validatorVersions() : undefined;
+    async handle({ link, finality: tracker, chain }) {
       const status = await link.status();
       const { chainId, genesis, version, key, isValidator, epoch, peers } = status;
       return reply(statusResponse, {
@@ -83,8 +75,21 @@ export const NODE_ROUTES: readonly Route[] = [
         peers,
         fastPeriods: hasFastPeriods(chain.view) || undefined,
         halted: tracker.halted,
-        versions: supported && { ...chain.versions, supported: SUPPORTED_VERSION, validators: supported },
       });
+    },
+  }),
+  // N-373: separate from the status, which must not wait for other nodes.
+  route({
+    method: "GET",
+    path: "/v1/versions",
+    visibility: "public",
+    description:
+      "Returns the active and scheduled ledger versions, and the newest version that this node and each validator support.",
+    responses: { 200: json("The ledger versions.", versionsResponse) },
+    problems: ["NODE_UNRESPONSIVE"],
+    async handle({ link, chain }) {
+      const reports = await link.validatorVersions();
+      return reply(versionsResponse, { ...chain.versions, supported: SUPPORTED_VERSION, validators: reports });
     },
   }),
   route({

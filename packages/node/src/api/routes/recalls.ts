@@ -48,19 +48,11 @@ export const RECALL_ROUTES: readonly Route[] = [
     visibility: "members",
     description:
       "Lists up to 1,024 links that `recall.extend` would add, in order. Once there are none, it lists the parts that need `recall.updateAssemblies`. More pages may follow a short one.",
-    query: {
-      sender: choiceParameter(
-        "Use issuer to add the links that only the issuer may submit.",
-        ["issuer", "other"],
-        "other",
-      ),
-      after: optionalId("unit", AFTER),
-    },
+    query: { after: optionalId("unit", AFTER) },
     responses: { 200: json("The next steps.", recallSteps) },
-    async handle(service, { path: { id }, query: { sender, after } }) {
+    async handle(service, { path: { id }, query: { after } }) {
       const sql = await currentIndex(service);
-      const query = { isIssuer: sender === "issuer", after };
-      return reply(recallSteps, await findSteps(sql, service.chain.view, requireRecall(service, id), query));
+      return reply(recallSteps, await findSteps(sql, service.chain.view, requireRecall(service, id), after));
     },
   }),
   route({

@@ -85,7 +85,7 @@ export async function findProgress(
   const totals = new Map(rows.map((it) => [textIn(it, "outcome"), numberIn(it, "total")]));
   const sum = (...outcomes: readonly string[]) =>
     outcomes.reduce((total, it) => total + (totals.get(it) ?? 0), 0);
-  const links = await findLinks(sql, state, recall, { isIssuer: true, limit: RECALL_STEPS_MAX });
+  const links = await findLinks(sql, state, recall, RECALL_STEPS_MAX);
   return {
     units: sum(...totals.keys()),
     repaired: sum("repair"),

@@ -85,19 +85,7 @@ async function materialLinks(sql: Sql, state: StateView, recall: Id<"rcll">, lim
   return links;
 }
 
-const FIRST_EVENT = "records r JOIN events e ON e.height = r.first_height AND e.position = r.first_position";
-const JOB_TIMES = `SELECT (SELECT e.time FROM ${FIRST_EVENT} WHERE r.id = ? AND e.kind = 'job.opened') AS opened,
-  (SELECT MAX(e.time) FROM ${FIRST_EVENT} JOIN units u ON u.id = r.id WHERE u.job = ? AND e.kind = 'unit.made') AS made`;
-
-/** For a job that started before ledger version 2. A time that the node has pruned does not exclude the job. */
-async function mayHaveRun(sql: Sql, job: string, { from, to }: Extract<RecallSource, { kind: "machine" }>) {
-  const [times = {}] = await sql.query(JOB_TIMES, [job, job]);
-  const isTooLate = times["opened"] !== null && numberIn(times, "opened") > toMilliseconds(to);
-  const isTooEarly = times["made"] !== null && numberIn(times, "made") < toMilliseconds(from);
-  return !isTooLate && !isTooEarly;
-}
-
-async function machineLinks(sql: Sql, state: StateView, { id, record }: IndexedRecall, query: LinkQuery) {
+async function machineLinks(sql: Sql, state: StateView, { id, record }: IndexedRecall, limit: number) {
   const { source } = record;
   const links: RecallLink[] = [];
   if (source.kind !== "machine") return links;
@@ -106,40 +94,31 @@ async function machineLinks(sql: Sql, state: StateView, { id, record }: IndexedR
     const to = storedId("job", textIn(row, "job"));
     const job = state.get(publicJobs, to);
     if (job === undefined || isMarked(state, id, { kind: "job", id: to })) continue;
-    const coverage = machineRecallCovers(record, job, state.get(jobPeriods, to));
-    const isCovered =
-      coverage === "unknown"
-        ? query.isIssuer && (await mayHaveRun(sql, textIn(row, "job"), source))
-        : coverage === "yes";
-    if (isCovered && links.push({ kind: "machineToJob", from: source.id, to }) === query.limit) break;
+    const isCovered = machineRecallCovers(record, job, state.get(jobPeriods, to));
+    if (isCovered && links.push({ kind: "machineToJob", from: source.id, to }) === limit) break;
   }
   return links;
-}
-
-interface LinkQuery {
-  readonly isIssuer: boolean;
-  readonly limit: number;
 }
 
 export async function findLinks(
   sql: Sql,
   state: StateView,
   recall: IndexedRecall,
-  query: LinkQuery,
+  limit: number,
 ): Promise<readonly RecallLink[]> {
   if (recall.record.status !== "OPEN") return [];
-  const links = await machineLinks(sql, state, recall, query);
-  return links.length > 0 ? links : await materialLinks(sql, state, recall.id, query.limit);
+  const links = await machineLinks(sql, state, recall, limit);
+  return links.length > 0 ? links : await materialLinks(sql, state, recall.id, limit);
 }
 
 export async function findSteps(
   sql: Sql,
   state: StateView,
   recall: IndexedRecall,
-  { isIssuer, after }: { readonly isIssuer: boolean; readonly after: Id<"unit"> | undefined },
+  after: Id<"unit"> | undefined,
 ): Promise<RecallSteps> {
   const limit = RECALL_STEPS_MAX;
-  const links = after === undefined ? await findLinks(sql, state, recall, { isIssuer, limit }) : [];
+  const links = after === undefined ? await findLinks(sql, state, recall, limit) : [];
   if (links.length > 0) return { links, parts: [], next: undefined };
   const rows = await sql.query(
     `${REACHED_UNITS} SELECT id FROM reached WHERE parent IS NOT NULL AND id > ? ORDER BY id LIMIT ?`,

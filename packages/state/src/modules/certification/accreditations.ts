@@ -69,7 +69,6 @@ export const publishStandard = operation({
   who: "A standards body",
   description: "Publish a standard under an unused code. The code belongs to you permanently.",
   events: [standardPublished],
-  since: 1,
   run(ctx, { code, version, digest, auditMaxAge }) {
     requireRole(ctx, ctx.acting, "standards");
     check(ctx.get(standardCodes, code) === undefined, "DUPLICATE");
@@ -87,7 +86,6 @@ export const supersedeStandard = operation({
   codes: ["VERSION_NOT_HIGHER"],
   events: [standardPublished, standardSuperseded],
   objects: (fields) => [fields.standard],
-  since: 1,
   run(ctx, { standard: id, version, digest, auditMaxAge }) {
     const standard = requireStandardsBody(ctx, id);
     check(standard.status === "CURRENT", "WRONG_STATUS", { expected: "CURRENT" });
@@ -107,7 +105,6 @@ export const withdrawStandard = operation({
     "Withdraw a current or superseded version of a standard. No new accreditations, programmes or certificates can use it.",
   events: [standardWithdrawn],
   objects: (fields) => [fields.standard],
-  since: 1,
   run(ctx, { standard: id }) {
     const standard = requireStandardsBody(ctx, id);
     check(standard.status !== "WITHDRAWN", "WRONG_STATUS", { reason: "the standard is withdrawn" });
@@ -186,7 +183,6 @@ export const grant = operation({
   codes: ["STANDARD_NOT_CURRENT"],
   events: [accreditationGranted, accreditationExpired],
   objects: (fields) => [fields.standard],
-  since: 1,
   run(ctx, { standard: id, holder, office, until }) {
     const standard = requireStandardsBody(ctx, id);
     // Superseded standards are allowed, because their programmes keep running and need auditors.
@@ -241,7 +237,6 @@ export const suspend = operation({
   description: "Suspend an active accreditation. Certificates issued under it get the status FLAGGED.",
   events: [accreditationSuspended],
   objects: (fields) => [fields.accreditation],
-  since: 1,
   run(ctx, { accreditation: id, reason }) {
     const record = requireGrantedAccreditation(ctx, id);
     check(accreditationStatus(record, ctx.now) === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
@@ -259,7 +254,6 @@ export const reinstate = operation({
     "Lift the suspension of an accreditation. If it has expired in the meantime, it stays expired but its certificates are no longer FLAGGED.",
   events: [accreditationReinstated],
   objects: (fields) => [fields.accreditation],
-  since: 1,
   run(ctx, { accreditation: id }) {
     const record = requireGrantedAccreditation(ctx, id);
     check(record.status !== "REVOKED" && record.suspendedAt !== undefined, "WRONG_STATUS", {
@@ -281,7 +275,6 @@ export const revoke = operation({
     "Revoke an accreditation permanently, even if it has expired. Certificates issued under it get the status FLAGGED.",
   events: [accreditationRevoked],
   objects: (fields) => [fields.accreditation],
-  since: 1,
   run(ctx, { accreditation: id, reason }) {
     const record = requireGrantedAccreditation(ctx, id);
     check(record.status !== "REVOKED", "WRONG_STATUS", { reason: "the accreditation is already revoked" });

@@ -71,7 +71,6 @@ export const issue = operation({
   codes: ["NOT_ACCREDITED", "STANDARD_NOT_CURRENT", "LIST_FULL", ...SERVICEABLE_CODES],
   events: [certificateIssued, certified],
   objects: (fields) => [fields.subject.id],
-  since: 1,
   run(ctx, { subject, standard, verdict: result, values, digest, until, encryptionKey }) {
     check(ctx.require(standards, standard).status !== "WITHDRAWN", "STANDARD_NOT_CURRENT");
     const accreditation = requireAccredited(ctx, standard, "certifier", "lab");
@@ -98,7 +97,6 @@ export const revoke = operation({
   description: "Revoke a certificate permanently.",
   events: [certificateRevoked],
   objects: (fields) => [fields.certificate],
-  since: 1,
   run(ctx, { certificate: id, reason }) {
     const record = ctx.require(certificates, id);
     // The issuer can revoke even after its accreditation has ended.

@@ -113,7 +113,6 @@ export const apply = operation({
   codes: ["STANDARD_NOT_CURRENT", "QUANTITY_ZERO"],
   events: [programmeApplied],
   objects: (fields) => [fields.standard],
-  since: 1,
   run(ctx, fields) {
     const { standard, class: materialClass, unit, capacity, from, to } = fields;
     const producer = ctx.acting;
@@ -184,7 +183,6 @@ export const certify = operation({
   codes: [...AUDIT_CODES, "STANDARD_NOT_CURRENT"],
   events: [programmeCertified],
   objects: (fields) => [fields.programme],
-  since: 1,
   run(ctx, { programme: id, audit }) {
     const programme = ctx.require(programmes, id);
     check(programmeStatus(programme, ctx.now) === "APPLIED", "WRONG_STATUS", { expected: "APPLIED" });
@@ -215,7 +213,6 @@ export const amend = operation({
   codes: [...AUDIT_CODES, "AUDIT_NOT_NEW", "AUDIT_MISSING", "CAPACITY_BELOW_USED"],
   events: [programmeAmended],
   objects: (fields) => [fields.programme],
-  since: 1,
   run(ctx, { programme: id, capacity, audit }) {
     const programme = ctx.require(programmes, id);
     const role = requireOverseer(ctx, programme);
@@ -245,7 +242,6 @@ export const suspend = operation({
     "Suspend an active programme, so that no lots can be registered against it. The standards body can also take over a certifier's suspension, which the certifier then cannot lift.",
   events: [programmeSuspended],
   objects: (fields) => [fields.programme],
-  since: 1,
   run(ctx, { programme: id, reason }) {
     const programme = ctx.require(programmes, id);
     const role = requireOverseer(ctx, programme);
@@ -267,7 +263,6 @@ export const reinstate = operation({
   codes: ["NOT_ACCREDITED"],
   events: [programmeReinstated],
   objects: (fields) => [fields.programme],
-  since: 1,
   run(ctx, { programme: id }) {
     const programme = ctx.require(programmes, id);
     const role = requireOverseer(ctx, programme);
@@ -292,7 +287,6 @@ export const revoke = operation({
   codes: ["NOT_ACCREDITED"],
   events: [programmeRevoked],
   objects: (fields) => [fields.programme],
-  since: 1,
   run(ctx, { programme: id, reason }) {
     const programme = ctx.require(programmes, id);
     const role = requireOverseer(ctx, programme);
@@ -323,7 +317,6 @@ export const recordAudit = operation({
   codes: ["NOT_ACCREDITED"],
   events: [auditRecorded],
   objects: (fields) => [fields.programme],
-  since: 1,
   run(ctx, { programme: id, verdict: result, digest }) {
     const programme = ctx.require(programmes, id);
     const status = programmeStatus(programme, ctx.now);

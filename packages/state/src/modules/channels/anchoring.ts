@@ -76,7 +76,6 @@ function followChange(
 export const anchor = operation({
   name: "channel.anchor",
   number: 2010,
-  since: 3,
   fields: {
     channel: channelId,
     update: variant({

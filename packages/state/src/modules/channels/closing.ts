@@ -63,7 +63,6 @@ function closeChannel(ctx: Context, id: Id<"chan">, reason: Reason): void {
 export const close = operation({
   name: "channel.close",
   number: 2030,
-  since: 3,
   fields: { channel: channelId, approves: boolean },
   who: "A member of the channel, on the main chain",
   description:
@@ -104,7 +103,6 @@ export const graceEnds = timer({
 export const requestClose = operation({
   name: "channel.requestClose",
   number: 2031,
-  since: 3,
   fields: { channel: channelId },
   who: "A current or former member of the channel, on the main chain",
   description:
@@ -138,7 +136,6 @@ export function cancelCloseRequest(ctx: Context, id: Id<"chan">, channel: Channe
 export const reportFork = operation({
   name: "channel.reportFork",
   number: 2032,
-  since: 3,
   fields: { channel: channelId, certificate: chainCertificate, other: optional(chainCertificate) },
   who: "Any participant, on the main chain",
   description:
@@ -167,7 +164,6 @@ const closureConfirmed = event("channel.closureConfirmed", 2034, { channel: chan
 export const confirmClosure = operation({
   name: "channel.confirmClosure",
   number: 2033,
-  since: 3,
   fields: { record: channels.value, certificate: chainCertificate, proof: stateProof },
   who: "Any participant, in the channel",
   description:

@@ -40,7 +40,6 @@ function publishFile(ctx: Context, id: Id<"file">): Disclosure["file"] {
 export const disclose = operation({
   name: "channel.disclose",
   number: 2050,
-  since: 3,
   fields: {
     channel: channelId,
     subject: disclosureSubject,

@@ -131,7 +131,6 @@ const payoutFields = { channel: channelId, payouts: channelPayouts } as const;
 export const settle = operation({
   name: "channel.settle",
   number: 2040,
-  since: 3,
   fields: payoutFields,
   who: "A member of the closed channel, on the main chain",
   description:
@@ -159,7 +158,6 @@ export const settle = operation({
 export const rule = operation({
   name: "channel.rule",
   number: 2041,
-  since: 3,
   fields: payoutFields,
   who: "The channel's arbiter, on the main chain",
   description:

@@ -66,7 +66,6 @@ function requireValidTerms(ctx: Context, terms: ChannelRegistration): void {
 export const register = operation({
   name: "channel.register",
   number: 2000,
-  since: 3,
   fields: { registration: channelRegistration },
   who: "A verified participant, on the main chain",
   description:
@@ -97,7 +96,6 @@ export function channelJoinDigest(main: ChainHasher, channel: Id<"chan">, accoun
 export const join = operation({
   name: "channel.join",
   number: 2001,
-  since: 3,
   fields: { channel: channelId, validator: publicKey, proof: binary(SIGNATURE_BYTES) },
   who: "A verified participant that holds the validator key, on the main chain",
   description:

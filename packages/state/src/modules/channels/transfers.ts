@@ -97,7 +97,6 @@ const sendFields = { channel: channelId, ...moneyFields, deadline: Nanos.schema 
 export const deposit = operation({
   name: "channel.deposit",
   number: 2020,
-  since: 3,
   fields: sendFields,
   who: "A member of the channel, on the main chain",
   description:
@@ -116,7 +115,6 @@ export const deposit = operation({
 export const withdraw = operation({
   name: "channel.withdraw",
   number: 2021,
-  since: 3,
   fields: sendFields,
   who: "A member, in the channel",
   description:
@@ -161,7 +159,6 @@ export function withdrawAll(ctx: Context, account: Id<"acct">): number {
 export const payOut = operation({
   name: "channel.payOut",
   number: 2022,
-  since: 3,
   fields: { account: acct },
   who: "Any participant, in the channel",
   description:
@@ -178,7 +175,6 @@ export const payOut = operation({
 
 const provenFields = { ...transferKeyFields, certificate: chainCertificate, proof: stateProof } as const;
 const relayed = {
-  since: 3,
   who: "Any participant, on either chain",
   alwaysAllowed: true,
   signatures: signaturesIn,

@@ -116,7 +116,6 @@ export const offer = operation({
   ],
   events: [offered, offerLapsed],
   objects: (fields) => [fields.unit],
-  since: 2,
   run(ctx, { acceptBy: until, ...fields }) {
     const terms = { ...fields, provider: ctx.acting };
     const unit = requireOwnUnit(ctx, terms.unit);
@@ -153,7 +152,6 @@ export const cancel = operation({
   events: [statusChanged],
   alwaysAllowed: true,
   objects: contractObject,
-  since: 2,
   run(ctx, { contract: id }) {
     const { terms } = requireContract(ctx, id, "OFFERED");
     requireActing(ctx, terms.provider, terms.customer);
@@ -205,7 +203,6 @@ export const accept = operation({
   ],
   events: [statusChanged, funded, contractStarted, offerLapsed],
   objects: contractObject,
-  since: 2,
   run(ctx, { contract: id, funds, reading }) {
     const { terms } = requireContract(ctx, id, "OFFERED");
     const { customer, currency, cap } = terms;

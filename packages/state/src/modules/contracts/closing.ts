@@ -86,7 +86,6 @@ export const returnUnit = operation({
   events: [billed, statusChanged],
   alwaysAllowed: true,
   objects: contractObject,
-  since: 2,
   run(ctx, { contract: id }) {
     const contract = requireContract(ctx, id, "ENDED");
     const { terms } = contract;
@@ -107,7 +106,6 @@ export const acceptReturn = operation({
   events: CLOSING_EVENTS,
   alwaysAllowed: true,
   objects: contractObject,
-  since: 2,
   run(ctx, { contract: id }) {
     const contract = requireContract(ctx, id, "RETURNED", "DISPUTED");
     requireActing(ctx, contract.terms.provider);
@@ -148,7 +146,6 @@ export const dispute = operation({
   events: [billed, statusChanged],
   alwaysAllowed: true,
   objects: contractObject,
-  since: 2,
   run(ctx, { contract: id, digest }) {
     const { terms, status } = requireContract(ctx, id, "ENDED", "RETURNED");
     // The provider must wait for the return. An earlier dispute would make the default (SC-10) favour it.
@@ -188,7 +185,6 @@ export const rule = operation({
   events: CLOSING_EVENTS,
   alwaysAllowed: true,
   objects: contractObject,
-  since: 2,
   run(ctx, { contract: id, award, feeFrom, isReturned, digest }) {
     const contract = requireContract(ctx, id, "DISPUTED");
     requireActing(ctx, contract.terms.arbiter);

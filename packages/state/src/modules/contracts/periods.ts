@@ -182,7 +182,6 @@ export const fund = operation({
   codes: DEBIT_CODES,
   events: [funded, statusChanged],
   objects: contractObject,
-  since: 2,
   run(ctx, { contract: id, amount }) {
     const contract = requireContract(ctx, id, "ACTIVE", "SUSPENDED");
     const { terms } = contract;
@@ -209,7 +208,6 @@ export const reportOutage = operation({
     "Report that the unit of an ACTIVE contract cannot be used. The availability credit accrues until either party reports that it is restored.",
   events: [outageReported],
   objects: contractObject,
-  since: 2,
   run(ctx, { contract: id }) {
     const contract = requireContract(ctx, id, "ACTIVE");
     const account = accountOf(contract);
@@ -229,7 +227,6 @@ export const restore = operation({
   codes: ["PROVIDER_HAS_CUSTODY"],
   events: [restored],
   objects: contractObject,
-  since: 2,
   run(ctx, { contract: id }) {
     const contract = requireContract(ctx, id, "ACTIVE", "SUSPENDED");
     const { terms } = contract;
@@ -265,7 +262,6 @@ export const terminate = operation({
   events: [terminationRequested],
   alwaysAllowed: true,
   objects: contractObject,
-  since: 2,
   run(ctx, { contract: id }) {
     const contract = requireContract(ctx, id, "ACTIVE", "SUSPENDED");
     const { terms, until } = contract;

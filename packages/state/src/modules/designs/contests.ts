@@ -153,7 +153,6 @@ export const contest = operation({
   codes: [...HOLDING_CODES, "BOND_TOO_LOW"],
   events: [contested],
   objects: (fields) => [fields.version],
-  since: 1,
   run(ctx, { version: id, bond: amount, reason }) {
     const contester = ctx.acting;
     requireVerified(ctx, contester);
@@ -217,7 +216,6 @@ export const resolve = operation({
     "Decide a contest before its deadline. If it is upheld, the version is retired and the contester receives its authorship, the withheld royalties and the bond.",
   events: [contestUpheld, contestDismissed, royaltiesPaid],
   objects: (fields) => [fields.version],
-  since: 1,
   run(ctx, { version: id, upheld, reason }) {
     const record = ctx.require(contests, id);
     requireActing(ctx, record.arbiter);

@@ -62,7 +62,6 @@ export const offer = operation({
   codes: ["SAME_PARTY", "AMOUNT_ZERO"],
   events: [offered, offerLapsed],
   objects: (fields) => [fields.design],
-  since: 1,
   run(ctx, { design: id, to, price, until }) {
     const design = requireOwnDesign(ctx, id);
     checkTransferOffer(ctx, to, price, until);
@@ -83,7 +82,6 @@ export const accept = operation({
   codes: ["TERMS_CHANGED", ...HOLDING_CODES],
   events: [accepted, transferred, offerLapsed],
   objects: (fields) => [fields.design],
-  since: 1,
   run(ctx, { design: id, head, current, price }) {
     const design = requireDesign(ctx, id);
     const from = design.owner;
@@ -113,7 +111,6 @@ export const rescind = operation({
   description: "Cancel a pending offer of a design. The owner keeps the design.",
   events: [rescinded, offerLapsed],
   objects: (fields) => [fields.design],
-  since: 1,
   run(ctx, { design: id }) {
     const { owner } = requireDesign(ctx, id);
     const terms = ctx.get(designOffers, id);
@@ -137,7 +134,6 @@ export const assign = operation({
   codes: ["SAME_PARTY"],
   events: [shareAssigned],
   objects: (fields) => [fields.version],
-  since: 1,
   run(ctx, { version: id, to }) {
     const from = ctx.acting;
     const version = ctx.require(designVersions, id);

@@ -8,7 +8,7 @@
 
 import {
   Amount,
-  added,
+  trailing,
   addNanos,
   bytesToKey,
   compareBytes,
@@ -114,7 +114,7 @@ const versionFields = {
   currency: currencyCode,
   price: Amount.schema,
   ...specificationFields,
-  bill: added(2, billLines),
+  bill: trailing(billLines),
 } as const;
 type VersionFields = TupleOf<typeof versionFields>;
 
@@ -140,7 +140,6 @@ export const register = operation({
   codes: VERSION_CODES,
   events: [registered],
   objects: ({ parents }) => parents.map((it) => it.version),
-  since: 1,
   run(ctx, fields) {
     const design = ctx.newId("dsgn");
     const version = ctx.newId("vers");
@@ -159,7 +158,6 @@ export const revise = operation({
   codes: VERSION_CODES,
   events: [registered, offerLapsed],
   objects: ({ design, parents }) => [design, ...parents.map((it) => it.version)],
-  since: 1,
   run(ctx, { design, ...fields }) {
     requireOwnDesign(ctx, design);
     addVersion(ctx, design, ctx.newId("vers"), fields);
@@ -272,7 +270,6 @@ export const reprice = operation({
   codes: ["PARENT_TERMS_UNMET"],
   events: [repriced, offerLapsed],
   objects: (fields) => [fields.version],
-  since: 1,
   run(ctx, { version: id, price }) {
     const version = requireOwnVersion(ctx, id);
     const priceSeq = version.priceSeq + 1;
@@ -292,7 +289,6 @@ export const addRepresentation = operation({
   codes: ["CLAIM_TOO_RECENT", "LIST_FULL"],
   events: [representationAdded, offerLapsed],
   objects: (fields) => [fields.version],
-  since: 1,
   run(ctx, { version: id, digest, salt }) {
     const version = requireOwnVersion(ctx, id);
     const { representations } = version;
@@ -313,7 +309,6 @@ export const approveRemix = operation({
   description: "Allow a designer to derive from a LIVE version whose `remix` setting is `approval`.",
   events: [remixApproved, offerLapsed],
   objects: (fields) => [fields.version],
-  since: 1,
   run(ctx, { version: id, designer }) {
     const version = requireOwnVersion(ctx, id);
     check(version.remix === "approval", "WRONG_STATUS", {
@@ -336,7 +331,6 @@ export const retire = operation({
     "Retire a LIVE version so that it can no longer be ordered, made or derived from. Existing orders are still fulfilled.",
   events: [retired, offerLapsed],
   objects: (fields) => [fields.version],
-  since: 1,
   run(ctx, { version: id }) {
     const version = requireOwnVersion(ctx, id);
     ctx.put(designVersions, id, { ...version, status: "RETIRED" });
@@ -382,7 +376,6 @@ export const claim = operation({
   description:
     "Publish a salted digest of content before registering it, so that nobody can copy the registration and submit it first. The claim cannot be submitted twice. The `claimTerm` parameter sets how long it is valid.",
   events: [claimed],
-  since: 1,
   run(ctx, { claim: digest }) {
     const by = ctx.acting;
     requireRole(ctx, by, "designer");

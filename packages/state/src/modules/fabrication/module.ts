@@ -7,7 +7,7 @@
 
 import {
   Amount,
-  added,
+  trailing,
   bytesToKey,
   type Digest,
   digestSchema,
@@ -163,7 +163,6 @@ const open = operation({
   ],
   events: [opened, lotReserved, lotOfferLapsed, ...ORDER_HOOK_EVENTS],
   objects: ({ purpose, machine, lots }) => [subjectOf(purpose), machine, ...lots.map((it) => it.lot)],
-  since: 1,
   run(ctx, { purpose, machine, lots, qty, settingsDigest, dueBy }) {
     const maker = ctx.acting;
     const equipment = requireOwnMachine(ctx, machine);
@@ -202,10 +201,11 @@ const open = operation({
       tested: [],
       passed: 0,
       failed: 0,
+      openedAt: ctx.now,
+      region: undefined,
       dueBy,
       status: "OPEN",
     });
-    if (ctx.version >= 4) ctx.put(jobOpenings, job, ctx.now);
     emitJobEvent(ctx, opened, { job, maker, type, order, version, kit, machine, qty, settingsDigest, dueBy });
   },
 });
@@ -271,7 +271,7 @@ function reserveLots(ctx: Context, { materials }: Version, lots: LotQuantities):
     const { class: name, unit } = ctx.require(lotSpace, lot);
     const isListed = materials.some((it) => it.class === name && it.unit === unit);
     // J-1: a recall of a lot must also reach the units of designs that list no materials.
-    check(isListed || (ctx.version >= 2 && materials.length === 0), "MATERIAL_MISMATCH");
+    check(isListed || materials.length === 0, "MATERIAL_MISMATCH");
     reserveLot(ctx, { lot, quantity, owner: ctx.acting });
   }
 }
@@ -316,7 +316,6 @@ const close = operation({
     "Complete a running job that has made at least one unit. Unused reservations are released and test units are scrapped.",
   events: END_EVENTS,
   objects: (fields) => [fields.job],
-  since: 1,
   run(ctx, { job: id }) {
     const job = requireOwnJob(ctx, id);
     check(job.made > 0, "WRONG_STATUS", { reason: "the job has made no units, so abort it instead" });
@@ -334,7 +333,6 @@ const abort = operation({
   events: END_EVENTS,
   alwaysAllowed: true,
   objects: (fields) => [fields.job],
-  since: 1,
   run(ctx, { job: id }) {
     finishJob(ctx, id, requireOwnJob(ctx, id), "ABORTED");
   },
@@ -363,14 +361,12 @@ const start = operation({
   events: [started],
   by: ["machine"],
   objects: (fields) => [fields.job],
-  since: 1,
   run(ctx, { job: id, content }) {
     const { version, machine } = requireMachineJob(ctx, id, "OPEN");
     const { contentDigest, representations } = ctx.require(designVersions, version);
     const matchesVersion = includesId([contentDigest, ...representations], content);
     check(matchesVersion, "CONTENT_MISMATCH");
-    changeJob(ctx, id, { status: "RUNNING" });
-    if (ctx.version >= 2) ctx.put(jobRegions, id, ctx.require(machines, machine).region);
+    changeJob(ctx, id, { status: "RUNNING", region: ctx.require(machines, machine).region });
     recordJobStart(ctx, id);
     emitJobEvent(ctx, started, { job: id, machine, content });
   },
@@ -393,7 +389,6 @@ const step = operation({
   events: [stepRecorded],
   by: ["machine"],
   objects: (fields) => [fields.job],
-  since: 1,
   run(ctx, { job: id, step: name, paramsDigest, telemetryRoot, from, to }) {
     const { version, machine, stepsDone } = requireMachineJob(ctx, id, "RUNNING");
     const isValidPeriod = from <= to && to <= fromNow(ctx, "skew");
@@ -430,7 +425,6 @@ export const produce = operation({
   events: [produced, unitMade, lotConsumed, royaltiesPaid, royaltiesWithheld, feePaid, ...ORDER_HOOK_EVENTS],
   by: ["key", "session", "delegation", "machine"],
   objects: ({ job, consumed }) => [job, ...consumed.map((it) => it.lot)],
-  since: 1,
   run(ctx, { job: id, units: newUnits, scrap, consumed }) {
     const job = requireActiveJob(ctx, id);
     const { licence, type } = job;
@@ -546,7 +540,7 @@ const inspect = operation({
     digest: digestSchema,
     /** The standard for which an independent laboratory is accredited. */
     standard: optional(idSchema("stnd")),
-    defect: added(2, defectText),
+    defect: trailing(defectText),
   },
   who: "The order's named inspector. If there is none, the maker or an independent accredited laboratory",
   description:
@@ -554,7 +548,6 @@ const inspect = operation({
   codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "MEASUREMENTS_MISMATCH"],
   events: [inspected, ...ORDER_HOOK_EVENTS],
   objects: (fields) => [fields.unit],
-  since: 1,
   run(ctx, { unit: id, instrument, values, digest, standard, defect }) {
     const unit = ctx.require(units, id);
     const inspector = ctx.acting;

@@ -20,7 +20,6 @@ export const setKey = operation({
     "Register or replace the X25519 key to which new key shares for you are encrypted. Keep the previous private key: existing shares stay encrypted to it.",
   events: [keySet],
   by: ["key", "validator"],
-  since: 1,
   run(ctx, { key }) {
     // Encrypting to such a key fails, so one custodian could otherwise stop everyone from storing files.
     check(isUsableEncryptionKey(key), "KEY_INVALID");

@@ -67,7 +67,6 @@ export const grant = operation({
   codes: ["NOT_ENCRYPTED", "LIST_FULL"],
   events: [granted],
   objects: (fields) => [fields.file],
-  since: 1,
   run(ctx, { file, grantee }) {
     requireOwnEncryptedFile(ctx, file);
     requireNotClosed(ctx, grantee);
@@ -89,7 +88,6 @@ export const revoke = operation({
   description: "End a grant. Requests that the grantee has already made stay valid until they expire.",
   events: [revoked],
   objects: (fields) => [fields.file],
-  since: 1,
   run(ctx, { file, grantee }) {
     requireOwnFile(ctx, file);
     ctx.require(fileGrants, { file, grantee });
@@ -108,7 +106,6 @@ export const restrict = operation({
   codes: ["NOT_ENCRYPTED"],
   events: [restricted],
   objects: (fields) => [fields.file],
-  since: 1,
   run(ctx, { file: id, restriction }) {
     const file = requireOwnEncryptedFile(ctx, id);
     if (restriction !== undefined) ctx.require(standards, restriction.standard);
@@ -127,7 +124,6 @@ export const setFee = operation({
   codes: ["NOT_ENCRYPTED", "AMOUNT_ZERO"],
   events: [feeSet],
   objects: (fields) => [fields.file],
-  since: 1,
   run(ctx, { file: id, fee }) {
     const file = requireOwnEncryptedFile(ctx, id);
     if (fee !== undefined) {

@@ -131,7 +131,6 @@ export const request = operation({
   events: [requested],
   by: ["key", "session", "delegation", "machine"],
   objects: (fields) => [fields.file],
-  since: 1,
   run(ctx, { file, reason, recipient, fee: agreed }) {
     const requester = ctx.acting;
     const record = ctx.require(files, file);
@@ -179,7 +178,6 @@ export const challenge = operation({
   events: [challenged],
   alwaysAllowed: true,
   objects: (fields) => [fields.request],
-  since: 1,
   run(ctx, { request: id, digest }) {
     const record = ctx.require(fileRequests, id);
     const { file, requester } = record;
@@ -205,7 +203,6 @@ export const rule = operation({
   codes: ["NOT_EXAMINED"],
   events: [confirmed, refunded],
   objects: (fields) => [fields.request],
-  since: 1,
   run(ctx, { request: id, upheld, digest }) {
     const record = ctx.require(fileRequests, id);
     requireActing(ctx, record.challenge?.arbiter);

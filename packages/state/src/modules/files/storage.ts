@@ -97,7 +97,6 @@ export const register = operation({
     "Register a file, so that nodes accept its bytes. `size` and `digest` describe the stored bytes. The size counts against the `storageQuotaMiB` parameter. An encrypted file also has the digest of its plaintext and one key share per custodian.",
   codes: ["STORAGE_QUOTA", ...CUSTODY_CODES],
   events: [registered],
-  since: 1,
   run(ctx, fields) {
     const { size } = fields;
     requireVerified(ctx, ctx.acting);
@@ -123,7 +122,6 @@ export const registerTelemetry = operation({
   codes: ["MACHINE_STORAGE_QUOTA", ...CUSTODY_CODES],
   events: [registered],
   by: ["machine"],
-  since: 4,
   run(ctx, fields) {
     const key = { machine: must(ctx.machine, "the signing machine"), owner: ctx.acting };
     requireVerified(ctx, key.owner);
@@ -147,7 +145,6 @@ export const remove = operation({
   codes: ["FILE_IN_USE"],
   events: [removed],
   objects: (fields) => [fields.file],
-  since: 1,
   run(ctx, { file: id }) {
     const file = requireOwnFile(ctx, id);
     const { registrant, size, digest, attachedTo, pending, machine } = file;
@@ -212,7 +209,6 @@ export const attach = operation({
   codes: ["ATTACHMENT_MISMATCH", "LIST_FULL"],
   events: [attached],
   objects: ({ file, subject }) => [file, subject.id],
-  since: 1,
   run(ctx, { file: id, subject, role }) {
     const file = requireOwnFile(ctx, id);
     const digest = contentDigestOf(file);
@@ -242,7 +238,6 @@ export const rekey = operation({
   codes: ["NOT_ENCRYPTED", ...CUSTODY_CODES],
   events: [rekeyed],
   objects: (fields) => [fields.file],
-  since: 1,
   run(ctx, { file: id, threshold, shares }) {
     requireUndisputedOwnership(ctx, requireOwnEncryptedFile(ctx, id).attachedTo);
     putCustody(ctx, id, { threshold, shares });

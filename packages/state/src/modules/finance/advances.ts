@@ -50,7 +50,6 @@ export const request = operation({
   codes: ["NOT_IN_ESCROW", "AMOUNT_ZERO", "AMOUNT_NOT_COVERED", "IN_DEFAULT"],
   events: [advanceRequested],
   by: ["key"],
-  since: 2,
   run(ctx, { order: id, financier, amount, repayment, lateInterest }) {
     const order = requireOrder(ctx, id, ...ADVANCE_ORDER_STATUSES);
     const { terms } = order;
@@ -80,7 +79,6 @@ export const cancel = operation({
   events: [advanceCancelled],
   alwaysAllowed: true,
   objects,
-  since: 2,
   run(ctx, { advance: id }) {
     cancelAdvanceRequest(ctx, id, requireAdvance(ctx, id, "REQUESTED"));
   },
@@ -96,7 +94,6 @@ export const fund = operation({
   codes: HOLDING_CODES,
   events: [advanceFunded],
   objects,
-  since: 2,
   run(ctx, { advance: id }) {
     const advance = requireAdvance(ctx, id, "REQUESTED");
     const { order, maker, financier, currency, amount } = advance;
@@ -125,7 +122,6 @@ export const consent = operation({
   codes: ["TERMS_CHANGED"],
   events: [advanceConsented],
   objects,
-  since: 2,
   run(ctx, { advance: id, proposal }) {
     const advance = requireAdvance(ctx, id, "FUNDED");
     requireActing(ctx, advance.financier);
@@ -148,7 +144,6 @@ export const repay = operation({
   codes: HOLDING_CODES,
   events: [advanceEnded],
   objects,
-  since: 2,
   run(ctx, { advance: id }) {
     const advance = requireAdvance(ctx, id, "FUNDED");
     const { maker, financier, currency, repayment: amount } = advance;

@@ -154,7 +154,6 @@ export const pay = operation({
   events: PAYMENT_EVENTS,
   alwaysAllowed: true,
   objects: (fields) => [fields.invoice],
-  since: 2,
   run(ctx, { invoice: id, amount }) {
     const invoice = ctx.require(invoices, id);
     const { debtor, status } = invoice;

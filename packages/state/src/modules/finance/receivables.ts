@@ -97,7 +97,6 @@ export const offer = operation({
   ],
   events: [receivableSplit, receivableOffered],
   objects,
-  since: 2,
   run(ctx, { receivable: source, to, amount, price, repayment, hasRecourse, until }) {
     const before = ctx.require(receivables, source);
     const { invoice, holder: from, currency } = before;
@@ -129,7 +128,6 @@ export const rescind = operation({
   events: [receivableRescinded],
   alwaysAllowed: true,
   objects,
-  since: 2,
   run(ctx, { receivable: id }) {
     const receivable = ctx.require(receivables, id);
     const { invoice, holder: from, offer: pending } = receivable;
@@ -150,7 +148,6 @@ export const accept = operation({
   codes: ["TERMS_CHANGED", ...HOLDING_CODES],
   events: [receivableSold, receivablePledged],
   objects,
-  since: 2,
   run(ctx, { receivable: id, from, amount, price, repayment, hasRecourse }) {
     const receivable = ctx.require(receivables, id);
     const { invoice, holder, currency, offer: pending } = receivable;
@@ -187,7 +184,6 @@ export const redeem = operation({
   codes: HOLDING_CODES,
   events: [receivableRedeemed],
   objects,
-  since: 2,
   run(ctx, { receivable: id }) {
     const receivable = ctx.require(receivables, id);
     const { invoice, holder, currency, pledge } = receivable;
@@ -218,7 +214,6 @@ export const claimRecourse = operation({
   events: [invoiceIssued, receivableReturned],
   alwaysAllowed: true,
   objects,
-  since: 2,
   run(ctx, { receivable: id }) {
     const receivable = ctx.require(receivables, id);
     const { invoice, holder, currency } = receivable;
@@ -246,7 +241,6 @@ export const waive = operation({
   codes: ["RECEIVABLE_PLEDGED"],
   events: [receivableWaived, invoiceClosed],
   objects,
-  since: 2,
   run(ctx, { receivable: id }) {
     const before = ctx.require(receivables, id);
     const { invoice, holder, currency } = before;

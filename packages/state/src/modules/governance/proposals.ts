@@ -124,9 +124,7 @@ function putParameter(ctx: Context, name: ParameterName, value: StoredParameter)
 
 /** Executes `params.set`. Refuses parameters that are fixed at genesis or have their own kind of proposal. */
 function setParameter(ctx: Context, number: number, value: StoredParameter): void {
-  // L-40: older binaries do not know the parameters of later versions.
-  check(versionOfNumber("record", number) <= ctx.version, "NOT_FOUND");
-  const name = PARAMETER_NAMES.find((it) => parameterOf(it).number === number) ?? refuse("NOT_FOUND");
+  const name = ctx.parameterNameOf(number) ?? refuse("NOT_FOUND");
   check(parameterOf(name).by === "params.set", "PARAMETER_NOT_SETTABLE");
   putParameter(ctx, name, value);
 }
@@ -149,9 +147,7 @@ function activateVersion(ctx: Context, version: number, height: Height): void {
 }
 
 function withdrawKind(ctx: Context, number: number): void {
-  const target = ctx.operationOf(number);
-  // L-9: `versionAt` cannot change the result, but version 1 charges for its state read.
-  if (target === undefined || target.since > versionAt(ctx, ctx.height)) return refuse("NOT_FOUND");
+  const target = ctx.operationOf(number) ?? refuse("NOT_FOUND");
   check(target.alwaysAllowed !== true, "NOT_WITHDRAWABLE");
   check(!isWithdrawn(ctx, number), "WRONG_STATUS", { reason: "the operation is already disabled" });
   const numbers = [...(ctx.get(withdrawn, SINGLETON_KEY) ?? []), number].sort((a, b) => a - b);
@@ -387,7 +383,6 @@ export const openProposal = operation({
   events: [proposalOpened, proposalVoted, proposalPassed, proposalRejected],
   alwaysAllowed: true,
   by: ["key"],
-  since: 1,
   run(ctx, { action, closesAt }) {
     requireVoter(ctx);
     const indexKey = openProposalKey(action);
@@ -448,7 +443,6 @@ export const vote = operation({
   events: [proposalVoted, proposalPassed, proposalRejected],
   alwaysAllowed: true,
   by: ["key"],
-  since: 1,
   run(ctx, { proposal: id, approves }) {
     requireVoter(ctx);
     const proposal = requireVotable(ctx, id);
@@ -473,7 +467,6 @@ export const memberVote = operation({
   // Otherwise voters could be suspended to prevent a veto.
   alwaysAllowed: true,
   by: ["key"],
-  since: 1,
   run(ctx, { proposal: id, approves }) {
     const { legalDigest, memberSince } = ctx.require(participants, ctx.acting);
     check(memberSince !== undefined, "NOT_VERIFIED");

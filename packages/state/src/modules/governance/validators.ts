@@ -165,7 +165,6 @@ export const declareValidatorReady = operation({
   events: [validatorReady],
   alwaysAllowed: true,
   by: ["key", "validator"],
-  since: 1,
   run(ctx, { key }) {
     const { participant } = ctx.require(validators, key);
     requireActing(ctx, participant);
@@ -187,7 +186,6 @@ export const rotateValidatorKey = operation({
   events: [validatorAdmitted],
   alwaysAllowed: true,
   by: ["key"],
-  since: 1,
   run(ctx, { key, newKey, proof }) {
     const { participant, status } = ctx.require(validators, key);
     requireActing(ctx, participant);
@@ -273,7 +271,6 @@ export const depositEvidence = operation({
   codes: ["EVIDENCE_UNSIGNED"],
   events: [evidenceDeposited],
   by: [...DEFAULT_VIA, "validator"],
-  since: 1,
   run(ctx, { batch }) {
     const { lane, epoch, seq } = batch;
     requireUnsuspendedValidator(ctx, lane);
@@ -348,7 +345,6 @@ export const submitEvidence = operation({
   codes: ["EVIDENCE_INVALID", "EVIDENCE_UNSIGNED"],
   events: [validatorSuspended, validatorDropped],
   by: [...DEFAULT_VIA, "validator"],
-  since: 1,
   run(ctx, { proof: evidence }) {
     switch (evidence.kind) {
       case "batches":

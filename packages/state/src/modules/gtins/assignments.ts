@@ -79,7 +79,6 @@ export const assignUnits = operation({
   codes: ASSIGN_CODES,
   events: [gtinAssigned, gtinRemoved],
   objects: (fields) => fields.units.map((it) => it.unit),
-  since: 4,
   run(ctx, { gtin, units: assigned }) {
     const origin = requireRightToAssign(ctx, gtin);
     for (const { unit, serial } of assigned) {
@@ -105,7 +104,6 @@ export const unassignUnit = operation({
   codes: ["PREFIX_UNCONFIRMED"],
   events: [gtinRemoved],
   objects: (fields) => [fields.unit],
-  since: 4,
   run(ctx, { unit }) {
     requireActing(ctx, requireOrigin(ctx, ctx.require(unitGtins, unit).gtin).brand);
     removeUnitGtin(ctx, unit);
@@ -122,7 +120,6 @@ export const assignLot = operation({
   codes: ASSIGN_CODES,
   events: [lotGtinAssigned, lotGtinRemoved],
   objects: (fields) => [fields.lot],
-  since: 4,
   run(ctx, { lot, gtin, batch }) {
     const origin = requireRightToAssign(ctx, gtin);
     const { owner, parents, producers, status } = ctx.require(lots, lot);
@@ -145,7 +142,6 @@ export const unassignLot = operation({
   codes: ["PREFIX_UNCONFIRMED"],
   events: [lotGtinRemoved],
   objects: (fields) => [fields.lot],
-  since: 4,
   run(ctx, { lot }) {
     requireActing(ctx, requireOrigin(ctx, ctx.require(lotGtins, lot).gtin).brand);
     removeLotGtin(ctx, lot);

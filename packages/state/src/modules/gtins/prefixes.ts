@@ -64,7 +64,6 @@ export const confirmPrefix = operation({
   codes: ["PREFIX_OVERLAP"],
   events: [prefixConfirmed],
   by: ["key"],
-  since: 4,
   run(ctx, { prefix, holder, predecessors }) {
     const registrar = ctx.acting;
     requireRole(ctx, registrar, "registrar");
@@ -89,7 +88,6 @@ export const revokePrefix = operation({
     "Revoke a company prefix that was confirmed in error. Every assignment under it becomes invalid, and the rightful holder can use the same serial and batch numbers.",
   events: [prefixRevoked],
   by: ["key"],
-  since: 4,
   run(ctx, { prefix }) {
     requireRole(ctx, ctx.acting, "registrar");
     const current = ctx.require(companyPrefixes, prefix);
@@ -137,7 +135,6 @@ export const authorize = operation({
   events: [authorized],
   // An authorisation would outlive the session or delegation that made it.
   by: ["key"],
-  since: 4,
   run(ctx, { gtin, manufacturer }) {
     const { prefix, brand } = requireOrigin(ctx, gtin);
     requireActing(ctx, brand);
@@ -155,7 +152,6 @@ export const deauthorize = operation({
   who: "The brand that authorised the manufacturer",
   description: "End a manufacturer's right to assign a GTIN. Its earlier assignments stay valid.",
   events: [deauthorized],
-  since: 4,
   run(ctx, { gtin, manufacturer }) {
     const key = { brand: ctx.acting, gtin, manufacturer };
     ctx.require(gtinAuthorizations, key);

@@ -49,7 +49,6 @@ export const issue = operation({
   codes: ["SAME_PARTY"],
   events: [credentialIssued],
   by: ["key"],
-  since: 1,
   run(ctx, { subject, type, digest, until }) {
     const issuer = ctx.acting;
     requireCredentialIssuer(ctx, issuer);
@@ -70,7 +69,6 @@ export const revoke = operation({
   description: "Revoke a credential that is valid and has not expired.",
   events: [credentialRevoked],
   by: ["key"],
-  since: 1,
   run(ctx, { credential: id }) {
     const credential = ctx.require(credentials, id);
     const { issuer, subject, status, until } = credential;

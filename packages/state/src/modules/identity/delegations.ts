@@ -64,7 +64,6 @@ export const offer = operation({
   codes: ["SAME_PARTY"],
   events: [delegationOffered],
   by: ["key"],
-  since: 1,
   run(ctx, { to, ...scope }) {
     const from = ctx.acting;
     check(!equalBytes(from, to), "SAME_PARTY");
@@ -90,7 +89,6 @@ export const accept = operation({
   description: "Accept a delegation that was offered to you and has not expired.",
   events: [delegationAccepted],
   by: ["key"],
-  since: 1,
   run(ctx, { from, delegation: id }) {
     const to = ctx.acting;
     const record = ctx.require(delegations, { from, to });
@@ -110,7 +108,6 @@ export const revoke = operation({
   description: "Remove a delegation, whether offered or accepted.",
   events: [delegationRevoked],
   by: ["key"],
-  since: 1,
   run(ctx, { from, to }) {
     requireActing(ctx, from, to);
     endDelegation(ctx, from, to, delegationRevoked);

@@ -73,7 +73,6 @@ export const register = operation({
     "Register a machine with a new key and a proof of possession. You can register each model and serial number only once. The optional `parent` must be a machine that you own and have not retired.",
   events: [machineRegistered],
   by: ["key"],
-  since: 1,
   run(ctx, { type, proof, ...fields }) {
     const owner = ctx.acting;
     const { model, serial, key, parent, site, region, tags } = fields;
@@ -112,7 +111,6 @@ export const update = operation({
   who: "The owner",
   description: "Change the site, region and tags of a machine that is not retired.",
   events: [machineUpdated],
-  since: 1,
   objects: ({ machine }) => [machine],
   run(ctx, { machine: id, site, region, tags }) {
     ctx.put(machines, id, { ...requireOwnMachine(ctx, id), site, region, tags });
@@ -130,7 +128,6 @@ export const rotate = operation({
   codes: ["MACHINE_BUSY"],
   events: [machineRotated],
   by: ["key"],
-  since: 1,
   run(ctx, { machine: id, key, proof }) {
     const machine = requireOwnMachine(ctx, id);
     requireIdle(machine);
@@ -148,7 +145,6 @@ export const suspend = operation({
   who: "The owner",
   description: "Suspend an active machine. Its key cannot be used until the machine is resumed.",
   events: [machineSuspended],
-  since: 1,
   objects: ({ machine }) => [machine],
   run(ctx, { machine: id }) {
     const machine = requireOwnMachine(ctx, id);
@@ -165,7 +161,6 @@ export const resume = operation({
   who: "The owner",
   description: "Resume a suspended machine.",
   events: [machineResumed],
-  since: 1,
   objects: ({ machine }) => [machine],
   run(ctx, { machine: id }) {
     const machine = requireOwnMachine(ctx, id);
@@ -184,7 +179,6 @@ export const retire = operation({
     "Retire a machine permanently and cancel any offer to transfer it. The machine must have no unfinished job.",
   codes: ["MACHINE_BUSY"],
   events: [machineRetired],
-  since: 1,
   objects: ({ machine }) => [machine],
   run(ctx, { machine: id }) {
     const machine = requireOwnMachine(ctx, id);
@@ -205,7 +199,6 @@ export const calibrate = operation({
   codes: ["NOT_ACCREDITED"],
   events: [machineCalibrated],
   by: ["key"],
-  since: 1,
   run(ctx, { machine: id, standard, until, digest }) {
     const auditor = ctx.acting;
     requireAccredited(ctx, standard, "auditor");
@@ -242,7 +235,6 @@ export const offer = operation({
   codes: ["SAME_PARTY", "MACHINE_BUSY"],
   events: [machineOffered],
   by: ["key"],
-  since: 1,
   run(ctx, { machine: id, to }) {
     const machine = requireOwnMachine(ctx, id);
     check(!equalBytes(machine.owner, to), "SAME_PARTY");
@@ -264,7 +256,6 @@ export const accept = operation({
   codes: ["MACHINE_BUSY"],
   events: [machineAccepted],
   by: ["key"],
-  since: 1,
   run(ctx, { machine: id }) {
     const machine = ctx.require(machines, id);
     const { owner: from, offer: to } = machine;
@@ -288,7 +279,6 @@ export const rescind = operation({
   who: "The owner or the recipient of the offer",
   description: "Cancel or decline an offer to transfer a machine.",
   events: [machineRescinded],
-  since: 1,
   objects: ({ machine }) => [machine],
   run(ctx, { machine: id }) {
     const machine = ctx.require(machines, id);

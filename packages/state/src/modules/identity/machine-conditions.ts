@@ -22,7 +22,6 @@ export const reportCondition = operation({
     "Report a warning or a fault of the signing machine, or its return to normal. `observedAt` must not be in the future, allowing for clock skew. The report does not change the machine's status.",
   events: [conditionReported],
   by: ["machine"],
-  since: 4,
   run(ctx, { level, code, text, observedAt }) {
     check(observedAt <= fromNow(ctx, "skew"), "DEADLINE_OUT_OF_BOUNDS", {
       reason: "the time of the observation is in the future",

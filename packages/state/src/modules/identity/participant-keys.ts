@@ -69,7 +69,6 @@ export const rotateKey = operation({
     "Replace your signing key with a new key, given a proof of possession. All sessions are revoked. For the period in the `rotationObjection` parameter, the old key can still send `participant.object`, but nothing else.",
   events: [keyRotated],
   by: ["key", "recovery"],
-  since: 1,
   run(ctx, { key, proof }) {
     const id = ctx.acting;
     const participant = requireNotClosed(ctx, id);
@@ -113,7 +112,6 @@ export const setRecoveryKey = operation({
     "Name a new recovery key, given a proof of possession. It activates after a delay (the `recoveryKeyDelay` parameter) unless you object. Refused while another recovery key is pending or a recovery is in progress.",
   events: [recoveryKeyPending],
   by: ["key"],
-  since: 1,
   run(ctx, { key, proof }) {
     const id = ctx.acting;
     const { pendingRecoveryKey, recovery } = requireNotClosed(ctx, id);
@@ -236,7 +234,6 @@ export const recover = operation({
   codes: ["SAME_PARTY", "COOLDOWN"],
   events: [recoveryStarted],
   by: ["key"],
-  since: 1,
   run(ctx, { participant: id, key, proof }) {
     requireRole(ctx, ctx.acting, "registrar");
     check(!equalBytes(id, ctx.acting), "SAME_PARTY");
@@ -267,7 +264,6 @@ export const raiseObjection = operation({
   events: [objected, recoveryStopped],
   alwaysAllowed: true,
   by: ["key", "previous", "recovery"],
-  since: 1,
   run(ctx, { to }) {
     const id = ctx.acting;
     if (to === "recoveryKey") objectToRecoveryKey(ctx, id);
@@ -307,7 +303,6 @@ export const recoverSecond = operation({
   codes: ["SAME_PARTY", "KEY_MISMATCH"],
   events: [recoverySeconded],
   by: ["key"],
-  since: 1,
   run(ctx, { participant: id, key }) {
     requireRole(ctx, ctx.acting, "registrar");
     check(!equalBytes(id, ctx.acting), "SAME_PARTY");

@@ -83,7 +83,6 @@ export const registerParticipant = operation({
   codes: ["REGISTRATION_CLOSED"],
   events: [participantRegistered],
   by: ["key", "unregistered"],
-  since: 1,
   run(ctx, { key, proof, legalDigest, name, country }) {
     const isSelfRegistration = ctx.via === "unregistered";
     if (isSelfRegistration) {
@@ -114,7 +113,6 @@ export const verifyParticipant = operation({
     "Verify a self-registered participant and become its registrar. You must be independent of the participant.",
   events: [participantVerified],
   by: ["key"],
-  since: 1,
   run(ctx, { participant: id }) {
     const registrar = requireRole(ctx, ctx.acting, "registrar");
     const { status, legalDigest, name } = ctx.require(participants, id);
@@ -206,7 +204,6 @@ export const grantRole = operation({
   codes: ["ROLE_NOT_GRANTABLE"],
   events: [roleGranted],
   by: ["key"],
-  since: 1,
   run(ctx, fields) {
     requireRole(ctx, ctx.acting, "registrar");
     check(TRADING_ROLES.has(fields.role), "ROLE_NOT_GRANTABLE");
@@ -225,7 +222,6 @@ export const withdrawRole = operation({
   codes: ["ROLE_NOT_GRANTABLE"],
   events: [roleWithdrawn],
   by: ["key"],
-  since: 1,
   run(ctx, { participant: id, role }) {
     requireRole(ctx, ctx.acting, "registrar");
     check(TRADING_ROLES.has(role), "ROLE_NOT_GRANTABLE");
@@ -288,7 +284,6 @@ export const affiliate = operation({
   codes: ["SAME_PARTY", "CONSENT_UNPROVEN"],
   events: [affiliated],
   by: ["key"],
-  since: 1,
   run(ctx, { participant, other, consent }) {
     check(!equalBytes(participant, other), "SAME_PARTY");
     const { affiliates } = ctx.require(participants, participant);
@@ -327,7 +322,6 @@ export const separate = operation({
   description: "End the affiliation between two participants.",
   events: [separated],
   by: ["key"],
-  since: 1,
   run(ctx, { participant, other }) {
     requireRole(ctx, ctx.acting, "registrar");
     check(!includesId([participant, other], ctx.acting), "NOT_INDEPENDENT");
@@ -408,7 +402,6 @@ export const suspendParticipant = operation({
   codes: ["COOLDOWN"],
   events: [participantSuspended],
   by: ["key"],
-  since: 1,
   run(ctx, { participant: id }) {
     const { status, suspensionBarredUntil } = requireActingRegistrarOf(ctx, id);
     check(status === "VERIFIED", "WRONG_STATUS", { expected: "VERIFIED" });
@@ -432,7 +425,6 @@ export const reinstateParticipant = operation({
     "Lift a participant's suspension early. A suspension imposed or confirmed by a proposal can only be lifted by a proposal.",
   events: [participantReinstated],
   by: ["key"],
-  since: 1,
   run(ctx, { participant: id }) {
     const { suspendedUntil } = requireActingRegistrarOf(ctx, id);
     check(suspendedUntil !== undefined, "WRONG_STATUS", {
@@ -480,7 +472,6 @@ export const closeParticipant = operation({
   codes: ["STILL_OPEN"],
   events: [participantClosed, delegationRevoked],
   by: ["key"],
-  since: 1,
   run(ctx) {
     const id = ctx.acting;
     const { recovery } = requireNotClosed(ctx, id);

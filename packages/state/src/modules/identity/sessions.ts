@@ -62,7 +62,6 @@ export const grant = operation({
     "Grant a temporary key limited to the listed operations, objects and spending limits. With `read`, the key can also sign in to a node and read everything that you can read. The key must be new, with a proof of possession. It expires at `until`. The `sessionMax` parameter limits how far ahead that can be.",
   events: [sessionGranted],
   by: ["key"],
-  since: 1,
   run(ctx, { key, proof, read = false, ...scope }) {
     const grantor = ctx.acting;
     openObject(ctx, grantor);
@@ -85,7 +84,6 @@ export const revoke = operation({
   description: "Revoke a session that has not ended yet.",
   events: [sessionRevoked],
   by: ["key", "session"],
-  since: 1,
   run(ctx, { session: id }) {
     const { grantor } = ctx.require(sessions, id);
     requireActing(ctx, grantor);

@@ -4,9 +4,9 @@ import type { Context } from "../../engine/module.ts";
 import { jobPeriods } from "../../records/recalls.ts";
 
 export function recordJobStart(ctx: Context, job: Id<"job">): void {
-  if (ctx.version >= 2) ctx.put(jobPeriods, job, { from: ctx.now, to: ctx.now });
+  ctx.put(jobPeriods, job, { from: ctx.now, to: ctx.now });
 }
 
 export function recordJobOutput(ctx: Context, job: Id<"job">): void {
-  if (ctx.version >= 2) ctx.put(jobPeriods, job, { from: ctx.get(jobPeriods, job)?.from, to: ctx.now });
+  ctx.put(jobPeriods, job, { from: ctx.require(jobPeriods, job).from, to: ctx.now });
 }

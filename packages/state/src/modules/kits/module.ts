@@ -64,7 +64,6 @@ const publish = operation({
   codes: ["TEST_NOT_PASSED", "SETTINGS_COPIED"],
   events: [published],
   objects: (fields) => [fields.job],
-  since: 1,
   run(ctx, { job: testJob, reportDigest, fee }) {
     const author = ctx.acting;
     requireRole(ctx, author, "maker");
@@ -83,7 +82,7 @@ const publish = operation({
     ctx.put(kits, kit, { ...summary, reportDigest, testJob, ...initial });
     ctx.put(kitSettings, settings, kit);
     const target = { version, machineModel };
-    if (ctx.version >= 2 && ctx.get(firstKits, target) === undefined) ctx.put(firstKits, target, kit);
+    if (ctx.get(firstKits, target) === undefined) ctx.put(firstKits, target, kit);
     ctx.emit(published, { kit, ...summary });
   },
 });
@@ -119,7 +118,6 @@ const reprice = operation({
   description: "Change the fee of a live kit. Existing orders keep their fee.",
   events: [kitRepriced],
   objects: (fields) => [fields.kit],
-  since: 1,
   run(ctx, { kit: id, fee }) {
     const kit = requireOwnKit(ctx, id);
     const feeSeq = kit.feeSeq + 1;
@@ -137,7 +135,6 @@ const retire = operation({
     "Retire a live kit, which makes its settings free to use. Existing orders that name the kit still pay its fee.",
   events: [kitRetired],
   objects: (fields) => [fields.kit],
-  since: 1,
   run(ctx, { kit: id }) {
     const kit = requireOwnKit(ctx, id);
     ctx.put(kits, id, { ...kit, status: "RETIRED" });

@@ -103,7 +103,6 @@ const grant = operation({
   codes: ["QUANTITY_ZERO", "LICENCE_MISMATCH"],
   events: [granted],
   objects: (fields) => [fields.subject.id],
-  since: 1,
   run(ctx, { subject, grantee, machine, order, quota, scrap, tests, until }) {
     const grantor = ctx.acting;
     check(equalBytes(licensorOf(ctx, { subject }), grantor), "NOT_YOURS");
@@ -143,7 +142,6 @@ const take = operation({
   codes: ["LICENCE_GRANT_REQUIRED", "LICENCE_MISMATCH", "QUANTITY_ZERO"],
   events: [granted],
   objects: ({ version, order }) => (order === undefined ? [version] : [version, order]),
-  since: 1,
   run(ctx, { version: id, order, quota, until }) {
     const grantee = ctx.acting;
     requireRole(ctx, grantee, "maker");
@@ -181,7 +179,6 @@ const revoke = operation({
   description: "End an active licence. Units that are already reserved can still be made.",
   events: [ended],
   objects: (fields) => [fields.licence],
-  since: 1,
   run(ctx, { licence: id }) {
     const licence = requireActiveLicence(ctx, id);
     requireActing(ctx, licensorOf(ctx, licence), licence.grantee);

@@ -163,7 +163,6 @@ export const register = operation({
   codes: [...CAPACITY_CODES, "QUANTITY_ZERO"],
   events: [lotRegistered],
   objects: ({ programme }) => (programme === undefined ? [] : [programme]),
-  since: 1,
   run(ctx, fields) {
     const { quantity, programme, producedAt, bestBefore } = fields;
     const owner = ctx.acting;
@@ -211,7 +210,6 @@ const lose = operation({
   codes: ["QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
   events: [lotLost, offerLapsed],
   objects: (fields) => [fields.lot],
-  since: 1,
   run(ctx, { lot: id, quantity }) {
     const lot = requireOwnLot(ctx, id);
     // Blocked material may have to be destroyed, so BLOCKED is allowed. An OFFERED lot must not change.
@@ -237,7 +235,6 @@ export const withdraw = operation({
   codes: ["LOT_RESERVED", "LOT_ALREADY_USED"],
   events: [lotWithdrawn, offerLapsed],
   objects: (fields) => [fields.lot],
-  since: 1,
   run(ctx, { lot: id }) {
     const lot = requireOpenLot(ctx, id);
     check(lot.reserved === 0, "LOT_RESERVED");
@@ -329,7 +326,6 @@ const split = operation({
   codes: ["QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
   events: [lotSplit, offerLapsed],
   objects: (fields) => [fields.lot],
-  since: 1,
   run(ctx, { lot: id, quantities }) {
     const lot = requireOpenLot(ctx, id);
     for (const quantity of quantities) requirePositiveQuantity(quantity);
@@ -353,7 +349,6 @@ const merge = operation({
   codes: ["LOTS_MISMATCH", "LOT_RESERVED", "LIST_FULL"],
   events: [lotMerged, lotMovedInto, offerLapsed],
   objects: (fields) => fields.lots,
-  since: 1,
   run(ctx, { lots: ids, digest }) {
     requireDistinct(ids.map(bytesToKey));
     const parts = ids.map((id) => ({ id, lot: requireOpenLot(ctx, id) }));
@@ -428,7 +423,6 @@ const block = operation({
     "Block a lot, even an EXHAUSTED one, and cancel any offer. A blocked lot cannot be consumed, transferred, split or merged, and units made from it are no longer reported as genuine.",
   events: [lotBlocked, lotRescinded, offerLapsed],
   objects: (fields) => [fields.lot],
-  since: 1,
   run(ctx, { lot: id, reason }) {
     const lot = requireLot(ctx, id);
     const { certifier } = programmeOf(ctx, lot);
@@ -457,7 +451,6 @@ const unblock = operation({
   description: "Unblock a blocked lot.",
   events: [lotUnblocked, offerLapsed],
   objects: (fields) => [fields.lot],
-  since: 1,
   run(ctx, { lot: id }) {
     const lot = requireLot(ctx, id);
     requireOverseer(ctx, programmeOf(ctx, lot));
@@ -493,7 +486,6 @@ const offer = operation({
   codes: ["LOT_RESERVED", "SAME_PARTY", "AMOUNT_ZERO"],
   events: [lotOffered, offerLapsed],
   objects: (fields) => [fields.lot],
-  since: 1,
   run(ctx, { lot: id, to, price, until }) {
     const lot = requireOpenLot(ctx, id);
     check(lot.reserved === 0, "LOT_RESERVED");
@@ -538,7 +530,6 @@ export const accept = operation({
   codes: ["TERMS_CHANGED", ...HOLDING_CODES],
   events: [lotAccepted, transferred, offerLapsed],
   objects: (fields) => [fields.lot],
-  since: 1,
   run(ctx, { lot: id, quantity, price }) {
     const lot = requireLot(ctx, id);
     const { offer: terms, owner: from } = lot;
@@ -563,7 +554,6 @@ const rescind = operation({
   description: "Cancel or decline an offer. The lot stays with its owner.",
   events: [lotRescinded, offerLapsed],
   objects: (fields) => [fields.lot],
-  since: 1,
   run(ctx, { lot: id }) {
     const lot = requireLot(ctx, id);
     const { offer: terms, owner } = lot;

@@ -31,7 +31,7 @@ interface Batch {
 /** RM-7: divides the consumed material equally among the units and the scrap, rounding down. */
 export function recordMaterialShares(ctx: Context, { materials }: Version, batch: Batch): void {
   const { units, scrap, consumed } = batch;
-  if (ctx.version < 2 || units.length === 0 || consumed.length === 0) return;
+  if (units.length === 0 || consumed.length === 0) return;
   const portions = consumed.map(({ lot, quantity }) => ({ ...ctx.require(lots, lot), quantity }));
   const shares = materials.map(({ class: name, unit }) => {
     const matching = portions.filter((it) => it.class === name && it.unit === unit);
@@ -50,15 +50,4 @@ export function recordMaterialShares(ctx: Context, { materials }: Version, batch
     );
     if (recycled.length > 0) ctx.put(recycledContent, unit, recycled);
   }
-}
-
-/**
- * RM-7: the most that recycling a unit can yield. A unit made under ledger version 1 has no recorded share. It
- * gets the design's minimum, which every batch consumed per piece (J-4).
- */
-export function materialShareOf(
-  recorded: readonly MaterialQuantity[] | undefined,
-  { materials }: Pick<Version, "materials">,
-): readonly MaterialQuantity[] {
-  return recorded ?? materials.map((it) => ({ class: it.class, in: it.unit, quantity: it.min }));
 }

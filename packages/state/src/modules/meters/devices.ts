@@ -75,7 +75,6 @@ export const bind = operation({
   codes: ["METER_MISMATCH", "SERVICE_NOT_AUTHORISED"],
   events: [meterBound],
   objects: (fields) => [fields.unit],
-  since: 2,
   run(ctx, { unit, key, values }) {
     requireMeterCertifier(ctx, unit);
     // A participant, session or machine key would let a person sign readings.
@@ -127,7 +126,7 @@ export const submit = operation({
   name: "meter.submit",
   number: 1202,
   fields: signedReadingFields,
-  who: "Anyone who has the device's signature, including a machine from ledger version 4",
+  who: "Anyone who has the device's signature, including a machine",
   description:
     "Submit a reading that the unit's device signed. The device time must be later than the previous one and not in the future, allowing for clock skew. No value may fall, or rise faster than its maximum rate.",
   codes: ["METER_NOT_BOUND", "READING_UNSIGNED", "METER_MISMATCH", "METER_ROLLBACK", "METER_TOO_FAST"],
@@ -137,7 +136,6 @@ export const submit = operation({
   alwaysAllowed: true,
   verifiesChip: true,
   objects: (fields) => [fields.unit],
-  since: 2,
   run(ctx, { unit, at, values, signature }) {
     requireInService(ctx, unit);
     const [before] = usageChainOf(ctx, unit);
@@ -199,7 +197,6 @@ export const certify = operation({
   codes: ["SERVICE_NOT_AUTHORISED"],
   events: [meterCertified],
   objects: (fields) => [fields.unit],
-  since: 2,
   run(ctx, { unit, totals, evidence }) {
     requireMeterCertifier(ctx, unit);
     requireDistinct(totals.map((it) => it.meter));

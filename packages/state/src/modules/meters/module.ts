@@ -52,7 +52,6 @@ const plan = operation({
   codes: ["INVALID_BOUNDS"],
   events: [planned],
   objects: (fields) => [fields.version],
-  since: 2,
   run(ctx, { version, meters, unmeteredMax, conditions, standard, warranty }) {
     // MT-1: the plan is immutable, because assemblies store limits that were derived from it.
     const { design, wrongful } = ctx.require(designVersions, version);
@@ -85,7 +84,6 @@ const refresh = operation({
   description:
     "Apply an installed part's life limits to the assemblies above it. Needed only if the part was installed before its design version had a service plan.",
   objects: (fields) => [fields.unit],
-  since: 2,
   run(ctx, { unit }) {
     check(ctx.require(units, unit).parent !== undefined, "WRONG_STATUS", {
       reason: "the unit is not installed",
@@ -120,7 +118,6 @@ const authorise = operation({
   codes: ["SAME_PARTY", "LIST_FULL"],
   events: [serviceAuthorised],
   objects: (fields) => [fields.unit],
-  since: 2,
   run(ctx, { unit, organisation, until }) {
     requireInService(ctx, unit);
     requireVerified(ctx, organisation);
@@ -140,7 +137,6 @@ const revoke = operation({
   events: [serviceAuthorised],
   alwaysAllowed: true,
   objects: (fields) => [fields.unit],
-  since: 2,
   run(ctx, { unit, organisation }) {
     setAuthorisation(ctx, unit, organisation);
   },
@@ -187,7 +183,6 @@ const record = operation({
   codes: [...new Set([...SERVICER_CODES, "CONTENT_MISMATCH" as const, ...install.codes, ...remove.codes])],
   events: [...new Set([serviceRecorded, ...install.events, ...remove.events])],
   objects: ({ unit, installed }) => [unit, ...installed.map((it) => it.unit)],
-  since: 2,
   run(ctx, { unit, work, summary, removed, installed, report, file, certificates }) {
     const fields = { unit, work, summary, removed, installed, report, file, certificates };
     const { owner } = holdersOf(ctx, requireServicer(ctx, unit, certificates));
@@ -213,7 +208,6 @@ const reportDamage = operation({
   codes: ["SERVICE_NOT_AUTHORISED"],
   events: [damageReported, inspectionRequired],
   objects: (fields) => [fields.unit],
-  since: 2,
   run(ctx, { unit, reason, evidence, needsInspection }) {
     const { custodian } = holdersOf(ctx, requireInService(ctx, unit));
     if (!equalBytes(custodian, ctx.acting)) requireAuthorised(ctx, unit);

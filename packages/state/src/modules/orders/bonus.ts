@@ -14,13 +14,9 @@ export const bonusPaid = event(
   readersOf(orders, "order"),
 );
 
-function bonusOf(ctx: Context, id: Id<"ordr">): OrderBonus | undefined {
-  return ctx.version >= 2 ? ctx.get(orderBonuses, id) : undefined;
-}
-
 /** Like the maker's pay, the bonus covers only the `units` paid for, less the buyer's share in a ruling. */
 export function payBonus(ctx: Context, id: Id<"ordr">, terms: Terms, units: number, buyerBps: number): void {
-  const bonus = bonusOf(ctx, id);
+  const bonus = ctx.get(orderBonuses, id);
   if (bonus === undefined) return;
   const { buyer, maker, currency, qty } = terms;
   const share = Amount.of(Number((BigInt(bonus.amount) * BigInt(units)) / BigInt(qty)));
@@ -32,6 +28,6 @@ export function payBonus(ctx: Context, id: Id<"ordr">, terms: Terms, units: numb
 }
 
 export function refundBonus(ctx: Context, id: Id<"ordr">): void {
-  const bonus = bonusOf(ctx, id);
+  const bonus = ctx.get(orderBonuses, id);
   if (bonus !== undefined) releaseHold(ctx, bonus.hold);
 }

@@ -8,7 +8,7 @@
 
 import {
   Amount,
-  added,
+  trailing,
   boolean,
   type Digest,
   digestSchema,
@@ -379,7 +379,7 @@ export const settled = event(
     /** The part of the maker's bond paid to the buyer. */
     forfeited: Amount.schema,
     /** FI-2: set if `earned` is owed under payment terms, and was not paid from the escrow. */
-    invoice: added(2, invoiceId),
+    invoice: trailing(invoiceId),
   },
   readersOf(orders, "order"),
 );

@@ -234,7 +234,7 @@ export function openOrder(
     placedAt: ctx.now,
     until: terms.acceptBy,
     status: "PLACED",
-    hasBill: (ctx.version >= 2 && ctx.get(bills, terms.version) !== undefined) || undefined,
+    hasBill: ctx.get(bills, terms.version) !== undefined || undefined,
     parent,
   };
   const acceptedFields =
@@ -283,7 +283,6 @@ export const place = operation({
     "Place an order with a maker. The total is held in escrow and refunded if the maker does not accept by `acceptBy`. All parties must be independent of each other, and `unitPrice` must cover royalties and fees. With `parent`, the units are parts for one of the buyer's own orders.",
   codes: [...PLACEMENT_CODES, ...PRICE_CODES, ...HOLDING_CODES, ...SUB_ORDER_CODES, "IN_DEFAULT"],
   events: [placed],
-  since: 1,
   run(ctx, { maker, agreement, kit, unitPrice, acceptBy, dueAt, parent }) {
     const price = priceOf(ctx, { ...agreement, kit });
     const terms = { ...agreement, ...price, buyer: ctx.acting, maker, unitPrice, acceptBy, dueAt };
@@ -303,7 +302,6 @@ export const accept = operation({
   codes: OPEN_ORDER_CODES,
   events: [statusChanged],
   objects: (fields) => [fields.order],
-  since: 1,
   run(ctx, { order: id, licence }) {
     const order = requireOrder(ctx, id, "PLACED");
     requireActing(ctx, order.terms.maker);
@@ -322,7 +320,6 @@ export const useLicence = operation({
     "Attach a licence to an accepted order and reserve quota for the units that no job has planned yet. The order must have no quota left from an earlier licence.",
   codes: RESERVE_QUOTA_CODES,
   objects: (fields) => [fields.order],
-  since: 1,
   run(ctx, { order: id, licence }) {
     const order = requireOrder(ctx, id, "ACCEPTED", "MAKING");
     const { maker, version } = order.terms;
@@ -350,7 +347,6 @@ export const decline = operation({
   events: CANCELLATION_EVENTS,
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
-  since: 1,
   run(ctx, { order: id }) {
     const { terms } = requireOrder(ctx, id, "PLACED");
     requireActing(ctx, terms.maker);
@@ -367,7 +363,6 @@ export const withdraw = operation({
   events: CANCELLATION_EVENTS,
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
-  since: 1,
   run(ctx, { order: id }) {
     const { terms } = requireOrder(ctx, id, "PLACED");
     requireActing(ctx, terms.buyer);
@@ -444,7 +439,6 @@ export const publish = operation({
     "Publish an offer to make units at a fixed price. It expires at `until`. If `firm` is set, orders are accepted automatically. A firm offer with a bond must be signed with the maker's own key.",
   codes: [...PLACEMENT_CODES, ...PRICE_CODES],
   events: [published],
-  since: 1,
   run(ctx, fields) {
     const maker = ctx.acting;
     requireRole(ctx, maker, "maker");
@@ -473,7 +467,6 @@ export const withdrawOffer = operation({
   description: "Close an open offer. Existing orders are not affected.",
   events: [offerClosed],
   objects: (fields) => [fields.offer],
-  since: 1,
   run(ctx, { offer: id }) {
     const offer = requireOpenOffer(ctx, id);
     requireActing(ctx, offer.maker);
@@ -516,7 +509,6 @@ export const take = operation({
   codes: TAKE_OFFER_CODES,
   events: [placed, offerClosed],
   objects: ({ offer, parent }) => (parent === undefined ? [offer] : [offer, parent]),
-  since: 1,
   run(ctx, { offer: id, qty, configDigest, parent }) {
     const offer = requireOpenOffer(ctx, id);
     check(qty <= offer.qtyLeft, "QUANTITY_EXCEEDED", { left: offer.qtyLeft });

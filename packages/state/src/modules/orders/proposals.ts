@@ -156,7 +156,6 @@ export const propose = operation({
     "Propose to settle, cancel or amend an order, replacing any earlier proposal. The proposal lapses when the order's status changes. A buyer that proposes a larger escrow or invoice must sign with its own key.",
   events: [proposed],
   objects: (fields) => [fields.order],
-  since: 1,
   run(ctx, { order: id, proposal }) {
     const order = requireBuyerOrMaker(ctx, id, proposal);
     if (proposal.kind === "amend") requireOwnKeyToPayMore(ctx, order.terms, proposal.terms);
@@ -178,7 +177,6 @@ export const approve = operation({
   events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, amended],
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
-  since: 1,
   run(ctx, { order: id, proposal }) {
     const order = requireBuyerOrMaker(ctx, id, proposal);
     requireApprovable(ctx, id, order, proposal);
@@ -229,7 +227,6 @@ export const note = operation({
   description: "Record the digest of a document about the order.",
   events: [noted],
   objects: (fields) => [fields.order],
-  since: 1,
   run(ctx, { order: id, digest }) {
     const { buyer, maker, inspector, carrier, arbiter, backupArbiter } = ctx.require(orders, id).terms;
     requireActing(ctx, buyer, maker, inspector, carrier, arbiter, backupArbiter);

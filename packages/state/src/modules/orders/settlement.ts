@@ -226,7 +226,6 @@ export const dispute = operation({
   events: [statusChanged, disputed],
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
-  since: 1,
   run(ctx, { order: id, digest }) {
     const { terms } = requireOrder(ctx, id, "DELIVERED");
     requireActing(ctx, terms.buyer);
@@ -279,7 +278,6 @@ export const rule = operation({
   events: [statusChanged, ruled],
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
-  since: 1,
   run(ctx, { order: id, ruling, digest }) {
     const order = requireOrder(ctx, id, "DISPUTED");
     const by = currentArbiter(order);
@@ -368,7 +366,6 @@ export const leave = operation({
   events: CANCELLATION_EVENTS,
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
-  since: 1,
   run(ctx, { order: id, request }) {
     const order = requireOrder(ctx, id, "ACCEPTED");
     requireActing(ctx, order.terms.maker);

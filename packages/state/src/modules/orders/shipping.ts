@@ -38,7 +38,6 @@ export const ship = operation({
   codes: ["RELEASE_UNMET"],
   events: [...SETTLEMENT_EVENTS, ...CUSTODY_EVENTS],
   objects: (fields) => [fields.order],
-  since: 1,
   run(ctx, { order: id }) {
     const order = requireOrder(ctx, id, "READY");
     const { terms } = order;
@@ -98,7 +97,6 @@ export const deliver = operation({
   events: [statusChanged, paid],
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
-  since: 1,
   run(ctx, { order: id }) {
     const order = requireOrder(ctx, id, "SHIPPED", "DISPUTED");
     check(isInTransit(order), "WRONG_STATUS", { reason: "the order is not in transit" });
@@ -119,7 +117,6 @@ export const confirm = operation({
   events: SETTLEMENT_EVENTS,
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
-  since: 1,
   run(ctx, { order: id }) {
     const { terms } = requireOrder(ctx, id, "DELIVERED");
     requireActing(ctx, terms.buyer);

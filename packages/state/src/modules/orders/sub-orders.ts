@@ -1,5 +1,5 @@
 /** BM-4: the orders and RFQs with which a maker buys the parts for one of its own orders, the parent. */
-import { added, equalBytes, type Id } from "@touchmark/core";
+import { trailing, equalBytes, type Id } from "@touchmark/core";
 import { isSameId, requireActing } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
@@ -15,7 +15,7 @@ import { isLicenceFree } from "../licences/module.ts";
 import { isComplete } from "../unit-lifecycle/bills.ts";
 import { changeOrder, isOrderEnded, requireOrder } from "./lifecycle.ts";
 
-export const parentField = { parent: added(2, orderId) } as const;
+export const parentField = { parent: trailing(orderId) } as const;
 
 export const SUB_ORDER_CODES: readonly RefusalCode[] = ["NOT_IN_BILL", "PARTS_ALREADY_ORDERED", "LIST_FULL"];
 

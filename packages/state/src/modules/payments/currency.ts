@@ -73,7 +73,6 @@ export const attest = operation({
     "Attest the reserves behind a currency, which sets the limit for minting. You must be independent of the issuer. The attestation expires at `until`, which must be within the `attestationMax` parameter from now.",
   events: [attested],
   by: ["key"],
-  since: 1,
   run(ctx, { currency: code, amount, until, digest }) {
     const currency = ctx.require(currencies, code);
     requireActing(ctx, currency.attestor);
@@ -97,9 +96,8 @@ export const mint = operation({
   codes: ["AMOUNT_ZERO", "CURRENCY_PAUSED", "ATTESTATION_EXPIRED", "RESERVES_EXCEEDED", "BRIDGED_CURRENCY"],
   events: [minted],
   by: ["key"],
-  since: 1,
   run(ctx, { currency: code, to, amount }) {
-    if (ctx.version >= 3) check(ctx.require(currencies, code).bridged !== true, "BRIDGED_CURRENCY");
+    check(ctx.require(currencies, code).bridged !== true, "BRIDGED_CURRENCY");
     const currency = requireIssuer(ctx, code);
     check(amount > 0, "AMOUNT_ZERO");
     check(!currency.paused, "CURRENCY_PAUSED");
@@ -121,7 +119,6 @@ export const burn = operation({
   codes: DEBIT_CODES,
   events: [burned],
   by: ["key"],
-  since: 1,
   run(ctx, { currency: code, amount }) {
     requireIssuer(ctx, code);
     debit(ctx, ctx.acting, code, amount);
@@ -141,7 +138,6 @@ export const honour = operation({
   events: [honoured],
   alwaysAllowed: true,
   by: ["key"],
-  since: 1,
   run(ctx, { hold: id }) {
     const { payer, currency, owner, until } = ctx.require(holds, id);
     if (owner.kind !== "redemption" || until === undefined) return refuse("HOLD_OWNED");
@@ -233,7 +229,6 @@ export const redeem = operation({
   codes: [...DEBIT_CODES, "BRIDGED_CURRENCY"],
   events: [redemptionRequested],
   alwaysAllowed: true,
-  since: 1,
   run(ctx, { currency, amount, payout }) {
     const { issuer, bridged } = ctx.require(currencies, currency);
     check(bridged !== true, "BRIDGED_CURRENCY");

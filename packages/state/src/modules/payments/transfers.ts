@@ -65,7 +65,6 @@ export const transfer = operation({
     "Transfer money to another participant. You need enough money that is not on hold, your account must not be frozen and the currency must not be paused.",
   codes: [...money.DEBIT_CODES, "SAME_PARTY"],
   events: [transferred],
-  since: 1,
   run(ctx, { to, currency, amount }) {
     const from = ctx.acting;
     if (equalBytes(from, to)) refuse("SAME_PARTY");
@@ -101,7 +100,6 @@ export const hold = operation({
     "Set money aside for a payee, to be paid out by the participant named in `releaser`. Whatever is left returns to you at `until`, which must be within the `holdMax` parameter from now.",
   codes: [...money.DEBIT_CODES, "SAME_PARTY"],
   events: [holdCreated],
-  since: 1,
   run(ctx, { currency, amount, releaser, payee, until }) {
     const payer = ctx.acting;
     check(!equalBytes(payer, payee), "SAME_PARTY");
@@ -139,7 +137,6 @@ export const post = operation({
   events: [holdPosted],
   alwaysAllowed: true,
   objects: (fields) => [fields.hold],
-  since: 1,
   run(ctx, { hold: id, amount }) {
     const { owner, until, currency, left, payer } = requirePaymentHold(ctx, id);
     check(equalBytes(owner.releaser, ctx.acting), "NOT_RELEASER");
@@ -165,7 +162,6 @@ export const voidHold = operation({
   events: [holdReleased],
   alwaysAllowed: true,
   objects: (fields) => [fields.hold],
-  since: 1,
   run(ctx, { hold: id }) {
     const record = requirePaymentHold(ctx, id);
     const { owner, until, payer } = record;
@@ -198,7 +194,6 @@ export const freeze = operation({
   codes: ["FROZEN"],
   events: [accountFrozen],
   by: ["key"],
-  since: 1,
   run(ctx, { currency, account, order }) {
     const balance = requireFreezableBalance(ctx, currency, account);
     check(balance.frozen === undefined, "FROZEN");
@@ -216,7 +211,6 @@ export const unfreeze = operation({
   codes: ["NOT_FROZEN"],
   events: [accountUnfrozen],
   by: ["key"],
-  since: 1,
   run(ctx, { currency, account }) {
     const balance = requireFreezableBalance(ctx, currency, account);
     check(balance.frozen !== undefined, "NOT_FROZEN");

@@ -42,7 +42,6 @@ export const registerCode = operation({
   description: "Register the Ed25519 public key of a unit's scratch-off code. A unit can only ever have one.",
   events: [codeRegistered],
   objects: (fields) => [fields.unit],
-  since: 2,
   run(ctx, { unit, key }) {
     requireUnitAtMaker(ctx, unit);
     check(ctx.get(scratchCodes, unit) === undefined, "DUPLICATE");
@@ -71,7 +70,6 @@ export const useCode = operation({
   events: [codeUsed],
   by: ["key", "session", "delegation", "machine"],
   objects: (fields) => [fields.unit],
-  since: 2,
   verifiesChip: true,
   run(ctx, { unit, nonce, country, signature }) {
     const { key, firstUse } = ctx.require(scratchCodes, unit);
@@ -96,7 +94,6 @@ export const assignMarket = operation({
     "State the market for which a unit is intended, such as `EU` or `US,CA`, if its order did not. The index reports sales and scans elsewhere.",
   events: [marketAssigned],
   objects: (fields) => [fields.unit],
-  since: 2,
   run(ctx, { unit, market }) {
     check(requireUnitAtMaker(ctx, unit).market === "", "DUPLICATE");
     changeUnit(ctx, unit, { market });

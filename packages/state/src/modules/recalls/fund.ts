@@ -91,7 +91,6 @@ export const fund = operation({
   codes: [...DEBIT_CODES, "TERMS_CHANGED"],
   events: [funded],
   objects: (fields) => [fields.recall],
-  since: 2,
   run(ctx, { recall, currency, perUnit, units, until }) {
     const { issuer } = requireOpenRecall(ctx, recall);
     requireActing(ctx, issuer);

@@ -20,21 +20,16 @@ export function targetOfLink(link: RecallLink): RecallSubject {
     : { kind: "job", id: link.to };
 }
 
-/**
- * Whether a machine recall covers a job. The result is "unknown" if the job started before ledger version 2,
- * when the state did not record that time.
- */
+/** A job that has not started has no period. No recall covers it, because a recall is for a past period. */
 export function machineRecallCovers(
   { source, issuer, as }: Recall,
   job: { readonly machine: Id<"mach">; readonly maker: Id<"acct"> },
   period: JobPeriod | undefined,
-): "yes" | "no" | "unknown" {
-  if (source.kind !== "machine" || !equalBytes(source.id, job.machine)) return "no";
+): boolean {
+  if (source.kind !== "machine" || !equalBytes(source.id, job.machine)) return false;
   // Buying a used machine gives no right to recall what its previous owner made.
-  if (as === "producer" && !equalBytes(issuer, job.maker)) return "no";
-  if (period !== undefined && period.to < source.from) return "no";
-  if (period?.from === undefined) return "unknown";
-  return period.from <= source.to ? "yes" : "no";
+  if (as === "producer" && !equalBytes(issuer, job.maker)) return false;
+  return period !== undefined && period.to >= source.from && period.from <= source.to;
 }
 
 export function isValidLink(ctx: Context, id: Id<"rcll">, recall: Recall, link: RecallLink): boolean {
@@ -49,8 +44,7 @@ export function isValidLink(ctx: Context, id: Id<"rcll">, recall: Recall, link: 
     }
     case "machineToJob": {
       const job = ctx.require(jobs, link.to);
-      const coverage = machineRecallCovers(recall, job, ctx.get(jobPeriods, link.to));
-      const isCovered = coverage === "unknown" ? equalBytes(recall.issuer, ctx.acting) : coverage === "yes";
+      const isCovered = machineRecallCovers(recall, job, ctx.get(jobPeriods, link.to));
       return isCovered && equalBytes(job.machine, link.from);
     }
     case "unitToLot":

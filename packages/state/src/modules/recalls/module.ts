@@ -63,7 +63,6 @@ const open = operation({
   codes: ["NOT_ACCREDITED"],
   events: [opened, unitRecalled],
   objects: ({ source }) => subjectsOfSource(source).map((it) => it.id),
-  since: 2,
   run(ctx, { source, reason, notice, certificates }) {
     const subjects = subjectsOfSource(source);
     requireDistinct(subjects.map((it) => bytesToKey(it.id)));
@@ -96,7 +95,6 @@ const extend = operation({
   codes: ["RECALL_LINK_INVALID"],
   events: [extended],
   objects: (fields) => [fields.recall],
-  since: 2,
   run(ctx, { recall, link }) {
     check(isValidLink(ctx, recall, requireOpenRecall(ctx, recall), link), "RECALL_LINK_INVALID");
     const target = targetOfLink(link);
@@ -115,7 +113,6 @@ const updateAssembliesOf = operation({
     "Make the assemblies that contain a part count it as affected, or stop counting it after a recall was withdrawn. Does nothing if the part is not installed or is already counted correctly.",
   events: [partRecalled],
   objects: (fields) => [fields.part],
-  since: 2,
   run(ctx, { part }) {
     updateAssemblies(ctx, part);
   },
@@ -139,7 +136,6 @@ const withdraw = operation({
   codes: ["RECALL_FUNDED"],
   events: WITHDRAWAL_EVENTS,
   objects: (fields) => [fields.recall],
-  since: 2,
   run(ctx, { recall }) {
     requireActing(ctx, ctx.require(recalls, recall).issuer);
     // Otherwise the issuer could take back refunds that it has promised.

@@ -69,7 +69,6 @@ export const offerRemedy = operation({
     unit,
     ...(remedy.kind === "replacement" ? [remedy.unit] : []),
   ],
-  since: 2,
   run(ctx, { recall: id, unit, remedy, until }) {
     const recall = requireOpenRecall(ctx, id);
     requireActing(ctx, recall.issuer);
@@ -133,7 +132,6 @@ export const acceptRemedy = operation({
   // A suspension must not make the owner miss the fund's deadline.
   alwaysAllowed: true,
   objects: ({ recall, unit }) => [recall, unit],
-  since: 2,
   run(ctx, { recall: id, unit: recalled, remedy }) {
     const recall = requireOpenRecall(ctx, id);
     const key = { recall: id, unit: recalled };

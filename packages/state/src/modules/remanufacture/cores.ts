@@ -98,7 +98,6 @@ export const returnCore = operation({
   // A suspension must not make the buyer forfeit the deposit.
   alwaysAllowed: true,
   objects: ({ deposit, unit }) => [deposit, unit],
-  since: 2,
   run(ctx, { deposit: id, unit }) {
     const record = ctx.require(coreDeposits, id);
     const { buyer, seller } = record;
@@ -127,7 +126,6 @@ export const refund = operation({
   events: [ended],
   alwaysAllowed: true,
   objects: (fields) => [fields.deposit],
-  since: 2,
   run(ctx, { deposit: id }) {
     const record = ctx.require(coreDeposits, id);
     requireActing(ctx, record.seller);
@@ -146,7 +144,6 @@ export const dispute = operation({
   events: [disputed],
   alwaysAllowed: true,
   objects: (fields) => [fields.deposit],
-  since: 2,
   run(ctx, { deposit: id, digest }) {
     const record = ctx.require(coreDeposits, id);
     requireActing(ctx, record.seller);
@@ -168,7 +165,6 @@ export const rule = operation({
     "Decide a dispute about a core before its deadline. If it is upheld, the seller receives the deposit. Otherwise the buyer is refunded. The seller keeps the core in both cases.",
   events: [ended],
   objects: (fields) => [fields.deposit],
-  since: 2,
   run(ctx, { deposit: id, upheld, digest }) {
     const record = ctx.require(coreDeposits, id);
     requireActing(ctx, record.dispute?.arbiter);

@@ -32,13 +32,12 @@ export const recycle = operation({
   codes: [...IN_HAND_CODES, "UNIT_HAS_PARTS", "QUANTITY_ZERO", "YIELD_EXCEEDS_SHARE"],
   events: [recycled, lotRegistered, ...retire.events],
   objects: (fields) => [fields.unit],
-  since: 2,
   run(ctx, { unit: id, yields, digest }) {
     const unit = requireUnitInHand(ctx, id);
     requireRole(ctx, ctx.acting, "supplier");
     check(unit.children.length === 0, "UNIT_HAS_PARTS");
     requireDistinct(yields.map((it) => it.class));
-    const shares = materialShareOf(ctx.get(unitMaterials, id), ctx.require(designVersions, unit.version));
+    const shares = ctx.get(unitMaterials, id) ?? [];
     const lots = yields.map((it) => {
       const share = shares.find((own) => own.class === it.class && own.in === it.in)?.quantity ?? 0;
       check(it.quantity <= share, "YIELD_EXCEEDS_SHARE", { class: it.class, share });

@@ -75,7 +75,6 @@ export const grant = operation({
     "Grant a licence to remanufacture `quota` units of a version in each `period`, counted from now. The version may be retired. The licence gives access to the version's files, and no right to make new units.",
   events: [licenceGranted],
   objects: (fields) => [fields.version],
-  since: 2,
   run(ctx, { version, grantee, quota, period, royalty, until }) {
     const { design, currency, wrongful } = ctx.require(designVersions, version);
     requireActing(ctx, ctx.require(designs, design).owner);
@@ -200,7 +199,6 @@ export const remanufacture = operation({
   ],
   events: [remanufactured, licenceUsed, royaltiesPaid, royaltiesWithheld, warrantyStarted, offerLapsed],
   objects: ({ unit, licence }) => [unit, licence],
-  since: 2,
   run(ctx, { unit: id, licence, instrument, values, digest, warranty }) {
     const unit = requireUnitInHand(ctx, id);
     requireRole(ctx, ctx.acting, "maker");
@@ -227,7 +225,6 @@ export const refurbish = operation({
   codes: ["SERVICE_NOT_AUTHORISED", "UNIT_FLAGGED", "AMOUNT_ZERO", "WARRANTY_TERM"],
   events: [refurbished, warrantyStarted, offerLapsed],
   objects: (fields) => [fields.unit],
-  since: 2,
   run(ctx, { unit: id, work, digest, warranty }) {
     const unit = requireUnit(ctx, id);
     requireAuthorised(ctx, id);

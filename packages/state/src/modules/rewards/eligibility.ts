@@ -6,12 +6,11 @@ import { check, refuse } from "../../engine/refusal.ts";
 import { designVersions } from "../../records/designs.ts";
 import { kits } from "../../records/kits.ts";
 import { services } from "../../records/meters.ts";
+import { jobs } from "../../records/fabrication.ts";
 import { jobPeriods } from "../../records/recalls.ts";
 import { unitConditions } from "../../records/remanufacture.ts";
 import { firstKits, jobRegions, type Reward, type RewardWork } from "../../records/rewards.ts";
 import { units } from "../../records/units.ts";
-
-const TOO_EARLY = "the work was done before the programme opened";
 
 interface ClaimedWork {
   readonly work: RewardWork;
@@ -42,13 +41,10 @@ function producedAt(ctx: Context, { regions }: Reward, id: Id<"unit">): Nanos {
   // A test unit or an unpaid one never has these statuses.
   requireEligible(status === "LIVE" || status === "INSTALLED", "the unit is not in service");
   requireEligible(quality !== "FAIL", "the unit failed inspection");
-  // A job that started under ledger version 1 has neither record, and is older than every programme.
-  const [startedAt, region] = [ctx.get(jobPeriods, job)?.from, ctx.get(jobRegions, job)];
-  if (startedAt === undefined || region === undefined)
-    return refuse("WORK_NOT_ELIGIBLE", { reason: TOO_EARLY });
+  const { region = "" } = ctx.require(jobs, job);
   const isLocal = regions.some((it) => region === it || region.startsWith(`${it}-`));
   requireEligible(isLocal, "the unit was not made in one of the programme's regions");
-  return startedAt;
+  return ctx.require(jobPeriods, job).from;
 }
 
 function kitPublishedAt(ctx: Context, id: Id<"kit">): Nanos {
@@ -95,6 +91,7 @@ export function requireEligibleWork(ctx: Context, reward: Reward, claimed: Claim
   const { design } = ctx.require(designVersions, version);
   const isListed = reward.designs.length === 0 || includesId(reward.designs, design);
   requireEligible(isListed, "the design is not one of the programme's designs");
-  requireEligible(workDoneAt(ctx, reward, claimed) >= reward.openedAt, TOO_EARLY);
+  const isRecent = workDoneAt(ctx, reward, claimed) >= reward.openedAt;
+  requireEligible(isRecent, "the work was done before the programme opened");
   return rate.amount;
 }

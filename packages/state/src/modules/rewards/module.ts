@@ -91,7 +91,6 @@ const open = operation({
     "Open a reward programme and put its budget on hold until `until`. The terms cannot change. The attestors must be verified participants. A rate for local production needs at least one region.",
   codes: [...HOLDING_CODES, "REWARD_TERMS_INVALID"],
   events: [opened],
-  since: 2,
   run(ctx, fields) {
     const { name, currency, budget, rates, cap, attestors, regions, until, reviewTerm } = fields;
     const funder = ctx.acting;
@@ -153,7 +152,6 @@ const claim = operation({
   ],
   events: [claimed],
   objects: ({ reward, work }) => [reward, work.id],
-  since: 2,
   run(ctx, { reward: id, work, service }) {
     const claimant = ctx.acting;
     const reward = ctx.require(rewards, id);
@@ -214,7 +212,6 @@ const approve = operation({
     "Approve a pending claim before its deadline, which pays the claimant. The claimant must still be verified and independent of you.",
   events: [paid],
   objects: (fields) => [fields.claim],
-  since: 2,
   run(ctx, { claim: id }) {
     const by = ctx.acting;
     const { reward: rewardKey, claimant, amount } = requireClaimToDecide(ctx, id);
@@ -257,7 +254,6 @@ const reject = operation({
     "Reject a pending claim before its deadline. Its amount is no longer reserved. The same work cannot be claimed again from this programme.",
   events: [denied],
   objects: (fields) => [fields.claim],
-  since: 2,
   run(ctx, { claim: id, reason }) {
     requireClaimToDecide(ctx, id);
     deny(ctx, id, { decidedBy: ctx.acting, reason, status: "REJECTED" });

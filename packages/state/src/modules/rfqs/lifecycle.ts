@@ -286,7 +286,6 @@ export const choose = operation({
     "Award the RFQ to a bid, after bidding and any reveal period have ended and before the RFQ's `chooseBy` deadline. If that bid can no longer become an order, it is dropped and the buyer can choose another.",
   events: DECISION_EVENTS,
   objects: ({ bid }) => [bid],
-  since: 1,
   run(ctx, { bid: id }) {
     const { rfq: parentId } = ctx.require(bids, id);
     const rfq = ctx.require(rfqs, parentId);

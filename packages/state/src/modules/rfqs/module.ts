@@ -2,7 +2,7 @@
 
 import {
   Amount,
-  added,
+  trailing,
   addNanos,
   binary,
   type Digest,
@@ -104,7 +104,7 @@ const publish = operation({
     bidding: biddingSchema,
     closesAt: Nanos.schema,
     chooseBy: optional(Nanos.schema),
-    bonus: added(2, Amount.schema),
+    bonus: trailing(Amount.schema),
     ...parentField,
   },
   who: "Any verified participant, as the buyer",
@@ -112,7 +112,6 @@ const publish = operation({
     "Publish a request for quotes. The ledger holds the buyer's money for the most expensive possible order, plus a deposit equal to the order's bond. The deadlines for bidding, revealing, choosing and delivery must follow in that sequence. An optional `bonus` for the winner is also held. It shrinks with the time that the winning bid took.",
   codes: [...PLACEMENT_CODES, ...DEBIT_CODES, ...SUB_ORDER_CODES, "CURRENCY_MISMATCH", "IN_DEFAULT"],
   events: [published],
-  since: 1,
   run(ctx, { agreement, maxUnitPrice, dueAt, eligibility, bidding, closesAt, chooseBy, bonus, parent }) {
     const buyer = ctx.acting;
     const { currency, bond } = agreement;
@@ -165,7 +164,6 @@ export const cancel = operation({
     "Cancel an RFQ before bidding closes. Bidders get their deposits back and share the buyer's deposit.",
   events: DECISION_EVENTS,
   objects: (fields) => [fields.rfq],
-  since: 1,
   run(ctx, { rfq: id }) {
     const { buyer, until, status, bids: ids } = ctx.require(rfqs, id);
     requireActing(ctx, buyer);
@@ -298,7 +296,6 @@ const placeBid = operation({
   codes: [...BID_CODES, "QUOTE_OUT_OF_BOUNDS", "BID_NOT_IMPROVED"],
   events: [quoted, statusChanged],
   objects: (fields) => [fields.rfq],
-  since: 1,
   run(ctx, { rfq: id, unitPrice, dueAt, kit, licence, machine, qualifications }) {
     const rfq = requireOpenRfq(ctx, id, "open");
     const quote = { unitPrice, dueAt };
@@ -349,7 +346,6 @@ export const commit = operation({
   codes: BID_CODES,
   events: [committed],
   objects: (fields) => [fields.rfq],
-  since: 1,
   run(ctx, { rfq: id, commitment, kit, licence, machine, qualifications }) {
     const rfq = requireOpenRfq(ctx, id, "sealed");
     check(findOwnBid(ctx, rfq) === undefined, "DUPLICATE");
@@ -372,7 +368,6 @@ export const reveal = operation({
   events: [quoted, ...DECISION_EVENTS],
   alwaysAllowed: true,
   objects: (fields) => [fields.bid],
-  since: 1,
   run(ctx, { bid: id, unitPrice, dueAt, salt }) {
     const quote = { unitPrice, dueAt };
     const bid = ctx.require(bids, id);

@@ -74,7 +74,6 @@ const provision = operation({
     "Register a chip whose UID and key are new. `response` is the chip's signature over the issuer and UID. For a chip without a key, name its verifiers and the participant who may bind it, all independent of each other.",
   codes: ["UID_USED", "PROFILE_MISMATCH", "PROOF_INVALID", "CHIP_TAMPERED", "THRESHOLD_TOO_HIGH"],
   events: [provisioned],
-  since: 1,
   run(ctx, { uid, chip, response }) {
     const issuer = ctx.acting;
     requireRole(ctx, issuer, "sealIssuer");
@@ -144,7 +143,6 @@ export const bind = operation({
   ],
   events: [attached],
   objects: (fields) => [fields.seal, fields.unit],
-  since: 1,
   verifiesChip: true,
   run(ctx, { seal: id, unit: targetId, slot, response }) {
     const seal = ctx.require(seals, id);
@@ -205,7 +203,6 @@ const suspend = operation({
   codes: ["UNIT_IN_DELIVERY"],
   events: [suspended],
   objects: (fields) => [fields.seal],
-  since: 1,
   run(ctx, { seal: id }) {
     const { seal, unit } = requireOwnSeal(ctx, id);
     check(seal.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
@@ -224,7 +221,6 @@ const resume = operation({
   codes: ["UNIT_IN_DELIVERY"],
   events: [resumed],
   objects: (fields) => [fields.seal],
-  since: 1,
   run(ctx, { seal: id }) {
     const { seal, unit } = requireOwnSeal(ctx, id);
     const { suspendedBy, issuer } = seal;
@@ -247,7 +243,6 @@ const retire = operation({
   codes: ["UNIT_IN_DELIVERY"],
   events: [sealRetired, discarded],
   objects: (fields) => [fields.seal],
-  since: 1,
   run(ctx, { seal: id }) {
     const seal = ctx.require(seals, id);
     check(seal.status !== "RETIRED" && ctx.get(sealCases, id) === undefined, "WRONG_STATUS", {

@@ -259,7 +259,6 @@ export const prove = operation({
   events: PROOF_EVENTS,
   by: ["key", "session", "delegation", "machine"],
   objects: (fields) => [fields.seal],
-  since: 1,
   verifiesChip: true,
   run(ctx, { seal, height, salt, purpose, response }) {
     const request = { seal, height, salt, purpose };
@@ -345,7 +344,6 @@ export const attest = operation({
   codes: [...PROOF_CODES, "PROFILE_MISMATCH"],
   events: PROOF_EVENTS,
   objects: (fields) => [fields.seal],
-  since: 1,
   run(ctx, { seal, height, salt, purpose, by, counter, tampered: isTampered }) {
     const request = { seal, height, salt, purpose };
     const { chip } = requireLiveSeal(ctx, seal);
@@ -431,7 +429,6 @@ export const reportClone = operation({
   events: [suspected, caseEnded, ...ORDER_HOOK_EVENTS],
   alwaysAllowed: true,
   objects: (fields) => [fields.seal],
-  since: 1,
   verifiesChip: true,
   run(ctx, { seal: id, first, second }) {
     const seal = ctx.require(seals, id);
@@ -468,7 +465,6 @@ export const report = operation({
   codes: HOLDING_CODES,
   events: [suspected, ...ORDER_HOOK_EVENTS],
   objects: (fields) => [fields.seal],
-  since: 1,
   run(ctx, { seal: id, currency, digest }) {
     const seal = ctx.require(seals, id);
     check(seal.status === "ACTIVE" && seal.unit !== undefined, "WRONG_STATUS", {
@@ -497,7 +493,6 @@ export const clear = operation({
   events: [cleared, sealRetired, caseEnded],
   alwaysAllowed: true,
   objects: (fields) => [fields.seal],
-  since: 1,
   run(ctx, { seal: id, isGenuine }) {
     const seal = ctx.require(seals, id);
     const { unit, status } = seal;

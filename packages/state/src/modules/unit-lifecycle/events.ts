@@ -5,7 +5,7 @@
 
 import {
   Amount,
-  added,
+  trailing,
   boolean,
   digestSchema,
   Height,
@@ -135,7 +135,7 @@ export const inspected = event(
     verdict,
     digest: digestSchema,
     values: perCharacteristic(measureSchema),
-    defect: added(2, defectText),
+    defect: trailing(defectText),
   },
   "public",
 );

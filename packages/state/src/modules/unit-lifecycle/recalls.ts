@@ -70,7 +70,7 @@ export function markCountOf(state: StateView, id: Id<"unit">): number {
  * their number, so an acknowledgement does not cover a recall that arrives after it was signed.
  */
 export function requireAcknowledged(ctx: Context, id: Id<"unit">, acknowledged: number | undefined): void {
-  if (ctx.version < 2 || !isAffected(ctx, id)) return;
+  if (!isAffected(ctx, id)) return;
   const marks = markCountOf(ctx, id);
   check(acknowledged === marks, "RECALL_UNACKNOWLEDGED", { marks });
   emitUnitEvent(ctx, recallAcknowledged, { unit: id, by: ctx.acting });
@@ -99,7 +99,6 @@ export function isCountStale(state: StateView, id: Id<"unit">): boolean {
 
 /** RC-5: brings the counts of the assemblies above a unit up to date. There are at most ASSEMBLY_DEPTH_MAX. */
 export function updateAssemblies(ctx: Context, part: Id<"unit">): void {
-  if (ctx.version < 2) return;
   const { parent } = ctx.require(units, part);
   if (parent === undefined) return;
   const affected = isAffected(ctx, part);
@@ -110,5 +109,5 @@ export function updateAssemblies(ctx: Context, part: Id<"unit">): void {
 
 /** RC-5: parts leave only top-level assemblies, so no higher count changes. */
 export function uncountRemovedPart(ctx: Context, part: Id<"unit">, from: Id<"unit">): void {
-  if (ctx.version >= 2) setCounted(ctx, part, from, false);
+  setCounted(ctx, part, from, false);
 }

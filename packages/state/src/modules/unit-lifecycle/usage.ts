@@ -1,6 +1,6 @@
 /**
  * Keeps a unit's usage record correct when it is installed, removed or damaged. See
- * docs/spec/modules/meters.md. Nothing here reads the state before ledger version 2.
+ * docs/spec/modules/meters.md.
  */
 import { durationBetween, type Id, type Nanos, SECOND } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
@@ -45,7 +45,6 @@ export function servicePlanOf(ctx: Context, unit: Id<"unit">): ServicePlan | und
 
 /** MT-8: refuses if the unit or a part inside it is expired, has an unknown life or requires an inspection. */
 export function requireServiceable(ctx: Context, unit: Id<"unit">): void {
-  if (ctx.version < 2) return;
   const [fault] = faultsOf(usageChainOf(ctx, unit), servicePlanOf(ctx, unit));
   if (fault !== undefined) refuse(FAULT_CODES[fault], { unit });
 }
@@ -95,7 +94,6 @@ export function secondsUnmetered(
 
 /** MT-5: from now on the part accrues the usage of the assembly. Both are still top-level units. */
 export function startAccrual(ctx: Context, id: Id<"unit">, into: Id<"unit">): void {
-  if (ctx.version < 2) return;
   requireServiceable(ctx, id);
   const [before] = usageChainOf(ctx, id);
   const assembly = usageChainOf(ctx, into);
@@ -115,7 +113,6 @@ export function startAccrual(ctx: Context, id: Id<"unit">, into: Id<"unit">): vo
  * `children` were updated and before the part's `parent` is cleared. It never refuses and emits no event.
  */
 export function endAccrual(ctx: Context, id: Id<"unit">, from: Id<"unit">): void {
-  if (ctx.version < 2) return;
   const [before, ...assembly] = usageChainOf(ctx, id);
   const part = mapMeters(before, (entry) => {
     if (hasOwnMeter(before, entry.meter)) return entry;
@@ -194,7 +191,6 @@ export function checkCondition(
   unit: Id<"unit">,
   report: ServicePlan["conditions"][number],
 ): void {
-  if (ctx.version < 2) return;
   const bounds = servicePlanOf(ctx, unit)?.conditions.find((it) => it.measured === report.measured);
   if (bounds === undefined) return;
   // Values in another unit of measurement cannot be compared, so they do not count as within bounds.

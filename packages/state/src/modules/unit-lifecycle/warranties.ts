@@ -54,7 +54,7 @@ function remainingWarranties(
  * a designer could otherwise impose a warranty that the maker never priced in.
  */
 function originalTermsOf(ctx: Context, version: Id<"vers">, committedAt: Nanos | undefined) {
-  const plan = ctx.version < 2 ? undefined : ctx.get(servicePlans, version);
+  const plan = ctx.get(servicePlans, version);
   if (plan?.warranty === undefined || committedAt === undefined || committedAt < plan.declaredAt)
     return undefined;
   const { currency } = ctx.require(designVersions, version);
@@ -67,8 +67,7 @@ function originalTermsOf(ctx: Context, version: Id<"vers">, committedAt: Nanos |
 /** RM-10: the maker's first sale from stock. No arbiters were agreed, so the ledger draws them. */
 export function startWarrantyOnSale(ctx: Context, id: Id<"unit">, unit: Unit): void {
   const { maker, owner, version, job } = unit;
-  if (ctx.version < 2 || !isSameId(owner, maker)) return;
-  // A job without a start time started under ledger version 1, and is older than every plan.
+  if (!isSameId(owner, maker)) return;
   const original = originalTermsOf(ctx, version, ctx.get(jobPeriods, job)?.from);
   if (original === undefined || ctx.get(unitWarranties, id)?.hasOriginalStarted === true) return;
   const arbiters = drawArbiters(ctx, [maker, ctx.acting]).slice(0, WARRANTY_ARBITERS_MAX);

@@ -113,7 +113,6 @@ const offer = operation({
   codes: ["SAME_PARTY", "AMOUNT_ZERO", ...SELLABLE_CODES],
   events: [offered, offerLapsed, ...ORDER_HOOK_EVENTS],
   objects: (fields) => [fields.unit],
-  since: 1,
   run(ctx, { unit: id, what, to, price, until, coreCharge }) {
     const unit = requireUnit(ctx, id);
     const by = ctx.acting;
@@ -158,7 +157,6 @@ export const accept = operation({
   ],
   alwaysAllowed: true,
   objects: (fields) => [fields.unit],
-  since: 1,
   run(ctx, { unit: id, what, price, coreCharge, acknowledged }) {
     const unit = requireUnit(ctx, id);
     const { offer: terms } = unit;
@@ -193,7 +191,6 @@ const rescind = operation({
   events: [rescinded, offerLapsed],
   alwaysAllowed: true,
   objects: (fields) => [fields.unit],
-  since: 1,
   run(ctx, { unit: id }) {
     const unit = requireUnit(ctx, id);
     const { offer: terms } = unit;
@@ -261,7 +258,6 @@ export const install = operation({
   ],
   events: [installed, partInstalled, recallAcknowledged, partRecalled, offerLapsed],
   objects: ({ unit, into }) => [unit, into],
-  since: 1,
   run(ctx, fields) {
     installUnit(ctx, ctx.acting, fields);
   },
@@ -311,7 +307,6 @@ export const remove = operation({
   codes: ["UNIT_PLEDGED", "UNIT_UNDER_CONTRACT"],
   events: [removed, partRemoved, offerLapsed],
   objects: (fields) => [fields.unit],
-  since: 1,
   run(ctx, { unit }) {
     removeUnit(ctx, ctx.acting, unit);
   },
@@ -347,7 +342,6 @@ const rework = operation({
     "Record the rework of a failed unit, which must then be inspected again. Not allowed while the unit is in delivery.",
   events: [reworked],
   objects: (fields) => [fields.unit],
-  since: 1,
   run(ctx, { unit: id, digest }) {
     const unit = ctx.require(units, id);
     const by = ctx.acting;
@@ -385,7 +379,6 @@ const concede = operation({
     "Accept a failed unit despite the deviation that `digest` identifies. The unit's quality becomes CONCESSION once the design's owner and the buyer have both accepted the same digest.",
   events: [conceded],
   objects: (fields) => [fields.unit],
-  since: 1,
   run(ctx, { unit: id, digest }) {
     const unit = ctx.require(units, id);
     const [side, other] = concessionSides(ctx, unit);
@@ -412,7 +405,6 @@ const regularise = operation({
   codes: HOLDING_CODES,
   events: [paid, royaltiesPaid, royaltiesWithheld, feePaid],
   objects: (fields) => [fields.unit],
-  since: 1,
   run(ctx, { unit: id }) {
     const unit = ctx.require(units, id);
     const payer = ctx.acting;
@@ -441,7 +433,6 @@ const scrap = operation({
   events: [...VOID_UNIT_EVENTS, offerLapsed, ...ORDER_HOOK_EVENTS],
   alwaysAllowed: true,
   objects: (fields) => [fields.unit],
-  since: 1,
   run(ctx, { unit: id, how }) {
     const unit = requireOwnUnit(ctx, id);
     const { lien, order } = unit;
@@ -463,7 +454,6 @@ export const retire = operation({
   codes: SELLABLE_CODES,
   events: [retired, removed, partRemoved, sealRetired, offerLapsed],
   objects: (fields) => [fields.unit],
-  since: 1,
   run(ctx, { unit: id, how }) {
     requireSellable(requireOwnUnit(ctx, id));
     endOffer(ctx, id);
@@ -490,7 +480,6 @@ const flag = operation({
   description: "Flag a unit as stolen or lost. A flagged unit cannot be sold or installed.",
   events: [flagged],
   objects: (fields) => [fields.unit],
-  since: 1,
   run(ctx, { unit: id, flag: value }) {
     check(requireOwner(ctx, id).flag !== value, "WRONG_STATUS", { reason: "the unit already has this flag" });
     changeUnit(ctx, id, { flag: value });
@@ -506,7 +495,6 @@ const unflag = operation({
   description: "Clear a unit's stolen or lost flag.",
   events: [flagged],
   objects: (fields) => [fields.unit],
-  since: 1,
   run(ctx, { unit: id }) {
     check(requireOwner(ctx, id).flag !== "none", "WRONG_STATUS", { reason: "the unit is not flagged" });
     changeUnit(ctx, id, { flag: "none" });
@@ -524,7 +512,6 @@ const pledge = operation({
   codes: [...SELLABLE_CODES, "SAME_PARTY"],
   events: [pledged, offerLapsed],
   objects: (fields) => [fields.unit],
-  since: 1,
   run(ctx, { unit: id, to }) {
     requireSellable(requireOwnUnit(ctx, id));
     check(!equalBytes(to, ctx.acting), "SAME_PARTY");
@@ -543,7 +530,6 @@ const release = operation({
   events: [released],
   alwaysAllowed: true,
   objects: (fields) => [fields.unit],
-  since: 1,
   run(ctx, { unit: id }) {
     const unit = ctx.require(units, id);
     const { lien } = unit;
@@ -580,7 +566,6 @@ const condition = operation({
   events: [conditionReported, inspectionRequired],
   by: ["machine"],
   objects: (fields) => [fields.unit],
-  since: 1,
   run(ctx, { unit: id, measured, in: measuredIn, min, max, from, to, digest }) {
     const unit = ctx.require(units, id);
     requireActing(ctx, holdersOf(ctx, unit).custodian);
@@ -614,7 +599,6 @@ const fingerprint = operation({
   codes: ["LIST_FULL"],
   events: [fingerprinted],
   objects: (fields) => [fields.unit],
-  since: 1,
   run(ctx, { unit: id, fingerprint: added }) {
     const unit = ctx.require(units, id);
     requireWitness(ctx, unit);
@@ -635,7 +619,6 @@ const note = operation({
     "Add a note to a unit's digital thread. To correct an earlier event, set `corrects` to that event's index.",
   events: [noted],
   objects: (fields) => [fields.unit],
-  since: 1,
   run(ctx, { unit: id, digest, corrects }) {
     const unit = ctx.require(units, id);
     requireWitness(ctx, unit);

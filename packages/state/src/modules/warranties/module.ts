@@ -153,7 +153,6 @@ const claim = operation({
   codes: ["NO_WARRANTY", "SAME_PARTY"],
   events: [claimOpened],
   objects: (fields) => [fields.unit],
-  since: 2,
   run(ctx, { unit, warranty: number, digest }) {
     const claimant = ctx.acting;
     const claimed = ctx.require(units, unit);
@@ -189,7 +188,6 @@ const answer = operation({
   events: [claimAnswered, transferred],
   alwaysAllowed: true,
   objects: (fields) => [fields.claim],
-  since: 2,
   run(ctx, { claim: id, remedy, refund, digest }) {
     const record = ctx.require(warrantyClaims, id);
     requireActing(ctx, record.warrantor);
@@ -212,7 +210,6 @@ const close = operation({
   events: [claimEnded],
   alwaysAllowed: true,
   objects: (fields) => [fields.claim],
-  since: 2,
   run(ctx, { claim: id }) {
     const record = ctx.require(warrantyClaims, id);
     requireActing(ctx, record.claimant);
@@ -239,7 +236,6 @@ const dispute = operation({
   events: [claimDisputed],
   alwaysAllowed: true,
   objects: (fields) => [fields.claim],
-  since: 2,
   run(ctx, { claim: id }) {
     const record = ctx.require(warrantyClaims, id);
     requireActing(ctx, record.claimant);
@@ -261,7 +257,6 @@ const rule = operation({
     "Decide a disputed claim. If it is upheld, the warranty is recorded as unhonoured and the warrantor pays your fee. Otherwise the answer stands and the claimant pays it.",
   events: [claimEnded],
   objects: (fields) => [fields.claim],
-  since: 2,
   run(ctx, { claim: id, upheld, digest }) {
     const record = ctx.require(warrantyClaims, id);
     requireActing(ctx, record.arbiters[0]);

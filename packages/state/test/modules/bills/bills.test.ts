@@ -62,10 +62,6 @@ describe("registration", () => {
     expect(ship(it, order)).toBe("ok");
   });
 
-  test("BM-1 a chain at version 1 refuses a bill", () => {
-    const it = new DesignFixture({ genesis: AT_VERSION_1 });
-    expect(it.code("Ada", it.registerOp("Ada", { bill: [one(it.register("Ben"))] }))).toBe("KIND_NOT_ACTIVE");
-  });
 });
 
 describe("shipping", () => {

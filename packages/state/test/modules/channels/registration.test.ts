@@ -21,7 +21,6 @@ describe("genesis", () => {
 
   test.each<[string, Partial<GenesisBody>]>([
     ["no ledger secret", { ...channelGenesisOf(), secretDigest: undefined }],
-    ["ledger version 2", { ...channelGenesisOf(), ledgerVersion: 2 }],
     ["a validator that no member operates", withChannel({ members: members.slice(1) })],
     [
       "a member without a validator",

@@ -138,8 +138,3 @@ test.each([
   expect(fixture.unit(unit).quality).toBe("PASS");
 });
 
-test("J-5 ledger version 1 refuses an inspection with a defect", () => {
-  const fixture = new FabricationFixture({ genesis: AT_VERSION_1 });
-  const inspection = { ...fixture.inspectOp(fixture.liveUnit()), defect: "Cracked" };
-  expect(fixture.trySend("Mia", inspection)).toBe("KIND_NOT_ACTIVE");
-});

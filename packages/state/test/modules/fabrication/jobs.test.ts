@@ -226,8 +226,3 @@ test("J-1, J-4 a job for a design without materials records any lot, and consume
   fixture.expectInvariants();
 });
 
-test("J-1 at ledger version 1, a job for a design without materials cannot reserve a lot", () => {
-  const fixture = new FabricationFixture({ genesis: AT_VERSION_1 });
-  fixture.plantVersion({ materials: [] });
-  expect(fixture.trySend("Mia", fixture.openOp(fixture.stock()))).toBe("MATERIAL_MISMATCH");
-});

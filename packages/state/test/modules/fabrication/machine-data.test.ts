@@ -1,15 +1,13 @@
 import { must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { CHARACTERISTICS_MAX } from "../../../src/records/designs.ts";
-import { jobOpenings } from "../../../src/records/fabrication.ts";
+import { jobs } from "../../../src/records/fabrication.ts";
 import { fileDigests, files } from "../../../src/records/files.ts";
 import { MACHINE_CONDITIONS_MAX, machineConditions } from "../../../src/records/identity.ts";
 import { allows, canRead } from "../../../src/store/visibility.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import { FabricationFixture } from "./fabrication-fixture.ts";
-
-const AT_VERSION_3 = { genesis: { ledgerVersion: 3 } };
 
 function inspectWith(it: FabricationFixture, count: number): string {
   const codes = Array.from({ length: count }, (_, at) => `D${at}`);
@@ -21,19 +19,14 @@ function inspectWith(it: FabricationFixture, count: number): string {
   return it.trySend("Mia", op);
 }
 
-test("L-41 an inspection with more than 32 measurements needs ledger version 4", () => {
-  const old = new FabricationFixture(AT_VERSION_3);
-  expect([inspectWith(old, 32), inspectWith(old, 33)]).toEqual(["ok", "KIND_NOT_ACTIVE"]);
+test("J-5 an inspection can have a measurement for each of the most characteristics that a design can have", () => {
   expect(inspectWith(new FabricationFixture(), CHARACTERISTICS_MAX)).toBe("ok");
 });
 
-test("J-1 a job's opening time is recorded from ledger version 4", () => {
-  const [it, old] = [new FabricationFixture(), new FabricationFixture(AT_VERSION_3)];
-  const [job, oldJob] = [it.open(), old.open()];
-  expect([it.view.get(jobOpenings, job), old.view.get(jobOpenings, oldJob)]).toEqual([
-    it.ledger.now,
-    undefined,
-  ]);
+test("J-1 a job records when it was opened", () => {
+  const it = new FabricationFixture();
+  const job = it.open();
+  expect(it.view.get(jobs, job)?.openedAt).toBe(it.ledger.now);
 });
 
 test("F-9 a machine's file belongs to its owner, and does not replace the owner's file with the same digest", () => {

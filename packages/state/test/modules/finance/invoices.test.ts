@@ -64,11 +64,6 @@ describe("payment terms", () => {
     );
   });
 
-  test("FI-1 payment terms are refused at ledger version 1", () => {
-    const it = new FinanceFixture({ genesis: AT_VERSION_1 });
-    expect(it.code("Cy", it.placeOp({ paymentTerms: NET_60 }))).toBe("KIND_NOT_ACTIVE");
-  });
-
   test("FI-2 attack: a maker cannot sell an invoice and never deliver, because no invoice exists before settlement", () => {
     const it = new FinanceFixture();
     const order = it.ready({ paymentTerms: NET_60 });

@@ -259,7 +259,7 @@ describe("participants", () => {
 
 describe("versions and withdrawn operations", () => {
   test("L-18 a version applies from its height, and is scheduled at least seven days after the vote", () => {
-    const ledger = new Ledger({ genesis: AT_VERSION_1 });
+    const ledger = new Ledger();
     const height = Height.of(40);
     const id = pass(ledger, { kind: "version.activate", version: 2, height });
     ledger.wait(7n * DAY - 1n);
@@ -271,7 +271,7 @@ describe("versions and withdrawn operations", () => {
   });
 
   test("L-18 old activations are pruned, and the number of pending ones is capped", () => {
-    const ledger = new Ledger({ genesis: AT_VERSION_1 });
+    const ledger = new Ledger();
     let version = 1;
     const activate = (height: number): Action => {
       return { kind: "version.activate", version: ++version, height: Height.of(height) };
@@ -286,7 +286,7 @@ describe("versions and withdrawn operations", () => {
   });
 
   test("L-18 an activation needs a higher version and a later height that has not passed", () => {
-    const ledger = new Ledger({ genesis: AT_VERSION_1 });
+    const ledger = new Ledger();
     const activate = (version: number, height: number): Action => ({
       kind: "version.activate",
       version,
@@ -323,20 +323,11 @@ describe("versions and withdrawn operations", () => {
       operations: Object.fromEntries(toyRegistry.operations.map((it) => [it.name, it])),
       timers: toyRegistry.timers,
     };
-    const ledger = new Ledger({ genesis: AT_VERSION_1, registry: createRegistry([...MODULES, toy]) });
+    const ledger = new Ledger({ registry: createRegistry([...MODULES, toy]) });
     const future = ledger.registry.operation("toy.future").number;
     expect(openingCode(ledger, { kind: "kind.withdraw", operation: future })).toBe("NOT_FOUND");
     ledger.plant(versions, SINGLETON_KEY, [{ version: 2, from: Height.of(1) }]);
     expect(enact(ledger, { kind: "kind.withdraw", operation: future })).toBe("EXECUTED");
-  });
-
-  test("L-9 a withdrawal at version 1 reads the version schedule, because that read is charged", () => {
-    const ledger = new Ledger({ genesis: AT_VERSION_1 });
-    const get = vi.spyOn(RunContext.prototype, "get");
-    openingCode(ledger, { kind: "kind.withdraw", operation: 520 });
-    const names = get.mock.calls.map(([keyspace]) => keyspace.name);
-    get.mockRestore();
-    expect(names).toContain(versions.name);
   });
 
   test("L-18 always-allowed operations, including voting, cannot be withdrawn", () => {

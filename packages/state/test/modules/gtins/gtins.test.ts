@@ -141,8 +141,3 @@ test("GT-7 only the brand can remove a GTIN, which frees the serial number", () 
   expect(it.labelledUnit()).toEqual(it.scan());
 });
 
-test("L-18 a chain at ledger version 3 refuses to confirm a prefix", () => {
-  const it = new FabricationFixture({ genesis: { ledgerVersion: 3 } });
-  const op = { kind: "gtin.confirmPrefix", prefix: PREFIX, holder: it.ledger.id("Cy"), predecessors: [] };
-  expect(it.trySend("Reg", op)).toBe("KIND_NOT_ACTIVE");
-});

@@ -27,7 +27,6 @@ const common = {
   description: "Call the stock function of the same name.",
   codes: STOCK_CODES,
   events: STOCK_EVENTS,
-  since: 1,
 } as const;
 
 const reserve = operation({

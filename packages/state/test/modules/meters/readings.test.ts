@@ -136,15 +136,10 @@ test("MT-13 a part whose total exceeds the maximum can be removed but not instal
   expect(it.trySend("Mia", installOp(part, it.make()))).toBe("OVERFLOW");
 });
 
-test.each([
-  { ledgerVersion: 3, code: "NOT_PERMITTED" },
-  { ledgerVersion: 4, code: "ok" },
-])(
-  "L-7 MT-3 a reading from a machine's key is $code at version $ledgerVersion",
-  ({ ledgerVersion, code }) => {
-    const it = new MeterFixture({ genesis: { ledgerVersion } });
-    const engine = it.engine();
-    it.ledger.wait(DAY);
-    expect(it.trySend("printer", it.readingOp(engine, hours(5)))).toBe(code);
-  },
-);
+test("L-7 MT-3 a machine's key can submit a reading", () => {
+  const it = new MeterFixture();
+  const engine = it.engine();
+  it.ledger.wait(DAY);
+  expect(it.trySend("printer", it.readingOp(engine, hours(5)))).toBe("ok");
+});
+

@@ -26,7 +26,6 @@ const common = {
   description: "Test stub.",
   codes: ["QUANTITY_EXCEEDED"],
   events: [...ORDER_HOOK_EVENTS, ...CUSTODY_EVENTS],
-  since: 1,
 } as const;
 
 const PRINTER: Omit<Machine, "owner" | "key"> = {

@@ -108,7 +108,7 @@ describe("links", () => {
     const it = new RecallFixture();
     const { job } = it.madeFrom(it.giveLot("Mia", 100));
     const period = must(it.view.get(jobPeriods, job), "a period");
-    const [start, end] = [must(period.from, "a start"), period.to];
+    const [start, end] = [period.from, period.to];
     const result = (from: bigint, to: bigint) => {
       const range = { from: Nanos.of(from), to: Nanos.of(to) };
       const recall = it.recall("Mia", { kind: "machine", id: it.printer, ...range });
@@ -134,18 +134,12 @@ describe("links", () => {
     expect(it.trySend("Max", it.extendOp(recall, link))).toBe("RECALL_LINK_INVALID");
   });
 
-  test("RC-3 only the issuer can add a job that started before ledger version 2 to a machine recall", () => {
+  test("RC-3 a machine recall does not reach a job that has not started", () => {
     const it = new RecallFixture();
-    const { job } = it.madeFrom(it.giveLot("Mia", 100));
-    it.ledger.plant(jobPeriods, job, { from: undefined, to: it.ledger.now });
-    const recall = it.recall("Mia", {
-      kind: "machine",
-      id: it.printer,
-      from: Nanos.of(0n),
-      to: it.ledger.now,
-    });
-    const op = it.extendOp(recall, { kind: "machineToJob", from: it.printer, to: job });
-    expect([it.trySend("Cy", op), it.trySend("Mia", op)]).toEqual(["RECALL_LINK_INVALID", "ok"]);
+    const job = it.open();
+    const source = { kind: "machine", id: it.printer, from: Nanos.of(0n), to: it.ledger.now } as const;
+    const op = it.extendOp(it.recall("Mia", source), { kind: "machineToJob", from: it.printer, to: job });
+    expect(it.trySend("Mia", op)).toBe("RECALL_LINK_INVALID");
   });
 
   test("RC-3 a recall follows a recycled unit into the lot that it became", () => {

@@ -119,14 +119,3 @@ test("RM-9 attack: reserving a recycled lot without consuming it adds no recycle
   expect(it.produce(job, 1).map((unit) => it.view.get(recycledContent, unit))).toEqual([undefined]);
 });
 
-test("RM-7 ledger version 1 records no share, and such a unit yields at most the design's minimum", () => {
-  const old = new LaterLifeFixture({ genesis: AT_VERSION_1 });
-  expect(old.view.get(unitMaterials, old.liveUnit())).toBeUndefined();
-  const unit = it.liveUnit();
-  const removal = [{ key: storeKey(unitMaterials, unit), value: undefined }];
-  it.ledger.store.write(removal);
-  it.ledger.commitment.update(removal);
-  it.ledger.restart();
-  expect(it.trySend("Mia", it.recycleOp(unit, 5))).toBe("YIELD_EXCEEDS_SHARE");
-  expect(it.trySend("Mia", it.recycleOp(unit, 4))).toBe("ok");
-});

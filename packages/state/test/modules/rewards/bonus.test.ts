@@ -155,7 +155,3 @@ test("RW-8 an order whose units are all void pays no bonus", () => {
   expect(settle(wonEarly(), (voidUnits) => ({ voidUnits }))).toBe(0);
 });
 
-test("RW-7 a chain at ledger version 1 refuses a bonus", () => {
-  it = new RfqFixture({ genesis: AT_VERSION_1 });
-  expect(it.code("Cy", { ...it.publishOp(), bonus: amount(BONUS) })).toBe("KIND_NOT_ACTIVE");
-});

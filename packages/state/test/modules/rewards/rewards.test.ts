@@ -115,16 +115,6 @@ describe("eligible work", () => {
     );
   });
 
-  test("RW-3 a unit whose job has no recorded region, as under ledger version 1, is not eligible", () => {
-    const reward = it.openReward();
-    const id = it.liveUnit();
-    const removal = [{ key: storeKey(jobRegions, it.unit(id).job), value: undefined }];
-    it.ledger.store.write(removal);
-    it.ledger.commitment.update(removal);
-    it.ledger.restart();
-    expect(tryClaim(reward, { kind: "production", id })).toBe("WORK_NOT_ELIGIBLE");
-  });
-
   test("RW-3 attack: test units and failed units earn nothing", () => {
     const reward = it.openReward();
     const sample = must(it.produce(it.running(it.test(), { qty: 1 }), 1)[0], "a test unit");

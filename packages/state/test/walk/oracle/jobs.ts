@@ -55,10 +55,10 @@ function reserve(ctx: OracleContext, { lot: id, quantity }: LotQuantity): void {
   ctx.emit("lot.reserved", { lot: id, owner, quantity });
 }
 
-/** J-1: since version 2, a design without materials accepts every lot. */
+/** J-1: a design without materials accepts every lot. */
 function checkMaterials(ctx: OracleContext, version: string, lots: readonly LotQuantity[]): void {
   const materials = ctx.model.versions.get(version)?.materials;
-  if (materials === undefined || (materials.length === 0 && ctx.version > 1)) return;
+  if (materials === undefined || materials.length === 0) return;
   for (const { lot: id } of lots) {
     const lot = ctx.model.lots.get(id);
     ctx.check(
@@ -233,7 +233,7 @@ function produce(ctx: OracleContext, op: OpOf<"job.produce">): Effect {
       ...job,
       lots: left,
       made: job.made + made,
-      ...(made > 0n && ctx.version >= 2 && { lastOutputAt: ctx.now }),
+      ...(made > 0n && { lastOutputAt: ctx.now }),
     });
     if (type === "stock" && job.hold !== undefined) {
       payRoyalties(ctx, job.hold, job.table, made);

@@ -44,8 +44,6 @@ export interface ModelClaim {
 
 export class LaterLifeModel {
   shares = new Map<string, readonly ModelShare[]>();
-  /** For units made under ledger version 1. */
-  minimumShares = new Map<string, readonly ModelShare[]>();
   recycledContent = new Map<string, readonly { readonly class: string; readonly bps: bigint }[]>();
   recycled = new Set<string>();
   grants = new Map<string, ModelGrant>();
@@ -59,7 +57,6 @@ export class LaterLifeModel {
   copy(): LaterLifeModel {
     const copy = new LaterLifeModel();
     copy.shares = new Map(this.shares);
-    copy.minimumShares = new Map(this.minimumShares);
     copy.recycledContent = new Map(this.recycledContent);
     copy.recycled = new Set(this.recycled);
     copy.grants = new Map(this.grants);

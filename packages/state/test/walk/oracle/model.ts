@@ -410,8 +410,6 @@ export class OracleContext {
   /** The session or delegation in use. */
   readonly scope: string | undefined;
   readonly now: bigint;
-  /** L-18: the ledger version of the block. */
-  readonly version: number;
   readonly events: ExpectedEvent[] = [];
   private readonly cause: string;
   private readonly opIndex: number;
@@ -425,7 +423,6 @@ export class OracleContext {
       readonly acting: string | undefined;
       readonly scope: string | undefined;
       readonly now: bigint;
-      readonly version: number;
       readonly cause: string;
       readonly opIndex: number;
       readonly getParameter: (name: string) => bigint;
@@ -435,7 +432,6 @@ export class OracleContext {
     this.acting = at.acting;
     this.scope = at.scope;
     this.now = at.now;
-    this.version = at.version;
     this.cause = at.cause;
     this.opIndex = at.opIndex;
     this.getParameter = at.getParameter;

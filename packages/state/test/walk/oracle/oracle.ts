@@ -19,7 +19,6 @@ import { followFile } from "./files.ts";
 import { followFinance } from "./finance.ts";
 import { IdentityModel } from "./identity.ts";
 import { endJob, inspectionViolations, jobEffect } from "./jobs.ts";
-import { VersionModel } from "./ledger-version.ts";
 import { followLicence } from "./licences.ts";
 import { expireLotOffer, lotEffect } from "./lots.ts";
 import { MeterModel } from "./meters.ts";
@@ -149,7 +148,6 @@ export class Oracle {
   private readonly meters = new MeterModel();
   private readonly parameters = new ParameterModel();
   private readonly admission: AdmissionModel;
-  private readonly version: VersionModel;
   private readonly actions = new Map<string, Action>();
   private readonly state: StateEntries;
   private readonly timersMax: number;
@@ -163,7 +161,6 @@ export class Oracle {
     const fund = [...genesis.all(chainSpace)].map(([, it]) => show(it.fund))[0] ?? "";
     this.model = new Model(chainId, fund);
     this.admission = new AdmissionModel(chainId, term);
-    this.version = new VersionModel(genesis);
     this.timersMax = blockTimersMax;
     this.state = genesis;
     for (const [id, { key, recoveryKey }] of genesis.all(participants)) {
@@ -190,7 +187,6 @@ export class Oracle {
   /** Returns the violations in a block. Call once per block, in order. */
   observe({ height, horizon, transactions, receipts }: ObservedBlock): readonly string[] {
     this.violations = [];
-    this.version.beginBlock(height);
     let [clock, timers, count] = [0n, 0, 0];
     let last: Pick<ModelTimer, "due" | "id"> | undefined;
     for (const receipt of receipts) {
@@ -260,7 +256,6 @@ export class Oracle {
   }): OracleContext {
     return new OracleContext(this.model, {
       scope: undefined,
-      version: this.version.active,
       ...at,
       getParameter: (name) => this.parameters.get(name),
     });
@@ -272,7 +267,6 @@ export class Oracle {
       if (event.kind === "participant.registered") this.model.participants.add(show(event["participant"]));
       if (event.kind === "unit.offered")
         this.model.unitOffers.set(show(event["unit"]), { by: show(event["by"]), to: show(event["to"]) });
-      this.version.observe(event);
       this.noteKit(event);
       if (event.kind === "proposal.opened")
         this.actions.set(show(event["proposal"]), event["action"] as Action);
@@ -394,10 +388,6 @@ export class Oracle {
     name: string,
     unpredictable: ReadonlySet<string>,
   ): void {
-    const isActive = this.version.isActive(op);
-    if (isActive === (code === "KIND_NOT_ACTIVE"))
-      this.report(`${name}: got ${code ?? "success"} at ledger version ${ctx.version}`);
-    if (!isActive) return;
     const effect = this.effectOf(ctx, op);
     const isOther = effect === "other" || TRUSTED_OPS.has(op.kind);
     if (code === undefined) {

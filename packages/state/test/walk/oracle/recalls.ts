@@ -58,12 +58,11 @@ function ranInPeriod(
   { period, issuer }: ModelRecall,
   job: ModelJob | undefined,
   machine: string,
-  by: string,
 ): boolean {
   if (period === undefined || job?.machine !== machine || (job.maker !== issuer && !period.isCertified))
     return false;
-  const { startedAt, lastOutputAt = startedAt ?? period.from } = job;
-  return lastOutputAt >= period.from && (startedAt === undefined ? by === issuer : startedAt <= period.to);
+  const { startedAt, lastOutputAt } = job;
+  return startedAt !== undefined && startedAt <= period.to && (lastOutputAt ?? startedAt) >= period.from;
 }
 
 function extend(ctx: OracleContext, op: OpOf<"recall.extend">): Effect {
@@ -75,7 +74,7 @@ function extend(ctx: OracleContext, op: OpOf<"recall.extend">): Effect {
   const isValid = {
     lotToLot: isMarked && model.lots.get(to)?.parents.includes(from) === true,
     lotToJob: isMarked && model.jobs.get(to)?.lots.has(from) === true,
-    machineToJob: isMarked && ranInPeriod(recall, model.jobs.get(to), from, ctx.acting ?? ""),
+    machineToJob: isMarked && ranInPeriod(recall, model.jobs.get(to), from),
     unitToLot: reaches(model, recall, from) && model.lots.get(to)?.recycledFrom === from,
   }[op.link.kind];
   ctx.check(isValid, "RECALL_LINK_INVALID");
@@ -200,7 +199,7 @@ function noteStart({ model, now }: OracleContext, id: string): void {
 export function recallEffect(ctx: OracleContext, op: Op): Effect | "other" {
   if (op.kind === "unit.install" || (op.kind === "unit.accept" && op.what !== "custody"))
     checkAcknowledged(ctx, op);
-  if (op.kind === "job.start" && ctx.version >= 2) noteStart(ctx, show(op.job));
+  if (op.kind === "job.start") noteStart(ctx, show(op.job));
   switch (op.kind) {
     case "recall.open":
       return open(ctx, op);

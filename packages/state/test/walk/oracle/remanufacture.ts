@@ -47,12 +47,12 @@ function remanufacture(ctx: OracleContext, op: OpOf<"unit.remanufacture">): Effe
 
 function recycle(ctx: OracleContext, op: OpOf<"unit.recycle">): Effect {
   const { acting: owner = "", now } = ctx;
-  const { shares, minimumShares, recycled } = ctx.model.laterLife;
+  const { shares, recycled } = ctx.model.laterLife;
   const id = show(op.unit);
   ctx.check(!recycled.has(id), "WRONG_STATUS");
   ctx.check(new Set(op.yields.map((it) => it.class)).size === op.yields.length, "DUPLICATE");
   for (const it of op.yields) {
-    const share = (shares.get(id) ?? minimumShares.get(id))?.find(
+    const share = shares.get(id)?.find(
       (own) => own.class === it.class && own.in === it.in,
     );
     ctx.check(it.quantity > 0, "QUANTITY_ZERO");

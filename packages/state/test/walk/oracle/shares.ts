@@ -11,19 +11,12 @@ export function mixedBps(
 }
 
 export function noteShares(
-  { model, version: ledgerVersion }: OracleContext,
+  { model }: OracleContext,
   unit: string,
   version: string,
   consumed: readonly { readonly lot: string; readonly quantity: bigint }[],
   pieces: bigint,
 ): void {
-  if (ledgerVersion < 2) {
-    const minimum = model.versions
-      .get(version)
-      ?.materials.map((it) => ({ class: it.class, in: it.unit, quantity: it.min }));
-    model.laterLife.minimumShares.set(unit, minimum ?? []);
-    return;
-  }
   if (consumed.length === 0) return;
   const materials = (model.versions.get(version)?.materials ?? []).map(({ class: name, unit: measure }) => {
     const parts = consumed.flatMap(({ lot, quantity: used }) => {

@@ -2,7 +2,6 @@
 const UNMODELLED_CODES: ReadonlySet<string> = new Set([
   "NOT_PERMITTED",
   "OUT_OF_SCOPE",
-  "KIND_NOT_ACTIVE",
   "KIND_WITHDRAWN",
   "SUSPENDED",
   "ROLE_MISSING",
