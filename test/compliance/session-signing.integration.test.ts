@@ -4,7 +4,7 @@ import {
   activeSessions,
   DAY,
   Duration,
-  dailyOperationNames,
+  DAILY_OPERATION_NAMES,
   grantSession,
   memoryStore,
   newWebCryptoKey,
@@ -36,7 +36,7 @@ async function start() {
     const signer = webCryptoSigner(key);
     const { session } = await grantSession(connect(), {
       signer,
-      operations: dailyOperationNames(1),
+      operations: DAILY_OPERATION_NAMES,
       limits: [{ currency: "EUR", amount: Amount.of(LIMIT) }],
       validFor: Duration.of(DAY),
       mayRead: true,
@@ -112,7 +112,7 @@ test("N-262 the daily scope covers no step that needs the participant's key, and
     "file.remove",
     "pay.redeem",
   ])
-    expect(dailyOperationNames(1)).not.toContain(name);
+    expect(DAILY_OPERATION_NAMES).not.toContain(name);
   const activeIds = async () => (await activeSessions(connect())).map((it) => it.id);
   expect(await activeIds()).toContainEqual(session);
   await revokeSession(connect(), { session });

@@ -51,7 +51,6 @@ test("N-304 a removal needs confirmation only if the assembly has no recent read
   it.run(engine, 10);
   const client = {
     get: <K, V>(space: Keyspace<K, V>, key: K) => Promise.resolve(it.view.get(space, key)),
-    hasVersion: () => Promise.resolve(true),
     now: () => it.ledger.now,
     confirm: vi.fn(() => Promise.resolve()),
   };

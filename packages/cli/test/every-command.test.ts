@@ -32,7 +32,6 @@ const FORWARDED = [
   "verify",
   "repair",
   "rollback",
-  "convert",
   "backup",
   "restore",
   "snapshot",

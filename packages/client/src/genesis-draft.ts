@@ -51,7 +51,6 @@ import {
   SUPPORTED_VERSION,
 } from "@touchmark/state";
 import { ClientError } from "./errors.ts";
-import { genesisVersionField } from "./genesis-builder.ts";
 import { newKey, signerOf } from "./keys.ts";
 import { parseParameter } from "./parameter-text.ts";
 

@@ -23,7 +23,6 @@ import * as schemas from "./api-schemas.ts";
 import { Authorizer, discard, type TokenSource, UNAUTHORIZED } from "./authorizer.ts";
 import * as blockProofs from "./block-proof-schemas.ts";
 import { withoutUnknownKinds } from "./custom-kinds.ts";
-import { ApiError } from "./errors.ts";
 import { type CopiesResponse, copiesResponse, type UploadResponse, uploadResponse } from "./file-schemas.ts";
 import type { AsyncSigner } from "./keys.ts";
 import {

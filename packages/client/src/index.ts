@@ -254,7 +254,6 @@ export {
   VERSION_MAX,
   type Version,
   validators,
-  versionOfNumber,
   type WarrantyClaim,
   warrantyClaims,
 } from "@touchmark/state";
@@ -360,7 +359,6 @@ export {
 export * from "./inbox.ts";
 export * from "./key-file.ts";
 export { type AsyncSigner, keyFromSeed, newKey, newLedgerSecret, SEED_BYTES, signerOf } from "./keys.ts";
-export * from "./ledger-version.ts";
 export * from "./light/attachments.ts";
 export * from "./light/authenticity.ts";
 export { certificateVerifier } from "./light/certificate-verifier.ts";

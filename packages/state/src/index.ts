@@ -50,7 +50,6 @@ export {
   versionSchedule,
   versions,
 } from "./engine/versions.ts";
-export { versionOfNumber } from "./engine/version-numbers.ts";
 export { CHANGES_MAX, ChangeList } from "./merkle/changes.ts";
 export {
   CHUNK_LEAVES_MAX,

@@ -6,17 +6,8 @@ import {
   recallProgress,
   recallSteps,
 } from "@touchmark/client";
-import {
-  bytesToHex,
-  fromJson,
-  type Id,
-  idToText,
-  isRejection,
-  must,
-  Nanos,
-  type Schema,
-} from "@touchmark/core";
-import { jobPeriods, lots, markCountOf, participants } from "@touchmark/state";
+import { bytesToHex, fromJson, type Id, idToText, isRejection, must, type Schema } from "@touchmark/core";
+import { lots, markCountOf, participants } from "@touchmark/state";
 import { expect, test } from "vitest";
 import type { IndexedNode, RouteCall } from "../../../packages/node/test/indexer/indexed-node.ts";
 import { MemoryChain } from "../../../packages/node/test/indexer/memory-chain.ts";

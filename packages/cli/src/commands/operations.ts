@@ -1,21 +1,5 @@
 import { createHash } from "node:crypto";
-import {
-  bytesToHex,
-  fingerprintOf,
-  HOUR,
-  hexToBytes,
-  isRejection,
-  type Op,
-  type OperationText,
-  operationTexts,
-  opFromTexts,
-  requireActive,
-  SECOND,
-  type SignedTransaction,
-  submitOnce,
-  versionNeedOf,
-  type Wait,
-} from "@touchmark/client";
+import { bytesToHex, fingerprintOf, HOUR, hexToBytes, isRejection, type Op, type OperationText, operationTexts, opFromTexts, SECOND, type SignedTransaction, submitOnce, type Wait } from "@touchmark/client";
 import { type Command, Option } from "commander";
 import { accountOfKey } from "../common/accounts.ts";
 import { withCsv } from "../common/csv.ts";
@@ -77,13 +61,6 @@ function parseSubmitFlags({ timeoutMs, io }: Session, { wait = "final", spread =
   return { wait, spread: parseInteger("--spread", spread, 1, 32), timeoutMs, signal: io.interrupted };
 }
 
-/** N-374: the node's report is not proven. A false one can only prevent the signature. */
-async function requireVersionOf({ api }: Session, op: Op): Promise<void> {
-  const need = versionNeedOf([op]);
-  if (need === undefined) return;
-  requireActive(await api.versions(), need);
-}
-
 /**
  * N-156: signs and submits an operation, or prints it. `request` is the same whenever the same command is
  * repeated. It is needed if the operation is not, for example because it contains a relative time.
@@ -106,7 +83,6 @@ export async function signAndSubmit(
     session.out.value("transaction", bytesToHex((await sign([op])).bytes));
     return;
   }
-  await requireVersionOf(session, op);
   const actor = signing.for && bytesToHex(signing.for);
   const fingerprint = createHash("sha256")
     .update(JSON.stringify([chain, sender, actor, request]))

@@ -1,24 +1,6 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import {
-  buildGenesis,
-  bytesToHex,
-  GenesisDraft,
-  type GenesisPlan,
-  genesisParameter,
-  idToText,
-  ledgerSecretToText,
-  Nanos,
-  newEncryptionKeyPair,
-  newKey,
-  newLedgerSecret,
-  type Role,
-  type SecretKey,
-  type Signer,
-  SUPPORTED_VERSION,
-  signerOf,
-  versionOfNumber,
-} from "@touchmark/client";
+import { buildGenesis, bytesToHex, type GenesisPlan, genesisParameter, idToText, ledgerSecretToText, Nanos, newEncryptionKeyPair, newKey, newLedgerSecret, type Role, type SecretKey, type Signer, signerOf } from "@touchmark/client";
 import {
   addEncryptionKey,
   createDirectory,
@@ -288,20 +270,7 @@ export function openFollower(io: Io, devnet: Devnet, portBase: number | undefine
     initNode(io, devnet, FOLLOWER, portBase ?? devnet.portBase + PORT_STRIDE * devnet.validators);
   else if (portBase !== undefined)
     throw usageError("the follower already has its ports", `Omit --port-base, or delete ${home}.`);
-  convertNode(io, devnet, FOLLOWER);
   return home;
-}
-
-/** N-397: converts a node's data if the previous release wrote it. Only that release kept its WAL in LevelDB. */
-export function convertNode(io: Io, devnet: Devnet, index: NodeIndex): void {
-  const home = nodeHome(devnet, index);
-  const leftovers = ["wal/CURRENT", "chain.converting"];
-  if (!leftovers.some((it) => existsSync(join(home, "data", it)))) return;
-  io.err(`Converting the data of node ${index} to the current format.\n`);
-  const failure = runNodeCommand(io, ["convert", "--home", home], devnetEnv(io, devnet.directory));
-  if (failure === undefined) return;
-  const advice = "Fix the problem and run the same command again.";
-  throw new CliError("DEVNET_INIT", EXIT.network, `cannot convert node ${index}: ${failure}`, advice);
 }
 
 type NodeNetwork = Pick<Devnet, "directory" | "portBase" | "access" | "keys" | "followerKey">;

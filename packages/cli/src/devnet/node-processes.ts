@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { Api, type Credentials, MILLISECOND, type StatusResponse } from "@touchmark/client";
 import { CliError, EXIT } from "../common/errors.ts";
 import { type Io, stopSignal } from "../common/io.ts";
-import { apiUrl, convertNode, type Devnet, devnetEnv, nodeHome, serviceUrl } from "./devnet-home.ts";
+import { apiUrl, type Devnet, devnetEnv, nodeHome, serviceUrl } from "./devnet-home.ts";
 
 /** Long, because startup is slow on a busy host. A crash is reported without waiting for this timeout. */
 const STARTUP_TIMEOUT_MS = 300_000;
@@ -55,7 +55,6 @@ export class NodeProcesses {
       (at) =>
         new Api({ url: apiUrl(devnet, at), timeoutMs: STATUS_TIMEOUT_MS, credentials: channel?.credentials }),
     );
-    for (const at of indexes) convertNode(io, devnet, at);
     this.running = indexes.map((at) => this.start(at));
   }
 

@@ -69,7 +69,8 @@ async function describeProposal({ client }: Task, id: Id<"prop">, record: Propos
 async function describeActivation(client: Task["client"], record: Proposal) {
   const { action, status } = record;
   const isAhead = isPendingProposal(record) || status === "EXECUTED";
-  if (action.kind !== "version.activate" || !isAhead || (await client.hasVersion(action.version))) return {};
+  if (action.kind !== "version.activate" || !isAhead) return {};
+  if ((await client.ledgerVersions()).active >= action.version) return {};
   const { expected, support, warnings } = await activationOutlook(client, action, status !== "OPEN");
   return { activation: expected, support, warnings: warnings.length > 0 ? warnings : undefined };
 }

@@ -18,7 +18,6 @@ import {
 } from "@touchmark/state";
 import { BusyRetries, type RetryTimer, systemTimer } from "../backoff.ts";
 import { ApiError, ClientError } from "../errors.ts";
-import { isVersionActive } from "./ledger-version.ts";
 import type { LightClient, Proven } from "./light-client.ts";
 import { type CheckedUnit, isUnrepaired, type OpenRecall, RecallFinder, type UnitRecall } from "./recalls.ts";
 

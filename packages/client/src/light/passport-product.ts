@@ -65,12 +65,11 @@ import type { ThreadEntry } from "../light-schemas.ts";
 import { formatTotals } from "../maintenance.ts";
 import type { ProvenThread } from "./digital-thread.ts";
 import { unitGtin } from "./gtins.ts";
-import { type LaterLife, NO_LATER_LIFE, readLaterLife } from "./later-life.ts";
-import { isVersionActive } from "./ledger-version.ts";
+import { type LaterLife, readLaterLife } from "./later-life.ts";
 import { provenName } from "./participant-names.ts";
 import type { PassportSource } from "./passport-source.ts";
 import type { UnitRecall } from "./recalls.ts";
-import { type MeterPoint, meterHistory, NO_USAGE_YET, readUsage, type Usage } from "./usage.ts";
+import { type MeterPoint, meterHistory, readUsage, type Usage } from "./usage.ts";
 
 export interface PassportParty {
   readonly id: Id<"acct">;

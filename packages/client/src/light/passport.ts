@@ -12,7 +12,6 @@ import {
 } from "./authenticity.ts";
 import type { ProvenThread } from "./digital-thread.ts";
 import { findUnitByGtin } from "./gtins.ts";
-import { isVersionActive } from "./ledger-version.ts";
 import type { ReadOptions } from "./light-client.ts";
 import { type Product, readProduct } from "./passport-product.ts";
 import type { PassportSource } from "./passport-source.ts";

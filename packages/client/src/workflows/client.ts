@@ -8,31 +8,11 @@ import {
   portableHasher,
   type StreamHasher,
 } from "@touchmark/core";
-import {
-  currencies,
-  type Entity,
-  isCurrencyCode,
-  type Keyspace,
-  keys,
-  machines,
-  type Op,
-  PARAMETERS,
-  type ParameterName,
-  type ParameterValue,
-  parameters,
-  registry,
-  SINGLETON_KEY,
-  sessions,
-  type VersionSchedule,
-  versionOfNumber,
-  versionSchedule,
-  versions,
-} from "@touchmark/state";
+import { currencies, type Entity, isCurrencyCode, type Keyspace, keys, machines, type Op, PARAMETERS, type ParameterName, type ParameterValue, parameters, registry, SINGLETON_KEY, sessions, type VersionSchedule, versionSchedule, versions } from "@touchmark/state";
 import { systemTimer } from "../backoff.ts";
-import { ApiError, ClientError, InputError, ignoreDenial } from "../errors.ts";
+import { ApiError, ClientError, InputError } from "../errors.ts";
 import type { Api } from "../http.ts";
 import type { AsyncSigner } from "../keys.ts";
-import { requireActive, type VersionNeed, versionNeedOf } from "../ledger-version.ts";
 import { LightClient, type Proven, type ReadOptions } from "../light/light-client.ts";
 import type { LightCrypto, TrustPoint } from "../light/trusted-set.ts";
 import { type CurrencyFormat, formatMoney } from "../money.ts";
@@ -156,8 +136,6 @@ export class WorkflowClient {
   private account: Id<"acct"> | undefined;
   /** The height of the last step. Reads never return older state. */
   private minHeight = 0;
-  /** A ledger version that is proven to be active. Versions never decrease. */
-  private knownVersion = 1;
   /** Whether a step had already been signed by an earlier, interrupted call. */
   hasResumed = false;
 
@@ -208,14 +186,7 @@ export class WorkflowClient {
 
   /** Reads a state entry with a proof. Undefined if it provably does not exist. */
   async get<K, V>(space: Keyspace<K, V>, key: K): Promise<V | undefined> {
-    try {
-      return (await this.readFresh((options) => this.light.read(space, key, options))).value;
-    } catch (error) {
-      // N-374: a members-only node denies a keyspace that it does not know. An inactive one is empty (L-42).
-      ignoreDenial(error);
-      if (await this.hasVersion(versionOfNumber("record", space.number))) throw error;
-      return undefined;
-    }
+    return (await this.readFresh((options) => this.light.read(space, key, options))).value;
   }
 
   /** Like `get`, for an encoded key and value. */
@@ -255,20 +226,7 @@ export class WorkflowClient {
   /** L-18: the proven ledger versions, and the height of the state that has them. */
   async ledgerVersions(): Promise<VersionSchedule & { readonly height: number }> {
     const { value, height } = await this.readFresh((it) => this.light.read(versions, SINGLETON_KEY, it));
-    const schedule = versionSchedule(value, height);
-    this.knownVersion = Math.max(this.knownVersion, schedule.active);
-    return { ...schedule, height };
-  }
-
-  /** Whether the chain has reached this ledger version. */
-  async hasVersion(version: number): Promise<boolean> {
-    return version <= this.knownVersion || version <= (await this.ledgerVersions()).active;
-  }
-
-  /** N-374: throws VERSION_NOT_ACTIVE unless the chain has reached the version. */
-  async requireVersion(need: VersionNeed | undefined): Promise<void> {
-    if (need !== undefined && need.version > this.knownVersion)
-      requireActive(await this.ledgerVersions(), need);
+    return { ...versionSchedule(value, height), height };
   }
 
   /** Looks up a currency code in any case. Without a code, returns the network's only currency. */
@@ -341,9 +299,6 @@ export class WorkflowClient {
    */
   async run<T>(name: string, input: unknown, body: (run: Run) => Promise<T>): Promise<T> {
     const { for: actor, idempotencyKey } = this.options;
-    // Most workflows are named after their operation. Checking here precedes their lookups and uploads.
-    const version = registry.operations.find((it) => it.name === name)?.since ?? 1;
-    await this.requireVersion({ subject: name, version });
     const request = storageName([this.chainId, await this.publicKey(), actor, name, input]);
     const id = idempotencyKey === undefined ? request : storageName([this.chainId, name, idempotencyKey]);
     if (idempotencyKey !== undefined) await this.checkKeyUse(idempotencyKey, id, request);
@@ -385,7 +340,6 @@ export class WorkflowClient {
     const sign = async () => {
       const ops = [await step.build()].flat();
       requireValidOps(ops);
-      await this.requireVersion(versionNeedOf(ops));
       chosen = await review?.({ ops, signer, refusal });
       const sender =
         signer === undefined ? { signer: chosen ?? (await this.signer()), for: actor } : { signer };

@@ -1,6 +1,6 @@
 /** N-262: the session that a browser uses for daily work, and the steps that it may sign. */
 import { equalBytes, type Id, idToText, MINUTE } from "@touchmark/core";
-import { keys, type Op, participants, registry, type Session, sessions } from "@touchmark/state";
+import { keys, type Op, participants, type Session, sessions } from "@touchmark/state";
 import type { WorkflowClient } from "./client.ts";
 import { findRelated } from "./related.ts";
 import { operationNamed } from "./scopes.ts";
@@ -10,7 +10,7 @@ import { operationNamed } from "./scopes.ts";
  * licence, changes a royalty, chooses a bid, rules on a dispute or certifies. Those are left out, so they need the
  * participant's key. `file.grant` stays, because an order shares its documents with it.
  */
-export const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
+const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
   design: ["claim", "register", "revise", "addRepresentation", "approveRemix", "accept"],
   kit: ["publish"],
   licence: ["take"],
@@ -45,12 +45,7 @@ export const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
   warranty: ["claim", "answer", "dispute"],
 };
 
-/** The daily operations that a ledger version has. */
-export function dailyOperationNames(version: number): readonly string[] {
-  return Object.entries(DAILY_OPERATIONS)
-    .flatMap(([noun, verbs]) => verbs.map((verb) => `${noun}.${verb}`))
-    .filter((name) => registry.operation(name).since <= version);
-}
+export const DAILY_OPERATION_NAMES: readonly string[] = Object.entries(DAILY_OPERATIONS).flatMap(([noun, verbs]) => verbs.map((verb) => `${noun}.${verb}`));
 
 /** A transaction must reach a block before the session ends, because nodes reject the key after that. */
 const SIGNING_MARGIN_MINUTES = 2n;

@@ -26,7 +26,7 @@ import {
 } from "@touchmark/state";
 import { InputError } from "../errors.ts";
 import type { AsyncSigner } from "../keys.ts";
-import { NO_USAGE_YET, readUsage, type Usage } from "../light/usage.ts";
+import { readUsage, type Usage } from "../light/usage.ts";
 import { formatTotals } from "../maintenance.ts";
 import { durationInWords, timeToText } from "../time-text.ts";
 import { type FieldsOf, op } from "../transaction.ts";

@@ -1,20 +1,6 @@
 /** N-235: opening governance proposals, voting on them and reading their tally (G-1 to G-3). */
 import { type Amount, Duration, equalBytes, type Id, idToText } from "@touchmark/core";
-import {
-  ACTION_RULES,
-  type Action,
-  majorityOf,
-  openProposalKey,
-  openProposals,
-  type Proposal,
-  proposals,
-  quorumOf,
-  registry,
-  SINGLETON_KEY,
-  validatorSet,
-  validators,
-  versionOfNumber,
-} from "@touchmark/state";
+import { ACTION_RULES, type Action, majorityOf, openProposalKey, openProposals, type Proposal, proposals, quorumOf, SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
 import { InputError } from "../errors.ts";
 import type { AsyncSigner } from "../keys.ts";
 import { op } from "../transaction.ts";
@@ -197,23 +183,12 @@ async function submitProposal(
     // Short of the limit, in case this clock is ahead of the validators' clocks.
     const longest = (await client.parameter("proposalTerm")) - (await client.parameter("skew"));
     const closesAt = client.after(votingPeriod ?? Duration.of(longest));
-    await checkAction(client, action);
+    if (action.kind === "version.activate") await checkActivation(client, action);
     const title = `Propose: ${await describeAction(client, action)}`;
     await client.confirm({ title, ...(await outlookOf(client, action)) });
     return op("proposal.open", { action, closesAt });
   });
   return { proposal: receipt.id("prop", "proposal.opened", "proposal") };
-}
-
-/** N-374: the ledger would only report that a parameter or an operation of a later version does not exist. */
-async function checkAction(client: WorkflowClient, action: Action): Promise<void> {
-  if (action.kind === "version.activate") return await checkActivation(client, action);
-  const version =
-    action.kind === "params.set"
-      ? versionOfNumber("record", action.parameter)
-      : registry.operations.find((it) => "operation" in action && it.number === action.operation)?.since;
-  if (version !== undefined)
-    await client.requireVersion({ subject: await subjectOf(client, action), version });
 }
 
 /** N-375: what a validator should know before it supports an activation. */

@@ -1,8 +1,7 @@
 /** N-234: the scope (L-8) of a session or a delegation, from operation names and decimal limits. */
 import { type Amount, closestMatch, type Duration, durationToText } from "@touchmark/core";
-import { DEFAULT_VIA, registry, type Scope, type VersionSchedule } from "@touchmark/state";
+import { DEFAULT_VIA, registry, type Scope } from "@touchmark/state";
 import { InputError } from "../errors.ts";
-import { requireActive } from "../ledger-version.ts";
 import type { SummaryLine, WorkflowClient } from "./client.ts";
 
 export interface ScopeInput {
@@ -37,11 +36,9 @@ export function operationName(number: number): string {
   return registry.operations.find((it) => it.number === number)?.name ?? `operation ${number}`;
 }
 
-/** N-374: a scope never lists an inactive operation, which would give the key new powers at the activation. */
 function delegableOperations(
   name: string,
   via: "session" | "delegation",
-  schedule: VersionSchedule,
 ): readonly number[] {
   const ofNoun = registry.operations.filter((it) => it.name.startsWith(`${name}.`));
   const named =
@@ -53,8 +50,7 @@ function delegableOperations(
       "Leave it out, and send it with your own key.",
       "NOT_PERMITTED",
     );
-  requireActive(schedule, { subject: name, version: Math.min(...allowed.map((it) => it.since)) });
-  return allowed.filter((it) => it.since <= schedule.active).map((it) => it.number);
+  return allowed.map((it) => it.number);
 }
 
 export async function buildScope(
@@ -69,9 +65,8 @@ export async function buildScope(
       `${durationToText(validFor)} is too long`,
       `This network allows at most ${durationToText(max)}.`,
     );
-  const schedule = await client.ledgerVersions();
   return {
-    ops: [...new Set(operations.flatMap((it) => delegableOperations(it, via, schedule)))],
+    ops: [...new Set(operations.flatMap((it) => delegableOperations(it, via)))],
     objects,
     limits: limits.map(({ currency, amount }) => ({ currency, left: amount })),
     until: client.after(validFor),

@@ -1,19 +1,5 @@
 /** N-551: chooses the job to which a machine's activity belongs. */
-import {
-  equalBytes,
-  findRelated,
-  getIfReadable,
-  type Id,
-  InputError,
-  idFromText,
-  idToText,
-  isRejection,
-  jobOpenings,
-  jobs,
-  SECOND,
-  shortId,
-  type WorkflowClient,
-} from "@touchmark/client";
+import { equalBytes, findRelated, getIfReadable, type Id, InputError, idFromText, idToText, isRejection, jobs, SECOND, shortId, type WorkflowClient } from "@touchmark/client";
 import type { BodyOf } from "../buffer/event.ts";
 import type { QueuedEvent } from "../buffer/queue.ts";
 import type { MachineJob } from "../common/input.ts";

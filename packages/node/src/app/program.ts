@@ -7,7 +7,6 @@ import { Command, CommanderError, InvalidArgumentError, Option } from "commander
 import { pino } from "pino";
 import { callRunningNode } from "../admin/admin-server.ts";
 import { createBackup, restoreHome } from "../admin/backup.ts";
-import { convertHome, formatConvertResult } from "../admin/convert.ts";
 import { diffNodes, dumpStoppedNode, formatDiff } from "../admin/debug.ts";
 import { auditHome, formatAuditSummary } from "../admin/order-audit.ts";
 import { recoverHome } from "../admin/recover.ts";
@@ -40,7 +39,6 @@ export interface ProgramIo {
 
 const EXIT = { ok: 0, mismatch: 1, internal: 1, usage: 2, setup: 3, disk: 4, network: 5, halted: 6 } as const;
 
-const PROGRESS_INTERVAL_MS = 1_000;
 
 const PLAIN_KEYS = ["--insecure-plain-keys", "store the new key unencrypted"] as const;
 const BASE_SNAPSHOT = [
@@ -313,21 +311,6 @@ function addRepairCommand(run: Invocation): void {
     );
 }
 
-function addConvertCommand(run: Invocation): void {
-  run.program
-    .command("convert")
-    .description("convert the data of a stopped node from the format of the previous release")
-    .action(async () => {
-      let reportedAt = Number.NEGATIVE_INFINITY;
-      const result = await convertHome(run.home, (progress) => {
-        if (performance.now() < reportedAt + PROGRESS_INTERVAL_MS) return;
-        reportedAt = performance.now();
-        run.io.err(`convert: ${progress}\n`);
-      });
-      run.print(result, formatConvertResult(result));
-    });
-}
-
 interface Destination {
   readonly to: string;
 }
@@ -412,7 +395,6 @@ export async function runNode(
   addNodeCommands(run, options);
   addChainCommands(run);
   addRepairCommand(run);
-  addConvertCommand(run);
   addBackupCommands(run);
   addDebugCommands(run);
   try {

@@ -106,8 +106,7 @@ export type LinkAudience = (typeof LINK_AUDIENCES)[number];
 
 /**
  * N-40: table numbers are higher than all keyspace numbers, so these records are in neither the Merkle tree
- * nor snapshots. Keys are encoded canonically, which preserves numeric order. Never reuse a number: those of
- * the previous format are in `admin/convert-chain.ts`.
+ * nor snapshots. Keys are encoded canonically, which preserves numeric order. Never reuse a number.
  */
 export const tables = {
   /** N-390: where the records of each height are in the block log, and in the lane log. */

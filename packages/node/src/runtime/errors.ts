@@ -75,8 +75,6 @@ const DISK_ERRORS = {
   STORE_LOCKED: "The database is already open. Stop the process that is using it.",
   STORE_FORMAT_UNKNOWN:
     "The directory is not a database that this version can read. Check the path and the binary version.",
-  STORE_NEEDS_CONVERSION:
-    "The data directory is in the format of an earlier release. Run `touchmark-node convert`.",
   STORE_CORRUPT:
     "The database is corrupt. Stop the node and run `touchmark-node repair`, or restore from a backup or snapshot.",
   REPAIR_INCOMPLETE:

@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { equalBytes, utf8ToBytes } from "@touchmark/core";
+import { equalBytes } from "@touchmark/core";
 import { ClassicLevel } from "classic-level";
 import { syncPath } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
@@ -24,8 +24,6 @@ export const LEVEL_OPTIONS = { keyEncoding: "view", valueEncoding: "view", multi
 const FORMAT_KEY = Uint8Array.of(0);
 /** The lowest key after the format marker. */
 export const FIRST_DATA_KEY = Uint8Array.of(0, 0);
-/** The marker of a chain database whose values have no checksums (N-400). */
-export const UNCONVERTED_FORMAT = utf8ToBytes("touchmark store 1");
 
 /** The files that LevelDB leaves if it is interrupted while creating a database. They hold no data. */
 const CREATION_FILES = /^(?:LOCK|LOG|LOG\.old|MANIFEST-000001|000001\.dbtmp)$/;
@@ -57,10 +55,7 @@ async function checkFormat(db: Database, { path, format }: OpenLevelOptions): Pr
     const [firstKey] = await db.keys({ limit: 1 }).all();
     if (firstKey !== undefined) throw new NodeError("STORE_FORMAT_UNKNOWN", { at: path });
     await db.put(FORMAT_KEY, format, { sync: true });
-  } else if (!equalBytes(found, format)) {
-    const isOld = equalBytes(found, UNCONVERTED_FORMAT);
-    throw new NodeError(isOld ? "STORE_NEEDS_CONVERSION" : "STORE_FORMAT_UNKNOWN", { at: path });
-  }
+  } else if (!equalBytes(found, format)) throw new NodeError("STORE_FORMAT_UNKNOWN", { at: path });
 }
 
 /** Opens the database, or creates it if the directory is empty or missing. */

@@ -1,14 +1,6 @@
 import { isRejection } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import {
-  decodeTransaction,
-  envelopeSchema,
-  registry,
-  requiredVersion,
-  SUPPORTED_VERSION,
-  signedItemOf,
-  type Transaction,
-} from "@touchmark/state";
+import { decodeTransaction, envelopeSchema, registry, requiredVersion, signedItemOf, type Transaction } from "@touchmark/state";
 
 const envelope = envelopeSchema(registry);
 

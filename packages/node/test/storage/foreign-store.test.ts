@@ -27,8 +27,6 @@ test("a database of another application or in another format is rejected", async
   await expect(LevelStore.open({ path })).rejects.toMatchObject({ code: "STORE_FORMAT_UNKNOWN", at: path });
   await writeForeign(KEY, utf8ToBytes("touchmark store 0"));
   await expect(LevelStore.open({ path })).rejects.toMatchObject({ code: "STORE_FORMAT_UNKNOWN", at: path });
-  await writeForeign(KEY, utf8ToBytes("touchmark store 1"));
-  await expect(LevelStore.open({ path })).rejects.toMatchObject({ code: "STORE_NEEDS_CONVERSION" });
   await writeForeign(KEY, utf8ToBytes("touchmark store 2"));
   const store = await LevelStore.open({ path });
   expect(() => store.get(utf8ToBytes("foreign"))).toThrow(/checksum mismatch/);

@@ -20,7 +20,6 @@ import {
 import { keyspace, type Member } from "../store/keyspace.ts";
 import { canRead, isAmong, recordParties } from "../store/visibility.ts";
 import { designId, versionId } from "./designs.ts";
-import { jobId, jobs } from "./fabrication.ts";
 import { choice, currencyCode } from "./fields.ts";
 import { acct, participants } from "./identity.ts";
 import { kitId } from "./kits.ts";

@@ -27,7 +27,6 @@ import {
 } from "../../src/records/parameters.ts";
 import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { readAll } from "../../src/store/store.ts";
-import { AT_VERSION_1 } from "../support/genesis.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { amount, fundedLedger } from "../support/money.ts";
 import { keyOf } from "../support/parties.ts";

@@ -10,7 +10,6 @@ import { REFUSALS } from "../../src/records/all.ts";
 import { PARAMETER_NAMES, parameterOf } from "../../src/records/parameters.ts";
 import { keyspace, SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { open } from "../modules/governance/support.ts";
-import { AT_VERSION_1 } from "../support/genesis.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 
 /** A version that exists only here. It takes over the higher numbers of the real codes and parameters. */

@@ -1,7 +1,6 @@
 /** State invariants of remanufacture, recycling, core deposits and warranties. */
 import { bytesToHex, type Id } from "@touchmark/core";
 import { isSameId } from "../../src/engine/checks.ts";
-import { designVersions } from "../../src/records/designs.ts";
 import { licences } from "../../src/records/licences.ts";
 import { lots, type Price } from "../../src/records/materials.ts";
 import { holds } from "../../src/records/payments.ts";

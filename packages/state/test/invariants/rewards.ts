@@ -9,15 +9,7 @@ import { orderBonuses, orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
 import { jobPeriods } from "../../src/records/recalls.ts";
 import { unitConditions } from "../../src/records/remanufacture.ts";
-import {
-  claimedWork,
-  jobRegions,
-  type Reward,
-  type RewardClaim,
-  rewardClaims,
-  rewards,
-  rewardTotals,
-} from "../../src/records/rewards.ts";
+import { claimedWork, type Reward, type RewardClaim, rewardClaims, rewards, rewardTotals } from "../../src/records/rewards.ts";
 import { rfqs } from "../../src/records/rfqs.ts";
 import { units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";

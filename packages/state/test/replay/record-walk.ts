@@ -3,7 +3,7 @@ import { Engine, type EngineOptions } from "../../src/engine/engine.ts";
 import { genesisBytesOf } from "../support/genesis.ts";
 import { NO_PLANTED_FAULT } from "../walk/planted-faults/faults.ts";
 import { settingsOf, walk } from "../walk/walk.ts";
-import { type RecordedBlock, type Recording, ROOT_PREFIX_BYTES, writeRecording } from "./recording.ts";
+import { type RecordedBlock, type Recording, ROOT_PREFIX_BYTES } from "./recording.ts";
 
 /** Runs a random walk of `ops` operations, and returns its blocks with their state roots. */
 export function recordWalk(seed: number, ops: number): Recording {

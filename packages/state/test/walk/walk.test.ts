@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { type Coverage, timesOf } from "../support/transition-table.ts";
 import { Summary, uncoveredTransitions, violationLines } from "./report.ts";
-import { isUpgradeWalk, type WalkResult, walk } from "./walk.ts";
+import { type WalkResult, walk } from "./walk.ts";
 
 const SEEDS = Array.from({ length: sampleSize({ quick: 3, full: 15 }) }, (_, i) => i + 1);
 const OPS = 2_000;

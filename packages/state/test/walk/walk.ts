@@ -5,38 +5,20 @@
  * The seed determines everything: operations, senders, times, block boundaries, engine restarts, the cache
  * size and the timer limit per block.
  */
-import {
-  AssertionFailed,
-  addNanos,
-  bytesToHex,
-  DAY,
-  Duration,
-  Epoch,
-  encode,
-  Height,
-  HOUR,
-  isRejection,
-  MINUTE,
-  must,
-  Nanos,
-  Prng,
-  SECOND,
-} from "@touchmark/core";
+import { AssertionFailed, addNanos, bytesToHex, DAY, Duration, Epoch, encode, HOUR, isRejection, MINUTE, must, Nanos, Prng, SECOND } from "@touchmark/core";
 import { type AppliedBlock, BLOCK_TIMERS_MAX, type BlockInput } from "../../src/engine/engine.ts";
 import type { GenesisBody } from "../../src/engine/genesis.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named, Registry } from "../../src/engine/registry.ts";
 import { decodeTransaction, type Envelope, type Transaction } from "../../src/engine/transaction.ts";
-import { readMembers, readValidatorSet } from "../../src/engine/validators.ts";
-import { SUPPORTED_VERSION, versionAt, versionOfNumber } from "../../src/engine/versions.ts";
-import type { Op } from "../../src/modules/all.ts";
+import { readValidatorSet } from "../../src/engine/validators.ts";
 import { proposals } from "../../src/records/governance.ts";
 import type { Role } from "../../src/records/identity.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
-import { AT_VERSION_1, genesisBodyOf } from "../support/genesis.ts";
+import { genesisBodyOf } from "../support/genesis.ts";
 import { type Coverage, noteBlock, noteRefused, noteTaken } from "../support/transition-table.ts";
 import { DigitalThreadChecker } from "./digital-threads.ts";
-import { drawTransaction, isChannelWalk, PRELUDE, plainTransaction, repeatFlood } from "./generator.ts";
+import { drawTransaction, isChannelWalk, PRELUDE, repeatFlood } from "./generator.ts";
 import { type Violation, violationsNamed, violationsOf } from "./invariants.ts";
 import { type LedgerSettings, type OrderedTransaction, WalkLedger } from "./ledger.ts";
 import { lifecycleViolations } from "./lifecycles.ts";

@@ -19,7 +19,7 @@ import { decodeTransaction, envelopeSchema, signTransaction } from "../../src/en
 import { ZERO_SECRET } from "../../src/merkle/ledger-secret.ts";
 import { registry } from "../../src/modules/all.ts";
 import { REFUSALS } from "../../src/records/all.ts";
-import { AT_VERSION_1, genesisBodyOf } from "../support/genesis.ts";
+import { genesisBodyOf } from "../support/genesis.ts";
 import { keyOf, signerOf } from "../support/parties.ts";
 import { SAMPLES } from "./samples/all.ts";
 import { SAMPLE_AMOUNT, SAMPLE_TIME, sampleDigest, sampleId } from "./samples/sample.ts";

@@ -2,7 +2,7 @@
 import {
   type AsyncSigner,
   buildTransaction,
-  dailyOperationNames,
+  DAILY_OPERATION_NAMES,
   grantSession,
   InputError,
   idToText,
@@ -65,10 +65,9 @@ export async function signIn(stored: StoredKey, { limits, unlocked, onDone }: Si
     const session = limits && (await newWebCryptoKey().catch(unsupported));
     if (limits !== undefined && session !== undefined) {
       const signer = webCryptoSigner(session);
-      const operations = dailyOperationNames((await client.ledgerVersions()).active);
       await grantSession(client, {
         ...limits,
-        operations,
+        operations: DAILY_OPERATION_NAMES,
         operationsText: DAILY_WORK,
         signer,
         mayRead: true,

@@ -1,5 +1,4 @@
-import { existsSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { rmSync } from "node:fs";
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { bytesToKey, concatBytes, Height } from "@touchmark/core";
 import { headOf, numberOfKey, SINGLETON_KEY, type Write } from "@touchmark/state";
@@ -7,7 +6,6 @@ import { BlockHistory } from "../../execution/block-history.ts";
 import { LaneHistory } from "../../execution/lane-history.ts";
 import { LOG_INDEXES } from "../../execution/segment-reader.ts";
 import { type LogName, type RecordSource, readRecord, recordWrite, tables } from "../../execution/tables.ts";
-import { NodeError } from "../../runtime/errors.ts";
 import { unlessDamaged } from "../../storage/damage-reports.ts";
 import { checkedValue } from "../../storage/level-checksum.ts";
 import { viewOfBytes } from "../../storage/level-files/encoding.ts";
@@ -59,11 +57,6 @@ export class SalvagedChain implements RecordSource {
     const chain = new SalvagedChain(path, await LevelStore.open({ path: directory, sync: false }));
     try {
       for (const versions of salvageFiles(path)) chain.keepNewest(versions);
-      // Nothing is readable in the previous format (N-397), so a repair would replace it with an empty chain.
-      if (chain.stateHeight === 0 && !existsSync(join(path, "blocks"))) {
-        const detail = "repair needs the current format, so restore a backup if the conversion fails";
-        throw new NodeError("STORE_NEEDS_CONVERSION", { at: path, detail });
-      }
       chain.addScannedHeights("blocks");
       chain.addScannedHeights("lanes");
       return chain;

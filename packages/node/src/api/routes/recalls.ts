@@ -8,7 +8,7 @@ import {
 } from "@touchmark/client";
 import type { Id } from "@touchmark/core";
 import { recalls, units } from "@touchmark/state";
-import { choiceParameter, idParameter, integerParameter, optionalId, textParameter } from "../parameters.ts";
+import { idParameter, integerParameter, optionalId, textParameter } from "../parameters.ts";
 import { Problem } from "../problems.ts";
 import { json, type Route, reply, route, visibilityOf } from "../router.ts";
 import { currentIndex, INDEX_PROBLEMS } from "../search/index-access.ts";

@@ -31,13 +31,10 @@ export interface RecoveryResult {
 }
 
 export const FIRST_SEGMENT = 1;
-/** LevelDB's pointer to its manifest. While this file exists, the directory holds an old WAL (N-386). */
-export const LEVELDB_MARKER = "CURRENT";
 
-/** Whether the directory has no WAL yet. Throws if it holds an old WAL or anything else. */
+/** Whether the directory has no WAL yet. Throws if it holds anything else. */
 export function isWalMissing(disk: Disk, path: string): boolean {
   const names = disk.list(path);
-  if (names.includes(LEVELDB_MARKER)) throw new NodeError("STORE_NEEDS_CONVERSION", { at: path });
   if (walFileNumbers(names, "segment").length > 0) return false;
   if (walFileNumbers(names, "chunks").length > 0)
     throw new NodeError("WAL_CORRUPT", { at: path, detail: "all segments are missing" });

@@ -42,22 +42,13 @@ import {
   type Version,
   versionId,
 } from "../../records/designs.ts";
-import {
-  JOB_UNITS_MAX,
-  type Job,
-  jobId,
-  jobOpenings,
-  jobs,
-  type LotQuantities,
-  lotQuantities,
-} from "../../records/fabrication.ts";
+import { JOB_UNITS_MAX, type Job, jobId, jobs, type LotQuantities, lotQuantities } from "../../records/fabrication.ts";
 import { measureSchema } from "../../records/fields.ts";
 import { machines } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
 import { licences } from "../../records/licences.ts";
 import { lots as lotSpace } from "../../records/materials.ts";
 import { type Order, orders } from "../../records/orders.ts";
-import { jobRegions } from "../../records/rewards.ts";
 import {
   defectText,
   FINGERPRINTS_MAX,

@@ -22,14 +22,7 @@ import { requireWithin } from "../../engine/checks.ts";
 import { type Context, type EventDefinition, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { type Member, readMembers, readValidatorSet } from "../../engine/validators.ts";
-import {
-  ACTIVATIONS_MAX,
-  isWithdrawn,
-  versionAt,
-  versionOfNumber,
-  versions,
-  withdrawn,
-} from "../../engine/versions.ts";
+import { ACTIVATIONS_MAX, isWithdrawn, versions, withdrawn } from "../../engine/versions.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { currencyCode } from "../../records/fields.ts";
 import {
@@ -44,17 +37,7 @@ import {
   type Vote,
 } from "../../records/governance.ts";
 import { acct, participants } from "../../records/identity.ts";
-import {
-  findParameterConflict,
-  hasFastPeriods,
-  isParameterValue,
-  PARAMETER_NAMES,
-  type ParameterName,
-  parameterOf,
-  parameters,
-  parameterValueSchema,
-  type StoredParameter,
-} from "../../records/parameters.ts";
+import { findParameterConflict, hasFastPeriods, isParameterValue, type ParameterName, parameterOf, parameters, parameterValueSchema, type StoredParameter } from "../../records/parameters.ts";
 import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
 import { recoveryStopped, stopRecovery } from "../identity/participant-keys.ts";

@@ -4,7 +4,7 @@ import type { Context } from "../../engine/module.ts";
 import type { Version } from "../../records/designs.ts";
 import type { LotQuantities } from "../../records/fabrication.ts";
 import { lots } from "../../records/materials.ts";
-import { type MaterialQuantity, recycledContent, unitMaterials } from "../../records/remanufacture.ts";
+import { recycledContent, unitMaterials } from "../../records/remanufacture.ts";
 
 interface Portion {
   readonly quantity: Quantity;

@@ -2,7 +2,7 @@
 import { Amount, type Id } from "@touchmark/core";
 import { type Context, event } from "../../engine/module.ts";
 import { acct } from "../../records/identity.ts";
-import { type OrderBonus, orderBonuses, orderId, orders, type Terms } from "../../records/orders.ts";
+import { orderBonuses, orderId, orders, type Terms } from "../../records/orders.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { moneyFields, postHold, releaseHold } from "../payments/money.ts";
 import { bpsOf } from "./terms.ts";

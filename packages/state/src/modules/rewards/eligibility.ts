@@ -9,7 +9,7 @@ import { services } from "../../records/meters.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { jobPeriods } from "../../records/recalls.ts";
 import { unitConditions } from "../../records/remanufacture.ts";
-import { firstKits, jobRegions, type Reward, type RewardWork } from "../../records/rewards.ts";
+import { firstKits, type Reward, type RewardWork } from "../../records/rewards.ts";
 import { units } from "../../records/units.ts";
 
 interface ClaimedWork {

@@ -4,10 +4,8 @@ import { bills, subOrders } from "../../../src/records/bills.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { allows } from "../../../src/store/visibility.ts";
-import { AT_VERSION_1 } from "../../support/genesis.ts";
 import { amount, free } from "../../support/money.ts";
 import { idIn, plantRole, quantity } from "../certification/world.ts";
-import { DesignFixture } from "../designs/design-fixture.ts";
 import { BillFixture, BOND } from "./bill-fixture.ts";
 
 function ship(it: BillFixture, order: Id<"ordr">): string {

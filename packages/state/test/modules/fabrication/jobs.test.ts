@@ -4,7 +4,6 @@ import { publicJobs } from "../../../src/records/fabrication.ts";
 import { machines } from "../../../src/records/identity.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { lots } from "../../../src/records/materials.ts";
-import { AT_VERSION_1 } from "../../support/genesis.ts";
 import { free, held } from "../../support/money.ts";
 import { idIn, quantity } from "../certification/world.ts";
 import { FabricationFixture } from "./fabrication-fixture.ts";

@@ -9,7 +9,6 @@ import { canRead } from "../../../src/store/visibility.ts";
 import { change, mergeLegalEntities, session } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
 import { accountOf } from "../../support/accounts.ts";
-import { AT_VERSION_1 } from "../../support/genesis.ts";
 import { eventsOf } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

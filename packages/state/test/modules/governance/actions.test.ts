@@ -1,6 +1,5 @@
 import { Amount, addNanos, DAY, Duration, Height, HOUR, MINUTE, must } from "@touchmark/core";
-import { describe, expect, test, vi } from "vitest";
-import { RunContext } from "../../../src/engine/context.ts";
+import { describe, expect, test } from "vitest";
 import { createRegistry } from "../../../src/engine/registry.ts";
 import { ACTIVATIONS_MAX, versionAt, versions, withdrawn } from "../../../src/engine/versions.ts";
 import { MODULES } from "../../../src/modules/all.ts";
@@ -17,7 +16,6 @@ import {
 } from "../../../src/records/parameters.ts";
 import { currencies } from "../../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
-import { AT_VERSION_1 } from "../../support/genesis.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";

@@ -3,7 +3,6 @@ import { gtinLots, isGs1Text, normalizeGtin, unitGtins } from "../../../src/reco
 import { gtinViolations } from "../../invariants/gtins.ts";
 import { dropRoles } from "../../refusals/cases.ts";
 import { eventsOf } from "../../support/ledger.ts";
-import { FabricationFixture } from "../fabrication/fabrication-fixture.ts";
 import { GTIN, GtinFixture, OTHER_GTIN, PREFIX } from "./gtin-fixture.ts";
 
 test.each([

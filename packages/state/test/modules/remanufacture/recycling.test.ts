@@ -1,9 +1,7 @@
 import { type Id, must } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { publicLots } from "../../../src/records/materials.ts";
-import { recycledContent, unitConditions, unitMaterials } from "../../../src/records/remanufacture.ts";
-import { storeKey } from "../../../src/store/keyspace.ts";
-import { AT_VERSION_1 } from "../../support/genesis.ts";
+import { recycledContent, unitConditions } from "../../../src/records/remanufacture.ts";
 import { idIn, quantity } from "../certification/world.ts";
 import { digest, LaterLifeFixture } from "./later-life-fixture.ts";
 

@@ -6,7 +6,6 @@ import { orderBonuses, orders, type Ruling } from "../../../src/records/orders.t
 import { readAll } from "../../../src/store/store.ts";
 import { rewardViolations } from "../../invariants/rewards.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
-import { AT_VERSION_1 } from "../../support/genesis.ts";
 import { amount } from "../../support/money.ts";
 import { idIn } from "../certification/world.ts";
 import { RfqFixture } from "../rfqs/rfq-fixture.ts";
