@@ -66,13 +66,7 @@ function sectionOf({ name, refusals }: Manifest): readonly string[] {
   const tables = [
     ...table(
       ["Operation", "Number", "Fields", "Sender", "Description", "Codes", "Events"],
-      operations.map((it) => [
-        code(it.name),
-        it.number,
-        fieldsOf(it),
-        senderOf(it),
-        ...outcomeOf(it),
-      ]),
+      operations.map((it) => [code(it.name), it.number, fieldsOf(it), senderOf(it), ...outcomeOf(it)]),
     ),
     ...table(
       ["Timer", "Number", "Fields", "Description", "Codes", "Events"],

@@ -1,30 +1,14 @@
 /** How a client schedules a ledger version. `test/e2e/faults/upgrade.test.ts` has the activation itself. */
 import {
-  ApiError,
   activationHeight,
-  dailyOperationNames,
-  grantSession,
-  newKey,
-  op,
   openProposal,
-  operationNamed,
   type Summary,
-  signerOf as signerOfKey,
   voteOnProposal,
   WorkflowClient,
 } from "@touchmark/client";
-import { DAY, Duration, Height, HOUR, SECOND, toId } from "@touchmark/core";
-import {
-  orderBonuses,
-  orders,
-  PARAMETER_NAMES,
-  parameterOf,
-  registry,
-  SUPPORTED_VERSION,
-  sessions,
-  versionOfNumber,
-} from "@touchmark/state";
-import { expect, test, vi } from "vitest";
+import { DAY, Duration, Height, HOUR, SECOND } from "@touchmark/core";
+import { SUPPORTED_VERSION } from "@touchmark/state";
+import { expect, test } from "vitest";
 import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
 import { ProvableNode, submitterOf, TRUSTED } from "../support/provable-node.ts";
 

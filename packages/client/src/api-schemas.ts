@@ -5,7 +5,6 @@
 import { finalityCertificate, VALIDATORS_MAX, validatorKey } from "@touchmark/consensus";
 import {
   Amount,
-  trailing,
   binary,
   boolean,
   Duration,
@@ -19,6 +18,7 @@ import {
   optional,
   type Schema,
   text,
+  trailing,
   tuple,
   txidSchema,
   type ValueOf,

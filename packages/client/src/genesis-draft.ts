@@ -6,7 +6,6 @@
  * complete draft is therefore the genesis, and nodes reject an incomplete one.
  */
 import {
-  trailing,
   binary,
   bytesToKey,
   type Digest,
@@ -28,6 +27,7 @@ import {
   SIGNATURE_BYTES,
   type Signer,
   toJson,
+  trailing,
   tuple,
   utf8ToBytes,
   type ValueOf,

@@ -88,10 +88,7 @@ function pathOf(recall: Id<"rcll">, name: string): string {
 export function readRecallSteps(
   api: Api,
   recall: Id<"rcll">,
-  {
-    signal,
-    ...query
-  }: CallOptions & { readonly after?: string | undefined },
+  { signal, ...query }: CallOptions & { readonly after?: string | undefined },
 ): Promise<RecallSteps> {
   return api.json(recallSteps, { path: pathOf(recall, "steps"), query, signal });
 }

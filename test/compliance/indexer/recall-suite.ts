@@ -64,8 +64,7 @@ class RecallNode {
     let sent = 0;
     return followRecallSteps(
       recall,
-      (after) =>
-        this.get(recallSteps, "/v1/recalls/{id}/steps", { id, query: { ...(after && { after }) } }),
+      (after) => this.get(recallSteps, "/v1/recalls/{id}/steps", { id, query: { ...(after && { after }) } }),
       (ops) =>
         ++sent === failAt
           ? Promise.reject(new Error("interrupted"))

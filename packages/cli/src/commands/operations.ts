@@ -1,5 +1,19 @@
 import { createHash } from "node:crypto";
-import { bytesToHex, fingerprintOf, HOUR, hexToBytes, isRejection, type Op, type OperationText, operationTexts, opFromTexts, SECOND, type SignedTransaction, submitOnce, type Wait } from "@touchmark/client";
+import {
+  bytesToHex,
+  fingerprintOf,
+  HOUR,
+  hexToBytes,
+  isRejection,
+  type Op,
+  type OperationText,
+  operationTexts,
+  opFromTexts,
+  SECOND,
+  type SignedTransaction,
+  submitOnce,
+  type Wait,
+} from "@touchmark/client";
 import { type Command, Option } from "commander";
 import { accountOfKey } from "../common/accounts.ts";
 import { withCsv } from "../common/csv.ts";

@@ -18,7 +18,6 @@ import {
   idToText,
   isRejection,
   type LedgerVersions,
-  versionsResponse,
   type LightClient,
   parseCursor,
   participants,
@@ -28,6 +27,7 @@ import {
   statusResponse,
   toJson,
   validatorsResponse,
+  versionsResponse,
 } from "@touchmark/client";
 import { KeyFileError } from "@touchmark/client/native";
 import type { Command } from "commander";

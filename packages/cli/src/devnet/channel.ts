@@ -31,8 +31,8 @@ import {
   channelPortBase,
   createChain,
   type Devnet,
-  existingDevnet,
   devnetParameters,
+  existingDevnet,
 } from "./devnet-home.ts";
 import { NodeProcesses } from "./node-processes.ts";
 import { PARTICIPANTS } from "./participants.ts";

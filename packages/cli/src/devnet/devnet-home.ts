@@ -1,6 +1,21 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { buildGenesis, bytesToHex, type GenesisPlan, genesisParameter, idToText, ledgerSecretToText, Nanos, newEncryptionKeyPair, newKey, newLedgerSecret, type Role, type SecretKey, type Signer, signerOf } from "@touchmark/client";
+import {
+  buildGenesis,
+  bytesToHex,
+  type GenesisPlan,
+  genesisParameter,
+  idToText,
+  ledgerSecretToText,
+  Nanos,
+  newEncryptionKeyPair,
+  newKey,
+  newLedgerSecret,
+  type Role,
+  type SecretKey,
+  type Signer,
+  signerOf,
+} from "@touchmark/client";
 import {
   addEncryptionKey,
   createDirectory,

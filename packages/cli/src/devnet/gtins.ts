@@ -1,5 +1,12 @@
 /** N-544: the devnet's GS1 identifiers. GS1 reserves the prefixes that start with 952 for examples. */
-import { assignLotGtin, assignUnitGtins, confirmCompanyPrefix, type Id, publicUnits } from "@touchmark/client";
+import {
+  assignLotGtin,
+  assignUnitGtins,
+  confirmCompanyPrefix,
+  GS1_TEXT_LENGTH_MAX,
+  type Id,
+  publicUnits,
+} from "@touchmark/client";
 import type { Actors } from "./actors.ts";
 
 const PREFIXES = { mia: "9521234", sue: "9525678" } as const;

@@ -8,7 +8,24 @@ import {
   portableHasher,
   type StreamHasher,
 } from "@touchmark/core";
-import { currencies, type Entity, isCurrencyCode, type Keyspace, keys, machines, type Op, PARAMETERS, type ParameterName, type ParameterValue, parameters, registry, SINGLETON_KEY, sessions, type VersionSchedule, versionSchedule, versions } from "@touchmark/state";
+import {
+  currencies,
+  type Entity,
+  isCurrencyCode,
+  type Keyspace,
+  keys,
+  machines,
+  type Op,
+  PARAMETERS,
+  type ParameterName,
+  type ParameterValue,
+  parameters,
+  SINGLETON_KEY,
+  sessions,
+  type VersionSchedule,
+  versionSchedule,
+  versions,
+} from "@touchmark/state";
 import { systemTimer } from "../backoff.ts";
 import { ApiError, ClientError, InputError } from "../errors.ts";
 import type { Api } from "../http.ts";

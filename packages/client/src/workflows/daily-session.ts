@@ -45,7 +45,9 @@ const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
   warranty: ["claim", "answer", "dispute"],
 };
 
-export const DAILY_OPERATION_NAMES: readonly string[] = Object.entries(DAILY_OPERATIONS).flatMap(([noun, verbs]) => verbs.map((verb) => `${noun}.${verb}`));
+export const DAILY_OPERATION_NAMES: readonly string[] = Object.entries(DAILY_OPERATIONS).flatMap(
+  ([noun, verbs]) => verbs.map((verb) => `${noun}.${verb}`),
+);
 
 /** A transaction must reach a block before the session ends, because nodes reject the key after that. */
 const SIGNING_MARGIN_MINUTES = 2n;

@@ -1,6 +1,15 @@
 /** N-218: publishes a design, a revision of a design, or another file of a version. */
 import { type Amount, equalBytes, type Id, toId } from "@touchmark/core";
-import { type Attachment, bills, designVersions, type FileRecord, files, type Op, REPRESENTATIONS_MAX, type Version } from "@touchmark/state";
+import {
+  type Attachment,
+  bills,
+  designVersions,
+  type FileRecord,
+  files,
+  type Op,
+  REPRESENTATIONS_MAX,
+  type Version,
+} from "@touchmark/state";
 import { IMAGE_BYTES_MAX } from "../catalogue/image.ts";
 import type { DesignMetadata } from "../catalogue/metadata.ts";
 import { readModel } from "../catalogue/read-model.ts";

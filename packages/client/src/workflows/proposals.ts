@@ -1,6 +1,18 @@
 /** N-235: opening governance proposals, voting on them and reading their tally (G-1 to G-3). */
 import { type Amount, Duration, equalBytes, type Id, idToText } from "@touchmark/core";
-import { ACTION_RULES, type Action, majorityOf, openProposalKey, openProposals, type Proposal, proposals, quorumOf, SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
+import {
+  ACTION_RULES,
+  type Action,
+  majorityOf,
+  openProposalKey,
+  openProposals,
+  type Proposal,
+  proposals,
+  quorumOf,
+  SINGLETON_KEY,
+  validatorSet,
+  validators,
+} from "@touchmark/state";
 import { InputError } from "../errors.ts";
 import type { AsyncSigner } from "../keys.ts";
 import { op } from "../transaction.ts";

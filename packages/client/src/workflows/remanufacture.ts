@@ -1,7 +1,22 @@
 /** Remanufacturing licences, remanufacture, reconditioning, repair and recycling (RM-1 to RM-3, RM-8). */
 
 import { Amount, addNanos, Duration, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
-import { designVersions, type Licence, licences, type MaterialQuantity, type Price, type PublicUnit, publicUnits, remanufactureQuotaAt, servicePlans, type Unit, unitMaterials, units, type WarrantyTerms, warrantyTermRange } from "@touchmark/state";
+import {
+  designVersions,
+  type Licence,
+  licences,
+  type MaterialQuantity,
+  type Price,
+  type PublicUnit,
+  publicUnits,
+  remanufactureQuotaAt,
+  servicePlans,
+  type Unit,
+  unitMaterials,
+  units,
+  type WarrantyTerms,
+  warrantyTermRange,
+} from "@touchmark/state";
 import { InputError } from "../errors.ts";
 import { type LaterLife, readLaterLife } from "../light/later-life.ts";
 import { formatMeasurement, type NamedMeasurement, quantityIn } from "../measurements.ts";

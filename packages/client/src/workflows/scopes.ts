@@ -36,10 +36,7 @@ export function operationName(number: number): string {
   return registry.operations.find((it) => it.number === number)?.name ?? `operation ${number}`;
 }
 
-function delegableOperations(
-  name: string,
-  via: "session" | "delegation",
-): readonly number[] {
+function delegableOperations(name: string, via: "session" | "delegation"): readonly number[] {
   const ofNoun = registry.operations.filter((it) => it.name.startsWith(`${name}.`));
   const named =
     ofNoun.length > 0 ? ofNoun : registry.operations.filter((it) => it.number === operationNamed(name));

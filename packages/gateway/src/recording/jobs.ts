@@ -1,5 +1,18 @@
 /** N-551: chooses the job to which a machine's activity belongs. */
-import { equalBytes, findRelated, getIfReadable, type Id, InputError, idFromText, idToText, isRejection, jobs, SECOND, shortId, type WorkflowClient } from "@touchmark/client";
+import {
+  equalBytes,
+  findRelated,
+  getIfReadable,
+  type Id,
+  InputError,
+  idFromText,
+  idToText,
+  isRejection,
+  jobs,
+  SECOND,
+  shortId,
+  type WorkflowClient,
+} from "@touchmark/client";
 import type { BodyOf } from "../buffer/event.ts";
 import type { QueuedEvent } from "../buffer/queue.ts";
 import type { MachineJob } from "../common/input.ts";
@@ -68,7 +81,7 @@ export async function assignJob(
   }
   const job = currentJob(await activeJobs(client, machine));
   // During an outage, the owner may have closed the job that this work was for, and opened the next one.
-  if (isImported || event.isRetried || job.record.openedAt <= event.to + CLOCK_TOLERANCE) return job;
+  if (isImported || event.isRetried || job.openedAt <= event.to + CLOCK_TOLERANCE) return job;
   throw new InputError(
     `the machine's job ${shortId("job", job.id)} was opened after this work had ended`,
     "If the work belongs to it, run `touchmark gateway retry`.",

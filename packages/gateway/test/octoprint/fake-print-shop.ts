@@ -26,6 +26,8 @@ export function jobOf(number: number, qty: number, status: MachineJob["status"] 
     version: toId("vers", idBytes(0)),
     machine: toId("mach", idBytes(0)),
     type: "stock",
+    openedAt: Nanos.of(0n),
+    region: undefined,
     currency: "EUR",
     table: [],
     fee: Amount.of(0),

@@ -3,7 +3,24 @@
  * of what a machine needs for its work, and everything else is denied.
  */
 import { equalBytes, type Id } from "@touchmark/core";
-import { type FileRecord, fileCustody, fileDigests, fileRequests, files, firstRequests, jobs, type Keyspace, licences, lots, machineConditions, machineStorageUsage, machines, type Named, type StateView, storageUsage } from "@touchmark/state";
+import {
+  type FileRecord,
+  fileCustody,
+  fileDigests,
+  fileRequests,
+  files,
+  firstRequests,
+  jobs,
+  type Keyspace,
+  licences,
+  lots,
+  machineConditions,
+  machineStorageUsage,
+  machines,
+  type Named,
+  type StateView,
+  storageUsage,
+} from "@touchmark/state";
 
 export interface MachineReader {
   readonly id: Id<"mach">;

@@ -239,7 +239,8 @@ export class ApiServer {
     request: FastifyRequest<RouteTypes>,
     reply: FastifyReply,
   ): Promise<void> {
-    if (this.finality.finalHeight < this.replayHeight && !STATUS_PATHS.includes(route.path)) await this.awaitReplay();
+    if (this.finality.finalHeight < this.replayHeight && !STATUS_PATHS.includes(route.path))
+      await this.awaitReplay();
     const { headers } = request;
     const { authorization } = headers;
     const { source, isLocal, host } = request.origin;

@@ -39,7 +39,6 @@ export interface ProgramIo {
 
 const EXIT = { ok: 0, mismatch: 1, internal: 1, usage: 2, setup: 3, disk: 4, network: 5, halted: 6 } as const;
 
-
 const PLAIN_KEYS = ["--insecure-plain-keys", "store the new key unencrypted"] as const;
 const BASE_SNAPSHOT = [
   "--snapshot <file>",

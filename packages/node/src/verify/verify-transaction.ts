@@ -1,6 +1,13 @@
 import { isRejection } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { decodeTransaction, envelopeSchema, registry, requiredVersion, signedItemOf, type Transaction } from "@touchmark/state";
+import {
+  decodeTransaction,
+  envelopeSchema,
+  registry,
+  requiredVersion,
+  signedItemOf,
+  type Transaction,
+} from "@touchmark/state";
 
 const envelope = envelopeSchema(registry);
 

@@ -6,7 +6,6 @@
  * because participant ids are derived from the body's digest.
  */
 import {
-  trailing,
   binary,
   bytesToHex,
   bytesToKey,
@@ -32,6 +31,7 @@ import {
   reject,
   SIGNATURE_BYTES,
   text,
+  trailing,
   tuple,
   type ValueOf,
 } from "@touchmark/core";

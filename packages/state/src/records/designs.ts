@@ -2,7 +2,25 @@
  * Design records. A remix is a version derived from others, its parents, and pays them royalties. A contest
  * is a challenge to a version's authorship, which an arbiter decides.
  */
-import { Amount, trailing, boolean, Duration, digestSchema, type Id, idSchema, integer, list, Nanos, optional, Quantity, type Schema, SECOND, text, tuple, type ValueOf } from "@touchmark/core";
+import {
+  Amount,
+  boolean,
+  Duration,
+  digestSchema,
+  type Id,
+  idSchema,
+  integer,
+  list,
+  Nanos,
+  optional,
+  Quantity,
+  type Schema,
+  SECOND,
+  text,
+  trailing,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import { keyspace, type Parties } from "../store/keyspace.ts";
 import { isAmong, keyParties } from "../store/visibility.ts";
 import { className, unitName } from "./certification.ts";

@@ -3,7 +3,6 @@
  * shares, one per custodian, and a custodian releases its share only for a request that the ledger accepted.
  */
 import {
-  trailing,
   binary,
   boolean,
   Duration,
@@ -17,6 +16,7 @@ import {
   Nanos,
   optional,
   text,
+  trailing,
   tuple,
   type ValueOf,
   variant,

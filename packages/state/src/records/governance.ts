@@ -3,7 +3,28 @@
  * a verified participant, not a validator. Members can veto some actions (G-3). To withdraw an operation
  * means to disable it.
  */
-import { Amount, binary, boolean, concatBytes, digestSchema, Epoch, encode, Height, idSchema, integer, type Kinds, list, Nanos, optional, Seq, SIGNATURE_BYTES, tuple, utf8ToBytes, type ValueOf, variant } from "@touchmark/core";
+import {
+  Amount,
+  binary,
+  boolean,
+  concatBytes,
+  digestSchema,
+  Epoch,
+  encode,
+  Height,
+  idSchema,
+  integer,
+  type Kinds,
+  list,
+  Nanos,
+  optional,
+  Seq,
+  SIGNATURE_BYTES,
+  tuple,
+  utf8ToBytes,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
 import { keyspace, SINGLETON_SCHEMA } from "../store/keyspace.ts";
 import { memberRequest } from "./channels.ts";
 import { VALIDATORS_MAX } from "./engine.ts";

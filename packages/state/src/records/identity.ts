@@ -1,5 +1,19 @@
 /** Identity records. The engine also reads them to determine who is acting (L-7). */
-import { binary, boolean, digestSchema, type Id, idSchema, integer, list, Nanos, optional, text, tuple, type ValueOf, variant } from "@touchmark/core";
+import {
+  binary,
+  boolean,
+  digestSchema,
+  type Id,
+  idSchema,
+  integer,
+  list,
+  Nanos,
+  optional,
+  text,
+  tuple,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
 import { keyspace, type StateView, withProjection } from "../store/keyspace.ts";
 import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";

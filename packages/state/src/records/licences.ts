@@ -1,11 +1,11 @@
 import {
   Amount,
-  trailing,
   boolean,
   Duration,
   idSchema,
   Nanos,
   optional,
+  trailing,
   tuple,
   type ValueOf,
   variant,

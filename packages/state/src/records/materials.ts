@@ -1,7 +1,6 @@
 /** Lot records. Their quantities account for all of a lot's material, whether left, used, moved or lost. */
 import {
   Amount,
-  trailing,
   boolean,
   digestSchema,
   idSchema,
@@ -10,6 +9,7 @@ import {
   Nanos,
   optional,
   Quantity,
+  trailing,
   tuple,
   type ValueOf,
 } from "@touchmark/core";

@@ -4,7 +4,6 @@
  */
 import {
   Amount,
-  trailing,
   boolean,
   Duration,
   digestSchema,
@@ -15,6 +14,7 @@ import {
   Nanos,
   optional,
   text,
+  trailing,
   tuple,
   type ValueOf,
   variant,

@@ -1,7 +1,6 @@
 /** Payment records: currencies, balances and holds. */
 import {
   Amount,
-  trailing,
   binary,
   boolean,
   digestSchema,
@@ -10,6 +9,7 @@ import {
   integer,
   Nanos,
   optional,
+  trailing,
   tuple,
   type ValueOf,
   variant,

@@ -1,6 +1,5 @@
 import {
   Amount,
-  trailing,
   Duration,
   digestSchema,
   idSchema,
@@ -8,6 +7,7 @@ import {
   Nanos,
   optional,
   text,
+  trailing,
   tuple,
   type ValueOf,
   variant,

@@ -1,7 +1,6 @@
 /** Unit records. A unit can be installed as a part (child) of another unit, which forms an assembly. */
 import {
   Amount,
-  trailing,
   Duration,
   digestSchema,
   idSchema,
@@ -10,6 +9,7 @@ import {
   Nanos,
   optional,
   text,
+  trailing,
   tuple,
   type ValueOf,
 } from "@touchmark/core";

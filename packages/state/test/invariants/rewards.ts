@@ -1,15 +1,22 @@
 /** State invariants of reward programmes (RW-1 to RW-5) and of the bonus for early bids (RW-7, RW-8). */
 import { bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
 import { designVersions } from "../../src/records/designs.ts";
-import { participants } from "../../src/records/identity.ts";
 import { jobs } from "../../src/records/fabrication.ts";
+import { participants } from "../../src/records/identity.ts";
 import { kits } from "../../src/records/kits.ts";
 import { services } from "../../src/records/meters.ts";
 import { orderBonuses, orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
 import { jobPeriods } from "../../src/records/recalls.ts";
 import { unitConditions } from "../../src/records/remanufacture.ts";
-import { claimedWork, type Reward, type RewardClaim, rewardClaims, rewards, rewardTotals } from "../../src/records/rewards.ts";
+import {
+  claimedWork,
+  type Reward,
+  type RewardClaim,
+  rewardClaims,
+  rewards,
+  rewardTotals,
+} from "../../src/records/rewards.ts";
 import { rfqs } from "../../src/records/rfqs.ts";
 import { units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";

@@ -5,7 +5,22 @@
  * The seed determines everything: operations, senders, times, block boundaries, engine restarts, the cache
  * size and the timer limit per block.
  */
-import { AssertionFailed, addNanos, bytesToHex, DAY, Duration, Epoch, encode, HOUR, isRejection, MINUTE, must, Nanos, Prng, SECOND } from "@touchmark/core";
+import {
+  AssertionFailed,
+  addNanos,
+  bytesToHex,
+  DAY,
+  Duration,
+  Epoch,
+  encode,
+  HOUR,
+  isRejection,
+  MINUTE,
+  must,
+  Nanos,
+  Prng,
+  SECOND,
+} from "@touchmark/core";
 import { type AppliedBlock, BLOCK_TIMERS_MAX, type BlockInput } from "../../src/engine/engine.ts";
 import type { GenesisBody } from "../../src/engine/genesis.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";

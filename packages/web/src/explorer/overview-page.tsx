@@ -124,7 +124,12 @@ export function OverviewPage() {
           <Select label="Period" value={period} onChange={setPeriod} options={PERIODS} />
         </div>
       </div>
-      <Figures status={status} ledgerVersion={versions?.active} activity={valueOfLoad(activity)} period={period} />
+      <Figures
+        status={status}
+        ledgerVersion={versions?.active}
+        activity={valueOfLoad(activity)}
+        period={period}
+      />
       <Loaded load={activity}>{(it) => <ActivityCharts activity={it} />}</Loaded>
       <LatestLists load={latest} />
       <p class="muted small">

@@ -51,12 +51,7 @@ export async function recallTasks(
     limit: OWN_RECALLS_MAX + 1,
   });
   for (const id of own.slice(0, OWN_RECALLS_MAX)) {
-    const links = await findLinks(
-      sql,
-      ctx,
-      { id, record: ctx.require(recalls, id) },
-      1,
-    );
+    const links = await findLinks(sql, ctx, { id, record: ctx.require(recalls, id) }, 1);
     const otherwise = "Some affected units can be sold without an acknowledgement.";
     if (links.length > 0) tasks.push(about("rcll", id, task("recall.extend", undefined, otherwise)));
   }

@@ -89,7 +89,11 @@ export const NODE_ROUTES: readonly Route[] = [
     problems: ["NODE_UNRESPONSIVE"],
     async handle({ link, chain }) {
       const reports = await link.validatorVersions();
-      return reply(versionsResponse, { ...chain.versions, supported: SUPPORTED_VERSION, validators: reports });
+      return reply(versionsResponse, {
+        ...chain.versions,
+        supported: SUPPORTED_VERSION,
+        validators: reports,
+      });
     },
   }),
   route({

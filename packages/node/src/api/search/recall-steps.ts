@@ -1,7 +1,17 @@
 /** N-311: finds the operations that would extend a recall. The index suggests them, and the state filters them. */
 import { RECALL_STEPS_MAX, type RecallSteps } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
-import { isCountStale, isMarked, jobPeriods, machineRecallCovers, publicJobs, type Recall, type RecallLink, type StateView, targetOfLink } from "@touchmark/state";
+import {
+  isCountStale,
+  isMarked,
+  jobPeriods,
+  machineRecallCovers,
+  publicJobs,
+  type Recall,
+  type RecallLink,
+  type StateView,
+  targetOfLink,
+} from "@touchmark/state";
 import { queryEach, type Row, type Sql, textIn } from "../../indexer/database.ts";
 import { storedId } from "../../indexer/ids.ts";
 

@@ -8,7 +8,6 @@
 
 import {
   Amount,
-  trailing,
   addNanos,
   bytesToKey,
   compareBytes,
@@ -21,6 +20,7 @@ import {
   Nanos,
   type TupleOf,
   text,
+  trailing,
   tuple,
 } from "@touchmark/core";
 import { fromNow, requireActing, requireDistinct } from "../../engine/checks.ts";

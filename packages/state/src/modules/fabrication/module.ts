@@ -7,7 +7,6 @@
 
 import {
   Amount,
-  trailing,
   bytesToKey,
   type Digest,
   digestSchema,
@@ -20,6 +19,7 @@ import {
   optional,
   Quantity,
   text,
+  trailing,
   tuple,
   type ValueOf,
   variant,
@@ -42,7 +42,14 @@ import {
   type Version,
   versionId,
 } from "../../records/designs.ts";
-import { JOB_UNITS_MAX, type Job, jobId, jobs, type LotQuantities, lotQuantities } from "../../records/fabrication.ts";
+import {
+  JOB_UNITS_MAX,
+  type Job,
+  jobId,
+  jobs,
+  type LotQuantities,
+  lotQuantities,
+} from "../../records/fabrication.ts";
 import { measureSchema } from "../../records/fields.ts";
 import { machines } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";

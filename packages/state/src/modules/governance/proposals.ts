@@ -37,7 +37,16 @@ import {
   type Vote,
 } from "../../records/governance.ts";
 import { acct, participants } from "../../records/identity.ts";
-import { findParameterConflict, hasFastPeriods, isParameterValue, type ParameterName, parameterOf, parameters, parameterValueSchema, type StoredParameter } from "../../records/parameters.ts";
+import {
+  findParameterConflict,
+  hasFastPeriods,
+  isParameterValue,
+  type ParameterName,
+  parameterOf,
+  parameters,
+  parameterValueSchema,
+  type StoredParameter,
+} from "../../records/parameters.ts";
 import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
 import { recoveryStopped, stopRecovery } from "../identity/participant-keys.ts";

@@ -30,6 +30,5 @@ export function canArbitrate(ctx: Context, id: Id<"acct">, sides: readonly Id<"a
 
 /** H-16: in a channel, an arbiter may be its own backup, because three members have only one independent party. */
 export function isOwnBackup(ctx: Context, arbiter: Id<"acct">, backupArbiter: Id<"acct">): boolean {
-  return     equalBytes(arbiter, backupArbiter) &&
-    ctx.get(channelLink, SINGLETON_KEY) !== undefined;
+  return equalBytes(arbiter, backupArbiter) && ctx.get(channelLink, SINGLETON_KEY) !== undefined;
 }

@@ -3,7 +3,7 @@ import { idSchema, must } from "@touchmark/core";
 import { fromNow } from "../../engine/checks.ts";
 import { event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { acct, conditionFields, machineConditions } from "../../records/identity.ts";
+import { acct, conditionFields, MACHINE_CONDITIONS_MAX, machineConditions } from "../../records/identity.ts";
 import { named } from "../../store/visibility.ts";
 
 export const conditionReported = event(

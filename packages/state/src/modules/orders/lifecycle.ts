@@ -8,7 +8,6 @@
 
 import {
   Amount,
-  trailing,
   boolean,
   type Digest,
   digestSchema,
@@ -17,6 +16,7 @@ import {
   must,
   Nanos,
   optional,
+  trailing,
 } from "@touchmark/core";
 import { type Context, event, type TimerName } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";

@@ -1,5 +1,5 @@
 /** BM-4: the orders and RFQs with which a maker buys the parts for one of its own orders, the parent. */
-import { trailing, equalBytes, type Id } from "@touchmark/core";
+import { equalBytes, type Id, trailing } from "@touchmark/core";
 import { isSameId, requireActing } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";

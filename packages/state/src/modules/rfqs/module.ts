@@ -2,7 +2,6 @@
 
 import {
   Amount,
-  trailing,
   addNanos,
   binary,
   type Digest,
@@ -13,6 +12,7 @@ import {
   must,
   Nanos,
   optional,
+  trailing,
   tuple,
   type ValueOf,
 } from "@touchmark/core";

@@ -29,6 +29,5 @@ export function isComplete(ctx: Pick<Context, "get" | "require">, { version, chi
  * top one, and still know that every level is complete.
  */
 export function requireCompletePart(ctx: Context, part: Unit, assembly: Unit): void {
-  if (ctx.get(bills, assembly.version) !== undefined)
-    check(isComplete(ctx, part), "SUBASSEMBLY_INCOMPLETE");
+  if (ctx.get(bills, assembly.version) !== undefined) check(isComplete(ctx, part), "SUBASSEMBLY_INCOMPLETE");
 }

@@ -5,7 +5,6 @@
 
 import {
   Amount,
-  trailing,
   boolean,
   digestSchema,
   Height,
@@ -13,6 +12,7 @@ import {
   Nanos,
   optional,
   text,
+  trailing,
 } from "@touchmark/core";
 import { type EventDefinition, event } from "../../engine/module.ts";
 import { schemaOf } from "../../engine/registry.ts";

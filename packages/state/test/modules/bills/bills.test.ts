@@ -59,7 +59,6 @@ describe("registration", () => {
     it.fit(it.make(order), it.hub, it.clip, it.clip);
     expect(ship(it, order)).toBe("ok");
   });
-
 });
 
 describe("shipping", () => {

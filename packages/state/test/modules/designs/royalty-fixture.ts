@@ -54,6 +54,8 @@ export class RoyaltyFixture extends DesignFixture {
     ledger.plant(jobs, job, {
       ...{ maker, type: "test", version, machine, priceSeq, currency, table, settingsDigest, ...unset },
       ...{
+        openedAt: ledger.now,
+        region: undefined,
         fee: amount(0),
         qty: 1,
         made: 1,

@@ -136,4 +136,3 @@ test.each([
   fixture.mustSend("Mia", { kind: "unit.rework", unit, digest: REPORT }, inspection);
   expect(fixture.unit(unit).quality).toBe("PASS");
 });
-

@@ -224,4 +224,3 @@ test("J-1, J-4 a job for a design without materials records any lot, and consume
   expect(fixture.view.get(publicJobs, job)?.lots).toEqual([lot]);
   fixture.expectInvariants();
 });
-

@@ -139,4 +139,3 @@ test("GT-7 only the brand can remove a GTIN, which frees the serial number", () 
   expect(it.scan()).toBeUndefined();
   expect(it.labelledUnit()).toEqual(it.scan());
 });
-

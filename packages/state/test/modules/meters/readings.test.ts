@@ -142,4 +142,3 @@ test("L-7 MT-3 a machine's key can submit a reading", () => {
   it.ledger.wait(DAY);
   expect(it.trySend("printer", it.readingOp(engine, hours(5)))).toBe("ok");
 });
-

@@ -59,6 +59,8 @@ const openJob = operation({
     ctx.put(jobs, job, {
       maker,
       type: "order",
+      openedAt: ctx.now,
+      region: undefined,
       order,
       version,
       priceSeq,

@@ -116,4 +116,3 @@ test("RM-9 attack: reserving a recycled lot without consuming it adds no recycle
   it.mustSend("printer", it.startOp(job), it.stepOp(job));
   expect(it.produce(job, 1).map((unit) => it.view.get(recycledContent, unit))).toEqual([undefined]);
 });
-

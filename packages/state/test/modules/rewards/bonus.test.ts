@@ -153,4 +153,3 @@ test("RW-8 void units and the buyer's share in a ruling reduce the bonus", () =>
 test("RW-8 an order whose units are all void pays no bonus", () => {
   expect(settle(wonEarly(), (voidUnits) => ({ voidUnits }))).toBe(0);
 });
-

@@ -54,11 +54,7 @@ function open(ctx: OracleContext, { source, certificates }: OpOf<"recall.open">)
     });
 }
 
-function ranInPeriod(
-  { period, issuer }: ModelRecall,
-  job: ModelJob | undefined,
-  machine: string,
-): boolean {
+function ranInPeriod({ period, issuer }: ModelRecall, job: ModelJob | undefined, machine: string): boolean {
   if (period === undefined || job?.machine !== machine || (job.maker !== issuer && !period.isCertified))
     return false;
   const { startedAt, lastOutputAt } = job;

@@ -52,9 +52,7 @@ function recycle(ctx: OracleContext, op: OpOf<"unit.recycle">): Effect {
   ctx.check(!recycled.has(id), "WRONG_STATUS");
   ctx.check(new Set(op.yields.map((it) => it.class)).size === op.yields.length, "DUPLICATE");
   for (const it of op.yields) {
-    const share = shares.get(id)?.find(
-      (own) => own.class === it.class && own.in === it.in,
-    );
+    const share = shares.get(id)?.find((own) => own.class === it.class && own.in === it.in);
     ctx.check(it.quantity > 0, "QUANTITY_ZERO");
     ctx.check(it.quantity <= (share?.quantity ?? 0n), "YIELD_EXCEEDS_SHARE");
   }
