@@ -55,6 +55,12 @@ function addressAt(port: number): string {
   return `/ip4/127.0.0.1/tcp/${port}`;
 }
 
+interface GenesisOptions {
+  /** L-39: a validator joins in seconds instead of minutes. */
+  readonly hasFastPeriods?: boolean;
+  readonly parameters?: Readonly<Record<string, string>>;
+}
+
 interface PeerOptions {
   readonly peers: readonly number[];
   /**
@@ -94,8 +100,12 @@ export class TestNetwork {
   readonly main = join(currentBundles(), "touchmark-node.mjs");
   private readonly env = { NODE_COMPILE_CACHE: COMPILE_CACHE, ...process.env };
 
-  /** With `hasFastPeriods`, a validator joins in seconds instead of minutes (L-39). */
-  constructor(validators: number, parties: number, portBase: number, { hasFastPeriods = false } = {}) {
+  constructor(
+    validators: number,
+    parties: number,
+    portBase: number,
+    { hasFastPeriods = false, parameters = {} }: GenesisOptions = {},
+  ) {
     const signers = Array.from({ length: parties }, (_, i) => nativeSigner(keyOf(100 + i)));
     this.parties = signers;
     const keys = Array.from({ length: validators }, (_, i) => keyOf(i + 1));
@@ -125,7 +135,9 @@ export class TestNetwork {
       })),
       currencies: [{ code: "EUR", decimals: 2, issuer, attestor }],
       fund,
-      parameters: hasFastPeriods ? [genesisParameter("fastPeriods", "1", true)] : [],
+      parameters: Object.entries({ ...(hasFastPeriods && { fastPeriods: "1" }), ...parameters }).map(
+        ([name, value]) => genesisParameter(name, value, hasFastPeriods),
+      ),
     });
     writeFileSync(this.genesisFile, JSON.stringify(this.genesis.json));
     writeFileSync(this.secretFile, ledgerSecretToText(this.secret));

@@ -42,6 +42,8 @@ export function withClockShift(ms: number, from: "start" | "SIGUSR2"): StartOpti
 
 export interface FaultClusterOptions {
   readonly validators: number;
+  /** Genesis parameters by name, such as `{ versionDelay: "1s" }`. */
+  readonly parameters?: Readonly<Record<string, string>>;
 }
 
 /** A network of any size whose nodes run `test-node.ts`, without the index. */
@@ -57,9 +59,9 @@ export class FaultCluster extends Cluster {
   }
 
   /** Initialises the validators' homes without starting them. */
-  static async prepare({ validators }: FaultClusterOptions): Promise<FaultCluster> {
+  static async prepare({ validators, parameters = {} }: FaultClusterOptions): Promise<FaultCluster> {
     const [main, portBase] = [await testNodeBundle(), await claimPorts(PORTS_PER_NODE * NODES_MAX)];
-    const network = new TestNetwork(validators, PARTIES, portBase, { hasFastPeriods: true });
+    const network = new TestNetwork(validators, PARTIES, portBase, { hasFastPeriods: true, parameters });
     const cluster = new FaultCluster(network, main);
     await network.init();
     return cluster;
