@@ -178,7 +178,7 @@ export class Api extends LightApi {
 
   /** N-373: the active and scheduled ledger versions, and those that the node and the validators support. */
   versions({ signal }: CallOptions = {}): Promise<schemas.LedgerVersions> {
-    return this.json(schemas.versionsResponse, { path: "/v1/versions", signal });
+    return this.json(schemas.versionsResponse, { path: "/v1/ledger-versions", signal });
   }
 
   /** Lists blocks below `before`, newest first. */

@@ -154,7 +154,7 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
           peers: options.peers,
         },
       };
-    case "versions":
+    case "ledger-versions":
       return { active: SUPPORTED_VERSION, scheduled: [], supported: SUPPORTED_VERSION, validators: [] };
     case "transactions":
       return body.length > 0 ? submit(options, body) : getTransaction(options, name);

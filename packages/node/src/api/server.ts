@@ -58,7 +58,7 @@ export interface ApiServerOptions extends ApiSettings {
 }
 
 /** Served during a replay too, so that an operator can follow it with `touchmark status`. */
-const STATUS_PATHS = ["/v1/status", "/v1/versions"];
+const STATUS_PATHS = ["/v1/status", "/v1/ledger-versions"];
 
 type ParsedParameters = Readonly<Record<string, unknown>>;
 interface RouteTypes {

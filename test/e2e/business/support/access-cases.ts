@@ -188,7 +188,7 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
       ANYONE,
       "/v1/auth/challenge",
       "/v1/status",
-      "/v1/versions",
+      "/v1/ledger-versions",
       "/v1/activity",
       "/v1/blocks",
       "/v1/validators",

@@ -81,7 +81,7 @@ export const NODE_ROUTES: readonly Route[] = [
   // N-373: separate from the status, which must not wait for other nodes.
   route({
     method: "GET",
-    path: "/v1/versions",
+    path: "/v1/ledger-versions",
     visibility: "public",
     description:
       "Returns the active and scheduled ledger versions, and the newest version that this node and each validator support.",
