@@ -53,7 +53,9 @@ test("N-370 L-18 a vote schedules version 2, and nodes reject its operation unti
     active: 1,
     scheduled: [{ version: 2, from: activation }],
   });
-  await expect(cluster.api(0).submit(newOperation())).rejects.toMatchObject({ code: "VERSION_NOT_ACTIVE" });
+  await expect(cluster.api(0).submit(newOperation(), { wait: "final" })).rejects.toMatchObject({
+    code: "VERSION_NOT_ACTIVE",
+  });
 });
 
 test("N-371 at the activation height, the outdated node stops and the others execute the new operation", async () => {
