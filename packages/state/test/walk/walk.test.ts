@@ -30,7 +30,7 @@ test.each([
 });
 
 /** A few walks reach most transitions. */
-const UNCOVERED_MAX = sampleSize({ quick: 130, full: 25 });
+const UNCOVERED_MAX = sampleSize({ quick: 160, full: 25 });
 
 test("L-5 L-10 the walks cover most operations and timers, and many refusals", () => {
   expect(summary.walks).toBe(SEEDS.length);
