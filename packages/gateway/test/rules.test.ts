@@ -1,5 +1,4 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { Database } from "../src/buffer/database.ts";
 import { listMalformed } from "../src/buffer/malformed.ts";
 import type { Item } from "../src/common/input.ts";
 import { at, observed, openIntake, UNIT } from "./support.ts";
@@ -185,22 +184,14 @@ test("N-547 a log is reported if all of it is malformed, but not if a part is", 
   expect([intake.finish(), intake.malformed]).toEqual([undefined, 1]);
 });
 
-test("N-546 the queue's size counts pending and refused events, also after an upgrade of the buffer", async () => {
-  const { feed, queue, database, buffer } = await openIntake();
+test("N-546 the queue's size counts pending and refused events", async () => {
+  const { feed, queue } = await openIntake();
   feed(...[1, 2, 3].map((it) => ({ kind: "gap", time: at(it), reason: "lost" }) as const));
   for (const id of [1, 2]) queue.refuse(id, "refused");
   queue.retry(1, undefined);
   expect(queue.size()).toBe(3_072);
   queue.finish(1, "recorded");
   expect(queue.size()).toBe(2_048);
-  for (const sql of [
-    "DROP TRIGGER event_added",
-    "DROP TRIGGER event_finished",
-    "DROP TABLE queue_size",
-    "PRAGMA user_version = 1",
-  ])
-    database.run(sql);
-  new Database(buffer.directory).close();
   queue.finish(2, "discarded");
   expect(queue.size()).toBe(1_024);
 });

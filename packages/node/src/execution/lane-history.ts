@@ -40,7 +40,7 @@ import {
   tables,
 } from "./tables.ts";
 
-export const HEIGHT_BATCHES_MAX = 100_000;
+const HEIGHT_BATCHES_MAX = 100_000;
 /** N-394: a transaction's timestamps are searched this many heights to either side, up to this many bytes. */
 const SEARCH_HEIGHTS_MAX = 64;
 const SEARCH_BYTES_MAX = 8 * 1024 * 1024;

@@ -135,11 +135,6 @@ export function interruptedImport(
   return found?.kind === "checkpoint" ? found.checkpoint.finality : undefined;
 }
 
-/** A complete database in this directory replaces the one at `path` before it is next opened. */
-export function replacementPathOf(path: string): string {
-  return path + COMPLETE;
-}
-
 /** N-47: replaces the closed chain database with a complete import. Safe to repeat after a crash. */
 export function installImport(path: string): void {
   if (!existsSync(path + COMPLETE)) return;

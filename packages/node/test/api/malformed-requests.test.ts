@@ -100,8 +100,10 @@ test("N-71 malformed requests get a response or a problem document, never an int
   const node = await startNode();
   const prng = new Prng(5);
   const statuses = new Set<number>();
-  for (let i = 0; i < 2_000; i++) {
-    const options = randomRequest(prng, node);
+  // Random requests rarely get as far as a 404, so one request has an unknown path.
+  const unknown = { method: "GET", path: "/v1/unknown/path/here", headers: {}, body: new Uint8Array() };
+  for (let i = 0; i <= 2_000; i++) {
+    const options = i === 0 ? unknown : randomRequest(prng, node);
     const [status, type] = await send(node.server.port, options);
     statuses.add(status);
     const isProblem = type === "application/problem+json";

@@ -304,13 +304,6 @@ export function repeatFlood(world: World, envelope: Envelope): Envelope | undefi
   return { ...envelope, ...drawTimes(world) };
 }
 
-/** An unsigned transaction with exactly this action, which is valid now. */
-export function plainTransaction(world: World, { sender, op }: WalkAction): Envelope {
-  const times = { at: world.now, validUntil: world.after(1n) };
-  const { chainId } = world.chain;
-  return { chainId, sender, for: undefined, ...times, ops: [op], signature: new Uint8Array(64) };
-}
-
 /** Draws an unsigned transaction with at most `left` operations. */
 export function drawTransaction(world: World, registry: Registry, left: number, kind?: Op["kind"]): Envelope {
   const first = drawAction(world, kind);
