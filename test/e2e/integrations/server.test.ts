@@ -1,39 +1,34 @@
 import { spawn } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Actors, existingDevnet } from "@touchmark/cli";
 import { Amount, transferMoney } from "@touchmark/client";
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { privateDevnet, type TestDevnet } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
-import { type RunningDevnet, startMembersDevnet } from "../devnet-process.ts";
-import { ServerProcess } from "./server-process.ts";
+import { eventually } from "./support/command.ts";
+import { Caller } from "./support/epcis.ts";
+import { TestServer } from "./support/server.ts";
+import { expectOrderedDelivery } from "./support/webhook-stream.ts";
 
 const EXAMPLE = join(import.meta.dirname, "../../../examples/integrations/webhooks");
-const home = mkdtempSync(join(tmpdir(), "touchmark-integrations-"));
-let devnet: RunningDevnet;
-let server: ServerProcess;
+let devnet: TestDevnet;
+let server: TestServer;
 let receiverPort: number;
 let erp: { authorization: string };
 
 beforeAll(async () => {
-  devnet = await startMembersDevnet(home);
+  devnet = await privateDevnet();
   receiverPort = (await claimPorts()) + 1;
   const example = readFileSync(join(EXAMPLE, "integrations.yaml"), "utf8").replace("9000", `${receiverPort}`);
   server = await (
-    await ServerProcess.create(
-      home,
-      "mia",
-      `requests-per-minute: 2\ntrusted-proxies: [127.0.0.1]\n${example}`,
-    )
+    await TestServer.create(devnet, "mia", `requests-per-minute: 2\ntrusted-proxies: [127.0.0.1]\n${example}`)
   ).start();
   erp = await server.apiKey("erp", "webhooks");
 });
 
 afterAll(async () => {
-  await server?.stop();
+  await server?.close();
   await devnet?.stop();
-  rmSync(home, { recursive: true, force: true });
 });
 
 async function call(method: string, path: string, headers: Record<string, string> = {}, json?: unknown) {
@@ -42,7 +37,7 @@ async function call(method: string, path: string, headers: Record<string, string
   return { status: response.status, ...JSON.parse((await response.text()) || "{}"), http: response.status };
 }
 
-test("N-524 the example receiver gets the organisation's payments, and none between other participants", async () => {
+test("the example receiver gets the organisation's payments, and none between other participants", async () => {
   const url = `http://127.0.0.1:${receiverPort}/`;
   const { secret, http } = await call("POST", "/webhooks", erp, { url, events: ["pay.*"] });
   expect(http).toBe(201);
@@ -53,7 +48,7 @@ test("N-524 the example receiver gets the organisation's payments, and none betw
   receiver.stdout.on("data", (text) => {
     output += text;
   });
-  const actors = new Actors(existingDevnet(home), new AbortController().signal);
+  const { actors } = devnet;
   for (const [to, amount] of [
     ["max", 111],
     ["mia", 222],
@@ -63,11 +58,11 @@ test("N-524 the example receiver gets the organisation's payments, and none betw
       amount: Amount.of(amount),
       currency: "EUR",
     });
-  await vi.waitUntil(() => output.includes('"amount":222'), { timeout: 120_000 });
+  await eventually(() => expect(output).toContain('"amount":222'));
   expect(output).not.toContain('"amount":111');
 });
 
-test("N-522 N-535 a route needs a key with its scope, and a key sees only its own webhooks", async () => {
+test("a route needs a key with its scope, and a key sees only its own webhooks", async () => {
   const { id } = await call("POST", "/webhooks", erp, { url: `http://127.0.0.1:${receiverPort}/` });
   const [partner, reader] = [
     await server.apiKey("partner", "webhooks"),
@@ -85,11 +80,11 @@ test("N-522 N-535 a route needs a key with its scope, and a key sees only its ow
     expect(await call(method, `/webhooks/${id}${path}`, partner)).toMatchObject({ http: 404 });
   expect(await call("GET", `/webhooks/${id}`, erp)).not.toHaveProperty("secret");
   expect(await call("DELETE", `/webhooks/${id}`, erp)).toMatchObject({ http: 204 });
-  await server.run("integrations", "key", "revoke", "partner");
+  await server.run("key revoke partner");
   expect(await call("GET", "/webhooks", partner)).toMatchObject({ http: 401 });
 });
 
-test("N-525 N-534 an invalid request gets problem details, and a webhook cannot target the node", async () => {
+test("an invalid request gets problem details, and a webhook cannot target the node", async () => {
   expect(await call("POST", "/webhooks", erp, { url: devnet.url })).toMatchObject({
     code: "TARGET_NOT_ALLOWED",
   });
@@ -108,12 +103,49 @@ test("N-525 N-534 an invalid request gets problem details, and a webhook cannot 
   expect(statuses).toContain(429);
 });
 
-test("N-523 a second server cannot use the same data", async () => {
-  await expect(server.run("integrations", "serve")).rejects.toThrow("another integration server is using");
+test("a second server cannot use the same data", async () => {
+  await expect(server.run("serve")).rejects.toThrow("another integration server is using");
 });
 
-test("N-526 /health fails while the node is unreachable", async () => {
-  await devnet.stop();
-  await vi.waitUntil(async () => (await call("GET", "/health")).http === 503, { timeout: 120_000 });
-  expect(await call("GET", "/health")).toMatchObject({ failing: expect.arrayContaining(["ledger events"]) });
+test("/health fails while the node is unreachable", async () => {
+  server.network.cut();
+  await eventually(async () =>
+    expect(await call("GET", "/health")).toMatchObject({
+      http: 503,
+      failing: expect.arrayContaining(["ledger events"]),
+    }),
+  );
+  await server.stop();
+});
+
+test("events reach a webhook in order and verify, despite outages of the receiver, the server and the node", () =>
+  expectOrderedDelivery(devnet, 20, "interrupt"));
+
+test("the server prunes old events, answers a pruned cursor with 410, and keeps its EPCIS events", async () => {
+  const url = `http://127.0.0.1:${receiverPort}`;
+  const config = `event-retention: 1s\nwebhooks:\n  allowed-origins: [${url}]`;
+  const pruning = await TestServer.create(devnet, "mia", config);
+  onTestFinished(() => pruning.close());
+  const headers = await pruning.apiKey("erp", "webhooks", "epcis:read", "epcis:capture");
+  await pruning.start();
+  const subscribe = async (from: string) => {
+    const body = JSON.stringify({ url, from });
+    const response = await fetch(`${pruning.url}/webhooks`, { method: "POST", headers, body });
+    const json = JSON.parse(await response.text());
+    // A webhook would keep its undelivered events from being pruned.
+    if (response.ok) await fetch(`${pruning.url}/webhooks/${json.id}`, { method: "DELETE", headers });
+    return { ...json, http: response.status };
+  };
+  const epcis = new Caller(pruning.url, headers);
+  await epcis.catchUp();
+  const events = await epcis.events();
+  expect(events).not.toEqual([]);
+  await eventually(async () => {
+    const refusal = await subscribe("0.0");
+    expect(refusal).toMatchObject({ http: 410, code: "CURSOR_PRUNED" });
+    const oldest = /Start from (\d+\.\d+)/.exec(refusal.detail)?.[1] ?? "";
+    expect(await subscribe(oldest)).toMatchObject({ http: 201 });
+  });
+  await expect(pruning.run(`webhook add ${url} --from 0.0`)).rejects.toThrow("has pruned its events");
+  expect(await epcis.events()).toEqual(events);
 });

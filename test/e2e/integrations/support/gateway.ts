@@ -1,83 +1,40 @@
-/** A devnet in members mode, and gateways that run against it as child processes. */
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
+/** A devnet in members mode, and gateways that run against it through a proxy. */
+
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Api, readEvents, registry, signerOf, toJson } from "@touchmark/client";
 import { readKeyFile } from "@touchmark/client/native";
-import { expect, vi } from "vitest";
-import { EXIT, type RunResult, TestUser } from "../../../../packages/cli/test/support/test-io.ts";
-import { type RunningDevnet, startMembersDevnet } from "../../devnet-process.ts";
+import { expect } from "vitest";
+import { EXIT } from "../../../../packages/cli/test/support/test-io.ts";
+import { privateDevnet, scratchDirectory, type TestDevnet } from "../../../support/devnet.ts";
+import { type Ending, eventually, RunningCommand } from "./command.ts";
 import { TcpProxy } from "./tcp-proxy.ts";
 
-const TOUCHMARK = join(import.meta.dirname, "../../../../scripts/touchmark.ts");
-/** Generous, so that the speed of the host never decides a test. */
-const WAIT = { timeout: 240_000, interval: 200 };
-
-/** Repeats `check` until it no longer throws. */
-export function eventually<T>(check: () => T | Promise<T>): Promise<T> {
-  return vi.waitFor(check, WAIT);
-}
-
-export class GatewayProcess {
-  /** Standard output and standard error. */
-  output = "";
-  /** The exit code, which is null after a signal. */
-  readonly exited: Promise<number | null>;
-  private readonly child: ChildProcess;
-
-  constructor(args: readonly string[]) {
-    this.child = spawn(process.execPath, [TOUCHMARK, "gateway", ...args], { stdio: "pipe" });
-    for (const stream of [this.child.stdout, this.child.stderr])
-      stream?.setEncoding("utf8").on("data", (text: string) => {
-        this.output += text;
-      });
-    this.exited = once(this.child, "close").then(() => this.child.exitCode);
-  }
-
-  /** Waits for a line of the log. It fails at once if the process has exited. */
-  async logged(text: string): Promise<void> {
-    await vi
-      .waitUntil(() => this.output.includes(text) || this.child.exitCode !== null, { ...WAIT, interval: 20 })
-      .catch(() => undefined);
-    expect(this.output).toContain(text);
-  }
-
-  kill(signal: NodeJS.Signals = "SIGKILL"): Promise<number | null> {
-    this.child.kill(signal);
-    return this.exited;
-  }
-}
-
 export class Factory {
-  readonly directory: string;
+  readonly directory = scratchDirectory();
   /** The devnet's home, with the keys of all its participants and machines. */
   readonly home: string;
   /** Gateways reach the node through this proxy. */
   readonly network: TcpProxy;
-  private readonly user: TestUser;
-  private readonly devnet: RunningDevnet;
-  private readonly gateways: GatewayProcess[] = [];
+  readonly devnet: TestDevnet;
+  private readonly gateways: RunningCommand[] = [];
 
-  private constructor(user: TestUser, devnet: RunningDevnet, network: TcpProxy) {
-    this.user = user;
+  private constructor(devnet: TestDevnet, network: TcpProxy) {
     this.devnet = devnet;
     this.network = network;
-    this.directory = user.directory;
-    this.home = join(user.directory, "net");
+    this.home = devnet.home;
   }
 
+  /** The devnet is private, because a gateway needs a machine without other jobs and conditions. */
   static async start(): Promise<Factory> {
-    const user = await new TestUser().start();
-    const devnet = await startMembersDevnet(join(user.directory, "net"));
-    return new Factory(user, devnet, await TcpProxy.start(Number(new URL(devnet.url).port)));
+    const devnet = await privateDevnet();
+    return new Factory(devnet, await TcpProxy.start(Number(new URL(devnet.url).port)));
   }
 
   async stop(): Promise<void> {
-    await Promise.all(this.gateways.map((it) => it.kill()));
+    await Promise.all(this.gateways.map((it) => it.stop()));
     await this.network.stop();
     await this.devnet.stop();
-    await this.user.stop();
   }
 
   /** Writes a file in the test's directory, and returns its path. */
@@ -88,15 +45,9 @@ export class Factory {
     return path;
   }
 
-  /** Runs a command, whose words are separated by spaces, and accepts its confirmations. */
-  attempt(line: string): Promise<RunResult> {
-    const env = { TOUCHMARK_HOME: this.home, TOUCHMARK_NODE: this.devnet.url };
-    return this.user.runIn({ env, typed: ["y", "y"] }, ...line.split(" "));
-  }
-
-  /** Like `attempt`, for a command that must succeed. Returns its output. */
+  /** Runs a command that must succeed, and returns its standard output. */
   async run(line: string): Promise<string> {
-    const { code, out, err } = await this.attempt(line);
+    const { code, out, err } = await this.devnet.attempt(line);
     expect(code, `${line}\n${out}${err}`).toBe(EXIT.ok);
     return out;
   }
@@ -117,27 +68,14 @@ export class Factory {
   }
 
   /** Starts a gateway in a home that has no keys but `keys`. The first one is the machine's. */
-  startGateway(config: string, flags: readonly string[] = [], keys: readonly string[] = ["mia-printer"]) {
+  startGateway(config: string, ending: Ending = "interrupt", keys: readonly string[] = ["mia-printer"]) {
     const home = join(this.directory, `host-${keys.join("-")}`);
     mkdirSync(join(home, "keys"), { recursive: true });
     for (const file of keys.map((it) => `keys/${it}.json`))
       if (!existsSync(join(home, file))) copyFileSync(join(this.home, file), join(home, file));
-    const network = [
-      "--node",
-      `http://127.0.0.1:${this.network.port}`,
-      "--trust",
-      join(this.home, "genesis.json"),
-    ];
-    const gateway = new GatewayProcess([
-      "--config",
-      config,
-      "--as",
-      `${keys[0]}`,
-      "--home",
-      home,
-      ...network,
-      ...flags,
-    ]);
+    const node = `--node ${this.network.url} --trust ${join(this.home, "genesis.json")}`;
+    const line = `gateway --config ${config} --as ${keys[0]} --home ${home} ${node}`;
+    const gateway = new RunningCommand(this.devnet, line, ending);
     this.gateways.push(gateway);
     return gateway;
   }
@@ -161,6 +99,16 @@ export class Factory {
       if (event.kind === kind) found.push(json);
     }
     return found.map((it) => JSON.parse(it));
+  }
+
+  async stepsOf(job: string) {
+    return (await this.events("job.stepRecorded")).filter((it) => it.job === job);
+  }
+
+  /** Waits until `gateway status` has these fields. */
+  async waitForStatus(config: string, expected: object): Promise<void> {
+    const status = () => this.json(`gateway status --config ${config}`);
+    await eventually(async () => expect(await status()).toMatchObject(expected));
   }
 
   /** Downloads telemetry by its digest on the ledger, as its owner. The first line is the header. */

@@ -6,7 +6,7 @@ import { userInfo } from "node:os";
 import { join } from "node:path";
 import { connectAsync, type MqttClient } from "mqtt";
 import { claimPorts } from "../../../support/ports.ts";
-import { eventually } from "./gateway.ts";
+import { eventually } from "./command.ts";
 
 const MOSQUITTO = process.env["MOSQUITTO"] ?? "/usr/sbin/mosquitto";
 export const BROKER_USER = { username: "gateway", password: "correct horse" } as const;

@@ -5,13 +5,12 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { claimPorts } from "../../../support/ports.ts";
-import { eventually } from "./gateway.ts";
+import { eventually } from "./command.ts";
 
 const ENVIRONMENT = join(tmpdir(), "touchmark-octoprint");
 const BINARY = join(ENVIRONMENT, "bin/octoprint");
-const API_KEY = "example-api-key";
-const CONFIRMATION_FILE = "touchmark-bed-is-clear.gcode";
+export const API_KEY = "example-api-key";
+export const CONFIRMATION_FILE = "touchmark-bed-is-clear.gcode";
 
 function install(): void {
   if (existsSync(BINARY)) return;
@@ -21,21 +20,19 @@ function install(): void {
 
 export class OctoPrint {
   readonly port: number;
+  protected readonly uploads: string;
   private readonly directory: string;
   private child: ChildProcess | undefined;
 
-  private constructor(directory: string, port: number) {
+  /** `directory` has a copy of the example's `config.yaml` and `users.yaml`. */
+  constructor(directory: string, port: number) {
     this.directory = directory;
+    this.uploads = join(directory, "uploads");
     this.port = port;
   }
 
-  /** `directory` has a copy of the example's `config.yaml` and `users.yaml`. */
-  static async create(directory: string): Promise<OctoPrint> {
-    install();
-    return new OctoPrint(directory, (await claimPorts()) + 1);
-  }
-
   async start(): Promise<void> {
+    install();
     // The last flag allows root, as in a container.
     const args = ["serve", "--basedir", this.directory, "--port", `${this.port}`, "--iknowwhatimdoing"];
     this.child = spawn(BINARY, args, { stdio: "ignore" });
@@ -65,9 +62,14 @@ export class OctoPrint {
     );
   }
 
+  /** The virtual printer finishes a print by itself. */
+  finishPrint(): Promise<void> {
+    return Promise.resolve();
+  }
+
   /** The gateway's G-code files on OctoPrint's disk. */
   jobFiles(): readonly string[] {
-    return readdirSync(join(this.directory, "uploads")).filter((it) => it.startsWith("touchmark-job-"));
+    return readdirSync(this.uploads).filter((it) => it.startsWith("touchmark-job-"));
   }
 
   /** How many of the gateway's G-code files have been started, by OctoPrint's own log. */

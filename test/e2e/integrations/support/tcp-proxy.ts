@@ -28,6 +28,10 @@ export class TcpProxy {
     return proxy;
   }
 
+  get url(): string {
+    return `http://127.0.0.1:${this.port}`;
+  }
+
   /** Ends all connections, and refuses new ones until `restore`. */
   cut(): void {
     this.isCut = true;

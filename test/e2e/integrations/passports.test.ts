@@ -1,46 +1,44 @@
 /** The resolver and the passport exports, on a members-only devnet with the demo's units. */
-import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Actors, existingDevnet } from "@touchmark/cli";
+import type { Actors } from "@touchmark/cli";
 import { idToText, openRecall, resolveUnit, units } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { decodeJwt, jwtVerify } from "jose";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { privateDevnet, scratchFile, type TestDevnet } from "../../support/devnet.ts";
+import { runGuide } from "../../support/guides/run-page.ts";
 import { aasErrors, hasPassportSchemas, schemaErrors } from "../../support/passport-schemas.ts";
-import { type RunningDevnet, startMembersDevnet } from "../devnet-process.ts";
-import { ServerProcess } from "./server-process.ts";
+import { TestServer } from "./support/server.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const [PRODUCT, SERIAL] = ["/01/09521234000013", "LONG-CABINET-HINGE-1"];
 const [UNIT, BATCH] = [`${PRODUCT}/21/${SERIAL}`, "/01/09525678000011/10/PLA-1"];
 const CREDENTIAL = { accept: "application/vc+jwt" };
 
-const home = mkdtempSync(join(tmpdir(), "touchmark-passports-"));
-let devnet: RunningDevnet;
+let devnet: TestDevnet;
 let actors: Actors;
 let hinge: Awaited<ReturnType<typeof resolveUnit>>;
 let unit: string;
-const servers = new Map<string, ServerProcess>();
+const servers = new Map<string, TestServer>();
 
 beforeAll(async () => {
-  devnet = await startMembersDevnet(home, "--demo");
-  actors = new Actors(existingDevnet(home), new AbortController().signal);
+  devnet = await privateDevnet("manufacturing");
+  ({ actors } = devnet);
   hinge = await resolveUnit(await actors.as("mia"), SERIAL, { maker: actors.account("mia") });
   unit = idToText("unit", hinge.id);
   const example = readFileSync(join(ROOT, "examples/integrations/digital-link/integrations.yaml"), "utf8");
   // Mia made the hinge, Ben designed it and Cy owns it.
   for (const name of ["mia", "ben", "cy"]) {
-    servers.set(name, await ServerProcess.create(home, name, example));
+    servers.set(name, await TestServer.create(devnet, name, example));
     await servers.get(name)?.start();
   }
 });
 
 afterAll(async () => {
-  for (const server of servers.values()) await server.stop();
+  for (const server of servers.values()) await server.close();
   await devnet?.stop();
-  rmSync(home, { recursive: true, force: true });
 });
 
 function urlOf(name = "mia"): string {
@@ -58,29 +56,20 @@ async function textOf(url: string, headers: Record<string, string> = {}): Promis
   return text;
 }
 
-function runScript(script: string, ...args: readonly string[]) {
-  const options = { cwd: home, env: { ...process.env, TOUCHMARK_HOME: home }, encoding: "utf8" } as const;
-  const { status, stdout, stderr } = spawnSync(process.execPath, [join(ROOT, script), ...args], options);
-  return { status, output: stdout + stderr };
-}
-
 /** Uses an address where no node listens, because verification must not need one. */
-function verifyCredential(jwt: string) {
-  writeFileSync(join(home, "credential.jwt"), jwt);
-  const args = ["unit", "verify-credential", "credential.jwt", "--node", "http://127.0.0.1:1"];
-  return runScript("scripts/touchmark.ts", ...args);
+async function verifyCredential(jwt: string) {
+  const file = scratchFile("credential.jwt", jwt);
+  const { code, out, err } = await devnet.attempt(`unit verify-credential ${file} --node http://127.0.0.1:1`);
+  return { status: code, output: out + err };
 }
 
-test.each(["digital-link", "product-passport"])("N-599 N-600 the commands in %s.md work", (name) => {
-  const { status, output } = runScript(
-    "test/e2e/guides/run-page.ts",
-    join(ROOT, `docs/guide/integrations/${name}.md`),
-  );
-  expect(status, output).toBe(0);
+test.each(["digital-link", "product-passport"])("the commands in %s.md work", async (name) => {
+  await runGuide(devnet, `integrations/${name}.md`);
 });
 
-test("N-596 a Digital Link redirects to the best link, with the request's query", async () => {
-  const passport = `${devnet.url}/p/${unit}`;
+test("a Digital Link redirects to the best link, with the request's query", async () => {
+  const node = servers.get("mia")?.network.url;
+  const passport = `${node}/p/${unit}`;
   for (const [path, headers, location] of [
     [UNIT, {}, passport],
     [`/01/9521234000013/10/OTHER/21/${SERIAL}/?17=270101&a=%2F`, {}, `${passport}?17=270101&a=%2F`],
@@ -91,7 +80,7 @@ test("N-596 a Digital Link redirects to the best link, with the request's query"
       "https://mia.example/de/scharnier?linkType=gs1:pip",
     ],
     [PRODUCT, {}, "https://mia.example/en/hinge"],
-    [BATCH, {}, expect.stringContaining(`${devnet.url}/explorer/records/lot1`)],
+    [BATCH, {}, expect.stringContaining(`${node}/explorer/records/lot1`)],
     [`/p/${unit}`, {}, passport],
   ] as const) {
     const response = await get(path, headers);
@@ -99,7 +88,7 @@ test("N-596 a Digital Link redirects to the best link, with the request's query"
   }
 });
 
-test("N-596 an invalid link gets 400, and an unknown serial number gets 404 although its GTIN has links", async () => {
+test("an invalid link gets 400, and an unknown serial number gets 404 although its GTIN has links", async () => {
   for (const [path, status] of [
     ["/01/09521234000014/21/A", 400],
     [`${UNIT}/10/B`, 400],
@@ -113,7 +102,7 @@ test("N-596 an invalid link gets 400, and an unknown serial number gets 404 alth
     expect((await get(path)).status, path).toBe(status);
 });
 
-test("N-598 the resolver describes itself, and answers HEAD and OPTIONS for any origin", async () => {
+test("the resolver describes itself, and answers HEAD and OPTIONS for any origin", async () => {
   const responses = [await get(UNIT, {}, "HEAD"), await get(UNIT, {}, "OPTIONS"), await get("/01/1")];
   expect(responses.map((it) => it.status)).toEqual([307, 204, 400]);
   for (const { headers } of responses) expect(headers.get("access-control-allow-origin")).toBe("*");
@@ -124,31 +113,28 @@ test("N-598 the resolver describes itself, and answers HEAD and OPTIONS for any 
   });
 });
 
-test.runIf(hasPassportSchemas())(
-  "N-597 N-601 the served linksets and credential match their schemas",
-  async () => {
-    for (const path of [UNIT, BATCH, PRODUCT]) {
-      const response = await get(path, { accept: "application/linkset+json" });
-      expect(response.headers.get("content-type")).toContain("application/linkset+json");
-      expect(schemaErrors("linkset", await response.json())).toEqual([]);
-    }
-    const credential = decodeJwt(await textOf(urlOf() + UNIT, CREDENTIAL));
-    expect([...schemaErrors("untp", credential), ...schemaErrors("credential", credential)]).toEqual([]);
-  },
-);
+test.runIf(hasPassportSchemas())("the served linksets and credential match their schemas", async () => {
+  for (const path of [UNIT, BATCH, PRODUCT]) {
+    const response = await get(path, { accept: "application/linkset+json" });
+    expect(response.headers.get("content-type")).toContain("application/linkset+json");
+    expect(schemaErrors("linkset", await response.json())).toEqual([]);
+  }
+  const credential = decodeJwt(await textOf(urlOf() + UNIT, CREDENTIAL));
+  expect([...schemaErrors("untp", credential), ...schemaErrors("credential", credential)]).toEqual([]);
+});
 
-test("N-604 N-607 jose accepts the served credential with the served key, and aas-core the nameplate", async () => {
+test("jose accepts the served credential with the served key, and aas-core the nameplate", async () => {
   const document = JSON.parse(await textOf(`${urlOf()}/.well-known/did.json`));
   const jwt = await textOf(urlOf() + UNIT, CREDENTIAL);
   const { payload } = await jwtVerify(jwt, document.verificationMethod[0].publicKeyJwk, { typ: "vc+jwt" });
   expect(payload).toMatchObject({ issuer: { id: document.id, name: "mia" } });
   expect(aasErrors(await textOf(`${urlOf()}${UNIT}?linkType=gs1:masterData`))).toEqual([]);
-  const forged = verifyCredential(`${jwt.slice(0, jwt.lastIndexOf("."))}.${"A".repeat(86)}`);
+  const forged = await verifyCredential(`${jwt.slice(0, jwt.lastIndexOf("."))}.${"A".repeat(86)}`);
   expect(forged).toEqual({ status: 9, output: expect.stringContaining("signature is invalid") });
 });
 
-test("N-605 N-608 a designer's server signs as the designer, and an owner's server does not sign", async () => {
-  const { status, output } = verifyCredential(await textOf(urlOf("ben") + UNIT, CREDENTIAL));
+test("a designer's server signs as the designer, and an owner's server does not sign", async () => {
+  const { status, output } = await verifyCredential(await textOf(urlOf("ben") + UNIT, CREDENTIAL));
   expect(status, output).toBe(0);
   expect(output).toMatch(/NOT the unit's maker.*issuerRole +designer/s);
   for (const [name, format] of [
@@ -161,7 +147,7 @@ test("N-605 N-608 a designer's server signs as the designer, and an owner's serv
   }
 });
 
-test("N-598 the public routes do not reveal the owner or the private events", async () => {
+test("the public routes do not reveal the owner or the private events", async () => {
   const owner = must((await (await actors.as("cy")).require(units, hinge.id)).owner, "the owner");
   const credential = JSON.stringify(decodeJwt(await textOf(urlOf() + UNIT, CREDENTIAL)));
   const paths = [`${UNIT}?linkType=linkset`, `${BATCH}?linkType=linkset`, `/passports/${unit}/aas`];
@@ -173,12 +159,12 @@ test("N-598 the public routes do not reveal the owner or the private events", as
   for (const event of handovers) expect(event).not.toHaveProperty("disclosed.event");
 });
 
-test("N-602 N-606 the next credential after a recall states it, and verification exits with code 11", async () => {
+test("the next credential after a recall states it, and verification exits with code 11", async () => {
   await openRecall(await actors.as("mia"), {
     source: { kind: "units", ids: [hinge.id] },
     reason: "May crack",
   });
-  const { status, output } = verifyCredential(await textOf(urlOf() + UNIT, CREDENTIAL));
+  const { status, output } = await verifyCredential(await textOf(urlOf() + UNIT, CREDENTIAL));
   expect(status, output).toBe(11);
   expect(output).toMatch(/claims agree.*RECALLED.*May crack.*issuerRole +maker/s);
 });

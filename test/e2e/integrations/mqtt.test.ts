@@ -1,4 +1,5 @@
 /** The gateway with real Mosquitto and a real node in members mode. Its host has only the machine's key. */
+
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,57 +8,43 @@ import { promisify } from "node:util";
 import { MILLISECOND } from "@touchmark/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { EXIT } from "../../../packages/cli/test/support/test-io.ts";
-import { eventually, Factory } from "./support/gateway.ts";
-import { BROKER_USER, Mosquitto } from "./support/mosquitto.ts";
-import { TcpProxy } from "./support/tcp-proxy.ts";
+import type { Factory } from "./support/gateway.ts";
+import { BROKER_USER, type Mosquitto } from "./support/mosquitto.ts";
+import { MqttFactory } from "./support/mqtt-factory.ts";
 
 const EXAMPLE = join(import.meta.dirname, "../../../examples/integrations/mqtt");
-const SEED = Number(process.env["SEED"] ?? 1);
 /** A transaction is valid for 30 seconds. */
 const PAST_VALIDITY_MS = 32_000;
+const INTERRUPTED = [
+  { code: "EXECUTED", isDelivered: true },
+  { code: "LOST", isDelivered: false },
+];
 
+let plant: MqttFactory;
 let factory: Factory;
 let broker: Mosquitto;
-let brokerLink: TcpProxy;
+let expiredAtMs: number;
 
 beforeAll(async () => {
-  factory = await Factory.start();
-  broker = await Mosquitto.start(join(factory.directory, "broker"));
-  brokerLink = await TcpProxy.start(broker.port);
-  await factory.publish("Bracket", "--policy open --step mill");
+  plant = await MqttFactory.start();
+  ({ factory, broker } = plant);
+  // These transactions expire while the other tests run. The last test continues from here.
+  for (const { code, isDelivered } of INTERRUPTED) {
+    const gateway = factory.startGateway(doorConfig(code));
+    await gateway.logged("subscribed to");
+    const cut = factory.network.cutAt("POST /v1/transactions", { isDelivered });
+    await broker.publish(`${code}/text/door`, "open");
+    await cut;
+    await gateway.stop();
+    factory.network.restore();
+  }
+  expiredAtMs = Date.now() + PAST_VALIDITY_MS;
 });
 
-afterAll(async () => {
-  await factory.stop();
-  await broker.stop();
-  await brokerLink.stop();
-});
+afterAll(() => plant?.stop());
 
-/** Each name has its own buffer, session and topics. */
-function configure(name: string, keys = "", url = `mqtt://127.0.0.1:${brokerLink.port}`): string {
-  return factory.write(
-    `${name}/gateway.yaml`,
-    `inputs:
-  - type: mqtt
-    url: ${url}
-    client-id: ${name}
-    topics:
-      - topic: ${name}/json
-      - { topic: ${name}/text/+, format: text }
-${keys.replaceAll(/^/gm, "    ")}`,
-  );
-}
-
-function statusOf(config: string) {
-  return factory.json(`gateway status --config ${config}`);
-}
-
-async function waitForStatus(config: string, expected: object): Promise<void> {
-  await eventually(async () => expect(await statusOf(config)).toMatchObject(expected));
-}
-
-async function stepsOf(job: string) {
-  return (await factory.events("job.stepRecorded")).filter((it) => it.job === job);
+function doorConfig(code: string): string {
+  return plant.configure(code, `conditions: [{ code: ${code}, observation: door, is: open }]`);
 }
 
 async function conditionsWith(code: string) {
@@ -69,7 +56,7 @@ async function publishStep(name: string, time: number): Promise<void> {
   await broker.publish(`${name}/json`, { time: time + 1, state: "idle" });
 }
 
-test("N-553 the example records a step with its telemetry and a warning", async () => {
+test("the example records a step with its telemetry and a warning", async () => {
   const job = await factory.openJob("Bracket");
   const text = readFileSync(join(EXAMPLE, "gateway.yaml"), "utf8");
   const config = factory.write("example/gateway.yaml", text.replace(":1883", `:${broker.port}`));
@@ -77,9 +64,9 @@ test("N-553 the example records a step with its telemetry and a warning", async 
   const gateway = factory.startGateway(config);
   await gateway.logged("subscribed to");
   await promisify(execFile)(process.execPath, [join(EXAMPLE, "machine.ts"), `${broker.port}`]);
-  await waitForStatus(config, { recorded: 3, pending: 0, refused: [] });
+  await factory.waitForStatus(config, { recorded: 3, pending: 0, refused: [] });
 
-  const steps = await stepsOf(job);
+  const steps = await factory.stepsOf(job);
   expect(steps.map((it) => it.step)).toEqual(["mill"]);
   const [header, ...samples] = await factory.telemetry(steps[0]?.telemetryRoot);
   expect(header).toMatchObject({ outcome: "completed", parameters: { program: "BRACKET.NC" } });
@@ -92,82 +79,14 @@ test("N-553 the example records a step with its telemetry and a warning", async 
   const second = factory.startGateway(config);
   expect(await second.exited).toBe(EXIT.usage);
   expect(second.output).toContain("another gateway is using the buffer");
-  expect(await gateway.kill("SIGTERM")).toBe(EXIT.ok);
+  expect(await gateway.stop()).toBe(EXIT.ok);
   await factory.run(`job finish ${job} --as mia`);
 });
 
-test("N-545 N-550 N-555 kill -9 at random points and outages leave no gap and no duplicate", async () => {
-  const [job, stepCount, samplesPerStep] = [await factory.openJob("Bracket"), 12, 30];
-  const config = configure("chaos");
-  let gateway = factory.startGateway(config);
-  await gateway.logged("subscribed to");
-  // Plain messages have no timestamp, so only the session can tell a redelivery from a new message.
-  const messages = Array.from({ length: stepCount }, (_, step) => [
-    ["state", "running"],
-    ...Array.from({ length: samplesPerStep }, (__, at) => ["count", `${step * samplesPerStep + at}`]),
-    ["state", "idle"],
-  ]).flat();
-  let seed = SEED;
-  const random = (max: number) => {
-    seed = (seed * 48_271) % 2_147_483_647;
-    return seed % max;
-  };
-  for (let round = 0; messages.length > 0; round++) {
-    const published = Promise.all(
-      messages
-        .splice(0, 20 + random(30))
-        .map(([topic, value]) => broker.publish(`chaos/text/${topic}`, `${value}`)),
-    );
-    await sleep(random(2) === 0 ? random(40) : random(900));
-    if (round % 3 === 2) brokerLink.cut();
-    else await gateway.kill();
-    await published;
-    brokerLink.restore();
-    if (round === 3) factory.network.cut();
-    if (round === 6) factory.network.restore();
-    if (round % 3 !== 2) gateway = factory.startGateway(config);
-    await gateway.logged("subscribed to");
-  }
-  await waitForStatus(config, { recorded: stepCount, pending: 0, refused: [], malformed: [] });
-  await gateway.kill();
+test("kill -9, restarts and outages leave no gap and no duplicate", () => plant.expectNoLoss(4, "interrupt"));
 
-  const steps = await stepsOf(job);
-  const counts: unknown[] = [];
-  for (const { telemetryRoot } of steps)
-    for (const it of await factory.telemetry(telemetryRoot))
-      if (it["name"] === "count") counts.push(Number(it["value"]));
-  expect(steps, `SEED=${SEED}`).toHaveLength(stepCount);
-  expect(counts, `SEED=${SEED}`).toEqual([...new Array(stepCount * samplesPerStep).keys()]);
-  const digests = (await factory.events("file.registered")).flatMap((it) => it.plainDigest ?? []);
-  expect(new Set(digests).size).toBe(digests.length);
-  await factory.run(`job abort ${job} --as mia`);
-});
-
-test.each([
-  { code: "EXECUTED", isDelivered: true },
-  { code: "LOST", isDelivered: false },
-])(
-  "N-550 a transaction that is $code before an outage longer than its validity is recorded once",
-  async ({ code, isDelivered }) => {
-    const config = configure(code, `conditions: [{ code: ${code}, observation: door, is: open }]`);
-    const first = factory.startGateway(config);
-    await first.logged("subscribed to");
-    const cut = factory.network.cutAt("POST /v1/transactions", { isDelivered });
-    await broker.publish(`${code}/text/door`, "open");
-    await cut;
-    await first.kill();
-    await sleep(PAST_VALIDITY_MS);
-    expect(await conditionsWith(code)).toHaveLength(isDelivered ? 1 : 0);
-    factory.network.restore();
-    const second = factory.startGateway(config);
-    await waitForStatus(config, { recorded: 1, pending: 0 });
-    await second.kill();
-    expect(await conditionsWith(code)).toHaveLength(1);
-  },
-);
-
-test("N-551 N-552 N-554 work without a certain job and malformed input are set aside, and block nothing", async () => {
-  const config = configure("aside");
+test("work without a certain job and malformed input are set aside, and block nothing", async () => {
+  const config = plant.configure("aside");
   const gateway = factory.startGateway(config);
   await gateway.logged("subscribed to");
   const earlier = Date.now() - 600_000;
@@ -178,37 +97,37 @@ test("N-551 N-552 N-554 work without a certain job and malformed input are set a
   await broker.publish("aside/json", '{"state": "runn');
   await publishStep("aside", Date.now());
   await publishStep("aside", Date.now() + 3_600_000);
-  await eventually(async () => expect((await statusOf(config)).refused).toHaveLength(3));
+  await factory.waitForStatus(config, { refused: [{}, {}, {}] });
   expect(await factory.run(`gateway status --config ${config}`)).toMatch(
     /recorded +1.*event 2.*no open job.*event 4.*opened after.*event 8.*DEADLINE_OUT_OF_BOUNDS.*aside\/json: the payload is not valid JSON.*"runn/s,
   );
-  expect(await stepsOf(job)).toHaveLength(1);
+  expect(await factory.stepsOf(job)).toHaveLength(1);
 
   const other = await factory.openJob("Bracket");
   await factory.run(`gateway discard 8 --config ${config}`);
   await factory.run(`gateway retry 2 --job ${other} --config ${config} --as mia-printer`);
-  await waitForStatus(config, { recorded: 2 });
+  await factory.waitForStatus(config, { recorded: 2 });
   await factory.run(`gateway retry --config ${config}`);
   await gateway.logged("several jobs");
   await factory.run(`job abort ${other} --as mia`);
   await factory.run(`gateway retry --config ${config}`);
-  await waitForStatus(config, { recorded: 3, refused: [] });
-  expect((await stepsOf(other)).map((it) => it.from)).toEqual([`${BigInt(earlier) * MILLISECOND}`]);
-  expect(await stepsOf(job)).toHaveLength(2);
-  await gateway.kill();
+  await factory.waitForStatus(config, { recorded: 3, refused: [] });
+  expect((await factory.stepsOf(other)).map((it) => it.from)).toEqual([`${BigInt(earlier) * MILLISECOND}`]);
+  expect(await factory.stepsOf(job)).toHaveLength(2);
+  await gateway.stop();
 
-  // N-549: the same activity in an empty buffer.
-  const fresh = configure("fresh", "steps: { job: job }");
+  // The same activity in an empty buffer.
+  const fresh = plant.configure("fresh", "steps: { job: job }");
   const again = factory.startGateway(fresh);
   await again.logged("subscribed to");
   await broker.publish("fresh/json", { job });
   await publishStep("fresh", earlier + 10);
   await again.logged("the same telemetry is already stored");
-  await again.kill();
+  await again.stop();
   await factory.run(`job abort ${job} --as mia`);
 });
 
-test("N-548 a reader records meter readings and a unit's temperature, over TLS with credentials", async () => {
+test("a reader records meter readings and a unit's temperature, over TLS with credentials", async () => {
   await factory.publish("Pump");
   for (const line of [
     "service plan Pump --max-rate hours=100000/1s --as ada",
@@ -232,8 +151,8 @@ unit-conditions: [{ unit: ${unit}, every: 1s, observation: temp, measured: tempe
   const start = (tls: string, password: string) => {
     factory.write("tls/password", `${password}\n`);
     return factory.startGateway(
-      configure("tls", settings(tls), `mqtts://localhost:${broker.tlsPort}`),
-      [],
+      plant.configure("tls", settings(tls), `mqtts://localhost:${broker.tlsPort}`),
+      "interrupt",
       ["logger", "counter"],
     );
   };
@@ -244,7 +163,7 @@ unit-conditions: [{ unit: ${unit}, every: 1s, observation: temp, measured: tempe
   ] as const) {
     const denied = start(tls, password);
     await denied.logged(error);
-    await denied.kill();
+    await denied.stop();
   }
   const gateway = start(trusted, BROKER_USER.password);
   await gateway.logged("subscribed to");
@@ -260,9 +179,22 @@ unit-conditions: [{ unit: ${unit}, every: 1s, observation: temp, measured: tempe
     { unit, totals: [{ meter: "hours", value: 2 }] },
   ]);
 
-  // N-555: the broker restarts without its sessions.
+  // The broker restarts without its sessions.
   await broker.restart();
   await gateway.logged("(condition DATA_GAP");
   expect(await conditionsWith("DATA_GAP")).toHaveLength(1);
-  await gateway.kill();
+  await gateway.stop();
 });
+
+test.each(INTERRUPTED)(
+  "a transaction that is $code before an outage longer than its validity is recorded once",
+  async ({ code, isDelivered }) => {
+    await sleep(Math.max(0, expiredAtMs - Date.now()));
+    expect(await conditionsWith(code)).toHaveLength(isDelivered ? 1 : 0);
+    const config = doorConfig(code);
+    const gateway = factory.startGateway(config);
+    await factory.waitForStatus(config, { recorded: 1, pending: 0 });
+    await gateway.stop();
+    expect(await conditionsWith(code)).toHaveLength(1);
+  },
+);

@@ -2,8 +2,8 @@
 import type { Json } from "@touchmark/client";
 import { EPCIS_CONTEXT, epcisEventHash, type JsonObject } from "@touchmark/standards";
 import { expect, test } from "vitest";
-import { examples, isAbsent, readData } from "../../../standards/test/epcis/conformance-data.ts";
-import { documentOf, observation, TestRepository } from "./support.ts";
+import { documentOf, observation, TestRepository } from "../../packages/integrations/test/epcis/support.ts";
+import { examples, isAbsent, readData } from "../../packages/standards/test/epcis/conformance-data.ts";
 
 const plain = observation({ bizStep: "shipping", readPoint: { id: "urn:example:dock" } });
 const annotated = { ...plain, "repository:captureID": "7" };

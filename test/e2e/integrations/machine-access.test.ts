@@ -37,11 +37,11 @@ beforeAll(async () => {
 
 afterAll(() => factory.stop());
 
-test("N-557 a machine cannot read its owner's money, orders or files, or the jobs of other machines", async () => {
+test("a machine cannot read its owner's money, orders or files, or the jobs of other machines", async () => {
   const { sibling, rival, order, file } = ids;
   for (const command of ["pay balance mia", `order show ${order}`, `file show ${file}`]) {
     await factory.run(`${command} --as mia`);
-    expect((await factory.attempt(`${command} --as mia-printer`)).code, command).toBe(EXIT.denied);
+    expect((await factory.devnet.attempt(`${command} --as mia-printer`)).code, command).toBe(EXIT.denied);
   }
   const api = await factory.apiOf("mia-printer");
   const prove = (job: string) => {
@@ -58,7 +58,7 @@ test("N-557 a machine cannot read its owner's money, orders or files, or the job
   expect((await api.list(licences)).items).toHaveLength(1);
 });
 
-test("N-557 a machine cannot list the designs that its owner is privately linked to", async () => {
+test("a machine cannot list the designs that its owner is privately linked to", async () => {
   const [owner, machine] = [await factory.apiOf("mia"), await factory.apiOf("mia-printer")];
   // A client signs in only when a route requires it, and the list of versions is public.
   await owner.list(machines);
@@ -68,17 +68,24 @@ test("N-557 a machine cannot list the designs that its owner is privately linked
   expect((await machine.list(designVersions, { of })).items).toEqual([]);
 });
 
-test("N-557 a machine fetches its licensed file, and starts and finishes its job, with its own key only", async () => {
+test("a machine fetches its licensed file, and starts and finishes its job, with its own key only", async () => {
   const version = (await factory.events("job.opened"))[0]?.version;
   await factory.run(`file get ${version} --out ${join(factory.directory, "hub.step")} --as mia-printer`);
   await factory.run(`job start ${ids.own} --as mia-printer`);
   expect(await factory.run(`job finish ${ids.own} --as mia-printer`)).toContain("HUB-1");
 });
 
-test("N-168 N-557 a machine's token ends when its key is replaced", async () => {
+test("a machine's token ends when its key is replaced", async () => {
   const api = await factory.apiOf("second");
   expect((await api.list(jobs)).items).toHaveLength(1);
   await factory.run(`job abort ${ids.sibling} --as mia`);
   await factory.run("machine rotate second --as mia");
   await expect(api.list(jobs)).rejects.toMatchObject({ code: "SIGN_IN_DENIED" });
+});
+
+test("the owner sees the fault that its machine reported", async () => {
+  await factory.run(
+    'op machine reportCondition --level fault --code E7 --text "Nozzle clogged" --observed-at +1s --as mia-printer',
+  );
+  expect(await factory.run("machine conditions mia-printer --as mia")).toMatch(/fault +E7 .*Nozzle clogged/);
 });

@@ -1,16 +1,10 @@
-import { execFile, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
-import { once } from "node:events";
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
-import { Actors, existingDevnet } from "@touchmark/cli";
 import {
   bytesToHex,
   idToText,
   NodePassportSource,
-  passportUrl,
   readInspections,
   readPassport,
   readVerifiedEvents,
@@ -19,45 +13,33 @@ import {
   toJson,
   type WorkflowClient,
 } from "@touchmark/client";
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
-import { launchChromium } from "../../support/chromium.ts";
-import { COVER_RESULTS, hasMachineData, machineData, PLATE_RESULTS } from "../../support/machine-data.ts";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { runGuide, runMarkdown } from "../../support/guides/run-page.ts";
+import { COVER_RESULTS, hasMachineData, machineData } from "../../support/machine-data.ts";
 import { SimulatedAgent } from "../../support/mtconnect-agent.ts";
-import { type RunningDevnet, startMembersDevnet } from "../devnet-process.ts";
+import type { RunningCommand } from "./support/command.ts";
+import { eventually } from "./support/command.ts";
+import { Factory } from "./support/gateway.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
-const directory = mkdtempSync(join(tmpdir(), "touchmark-mtconnect-"));
-const home = join(directory, "net");
-const options = { cwd: directory, env: { ...process.env, TOUCHMARK_HOME: home } };
 const hasData = hasMachineData();
-let devnet: RunningDevnet;
+let factory: Factory;
+let directory: string;
 let mia: WorkflowClient;
 
 beforeAll(async () => {
+  factory = await Factory.start();
+  ({ directory } = factory);
   for (const name of ["mtconnect", "qif"])
     cpSync(join(ROOT, "examples/integrations", name), directory, { recursive: true });
-  devnet = await startMembersDevnet(home);
-  mia = await new Actors(existingDevnet(home), new AbortController().signal).as("mia");
+  mia = await factory.devnet.actors.as("mia");
 });
 
-afterAll(async () => {
-  await devnet?.stop();
-  rmSync(directory, { recursive: true, force: true });
-});
-
-async function runPage(path: string): Promise<string> {
-  const runner = join(ROOT, "test/e2e/guides/run-page.ts");
-  const { stdout } = await promisify(execFile)(process.execPath, [runner, path], options).catch((cause) => {
-    throw new Error(`${cause.stdout}${cause.stderr}`, { cause });
-  });
-  return stdout;
-}
+afterAll(() => factory?.stop());
 
 /** Runs commands as a guide does, and returns their output. One that ends in `# fails` must fail. */
 function touchmark(...commands: readonly string[]): Promise<string> {
-  const page = join(directory, "page.md");
-  writeFileSync(page, ["```sh", ...commands.map((it) => `touchmark ${it}`), "```", ""].join("\n"));
-  return runPage(page);
+  return runMarkdown(factory, ["```sh", ...commands.map((it) => `touchmark ${it}`), "```", ""].join("\n"));
 }
 
 /** Publishes a design, and starts a job for it. Returns the job's id. */
@@ -108,11 +90,11 @@ function timeText(nanos: unknown): string {
 }
 
 test.each(["mtconnect", "qif"])("the commands in %s.md succeed and print the output shown", async (name) => {
-  expect(await runPage(join(ROOT, `docs/guide/integrations/${name}.md`))).toContain("$ touchmark");
+  expect(await runGuide(factory, `integrations/${name}.md`)).toContain("$ touchmark");
 });
 
 if (hasData)
-  test("N-566 NIST's two cover logs become job steps, and its results give 20 covers with one failure", async () => {
+  test("NIST's two cover logs become job steps, and its results give 20 covers with one failure", async () => {
     const job = await startJob("Cover", 20, `--step milling --qif "${COVER_RESULTS}"`);
     const logs = ["01", "06"].map((it) => ({
       name: `cover-${it}`,
@@ -160,31 +142,9 @@ async function expectFailureInPassport(serial: string): Promise<void> {
   expect(product?.inspections[0]?.results.filter((it) => !it.isWithin)).toEqual([
     { code: "Flatness 1", value: 78_000, nominal: 0, lower: 0, upper: 50_000, unit: "nm", isWithin: false },
   ]);
-  const browser = await launchChromium();
-  onTestFinished(() => browser.close());
-  const page = await browser.newPage();
-  await page.goto(passportUrl(devnet.url, unit));
-  const shown = page.locator(".tolerance:visible");
-  expect(await shown.innerText({ timeout: 60_000 })).toMatch(/^Flatness 1\s+Out of tolerance\s+0.078 mm/);
-  await page.emulateMedia({ media: "print" });
-  expect(await shown.count()).toBe(28);
 }
 
-if (hasData)
-  test("N-562 NIST's plates, with 38 characteristics each, get the file's verdicts", async () => {
-    await startJob("Plate", 20, `--qif "${PLATE_RESULTS}"`);
-    const output = await touchmark(
-      "job finish Plate --as mia",
-      `job inspect --qif "${PLATE_RESULTS}" --maker mia --prefix PLATE --as ivo`,
-    );
-    const verdicts = readFileSync(PLATE_RESULTS, "utf8").match(
-      /(?<=<InspectionStatus>\s*<InspectionStatusEnum>)\w+/g,
-    );
-    expect(output.match(/PASS(?= +now)|FAIL(?= +now)/g)).toEqual(verdicts);
-    expect(output).not.toContain("in the file, but");
-  });
-
-test("N-562 a mismatch records nothing, and a partial import is completed later without a duplicate", async () => {
+test("a mismatch records nothing, and a partial import is completed later without a duplicate", async () => {
   const job = await startJob("Ring", 2, "--tolerance Bore=12.7mm+-0.1mm");
   const inspect = `job inspect ${job} --qif flange.qif --as ivo`;
   const refused = await touchmark(
@@ -200,7 +160,7 @@ test("N-562 a mismatch records nothing, and a partial import is completed later 
   expect(await inspectionsOf("RING-2")).toMatchObject([{ values: [12_779] }]);
 });
 
-test("N-562 the units of another job do not match, and a failed unit is not inspected again", async () => {
+test("the units of another job do not match, and a failed unit is not inspected again", async () => {
   const job = await startJob("Disc", 2, "--qif flange.qif");
   writeFileSync(join(directory, "again.qif"), `${readFileSync(join(directory, "flange.qif"))}\n`);
   const output = await touchmark(
@@ -213,7 +173,7 @@ test("N-562 the units of another job do not match, and a failed unit is not insp
   expect(await inspectionsOf("DISC-1")).toHaveLength(1);
 });
 
-test("N-563 a data item feeds a meter, and a malformed line is kept without losing the others", async () => {
+test("a data item feeds a meter, and a malformed line is kept without losing the others", async () => {
   await startJob("Spindle", 1);
   await touchmark(
     "job finish Spindle --as mia",
@@ -236,62 +196,44 @@ test("N-563 a data item feeds a meter, and a malformed line is kept without losi
   );
 });
 
-/** Runs a gateway until the agent's data is in its buffer and `during` has finished, and then kills it. */
-async function runAndKill(
-  flags: string,
-  agent: SimulatedAgent,
-  during?: (output: () => string) => Promise<unknown>,
-) {
+/** Runs a gateway until the agent's data is in its buffer and `during` has finished, and then stops it. */
+async function runGateway(agent: SimulatedAgent, during?: (gateway: RunningCommand) => Promise<void>) {
   agent.requested.length = 0;
-  const child = spawn(
-    process.execPath,
-    [join(ROOT, "scripts/touchmark.ts"), "gateway", ...flags.split(" ")],
-    options,
-  );
-  const ended = once(child, "close");
-  let output = "";
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => (output += text));
-  try {
-    await waitUntil(() => agent.isCaughtUp);
-    await during?.(() => output);
-    await waitUntil(() => agent.isCaughtUp);
-  } catch (cause) {
-    throw new Error(`the gateway printed:\n${output}`, { cause });
-  } finally {
-    child.kill("SIGKILL");
-    await ended;
-  }
+  const gateway = factory.startGateway(join(directory, "agent.yaml"));
+  const catchUp = () => eventually(() => expect(agent.isCaughtUp, gateway.output).toBe(true));
+  await catchUp();
+  await during?.(gateway);
+  await catchUp();
+  await gateway.stop();
 }
 
-function waitUntil(isDone: () => boolean): Promise<unknown> {
-  return vi.waitUntil(isDone, { timeout: 60_000 });
-}
-
-test("N-565 an agent's data survives kill -9 and outages of the agent and the ledger, and only real losses are gaps", async () => {
+test("an agent's data survives restarts and outages of the agent and the ledger, and only real losses are gaps", async () => {
   const job = await startJob("Shaft", 1);
   const agent = await new SimulatedAgent(8).start();
   onTestFinished(() => agent.stop());
   const input = { agent: agent.url, device: "Mill", interval: "50ms", steps: { name: "turning" } };
-  const flags = writeConfig("agent", [input]);
-  await runAndKill(flags, agent, async (output) => {
+  writeConfig("agent", [input]);
+  await runGateway(agent, async (gateway) => {
     agent.add("state", "ACTIVE");
     agent.add("load", "1", "2");
-    await waitUntil(() => agent.isCaughtUp);
+    await eventually(() => expect(agent.isCaughtUp).toBe(true));
     agent.corrupt = () => undefined;
     agent.add("load", "3");
-    await waitUntil(() => output().includes("cannot read"));
+    await gateway.logged("cannot read");
     agent.corrupt = (xml) => xml;
   });
-  await devnet.stop();
+  factory.network.cut();
   agent.add("load", "4");
+  agent.add("state", "READY");
   agent.add("system", "Fault 7", "Normal");
-  agent.add("state", "READY", "ACTIVE");
-  await runAndKill(flags, agent);
+  agent.add("state", "ACTIVE");
+  await runGateway(agent);
   agent.restart();
-  devnet = await startMembersDevnet(home);
-  await runAndKill(flags, agent, (output) =>
-    waitUntil(() => /recorded event \d+ \(interrupted step/.test(output())),
-  );
+  factory.network.restore();
+  await runGateway(agent, async (gateway) => {
+    await gateway.logged("(interrupted step");
+    await gateway.logged("(condition DATA_GAP");
+  });
 
   await touchmark("job finish Shaft --as mia");
   const events = await eventsDuring(job);

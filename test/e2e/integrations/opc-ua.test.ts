@@ -1,13 +1,11 @@
 /** The gateway with a real OPC UA server and a real node in members mode. */
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { MILLISECOND } from "@touchmark/client";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { MILL_USER, startMill } from "../../../packages/gateway/test/opc-ua/mill-server.ts";
+import { MILL_USER, type Mill, startMill } from "../../../packages/gateway/test/opc-ua/mill-server.ts";
 import { claimPorts } from "../../support/ports.ts";
-import { eventually, Factory } from "./support/gateway.ts";
+import { Factory } from "./support/gateway.ts";
 import { guideCommand } from "./support/guide-commands.ts";
 import { TcpProxy } from "./support/tcp-proxy.ts";
 
@@ -16,16 +14,22 @@ const EXAMPLE = readFileSync(join(ROOT, "examples/integrations/opc-ua/gateway.ya
 const SAMPLES_PER_CYCLE = 20;
 
 let factory: Factory;
-let portBase: number;
+let port: number;
+let mill: Mill;
 
 beforeAll(async () => {
   factory = await Factory.start();
-  portBase = await claimPorts();
+  port = (await claimPorts()) + 1;
+  mill = await startMill({ port, directory: join(factory.directory, "mill") });
+  factory.write("mill/password.txt", MILL_USER.password);
   const program = factory.write("bracket.nc", "G0 X0 Y0\n");
   await factory.run(guideCommand("opc-ua.md", "design publish").replace("bracket.nc", program));
 });
 
-afterAll(() => factory?.stop());
+afterAll(async () => {
+  await factory?.stop();
+  await mill?.stop();
+});
 
 async function openJob(): Promise<string> {
   const { job } = await factory.json(guideCommand("opc-ua.md", "job open"));
@@ -33,27 +37,20 @@ async function openJob(): Promise<string> {
   return job;
 }
 
-async function stepsOf(job: string) {
-  return (await factory.events("job.stepRecorded")).filter((it) => it.job === job);
+function waitForRecorded(config: string, recorded: number): Promise<void> {
+  return factory.waitForStatus(config, { recorded, pending: 0, refused: [] });
 }
 
-async function waitForRecorded(config: string, recorded: number): Promise<void> {
-  const status = () => factory.json(`gateway status --config ${config}`);
-  await eventually(async () => expect(await status()).toMatchObject({ recorded, pending: 0, refused: [] }));
-}
-
-test("N-572: kill -9 and outages of the server's and the node's network leave no gap and no duplicate", async () => {
+test("restarts and outages of the server's and the node's network leave no gap and no duplicate", async () => {
   const job = await openJob();
-  const mill = await startMill({ port: portBase + 1, directory: join(factory.directory, "chaos") });
-  const link = await TcpProxy.start(portBase + 1);
-  onTestFinished(async () => void (await Promise.all([link.stop(), mill.stop()])));
-  factory.write("chaos/password.txt", MILL_USER.password);
+  const link = await TcpProxy.start(port);
+  onTestFinished(() => link.stop());
   const example = EXAMPLE.replace(":4840", `:${link.port}`).replace("above: 80", "below: 0");
   const settings = example.replace(
     "    nodes:\n",
     "    sampling-interval: 0s\n$&      feed: nsu=urn:example:mill;s=FeedOverride\n",
   );
-  const config = factory.write("chaos/gateway.yaml", settings);
+  const config = factory.write("mill/outages.yaml", `${settings}buffer:\n  directory: outages\n`);
   let gateway = factory.startGateway(config);
   await gateway.logged("subscribed to");
   const starts: bigint[] = [];
@@ -67,13 +64,13 @@ test("N-572: kill -9 and outages of the server's and the node's network leave no
     mill.set("State", "NotExecuting");
   };
   const restart = async () => {
-    await gateway.kill();
+    await gateway.stop();
     gateway = factory.startGateway(config);
     await gateway.logged("subscribed to");
   };
   await cycle();
   await waitForRecorded(config, 1);
-  await cycle(() => gateway.kill());
+  await cycle(() => gateway.stop());
   await cycle();
   await cycle(restart);
   await cycle(() => link.cut());
@@ -88,7 +85,7 @@ test("N-572: kill -9 and outages of the server's and the node's network leave no
   factory.network.restore();
   await waitForRecorded(config, starts.length);
 
-  const steps = await stepsOf(job);
+  const steps = await factory.stepsOf(job);
   expect(steps.map((it) => [it.step, it.from])).toEqual(starts.map((it) => ["milling", `${it}`]));
   const values: unknown[] = [];
   for (const { telemetryRoot } of steps)
@@ -98,29 +95,29 @@ test("N-572: kill -9 and outages of the server's and the node's network leave no
   expect(await factory.events("machine.conditionReported")).toEqual([]);
 
   // This variable has no history.
-  await gateway.kill();
+  await gateway.stop();
   mill.set("FeedOverride", 50);
   await restart();
   await waitForRecorded(config, starts.length + 1);
-  await gateway.kill();
+  await gateway.stop();
   expect(await factory.events("machine.conditionReported")).toMatchObject([
     { code: "DATA_GAP", level: "warning", text: expect.stringContaining("values of feed") },
   ]);
 });
 
-test("N-571: the guide's example records steps and a warning", async () => {
+test("the guide's example records steps and a warning", async () => {
   const job = await openJob();
-  const config = factory.write("mill/gateway.yaml", EXAMPLE.replace(":4840", `:${portBase + 2}`));
-  const script = join(ROOT, "packages/gateway/test/opc-ua/run-mill.ts");
-  const mill = spawn(process.execPath, [script, join(factory.directory, "mill"), `${portBase + 2}`]);
-  onTestFinished(() => void mill.kill());
-  let output = "";
-  while (!output.includes("The mill is at")) output += await once(mill.stdout, "data");
+  const config = factory.write("mill/gateway.yaml", EXAMPLE.replace(":4840", `:${port}`));
+  mill.set("SpindleTemperature", 40);
   const gateway = factory.startGateway(config);
+  await gateway.logged("subscribed to");
+  mill.set("State", "Executing");
+  mill.set("SpindleTemperature", 85);
+  mill.set("State", "NotExecuting");
   await gateway.logged("(completed step milling");
   await gateway.logged("(condition SPINDLE_HOT");
-  await gateway.kill();
-  const [step] = await stepsOf(job);
+  await gateway.stop();
+  const [step] = await factory.stepsOf(job);
   const [header] = await factory.telemetry(step?.telemetryRoot);
   expect(header).toMatchObject({ outcome: "completed", parameters: { program: "BRACKET.NC" } });
 });

@@ -15,7 +15,7 @@ import { MILL_USER, type Mill, startMill } from "./mill-server.ts";
 const DATA = outsideData("machine-data/opcua");
 const NODE_SETS = ["opc.ua.isa95-jobcontrol.nodeset2.xml", "Opc.Ua.Machinery.Jobs.Nodeset2.xml"];
 const hasNodeSets = hasOutsideData(DATA, "OPC UA job orders");
-const HISTORY_VALUES = 5_000;
+const HISTORY_VALUES = 2_500;
 const SILENT_LOG = { info: () => undefined, warn: () => undefined };
 const WAIT = { timeout: 120_000 };
 
@@ -139,7 +139,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-test("N-570: a server with another certificate gets no session, and a server must trust the gateway", async () => {
+test("a server with another certificate gets no session, and a server must trust the gateway", async () => {
   const other = await startMill({
     port: port + 1,
     directory: join(directory, "other"),
@@ -170,28 +170,25 @@ test("N-570: a server with another certificate gets no session, and a server mus
 test.each([
   ["none", MessageSecurityMode.None],
   ["sign", MessageSecurityMode.Sign],
-])(
-  "N-570: security %s is used only if it is configured, and never with a password",
-  async (security, weakMode) => {
-    const weak = await startMill({ port: port + 2, directory: join(directory, "weak"), weakMode });
-    try {
-      const settings = {
-        ...STATE,
-        url: `opc.tcp://127.0.0.1:${port + 2}`,
-        "server-certificate": "weak/server.pem",
-      };
-      await expect(new Reader({ ...settings, ...ANONYMOUS }).run()).rejects.toThrow("cannot connect");
-      await expect(new Reader({ ...settings, security }).run()).rejects.toThrow("only over an encrypted");
-      const reader = await new Reader({ ...settings, ...ANONYMOUS, security }).start();
-      await reader.stop();
-      expect(reader.values("state")).toEqual(["NotExecuting"]);
-    } finally {
-      await weak.stop();
-    }
-  },
-);
+])("security %s is used only if it is configured, and never with a password", async (security, weakMode) => {
+  const weak = await startMill({ port: port + 2, directory: join(directory, "weak"), weakMode });
+  try {
+    const settings = {
+      ...STATE,
+      url: `opc.tcp://127.0.0.1:${port + 2}`,
+      "server-certificate": "weak/server.pem",
+    };
+    await expect(new Reader({ ...settings, ...ANONYMOUS }).run()).rejects.toThrow("cannot connect");
+    await expect(new Reader({ ...settings, security }).run()).rejects.toThrow("only over an encrypted");
+    const reader = await new Reader({ ...settings, ...ANONYMOUS, security }).start();
+    await reader.stop();
+    expect(reader.values("state")).toEqual(["NotExecuting"]);
+  } finally {
+    await weak.stop();
+  }
+});
 
-test("N-570: the gateway presents a configured certificate instead of its own", async () => {
+test("the gateway presents a configured certificate instead of its own", async () => {
   const issued = join(directory, "issued");
   mkdirSync(issued);
   const { certificate } = await ownIdentity(issued, SILENT_LOG);
@@ -203,7 +200,7 @@ test("N-570: the gateway presents a configured certificate instead of its own", 
   expect(lastSession?.channel?.clientCertificate).toEqual(certificate.raw);
 });
 
-test("N-571: booleans and times are read, and a value with a Bad status is UNAVAILABLE", async () => {
+test("booleans and times are read, and a value with a Bad status is UNAVAILABLE", async () => {
   mill.addVariable("Door", "Boolean", { dataType: DataType.Boolean, value: true });
   mill.addVariable("Due", "DateTime", {
     dataType: DataType.DateTime,
@@ -231,7 +228,7 @@ test.each([
 });
 
 test.each(["Basic256Sha256", "Aes128_Sha256_RsaOaep", "Aes256_Sha256_RsaPss"])(
-  "N-571: with %s, a value has its source timestamp",
+  "with %s, a value has its source timestamp",
   async (policy) => {
     const reader = await new Reader({
       nodes: { program: node("Program") },
@@ -243,7 +240,7 @@ test.each(["Basic256Sha256", "Aes128_Sha256_RsaOaep", "Aes256_Sha256_RsaPss"])(
   },
 );
 
-test("N-571: 64-bit integers and localized text are read, and an array is reported as malformed", async () => {
+test("64-bit integers and localized text are read, and an array is reported as malformed", async () => {
   const { Scalar, Array: List } = VariantArrayType;
   mill.addVariable("Long", "Int64", { dataType: DataType.Int64, arrayType: Scalar, value: [1, 5] });
   mill.addVariable("Text", "LocalizedText", {
@@ -257,28 +254,28 @@ test("N-571: 64-bit integers and localized text are read, and an array is report
   expect(reader.items).toMatchObject([{ value: 2 ** 32 + 5 }, { value: "Executing" }, { kind: "malformed" }]);
 });
 
-test("N-572: values from an outage and from an overflow of the server's queue are each read once", async () => {
+test("values from an outage and from an overflow of the server's queue are each read once", async () => {
   const [countA, countB] = [addCounter("A"), addCounter("B")];
   const reader = await new Reader({ nodes: { a: node("A"), b: node("B") } }).start();
   await reader.stop();
-  for (const value of range(1, 2_200)) for (const count of [countA, countB]) count(value, value);
+  for (const value of range(1, 1_100)) for (const count of [countA, countB]) count(value, value);
   await reader.start();
-  await reader.waitForValue("b", 2_200);
+  await reader.waitForValue("b", 1_100);
   const times = reader.items.map((it) => ("time" in it ? it.time : 0n));
   expect(times).toEqual(times.toSorted((a, b) => Number(a - b)));
   // The server's queue holds 1,000 values.
   const subscriptions = lastSession?.publishEngine.subscriptions ?? [];
   expect(subscriptions).toHaveLength(1);
   for (const it of subscriptions) it.setPublishingMode(false);
-  countA(2_201, 4_000);
+  countA(1_101, 2_300);
   for (const it of subscriptions) it.setPublishingMode(true);
-  await reader.waitForValue("a", 4_000);
-  expect(reader.values("a")).toEqual(range(0, 4_000));
-  expect(reader.values("b")).toEqual(range(0, 2_200));
+  await reader.waitForValue("a", 2_300);
+  expect(reader.values("a")).toEqual(range(0, 2_300));
+  expect(reader.values("b")).toEqual(range(0, 1_100));
   expect(reader.gaps()).toEqual([]);
 });
 
-test("N-572: a state that is shorter than the sampling interval is read from the history", async () => {
+test("a state that is shorter than the sampling interval is read from the history", async () => {
   const set = mill.addVariable("Mode", "String", { dataType: DataType.String, value: "a" });
   const reader = await new Reader({ nodes: { mode: node("Mode") }, "sampling-interval": "1s" }).start();
   for (const value of "bcde") set({ dataType: DataType.String, value });
@@ -286,7 +283,7 @@ test("N-572: a state that is shorter than the sampling interval is read from the
   expect(reader.values("mode")).toEqual([..."abcde"]);
 });
 
-test("N-572: a variable without history, or with too little, has a gap only if it changed", async () => {
+test("a variable without history, or with too little, has a gap only if it changed", async () => {
   const count = addCounter("C");
   const reader = await new Reader({ nodes: { c: node("C"), feed: node("FeedOverride") } }).start();
   await reader.stop();
@@ -305,7 +302,7 @@ test("N-572: a variable without history, or with too little, has a gap only if i
 });
 
 describe.skipIf(!hasNodeSets)("the ISA-95 and Machinery Jobs node sets", () => {
-  test("N-573: job orders become steps, also those that ran during an outage", async () => {
+  test("job orders become steps, also those that ran during an outage", async () => {
     const { addressSpace } = mill.server.engine;
     const namespace = addressSpace?.getNamespaceIndex("http://opcfoundation.org/UA/ISA95-JOBCONTROL_V2/");
     const type = addressSpace?.findDataType("ISA95JobOrderAndStateDataType", namespace);

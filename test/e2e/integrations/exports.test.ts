@@ -1,34 +1,28 @@
 /** The CSV and invoice guides, every command that accepts --csv, and the invoice routes, in members mode. */
-import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+
+import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { csvCommandPaths } from "../../../packages/cli/test/support/csv-commands.ts";
-import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { brokenRules, isAbsent, textsAt } from "../../../packages/standards/test/ubl/schematron.ts";
-import { type RunningDevnet, startMembersDevnet } from "../devnet-process.ts";
-import { ServerProcess } from "./server-process.ts";
+import { privateDevnet, scratchDirectory, type TestDevnet } from "../../support/devnet.ts";
+import { runGuide } from "../../support/guides/run-page.ts";
+import { TestServer } from "./support/server.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const EXAMPLE = join(ROOT, "examples/integrations/invoices");
-const directory = mkdtempSync(join(tmpdir(), "touchmark-exports-"));
-const home = join(directory, "net");
-const user = new TestUser();
-let devnet: RunningDevnet | undefined;
+const directory = scratchDirectory();
+let devnet: TestDevnet;
 
 beforeAll(async () => {
-  devnet = await startMembersDevnet(home, "--demo");
+  devnet = await privateDevnet("manufacturing");
 });
 
-afterAll(async () => {
-  await devnet?.stop();
-  for (const it of [directory, user.directory]) rmSync(it, { recursive: true, force: true });
-});
+afterAll(() => devnet?.stop());
 
 function touchmark(as: string, ...args: readonly string[]) {
-  return user.runIn({ env: { TOUCHMARK_HOME: home, TOUCHMARK_NODE: undefined, TOUCHMARK_AS: as } }, ...args);
+  return devnet.attempt(args.map((it) => `"${it}"`).join(" "), { env: { TOUCHMARK_AS: as } });
 }
 
 async function rows(as: string, ...args: readonly string[]): Promise<readonly Record<string, string>[]> {
@@ -39,22 +33,12 @@ async function rows(as: string, ...args: readonly string[]): Promise<readonly Re
 
 test.each(["invoices", "csv"])(
   "the commands in the guide %s.md succeed and print the output shown",
-  (name) => {
-    const page = join(ROOT, `docs/guide/integrations/${name}.md`);
-    const { status, stdout, stderr } = spawnSync(
-      process.execPath,
-      [join(ROOT, "test/e2e/guides/run-page.ts"), page],
-      {
-        cwd: directory,
-        env: { ...process.env, TOUCHMARK_HOME: home },
-        encoding: "utf8",
-      },
-    );
-    expect(status, `${stdout}${stderr}`).toBe(0);
+  async (name) => {
+    await runGuide({ home: devnet.home, directory }, `integrations/${name}.md`);
   },
 );
 
-test("N-628 the invoices of the guide have the ledger's totals and break no fatal rule", async () => {
+test("the invoices of the guide have the ledger's totals and break no fatal rule", async () => {
   const { out } = await touchmark(
     "mia",
     "order",
@@ -102,7 +86,7 @@ async function argumentsByCommand(): Promise<Readonly<Record<string, readonly (r
     "tx get": [[(await rows("mia", "block", block))[0]?.["txid"] ?? ""]],
     events: [["--from", "0.0", "--limit", "5"]],
     "file log": [["Guide roller"]],
-    "genesis show": [[join(home, "genesis.json")]],
+    "genesis show": [[join(devnet.home, "genesis.json")]],
     "invoice show": [["Idler wheel"]],
     "lot trace": [[lot]],
     "machine conditions": [["mia-printer"]],
@@ -118,7 +102,7 @@ async function argumentsByCommand(): Promise<Readonly<Record<string, readonly (r
   };
 }
 
-test("N-623 every command prints only a table, with a header, complete ids and plain amounts and times", async () => {
+test("every command prints only a table, with a header, complete ids and plain amounts and times", async () => {
   const byCommand = await argumentsByCommand();
   for (const command of csvCommandPaths().filter((it) => !NOT_RUN.includes(it)))
     for (const args of byCommand[command] ?? [[]]) {
@@ -138,7 +122,7 @@ test("N-623 every command prints only a table, with a header, complete ids and p
     }
 });
 
-test("N-623 an export has the rows of every page, decimal amounts, and only what the caller may read", async () => {
+test("an export has the rows of every page, decimal amounts, and only what the caller may read", async () => {
   const all = await rows("mia", "participant", "list");
   expect(all.length).toBeGreaterThan(20);
   expect(await rows("mia", "participant", "list", "--limit", "3")).toEqual(all.slice(0, 3));
@@ -151,16 +135,16 @@ test("N-623 an export has the rows of every page, decimal amounts, and only what
   expect(await rows("dave", "invoice", "list")).toEqual([]);
 });
 
-test("N-623 a command without a table fails with --csv, and signs nothing", async () => {
+test("a command without a table fails with --csv, and signs nothing", async () => {
   const before = await rows("cy", "pay", "balance", "cy");
   const { code, out, err } = await touchmark("cy", "pay", "transfer", "mia", "1.00", "--yes", "--csv");
   expect({ code, out, err }).toEqual({ code: 2, out: "", err: expect.stringContaining("prints no list") });
   expect(await rows("cy", "pay", "balance", "cy")).toEqual(before);
 });
 
-test("N-629 the server exports the organisation's records to a key with the scope, and nothing else", async () => {
-  const server = await ServerProcess.create(
-    home,
+test("the server exports the organisation's records to a key with the scope, and nothing else", async () => {
+  const server = await TestServer.create(
+    devnet,
     "mia",
     readFileSync(join(EXAMPLE, "integrations.yaml"), "utf8"),
   );
@@ -173,7 +157,7 @@ test("N-629 the server exports the organisation's records to a key with the scop
     await server.apiKey("erp", "invoices:read"),
     await server.apiKey("other", "webhooks"),
   ];
-  onTestFinished(() => server.stop());
+  onTestFinished(() => server.close());
   await server.start();
   const [{ id: invoice = "", order = "" } = {}] = await rows("mia", "invoice", "list");
   const get = (path: string, headers = {}) => fetch(`${server.url}${path}`, { headers });
@@ -214,5 +198,5 @@ test("N-629 the server exports the organisation's records to a key with the scop
 
   writeFileSync(partiesFile, parties.replace("  cy:", "  unknown:"));
   const incomplete = await get(own, erp);
-  expect([incomplete.status, (await incomplete.text()).includes(home)]).toEqual([422, false]);
+  expect([incomplete.status, (await incomplete.text()).includes(dirname(partiesFile))]).toEqual([422, false]);
 });

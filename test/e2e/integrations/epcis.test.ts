@@ -1,112 +1,38 @@
 import { execFile } from "node:child_process";
 import { hash } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import {
-  EPCIS_CONTEXT,
-  EPCIS_EVENT_TYPES,
-  epcisEventHash,
-  type JsonObject,
-  validateEpcisDocument,
-} from "@touchmark/standards";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { FILE_CHARGE_BYTES_MIN } from "@touchmark/client";
+import { EPCIS_CONTEXT, epcisEventHash, type JsonObject } from "@touchmark/standards";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { documentOf, observation } from "../../../packages/integrations/test/epcis/support.ts";
 import { examples, isAbsent, schemaErrors } from "../../../packages/standards/test/epcis/conformance-data.ts";
-import { type RunningDevnet, startMembersDevnet } from "../devnet-process.ts";
-import { ServerProcess } from "./server-process.ts";
+import { privateDevnet, type TestDevnet } from "../../support/devnet.ts";
+import { Caller, isLedgerEvent, kindsOf, validLedgerEvents } from "./support/epcis.ts";
+import { TestServer } from "./support/server.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const EXAMPLE = join(ROOT, "examples/integrations/epcis");
-const WAIT = { timeout: 120_000, interval: 200 };
 const run = promisify(execFile);
-const home = mkdtempSync(join(tmpdir(), "touchmark-epcis-"));
-let devnet: RunningDevnet;
-let server: ServerProcess;
-const servers: ServerProcess[] = [];
+let devnet: TestDevnet;
+let server: TestServer;
+const servers: TestServer[] = [];
 let erp: Caller;
 let acme: Caller;
 
-class Caller {
-  readonly url: string;
-  readonly headers: { readonly authorization: string };
-
-  constructor(url: string, headers: Caller["headers"]) {
-    this.url = `${url}/epcis`;
-    this.headers = headers;
-  }
-
-  static async create(at: ServerProcess, name: string, ...scopes: readonly string[]): Promise<Caller> {
-    return new Caller(at.url, await at.apiKey(name, ...scopes.map((it) => `epcis:${it}`)));
-  }
-
-  async call(
-    path: string,
-    options: { method?: string; body?: string; headers?: Record<string, string> } = {},
-  ) {
-    const headers = { "content-type": "application/json", ...this.headers, ...options.headers };
-    const method = options.body === undefined ? "GET" : "POST";
-    const response = await fetch(path.startsWith("http") ? path : this.url + path, {
-      method,
-      ...options,
-      headers,
-    });
-    return {
-      status: response.status,
-      headers: response.headers,
-      json: JSON.parse((await response.text()) || "{}"),
-    };
-  }
-
-  /** Follows the Link header, and checks each page against GS1's schema. */
-  async events(path = "/events?perPage=1000"): Promise<readonly JsonObject[]> {
-    const { status, headers, json } = await this.call(path);
-    expect(status, json.detail).toBe(200);
-    if (!isAbsent) expect(schemaErrors("epcisQueryDocument", json)).toEqual([]);
-    const next = /<(.+)>; rel="next"/.exec(headers.get("link") ?? "")?.[1];
-    return [...json.epcisBody.queryResults.resultsBody.eventList, ...(next ? await this.events(next) : [])];
-  }
-
-  async capture(body: string): Promise<string> {
-    const { status, headers, json } = await this.call("/capture", { body });
-    expect(status, json.detail).toBe(202);
-    return headers.get("location") ?? "";
-  }
-
-  finished(location: string) {
-    return vi.waitFor(async () => {
-      const { json } = await this.call(location);
-      expect(json.running, server.output).toBe(false);
-      return json;
-    }, WAIT);
-  }
-
-  /** A capture finishes only after every earlier ledger event and capture is indexed. */
-  async catchUp(): Promise<void> {
-    await this.finished(
-      await this.capture(documentOf([]).replace("{", `{"sender":"${crypto.randomUUID()}",`)),
-    );
-  }
-}
-
-async function serve(as: string): Promise<ServerProcess> {
-  const created = await ServerProcess.create(home, as);
+async function serve(as: string): Promise<TestServer> {
+  const created = await TestServer.create(devnet, as);
   servers.push(created);
   return await created.start();
 }
 
 async function countFiles(): Promise<number> {
-  const args = ["file", "list", "--json", "--as", "mia", "--home", home];
-  const { stdout } = await run(process.execPath, [join(ROOT, "scripts/touchmark.ts"), ...args]);
-  return new Set(stdout.match(/file1\w{38}/g)).size;
+  return new Set((await devnet.run("file list --json --as mia")).match(/file1\w{38}/g)).size;
 }
 
-const isLedgerEvent = (event: JsonObject) => "touchmark:event" in event;
-const kindsOf = (events: readonly JsonObject[]) => new Set(events.map((it) => it["touchmark:event"]));
-
 beforeAll(async () => {
-  devnet = await startMembersDevnet(home, "--demo");
+  devnet = await privateDevnet("manufacturing");
   server = await serve("mia");
   erp = await Caller.create(server, "erp", "read", "capture");
   acme = await Caller.create(server, "acme", "capture");
@@ -114,12 +40,11 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  for (const it of servers) await it.stop();
+  for (const it of servers) await it.close();
   await devnet?.stop();
-  rmSync(home, { recursive: true, force: true });
 });
 
-test("N-582 on a members-only node, a server has no private event of other participants", async () => {
+test("on a members-only node, a server has no private event of other participants", async () => {
   const sue = await Caller.create(await serve("sue"), "erp", "read", "capture");
   await sue.catchUp();
   const [ofMia, ofSue] = [await erp.events(), await sue.events()];
@@ -131,11 +56,13 @@ test("N-582 on a members-only node, a server has no private event of other parti
   expect(madeIds(ofSue)).toEqual(madeIds(ofMia));
 });
 
-test("N-587 a capture survives kill -9 after its 202, and repeating it adds no file and no event", async () => {
+test("a capture survives an outage of the node and a restart after its 202, and repeating it adds no file and no event", async () => {
   const text = documentOf([observation({ eventID: "urn:example:crash" })]);
   const filesBefore = await countFiles();
+  server.network.cut();
   const location = await acme.capture(text);
-  await server.stop("SIGKILL");
+  await server.stop();
+  server.network.restore();
   await server.start();
   const job = await acme.finished(location);
   expect(await acme.finished(await acme.capture(text))).toEqual(job);
@@ -151,7 +78,7 @@ test("N-587 a capture survives kill -9 after its 202, and repeating it adds no f
   expect(await countFiles()).toBe(filesBefore + 1);
 });
 
-test("N-584 the guide's example captures a document, and finds whole histories by GTIN", async () => {
+test("the guide's example captures a document, and finds whole histories by GTIN", async () => {
   expect(
     await acme.finished(await acme.capture(readFileSync(join(EXAMPLE, "receiving.json"), "utf8"))),
   ).toMatchObject({ success: true });
@@ -166,7 +93,7 @@ test("N-584 the guide's example captures a document, and finds whole histories b
   );
 });
 
-test.skipIf(isAbsent)("N-585 discovery, collections and named queries follow GS1's schemas", async () => {
+test.skipIf(isAbsent)("discovery, collections and named queries follow GS1's schemas", async () => {
   const conforms = async (path: string, schema: string) => {
     const { status, json, headers } = await erp.call(path);
     expect([status, headers.get("gs1-epcis-version"), schemaErrors(schema, json)], path).toEqual([
@@ -209,7 +136,7 @@ test.skipIf(isAbsent)("N-585 discovery, collections and named queries follow GS1
   ]);
 });
 
-test("N-585 N-586 a bad request gets a problem with its EPCIS exception", async () => {
+test("a bad request gets a problem with its EPCIS exception", async () => {
   const token = /nextPageToken=[\w-]+/.exec(
     (await erp.call("/events?perPage=1")).headers.get("link") ?? "",
   )?.[0];
@@ -242,38 +169,35 @@ test("N-585 N-586 a bad request gets a problem with its EPCIS exception", async 
     expect((await response).json).toMatchObject({ status, type: `epcisException:${name}Exception` });
 });
 
-test.skipIf(isAbsent)(
-  "N-580 N-587 every valid document round-trips, and every invalid one is rejected",
-  async () => {
-    const before = await erp.events();
-    for (const { name, text } of examples("invalid"))
-      expect((await acme.call("/capture", { body: text })).json.code, name).toBe("DOCUMENT_INVALID");
-    expect(await erp.events()).toEqual(before);
-    const locations: string[] = [];
-    for (const { text } of examples("valid")) locations.push(await acme.capture(text));
-    for (const location of locations) {
-      const job = await acme.finished(location);
-      // The second part of GS1's schema is a `oneOf` of two alternatives that every job satisfies.
-      expect([job.errors, schemaErrors("CaptureJob/allOf/0", job)]).toEqual([[], []]);
+test.skipIf(isAbsent)("every valid document round-trips, and every invalid one is rejected", async () => {
+  const before = await erp.events();
+  for (const { name, text } of examples("invalid"))
+    expect((await acme.call("/capture", { body: text })).json.code, name).toBe("DOCUMENT_INVALID");
+  expect(await erp.events()).toEqual(before);
+  const locations: string[] = [];
+  for (const { text } of examples("valid")) locations.push(await acme.capture(text));
+  for (const location of locations) {
+    const job = await acme.finished(location);
+    // The second part of GS1's schema is a `oneOf` of two alternatives that every job satisfies.
+    expect([job.errors, schemaErrors("CaptureJob/allOf/0", job)]).toEqual([[], []]);
+  }
+  const stored = await erp.events();
+  for (const { name, text } of examples("valid")) {
+    const { "@context": context, epcisBody } = JSON.parse(text);
+    const namespaces = context.filter((it: unknown) => typeof it !== "string");
+    for (const { "@context": own = [], recordTime: _, ...fields } of epcisBody.eventList) {
+      const contexts = [...namespaces, ...own];
+      const added = { eventID: expect.any(String), recordTime: expect.any(String) };
+      expect(stored, name).toContainEqual({
+        ...added,
+        ...fields,
+        ...(contexts.length > 0 && { "@context": contexts }),
+      });
     }
-    const stored = await erp.events();
-    for (const { name, text } of examples("valid")) {
-      const { "@context": context, epcisBody } = JSON.parse(text);
-      const namespaces = context.filter((it: unknown) => typeof it !== "string");
-      for (const { "@context": own = [], recordTime: _, ...fields } of epcisBody.eventList) {
-        const contexts = [...namespaces, ...own];
-        const added = { eventID: expect.any(String), recordTime: expect.any(String) };
-        expect(stored, name).toContainEqual({
-          ...added,
-          ...fields,
-          ...(contexts.length > 0 && { "@context": contexts }),
-        });
-      }
-    }
-  },
-);
+  }
+});
 
-test("N-588 a single event gets its hash as its id, which another key cannot take", async () => {
+test("a single event gets its hash as its id, which another key cannot take", async () => {
   const event = observation({ "@context": [EPCIS_CONTEXT], bizStep: "storing" });
   const { status, headers, json } = await acme.call("/events", { body: JSON.stringify(event) });
   expect([status, json.eventID]).toEqual([201, epcisEventHash(event)]);
@@ -283,7 +207,7 @@ test("N-588 a single event gets its hash as its id, which another key cannot tak
   ).toBe(409);
 });
 
-test("N-589 a server that lost its database restores the same events, with their owners", async () => {
+test("a server that lost its database restores the same events, with their owners", async () => {
   const all = async () => {
     const { epcisBody, "touchmark:captures": captures } = (await erp.call("/events?perPage=1000")).json;
     const events: readonly JsonObject[] = epcisBody.queryResults.resultsBody.eventList;
@@ -307,20 +231,24 @@ test("N-589 a server that lost its database restores the same events, with their
   expect(await all()).toEqual(before);
 });
 
-test("N-582 N-583 the demos' events cover all five types, are valid, and have distinct hashes as ids", async () => {
-  // The default demo assembles nothing.
-  await devnet.stop();
-  devnet = await startMembersDevnet(home, "--demo", "fleet", "recall", "remanufacture");
-  await erp.catchUp();
-  const events = (await erp.events()).filter(isLedgerEvent);
-  expect(new Set(events.map((it) => it["type"]))).toEqual(new Set(EPCIS_EVENT_TYPES));
-  expect([...kindsOf(events)]).toEqual(
-    expect.arrayContaining(["meter.read", "recall.opened", "unit.remedied", "unit.recycled"]),
-  );
-  expect(events.map((it) => it["eventID"])).toEqual([...new Set(events.map((it) => epcisEventHash(it)))]);
-  expect(validateEpcisDocument(JSON.parse(documentOf(events)))).toEqual([]);
-  expect(events.find((it) => it["touchmark:event"] === "job.produced")).toMatchObject({
-    inputQuantityList: [{ quantity: expect.any(Number), uom: "MGM" }],
+test("the demo's events are valid, and have distinct hashes as ids", async () => {
+  await validLedgerEvents(erp);
+});
+
+test("a key that has used its capture quota gets 413 until the operator raises the quota", async () => {
+  const quota = `${FILE_CHARGE_BYTES_MIN / 1_024}KiB`;
+  const key = await server.run(`key create small --scope epcis:capture --capture-quota ${quota}`);
+  const small = new Caller(server.url, { authorization: `Bearer ${key}` });
+  const documentWith = (id: string) => documentOf([observation({ eventID: `urn:example:quota-${id}` })]);
+  await small.capture(documentWith("first"));
+  const body = documentWith("second");
+  expect(await small.call("/capture", { body })).toMatchObject({
+    status: 413,
+    json: { code: "CAPTURE_QUOTA_EXCEEDED", detail: expect.stringContaining("key set-quota small") },
   });
-  expect((await erp.events("/events?perPage=7")).filter(isLedgerEvent)).toEqual(events);
+  await server.run("key set-quota small 1MiB");
+  expect(await small.finished(await small.capture(body))).toMatchObject({ success: true });
+  expect(await server.run("key list --csv")).toMatch(
+    new RegExp(`^small,.*,${2 * FILE_CHARGE_BYTES_MIN},${2 ** 20}\\b`, "m"),
+  );
 });

@@ -1,0 +1,41 @@
+import { test } from "vitest";
+import { sharedDevnet } from "../../support/devnet.ts";
+import { runGuide, runMarkdown } from "../../support/guides/run-page.ts";
+
+async function expectOutput(commands: readonly string[], lines: readonly string[]): Promise<void> {
+  const script = commands.map((it) => `touchmark ${it}`);
+  const page = ["```sh", ...script, "```", "```text", ...lines, "```"].join("\n");
+  await runMarkdown(await sharedDevnet(), page, "gtin");
+}
+
+test("the commands in gtin.md succeed and print the output shown", async () => {
+  await runGuide(await sharedDevnet(), "integrations/gtin.md");
+});
+
+test("a maker with a devnet prefix labels a job with its own serial numbers, and can repeat that", async () => {
+  const assign = 'gtin assign 9521234000020 --job "Pen cup" --as mia';
+  await expectOutput(
+    [
+      'design publish cup.stl --title "Pen cup" --price 0 --currency EUR --policy open --as ada',
+      'job start "Pen cup" --stock --qty 2 --as mia',
+      'job finish "Pen cup" --as mia',
+      "gtin assign 9521234000020 PEN-CUP-1 --as mia",
+      assign,
+      assign,
+      "gtin assign 9521234000037 PEN-CUP-1 --as mia  # fails",
+    ],
+    ["2 units have the GTIN.", "serials  PEN-CUP-1"],
+  );
+});
+
+test("a maker's serial number that looks like a GTIN does not resolve as one", async () => {
+  await expectOutput(
+    [
+      'job start "Desk tray" --stock --qty 1 --as max',
+      'job finish "Desk tray" --serial 9521234000020/FAKE --as max',
+      "unit show 9521234000020/FAKE  # fails",
+      "unit show 9521234000020/FAKE --maker max",
+    ],
+    ["maker … max"],
+  );
+});
