@@ -28,7 +28,7 @@ let expiredAtMs: number;
 beforeAll(async () => {
   plant = await MqttFactory.start();
   ({ factory, broker } = plant);
-  // These transactions expire while the other tests run. The last test continues from here.
+  // These transactions expire while the other tests run. A later test checks their outcome.
   for (const { code, isDelivered } of INTERRUPTED) {
     const gateway = factory.startGateway(doorConfig(code));
     await gateway.logged("subscribed to");
@@ -178,11 +178,6 @@ unit-conditions: [{ unit: ${unit}, every: 1s, observation: temp, measured: tempe
   expect(await factory.events("meter.read"), gateway.output).toMatchObject([
     { unit, totals: [{ meter: "hours", value: 2 }] },
   ]);
-
-  // The broker restarts without its sessions.
-  await broker.restart();
-  await gateway.logged("(condition DATA_GAP");
-  expect(await conditionsWith("DATA_GAP")).toHaveLength(1);
   await gateway.stop();
 });
 
@@ -198,3 +193,12 @@ test.each(INTERRUPTED)(
     expect(await conditionsWith(code)).toHaveLength(1);
   },
 );
+
+// This ends the sessions of all gateways, so it comes last.
+test("a broker that restarts without its sessions causes a reported gap", async () => {
+  const gateway = factory.startGateway(plant.configure("gap"));
+  await gateway.logged("subscribed to");
+  await broker.restart();
+  await gateway.logged("(condition DATA_GAP");
+  expect(await conditionsWith("DATA_GAP")).toHaveLength(1);
+});

@@ -1,10 +1,12 @@
 /** The gateway with a real OPC UA server and a real node in members mode. */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { MILLISECOND } from "@touchmark/client";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { MILL_USER, type Mill, startMill } from "../../../packages/gateway/test/opc-ua/mill-server.ts";
 import { claimPorts } from "../../support/ports.ts";
+import { eventually } from "./support/command.ts";
 import { Factory } from "./support/gateway.ts";
 import { guideCommand } from "./support/guide-commands.ts";
 import { TcpProxy } from "./support/tcp-proxy.ts";
@@ -113,6 +115,8 @@ test("the guide's example records steps and a warning", async () => {
   await gateway.logged("subscribed to");
   mill.set("State", "Executing");
   mill.set("SpindleTemperature", 85);
+  // The server reports no change if the state has its earlier value again at the next sample.
+  await eventually(async () => expect(await factory.run(`job show ${job} --as mia`)).toContain("RUNNING"));
   mill.set("State", "NotExecuting");
   await gateway.logged("(completed step milling");
   await gateway.logged("(condition SPINDLE_HOT");

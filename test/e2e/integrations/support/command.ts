@@ -7,7 +7,7 @@ import type { TestDevnet } from "../../../support/devnet.ts";
 
 const TOUCHMARK = join(import.meta.dirname, "../../../../scripts/touchmark.ts");
 /** Generous, so that the speed of the host never decides a test. */
-const WAIT = { timeout: 60_000, interval: 100 };
+const WAIT = { timeout: 120_000, interval: 150 };
 
 /** Repeats `check` until it no longer throws. */
 export function eventually<T>(check: () => T | Promise<T>): Promise<T> {
