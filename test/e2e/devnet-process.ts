@@ -13,11 +13,6 @@ export interface RunningDevnet {
   stop(signal?: NodeJS.Signals): Promise<unknown>;
 }
 
-/** Starts a devnet of one validator in members mode, and waits for the demo that `flags` select. */
-export function startMembersDevnet(home: string, ...flags: readonly string[]): Promise<RunningDevnet> {
-  return startDevnet(home, "--access", "members", ...flags);
-}
-
 /** Starts a devnet, and waits until it is set up. It has one validator unless `flags` say otherwise. */
 export function startDevnet(home: string, ...flags: readonly string[]): Promise<RunningDevnet> {
   return startDevnetWith(TOUCHMARK, home, flags);
