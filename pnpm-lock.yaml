@@ -446,9 +446,6 @@ importers:
       '@aas-core-works/aas-core3.0-typescript':
         specifier: 1.0.5
         version: 1.0.5
-      '@noble/curves':
-        specifier: 2.4.0
-        version: 2.4.0
       ajv:
         specifier: 8.20.0
         version: 8.20.0

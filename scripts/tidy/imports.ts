@@ -199,11 +199,12 @@ function checkPackageImport(tree: Tree, from: Importer, specifier: string): stri
   return `${from.name} must not import ${target}: it may import ${allowed}`;
 }
 
-/** These files load bundles, whose location depends on the sources (N-430), or custom modules (N-474). */
+/** These files load bundles, whose location depends on the sources, custom modules, or a guide's examples. */
 const LOADERS = [
   "scripts/bundle-cache.ts",
   "packages/client/native/module-loader.ts",
   "packages/node/src/runtime/modules-worker.ts",
+  "test/e2e/business/sdk.test.ts",
 ];
 const RELATIVE = /^\.{1,2}(?:\/|$)/;
 
