@@ -1,5 +1,5 @@
 /**
- * N-430: The bundles of a checkout. Each version of the sources has its own directory, which appears atomically
+ * The bundles of a checkout. Each version of the sources has its own directory, which appears atomically
  * and never changes. Concurrent starts therefore need no lock, and an edit does not affect a running node.
  */
 import { spawnSync } from "node:child_process";

@@ -1,5 +1,5 @@
 /**
- * N-430: Bundles the programs. Every thread loads its own copy of the code, so a node that runs from bundles
+ * Bundles the programs. Every thread loads its own copy of the code, so a node that runs from bundles
  * starts several times faster and needs 100 MB less memory than one that runs from source files.
  */
 import { globSync, writeFileSync } from "node:fs";

@@ -110,7 +110,7 @@ function manifestOf(name: Package): Manifest {
   return JSON.parse(readFileSync(join(ROOT, "packages", name, "package.json"), "utf8"));
 }
 
-/** N-430: `touchmark-node` runs from bundles. Returns the manifest with the native packages that they import. */
+/** `touchmark-node` runs from bundles. Returns the manifest with the native packages that they import. */
 async function bundleNode(manifest: Manifest): Promise<Manifest> {
   await bundle({
     programs: { "touchmark-node": "packages/node/src/main.ts" },

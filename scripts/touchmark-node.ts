@@ -1,8 +1,8 @@
-/** N-430: Runs `touchmark-node` from the bundles of this checkout. */
+/** Runs `touchmark-node` from the bundles of this checkout. */
 import { join } from "node:path";
 import { currentBundles, importBundle } from "./bundle-cache.ts";
 
 const program = join(currentBundles(), "touchmark-node.mjs");
-// N-130: `start` executes this path again, which also unloads the TypeScript loader.
+// `start` executes this path again, which also unloads the TypeScript loader.
 process.argv[1] = program;
 await importBundle(program);

@@ -1,4 +1,4 @@
-/** N-430: Runs `touchmark` from the bundles of this checkout. */
+/** Runs `touchmark` from the bundles of this checkout. */
 import { enableCompileCache } from "node:module";
 import { join } from "node:path";
 import { currentBundles, importBundle } from "./bundle-cache.ts";

@@ -53,7 +53,7 @@ async function buildPage(page: string, outDir: string, emptyOutDir: boolean): Pr
   });
 }
 
-/** N-254: one script and one style sheet, which `touchmark unit passport-page` puts into one HTML file. */
+/** One script and one style sheet, which `touchmark unit passport-page` puts into one HTML file. */
 async function buildStaticPassport(outDir: string): Promise<void> {
   const output = { codeSplitting: false, entryFileNames: "passport.js", assetFileNames: "passport[extname]" };
   const rolldownOptions = { input: join(ROOT, "src/passport/static-main.tsx"), output };

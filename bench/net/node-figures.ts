@@ -8,7 +8,7 @@ const MS_PER_SECOND = 1e3;
 /** A counter appears in the metrics only after its first event. */
 const VIEW_CHANGES = /^touchmark_replica_events_total\{kind="viewChange"\} (\d+)$/m;
 
-/** Values from a node's metrics (N-77). */
+/** Values from a node's metrics. */
 export interface NodeFigures {
   readonly cpuSeconds: number;
   /** Event loop delay since the previous scrape. */

@@ -75,7 +75,7 @@ describe("validator set changes", () => {
     expect(main.require(channelAnchors, channel).validators).toEqual(keysOf(chain));
   });
 
-  test("H-5 N-450 the relayer finds that change, even after a later block has been anchored without it", async () => {
+  test("H-5 the relayer finds that change, even after a later block has been anchored without it", async () => {
     const { main, supply, chain, channel } = setUp();
     const before = keysOf(chain);
     supply.addMember("echo");

@@ -40,7 +40,7 @@ function openChannel() {
   return { main, supply, historyOf, storedOf, inbox, metrics, vote };
 }
 
-test("N-495 statements on both chains show deposits, withdrawals, refunds and payouts, and add up", async () => {
+test("statements on both chains show deposits, withdrawals, refunds and payouts, and add up", async () => {
   const { main, supply, historyOf, storedOf, vote } = openChannel();
   supply.deliverDeposit(supply.deposit("acme", 500));
   supply.deliverWithdrawal(supply.withdraw("acme", 20));
@@ -79,14 +79,14 @@ test("N-495 statements on both chains show deposits, withdrawals, refunds and pa
   ]);
 });
 
-test("N-495 the index finds a channel by its name", async () => {
+test("the index finds a channel by its name", async () => {
   const { main, supply, storedOf } = openChannel();
   const node = await caughtUp(storedOf(main), await newSqlite());
   const { items } = await node.get("/v1/names", { query: { kind: "chan", q: "supply" } });
   expect(items).toEqual([{ id: idToText("chan", supply.id), name: "supply" }]);
 });
 
-test("N-495 the inbox shows an overdue transfer to its sender, and an expired anchor to the members", async () => {
+test("the inbox shows an overdue transfer to its sender, and an expired anchor to the members", async () => {
   const { main, supply, inbox } = openChannel();
   supply.deliverDeposit(supply.deposit("bolt", 50));
   const [deposit] = [supply.deposit("acme", 7), supply.withdraw("bolt", 3)];
@@ -104,7 +104,7 @@ test("N-495 the inbox shows an overdue transfer to its sender, and an expired an
   expect(await inbox(main)).toEqual([]);
 });
 
-test("N-495 the inbox leads the members and then the arbiter through a closure", async () => {
+test("the inbox leads the members and then the arbiter through a closure", async () => {
   const { main, supply, inbox, vote } = openChannel();
   supply.deposit("acme", 500);
   vote("acme");
@@ -126,14 +126,14 @@ test("N-495 the inbox leads the members and then the arbiter through a closure",
   expect(await inbox(main)).toEqual([]);
 });
 
-test("N-495 a proposal to add a member waits in the inbox of the members that have not voted", async () => {
+test("a proposal to add a member waits in the inbox of the members that have not voted", async () => {
   const { supply, inbox } = openChannel();
   const closesAt = Nanos.of(supply.chain.now + HOUR);
   supply.chain.run("acme", op("proposal.open", { action: supply.additionOf("cast"), closesAt }));
   expect(await inbox(supply.chain)).toEqual(["bolt proposal.vote"]);
 });
 
-test("N-496 each chain reports the anchor's age and its own pending transfers, until the channel closes", async () => {
+test("each chain reports the anchor's age and its own pending transfers, until the channel closes", async () => {
   const { main, supply, metrics, vote } = openChannel();
   supply.deliverDeposit(supply.deposit("bolt", 50));
   supply.anchor();
@@ -159,7 +159,7 @@ test("N-496 each chain reports the anchor's age and its own pending transfers, u
     expect(await metrics(chain)).toEqual({ "status CLOSED": [1], metrics_truncated: [0] });
 });
 
-test("N-496 the number of series is limited, and a proposed channel has none", async () => {
+test("the number of series is limited, and a proposed channel has none", async () => {
   const { main, supply, storedOf, metrics } = openChannel();
   main.run("cast", op("channel.register", { registration: { ...supply.registration, name: "other" } }));
   expect(await metrics(main)).toMatchObject({ anchor_age_seconds: [expect.any(Number)] });

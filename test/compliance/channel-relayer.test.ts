@@ -87,7 +87,7 @@ function stepsOf({ executed }: RelayRound): readonly string[] {
 
 const unreachable = () => Promise.reject(new ClientError("NODE_UNREACHABLE", "the node"));
 
-test("N-450 a relayer sends nothing that rests on a false proof", async () => {
+test("a relayer sends nothing that rests on a false proof", async () => {
   const { main, supply, nodes, drain, relayer } = setUp();
   await drain();
   supply.deposit("acme", 500);
@@ -101,7 +101,7 @@ test("N-450 a relayer sends nothing that rests on a false proof", async () => {
   expect(nodes.channel.sent).toEqual(["channel.anchor ok"]);
 });
 
-test("N-450 relayers that race or restart apply each transfer once, and then send nothing", async () => {
+test("relayers that race or restart apply each transfer once, and then send nothing", async () => {
   const { main, supply, chain, nodes, newRelayer } = setUp();
   supply.deliverDeposit(supply.deposit("bolt", 80));
   supply.deposit("acme", 500);
@@ -121,7 +121,7 @@ test("N-450 relayers that race or restart apply each transfer once, and then sen
   expect(nodes.main.sent.length + nodes.channel.sent.length).toBe(before);
 });
 
-test("N-450 validator set changes are anchored in groups of eight, before the proofs that need them", async () => {
+test("validator set changes are anchored in groups of eight, before the proofs that need them", async () => {
   const { main, supply, chain, plan, drain, wait, refusals } = setUp();
   for (let i = 0; i < 10; i++) main.rotateValidator("op0", `op0/key${i}`);
   supply.addMember("cast");
@@ -137,7 +137,7 @@ test("N-450 validator set changes are anchored in groups of eight, before the pr
   expect([chain.balance("acme"), supply.record.members.length, refusals()]).toEqual([500, 3, []]);
 });
 
-test("N-450 a set change waits for the next block, so that a halted chain's last state stays provable", async () => {
+test("a set change waits for the next block, so that a halted chain's last state stays provable", async () => {
   const { main, supply, chain, drain, refusals } = setUp();
   main.addValidator("op1", "op1/main");
   supply.deposit("acme", 500, { within: DAY });
@@ -158,7 +158,7 @@ test("N-450 a set change waits for the next block, so that a halted chain's last
   expect([chain.balance("acme"), refusals()]).toEqual([500, []]);
 });
 
-test("N-451 anchors follow a fixed interval, whatever happens in the channel", async () => {
+test("anchors follow a fixed interval, whatever happens in the channel", async () => {
   const { supply, chain, drain, wait } = setUp();
   expect(await drain()).toEqual(["anchor channel", "anchor main"]);
   supply.deliverDeposit(supply.deposit("acme", 500));
@@ -169,7 +169,7 @@ test("N-451 anchors follow a fixed interval, whatever happens in the channel", a
   expect(await drain()).toEqual(["anchor channel", "anchor main"]);
 });
 
-test("N-451 a relayer cancels a close request as soon as the channel makes a block", async () => {
+test("a relayer cancels a close request as soon as the channel makes a block", async () => {
   const { main, supply, chain, id, drain } = setUp();
   await drain();
   main.clock.advance(2n * DAY);
@@ -204,7 +204,7 @@ test("N-452 a refund uses one state root on a chain that makes a block between a
   expect(refusals()).toEqual([]);
 });
 
-test("N-453 a transfer to a frozen account is not sent, blocks no other, and arrives after the thaw", async () => {
+test("a transfer to a frozen account is not sent, blocks no other, and arrives after the thaw", async () => {
   const { main, supply, relayer, drain, wait, refusals } = setUp();
   for (const name of ["acme", "bolt"]) supply.deliverDeposit(supply.deposit(name, 100));
   const frozen = { currency: "EUR", account: main.id("bolt") };
@@ -222,7 +222,7 @@ test("N-453 a transfer to a frozen account is not sent, blocks no other, and arr
   expect([supply.pool(), refusals()]).toEqual([0, []]);
 });
 
-test("N-453 a delivery that the ledger keeps refusing is retried ever more slowly", async () => {
+test("a delivery that the ledger keeps refusing is retried ever more slowly", async () => {
   const { supply, nodes, relayer, drain, wait } = setUp();
   await drain();
   supply.deposit("acme", 500);
@@ -239,7 +239,7 @@ test("N-453 a delivery that the ledger keeps refusing is retried ever more slowl
   expect(attempts).toBe(5);
 });
 
-test.each<ChainName>(["main", "channel"])("N-453 a relayer outlasts an unreachable %s node", async (name) => {
+test.each<ChainName>(["main", "channel"])("a relayer outlasts an unreachable %s node", async (name) => {
   const { supply, chain, nodes, relayer, drain } = setUp();
   supply.deposit("acme", 500);
   const { proof } = nodes[name].source;
@@ -252,7 +252,7 @@ test.each<ChainName>(["main", "channel"])("N-453 a relayer outlasts an unreachab
   expect(chain.balance("acme")).toBe(500);
 });
 
-test("N-453 a node that hides a transfer behind an old outbox is reported", async () => {
+test("a node that hides a transfer behind an old outbox is reported", async () => {
   const { main, supply, id, nodes, drain, relayer } = setUp();
   await drain();
   const old = main.prove(storeKey(channelOutboxes, id));
@@ -262,7 +262,7 @@ test("N-453 a node that hides a transfer behind an old outbox is reported", asyn
   expect(problems).toEqual([{ chain: "main", message: expect.stringContaining("expected at least") }]);
 });
 
-test("N-453 the withdrawals of a halted channel are delivered, and nothing is sent to it", async () => {
+test("the withdrawals of a halted channel are delivered, and nothing is sent to it", async () => {
   const { main, supply, nodes, drain } = setUp();
   supply.deliverDeposit(supply.deposit("acme", 500));
   supply.withdraw("acme", 200, { within: DAY });
@@ -272,7 +272,7 @@ test("N-453 the withdrawals of a halted channel are delivered, and nothing is se
   expect([main.balance("acme"), nodes.channel.sent]).toEqual([START_BALANCE - 300, []]);
 });
 
-test("N-454 a relayer reports an anchored block that its own node did not make, and confirms the closure", async () => {
+test("a relayer reports an anchored block that its own node did not make, and confirms the closure", async () => {
   const { main, supply, chain, id, nodes, drain, wait } = setUp();
   supply.deliverDeposit(supply.deposit("acme", 500));
   nodes.channel.certificates.set(chain.height, chain.certificate);
@@ -286,7 +286,7 @@ test("N-454 a relayer reports an anchored block that its own node did not make, 
   expect(chain.require(channelLink, SINGLETON_KEY).isClosed).toBe(true);
 });
 
-test("N-454 a node cannot make a relayer report a fork with an unsigned certificate", async () => {
+test("a node cannot make a relayer report a fork with an unsigned certificate", async () => {
   const { main, chain, id, nodes, drain, wait, relayer } = setUp();
   await drain();
   const { height } = main.require(channelAnchors, id);
@@ -297,7 +297,7 @@ test("N-454 a node cannot make a relayer report a fork with an unsigned certific
   expect(nodes.main.sent).toEqual(["channel.anchor ok", "channel.anchor ok"]);
 });
 
-test("N-457 the claims on a closed channel's pool count each unfinished transfer once", async () => {
+test("the claims on a closed channel's pool count each unfinished transfer once", async () => {
   const { main, supply, chain, id } = setUp();
   supply.deliverDeposit(supply.deposit("acme", 500));
   chain.run("acme", op("pay.transfer", { to: chain.id("bolt"), currency: "EUR", amount: Amount.of(200) }));

@@ -155,7 +155,7 @@ test("N-460 a correctly signed request is refused if it claims another organisat
   }
 });
 
-test("N-461 a member keeps its trading roles and can arbitrate, but a main-chain registrar is none in the channel", async () => {
+test("a member keeps its trading roles and can arbitrate, but a main-chain registrar is none in the channel", async () => {
   const offices = ["standards", "certifier", "auditor"];
   expect((await requestOf("bolt")).request.participant.roles).toEqual([
     ...offices,
@@ -206,7 +206,7 @@ test("N-462 an invitation cannot make a node serve a peer that is not an anchore
   expect(await provenPeers(clientOf("bolt"), genesis, peers)).toEqual(peers.slice(0, 2));
 });
 
-test("N-463 a channel is not planned with duplicate or unreachable members, or with invalid terms", async () => {
+test("a channel is not planned with duplicate or unreachable members, or with invalid terms", async () => {
   const of = async (name: string, host?: string) => (await requestOf(name, host ? { host } : {})).request;
   const acme = await of("acme");
   const refusals: readonly (readonly [Partial<ChannelPlan>, string])[] = [
@@ -221,7 +221,7 @@ test("N-463 a channel is not planned with duplicate or unreachable members, or w
   for (const [change, message] of refusals) await expect(plan(change)).rejects.toThrow(message);
 });
 
-test("N-463 N-464 the channel opens when every founder has joined, and a repeated join signs nothing", async () => {
+test("N-464 the channel opens when every founder has joined, and a repeated join signs nothing", async () => {
   main.rotateValidator("op0", "op0/second");
   vi.setSystemTime(main.clock.nowMs);
   const { genesis } = await plan({ parameters: { windowMin: "24h" } });
@@ -275,7 +275,7 @@ test("N-464 a founder is warned of a former main-chain validator set, and can st
   expect(summaries.at(-1)?.notes?.join()).toMatch(/WARNING: .*epoch 0, and 1 of those/);
 });
 
-test("N-465 N-466 a member votes only for its own request, and a current member's new node needs no vote", async () => {
+test("a member votes only for its own request, and a current member's new node needs no vote", async () => {
   const channel = TestChannel.open(main, { members: ["acme", "bolt", "cast"] });
   const add = (name: string, it: ChannelRequest) => addChannelMember(clientOf(name, channel.chain), it);
   const { request } = await requestOf("dyna");
@@ -295,7 +295,7 @@ test("N-465 N-466 a member votes only for its own request, and a current member'
   await expect(add("acme", (await requestOf("cast")).request)).rejects.toThrow("used in the channel before");
 });
 
-test("N-466 a new node is refused if its request has the member's main-chain key, but not its key in the channel", async () => {
+test("a new node is refused if its request has the member's main-chain key, but not its key in the channel", async () => {
   const channel = TestChannel.open(main, { members: ["acme", "bolt", "cast"] });
   const { request } = await requestOf("bolt", { signer: signerNamed("a new node") });
   const participant = { ...request.participant, key: signerNamed("thief").publicKey };

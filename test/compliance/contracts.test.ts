@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { inboxesOf } from "../../packages/node/test/indexer/inboxes.ts";
 import { ContractFixture } from "../../packages/state/test/modules/contracts/contract-fixture.ts";
 
-test("N-333 the usage chart shows late and corrected usage in its own period, and no value without a reading", () => {
+test("the usage chart shows late and corrected usage in its own period, and no value without a reading", () => {
   const it = new ContractFixture();
   const id = it.started({ periods: 9 }, 2_000);
   it.usePeriod(id, 20);
@@ -20,7 +20,7 @@ test("N-333 the usage chart shows late and corrected usage in its own period, an
   expect(chart(3, 4, 5)).toEqual([10, 10, undefined]);
 });
 
-test("N-211 a customer is asked for a reading after a period without one", async () => {
+test("a customer is asked for a reading after a period without one", async () => {
   const it = new ContractFixture();
   const id = it.started();
   const actions = async () => {

@@ -20,17 +20,17 @@ function filesWith(directory: string, has: RegExp, lacks: RegExp): readonly stri
 }
 
 test.each(["=1+1", "+1", "-1+1", "@SUM(A1)", "\t=1", "\r=1", "  =cmd|' /C calc'!A0", "\uff1d1", "'=1"])(
-  "N-620 a spreadsheet reads %j as text",
+  "a spreadsheet reads %j as text",
   (value) => expect(parse(csvLines([[value, "x"]]))).toEqual([[`'${value}`, "x"]]),
 );
 
-test("N-620 numbers stay numbers, absent values are empty, and terminal escapes are removed", () => {
+test("numbers stay numbers, absent values are empty, and terminal escapes are removed", () => {
   expect(csvLines([[-5, "-12.50", 2n ** 64n, undefined, false, ["a"], "\u001b[2J"], [""]])).toBe(
     '-5,-12.50,18446744073709551616,,false,"[""a""]",\ufffd[2J\r\n""\r\n',
   );
 });
 
-test("N-620 a parser that removes one leading apostrophe recovers random text", () => {
+test("a parser that removes one leading apostrophe recovers random text", () => {
   const prng = new Prng(1);
   const alphabet = [..."\"',;\r\n\t =-+@a1é🏭"];
   const field = () =>
@@ -40,7 +40,7 @@ test("N-620 a parser that removes one leading apostrophe recovers random text", 
   expect(parsed.map((row) => row.map((it) => it.replace(/^'/, "")))).toEqual(rows);
 });
 
-test("N-621 nested fields get columns, times keep their nanoseconds, and text that looks like a time stays text", () => {
+test("nested fields get columns, times keep their nanoseconds, and text that looks like a time stays text", () => {
   const name = text(0, 32);
   const action = variant({ set: [1, { name }] });
   const { shape } = tuple({
@@ -64,14 +64,14 @@ test("N-621 nested fields get columns, times keep their nanoseconds, and text th
   ]);
 });
 
-test("N-623 a node that repeats a page cannot make an export endless", async () => {
+test("a node that repeats a page cannot make an export endless", async () => {
   const pages = eachPage(() => Promise.resolve({ items: [1], next: "same" }));
   await pages.next();
   await pages.next();
   await expect(pages.next()).rejects.toThrow("the same page twice");
 });
 
-test("N-622 every route whose response has a list returns CSV, except those that return one record or proof", () => {
+test("every route whose response has a list returns CSV, except those that return one record or proof", () => {
   expect(ROUTES_WITH_LISTS.filter((it) => !CSV_ROUTES.includes(it)).sort()).toEqual([
     "/v1/blocks/{height}",
     "/v1/proofs/events",
@@ -82,7 +82,7 @@ test("N-622 every route whose response has a list returns CSV, except those that
   ]);
 });
 
-test("N-622 the Link headers lead through every row of the JSON list", async () => {
+test("the Link headers lead through every row of the JSON list", async () => {
   const { url, loop } = await startNode();
   for (let count = 0; count < 3; count++) await loop.commit([payment(loop)]);
   for (const [path, key] of [
@@ -107,7 +107,7 @@ test("N-622 the Link headers lead through every row of the JSON list", async () 
     expect((await call(url, path)).status).toBe(400);
 });
 
-test("N-623 every command that lists or prints a table accepts --csv", () => {
+test("every command that lists or prints a table accepts --csv", () => {
   expect(commandsThatList().length).toBeGreaterThan(40);
   const accepted = csvCommandPaths();
   expect(commandsThatList().filter((it) => !accepted.includes(it))).toEqual([]);
@@ -118,7 +118,7 @@ test("N-623 every command that lists or prints a table accepts --csv", () => {
   expect(undeclared).toEqual(["commands/list-csv.ts", "tasks/order-parts.ts"]);
 });
 
-test("N-623 --table selects one table, which has a header even if it is empty", async () => {
+test("--table selects one table, which has a header even if it is empty", async () => {
   const user = await new TestUser().start();
   onTestFinished(() => user.stop());
   expect(parse((await user.run("peers", "--csv")).out)[0]).toContain("address");
@@ -131,7 +131,7 @@ test("N-623 --table selects one table, which has a header even if it is empty", 
   expect((await user.run("key", "list", "--csv", "--json")).err).toContain("cannot be combined");
 });
 
-test("N-624 every table and every paged list of the web app exports all of its rows", () => {
+test("every table and every paged list of the web app exports all of its rows", () => {
   expect(filesWith("web/src", /<table\b/, /<DownloadCsv\b/)).toEqual([]);
   expect(
     filesWith("web/src", /<(?:Paged|PagedRows|Pager)\b/, /<DownloadCsv\b|\ball(?:Rows|Designs)=/),

@@ -46,7 +46,7 @@ async function acceptedUnderAttack<T>(url: string, read: (api: Api, light: Light
   return { honest, accepted };
 }
 
-test("N-287 a node can withhold a transaction's operations or receipt, but cannot alter them", async () => {
+test("a node can withhold a transaction's operations or receipt, but cannot alter them", async () => {
   const { node, paid, height } = await startWithPayments();
   const { honest, accepted } = await acceptedUnderAttack(node.url, (api, light) =>
     readTransactionDetails(api, light, paid),
@@ -59,7 +59,7 @@ test("N-287 a node can withhold a transaction's operations or receipt, but canno
   }
 });
 
-test("N-287 a node cannot alter the hash, the time or the transactions of a final block", async () => {
+test("a node cannot alter the hash, the time or the transactions of a final block", async () => {
   const { node, paid, refused, height } = await startWithPayments();
   const { honest, accepted } = await acceptedUnderAttack(node.url, (api, light) =>
     readBlockDetails(api, light, height),
@@ -72,7 +72,7 @@ test("N-287 a node cannot alter the hash, the time or the transactions of a fina
   }
 });
 
-test("N-285, N-287 in members mode, an anonymous reader gets proven outcomes without operations or events", async () => {
+test("in members mode, an anonymous reader gets proven outcomes without operations or events", async () => {
   const { api, client, paid, refused, height } = await startWithPayments("members");
   expect((await listTransactions(api, { height })).items).toMatchObject([
     { txid: refused, status: "failed", participant: undefined, operations: [] },
@@ -87,7 +87,7 @@ test("N-285, N-287 in members mode, an anonymous reader gets proven outcomes wit
   expect(await lookUp(client, "ada")).toHaveLength(1);
 });
 
-test("N-288 a search finds heights, txids, keys, ids, id prefixes, currencies and names", async () => {
+test("a search finds heights, txids, keys, ids, id prefixes, currencies and names", async () => {
   const { node, client, paid, height } = await startWithPayments();
   const ada = idToText("acct", node.loop.builder.idOf("Ada"));
   const validator = keyOf(validatorName(0));

@@ -173,14 +173,11 @@ const CASES: readonly Case[] = [
   ["veto", "DUPLICATE", ["Otto proposal.memberVote gift @4 d", "Cy proposal.memberVote gift @4 d"]],
 ];
 
-test.each(CASES)(
-  "N-210 N-211 each inbox has exactly its own tasks in %s before %s",
-  async (story, stopAt, expected) => {
-    const lines = (await new Scene(story, stopAt).lines()).filter((it) => !it.includes("file.rekey"));
-    // An expectation may leave out a deadline that is not a round time.
-    expect(lines.map((it, at) => (it.startsWith(`${expected[at]} @`) ? expected[at] : it))).toEqual(expected);
-  },
-);
+test.each(CASES)("each inbox has exactly its own tasks in %s before %s", async (story, stopAt, expected) => {
+  const lines = (await new Scene(story, stopAt).lines()).filter((it) => !it.includes("file.rekey"));
+  // An expectation may leave out a deadline that is not a round time.
+  expect(lines.map((it, at) => (it.startsWith(`${expected[at]} @`) ? expected[at] : it))).toEqual(expected);
+});
 
 test.each<Case>([
   ["invoice-paid", "receivable.rescind", ["Otto receivable.accept part due", "Cy invoice.pay bill @61 d"]],
@@ -191,14 +188,14 @@ test.each<Case>([
   ["advance-repaid", "advance.fund", ["Max advance.fund loan"]],
   ["advance-repaid", "advance.consent", ["Max advance.consent loan @40 d"]],
   ["advance-repaid", "advance.repay", []],
-])("N-341 the inboxes have exactly the finance tasks in %s before %s", async (story, stopAt, expected) => {
+])("the inboxes have exactly the finance tasks in %s before %s", async (story, stopAt, expected) => {
   const lines = await new Scene(story, stopAt).lines();
   expect(lines.filter((it) => / (?:invoice|receivable|advance)\./.test(it))).toEqual(expected);
 });
 
 const digest = digestOf("report");
 
-test("N-211 a maker is asked to replace a failed unit, and is not asked to ship", async () => {
+test("a maker is asked to replace a failed unit, and is not asked to ship", async () => {
   const scene = new Scene("bracket-made", "job.inspect unit=b3");
   const [unit, instrument] = [scene.id("unit", "b3"), scene.id("mach", "cmm")];
   const values = [{ code: "D1", value: 1 }];
@@ -206,7 +203,7 @@ test("N-211 a maker is asked to replace a failed unit, and is not asked to ship"
   expect(await scene.lines()).toEqual(["Mia unit.replace b3 due"]);
 });
 
-test("N-211 a maker is told that a recalled seal blocks shipping", async () => {
+test("a maker is told that a recalled seal blocks shipping", async () => {
   const scene = new Scene("seal", "status=SHIPPED");
   scene.send("SealIss", { kind: "seal.suspend", seal: scene.id("seal", "s1") });
   expect((await scene.lines()).filter((it) => it.startsWith("Mia order."))).toEqual([
@@ -214,14 +211,14 @@ test("N-211 a maker is told that a recalled seal blocks shipping", async () => {
   ]);
 });
 
-test("N-211 a late order shows its final deadline, and disappears after it even if its timer has not run", async () => {
+test("a late order shows its final deadline, and disappears after it even if its timer has not run", async () => {
   const scene = new Scene("bracket-ordered");
   const after = (days: bigint) => addNanos(scene.setup.ledger.now, Duration.of(days * DAY));
   expect(await scene.lines(after(31n))).toEqual(["Mia order.make three @40 d"]);
   expect(await scene.lines(after(41n))).toEqual([]);
 });
 
-test("N-213 F-8 with four validators, a file with threshold 2 needs three of them as custodians", async () => {
+test("F-8 with four validators, a file with threshold 2 needs three of them as custodians", async () => {
   const scene = new Scene("file-attached");
   const { ledger } = scene.setup;
   const rekey = async (...custodians: readonly string[]) => {
@@ -239,7 +236,7 @@ test("N-213 F-8 with four validators, a file with threshold 2 needs three of the
   expect(await rekey("Reg", "Reg2", "Std")).toEqual(["Ada file.rekey plan"]);
 });
 
-test("N-214 an inbox with too many items keeps the earliest deadlines and says that it is incomplete", async () => {
+test("an inbox with too many items keeps the earliest deadlines and says that it is incomplete", async () => {
   const scene = new Scene("licence-withheld", "rfq.publish");
   const { ledger } = scene.setup;
   const [releaser, first] = [ledger.id("Mia"), addNanos(ledger.now, DAY)];
@@ -257,7 +254,7 @@ test("N-214 an inbox with too many items keeps the earliest deadlines and says t
   expect([items.length, items[0]?.deadline, isComplete]).toEqual([INBOX_ITEMS_MAX, first, false]);
 });
 
-test("N-212 the client rejects an item whose record is not an id", () => {
+test("the client rejects an item whose record is not an id", () => {
   const item = { action: "order.ship", name: undefined, deadline: undefined, otherwise: "Nothing." };
   const isRejected = (record: string) =>
     isRejection(validate(inboxResponse, { items: [{ ...item, record }], isComplete: true }));

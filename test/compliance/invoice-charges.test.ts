@@ -30,7 +30,7 @@ test.each([
     ["Penalty for late delivery", "Price reduction by ruling or agreement"],
   ],
 ])(
-  "N-625 an order that settles %s is invoiced for what the buyer loses",
+  "an order that settles %s is invoiced for what the buyer loses",
   async (_, voided, buyerBps, delay, reasons) => {
     const fixture = new FinanceFixture();
     const [before = 0] = fixture.free("Cy");
@@ -58,7 +58,7 @@ test.each([
   },
 );
 
-test("N-625 with payment terms, the totals of the order and its invoice add up to the price of the goods", async () => {
+test("with payment terms, the totals of the order and its invoice add up to the price of the goods", async () => {
   const fixture = new FinanceFixture();
   const { invoice } = fixture.invoiced(NET_60);
   const { order } = fixture.invoice(invoice);
@@ -71,7 +71,7 @@ test("N-625 with payment terms, the totals of the order and its invoice add up t
   expect(escrow.total + credit.total).toBe(qty * unitPrice);
 });
 
-test("N-625 a buyer of the whole invoice is its payee, and a buyer of a part is not", async () => {
+test("a buyer of the whole invoice is its payee, and a buyer of a part is not", async () => {
   const fixture = new FinanceFixture();
   const [whole, split] = [fixture.invoiced(), fixture.invoiced()];
   fixture.passed(whole.receivable, "Mia", "Cert", { price: 1_000 });
@@ -85,7 +85,7 @@ test("N-625 a buyer of the whole invoice is its payee, and a buyer of a part is 
   });
 });
 
-test("N-625 payments before and after a default count as paid, and interest does not", async () => {
+test("payments before and after a default count as paid, and interest does not", async () => {
   const fixture = new FinanceFixture();
   const { invoice } = fixture.invoiced();
   const paid = async () => (await readInvoiceCharge(readerOf(fixture), invoice)).paid;

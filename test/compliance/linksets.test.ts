@@ -35,11 +35,11 @@ test.each([
   [{ linkType: "https://gs1.org/voc/pip", acceptLanguage: "en;q=0.1, de-AT" }, "german"],
   [{ linkType: "https://ref.gs1.org/voc/pip", acceptLanguage: "de-CH, de;q=0.9" }, "swiss"],
   [{ linkType: "gs1:recipeInfo" }, undefined],
-])("N-597 the request %j selects the link %s", (request, title) => {
+])("the request %j selects the link %s", (request, title) => {
   expect(chooseLink(CONTEXTS, { ...ANY, ...request })?.title).toBe(title);
 });
 
-test("N-597 a request gets the linkset only if it prefers it", () => {
+test("a request gets the linkset only if it prefers it", () => {
   const requests = [
     { linkType: "linkset" },
     { linkType: "all" },
@@ -50,7 +50,7 @@ test("N-597 a request gets the linkset only if it prefers it", () => {
   expect(requests.map((it) => wantsLinkset({ ...ANY, ...it }))).toEqual([true, true, true, false, false]);
 });
 
-test.runIf(hasPassportSchemas())("N-597 a linkset validates against GS1's schema", () => {
+test.runIf(hasPassportSchemas())("a linkset validates against GS1's schema", () => {
   expect(schemaErrors("linkset", readOutside("digital-link/invalid-gs1-example.json"))).not.toEqual([]);
   expect(schemaErrors("linkset", linksetJson(CONTEXTS))).toEqual([]);
   const defaultLink = [{ href: "https://brand.example/page", title: "page" }];

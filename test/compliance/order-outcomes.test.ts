@@ -74,31 +74,28 @@ const ENDINGS: readonly (readonly [name: string, outcome: string, play: (it: Ord
     ["a withdrawal", "withdrawn", (it) => cancelledBy(it, "Cy", "order.withdraw")],
   ];
 
-test.each(ENDINGS)(
-  "A-12 N-221 after %s, the payouts equal the changes in the balances",
-  (_, expected, play) => {
-    const fixture = new OrderFixture();
-    const before = fixture.free(...NAMES);
-    const id = play(fixture);
-    const { view } = fixture.ledger;
-    const order = fixture.order(id);
-    const outcome = must(view.get(orderOutcomes, id), "an outcome");
-    expect(outcome.kind === "settled" ? outcome.kind : outcome.reason).toBe(expected);
-    const payouts = actualPayouts(view, order, outcome).filter((it) => !it.isInvoiced);
-    const sum = (items: typeof payouts) => items.reduce((total, it) => total + it.amount, 0);
-    const fee = sum(payouts.filter((it) => it.purpose === "arbiter's fee"));
-    const buyersFee = outcome.kind === "settled" ? (fee * outcome.feeOnBuyerBps) / 10_000 : 0;
-    const paidIn: Readonly<Record<string, number>> = {
-      Cy: escrowTotal(order.terms) + buyersFee,
-      Mia: fee - buyersFee + sum(payouts.filter((it) => it.purpose === "forfeited bond")),
-    };
-    const shown = NAMES.map((name) => {
-      const own = payouts.filter(({ payee = fixture.ledger.id("Fund") }) =>
-        equalBytes(payee, fixture.ledger.id(name)),
-      );
-      return sum(own) - (paidIn[name] ?? 0);
-    });
-    expect(shown).toEqual(fixture.free(...NAMES).map((it, at) => it - (before[at] ?? 0)));
-    fixture.expectInvariants();
-  },
-);
+test.each(ENDINGS)("A-12 after %s, the payouts equal the changes in the balances", (_, expected, play) => {
+  const fixture = new OrderFixture();
+  const before = fixture.free(...NAMES);
+  const id = play(fixture);
+  const { view } = fixture.ledger;
+  const order = fixture.order(id);
+  const outcome = must(view.get(orderOutcomes, id), "an outcome");
+  expect(outcome.kind === "settled" ? outcome.kind : outcome.reason).toBe(expected);
+  const payouts = actualPayouts(view, order, outcome).filter((it) => !it.isInvoiced);
+  const sum = (items: typeof payouts) => items.reduce((total, it) => total + it.amount, 0);
+  const fee = sum(payouts.filter((it) => it.purpose === "arbiter's fee"));
+  const buyersFee = outcome.kind === "settled" ? (fee * outcome.feeOnBuyerBps) / 10_000 : 0;
+  const paidIn: Readonly<Record<string, number>> = {
+    Cy: escrowTotal(order.terms) + buyersFee,
+    Mia: fee - buyersFee + sum(payouts.filter((it) => it.purpose === "forfeited bond")),
+  };
+  const shown = NAMES.map((name) => {
+    const own = payouts.filter(({ payee = fixture.ledger.id("Fund") }) =>
+      equalBytes(payee, fixture.ledger.id(name)),
+    );
+    return sum(own) - (paidIn[name] ?? 0);
+  });
+  expect(shown).toEqual(fixture.free(...NAMES).map((it, at) => it - (before[at] ?? 0)));
+  fixture.expectInvariants();
+});

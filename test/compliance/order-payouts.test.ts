@@ -32,7 +32,7 @@ test.each([
   [1, 437],
   [3, 4_999],
   [7, 1_033],
-])("N-221 the planned payouts for %i units at %i are what every party receives", (qty, price) => {
+])("the planned payouts for %i units at %i are what every party receives", (qty, price) => {
   const fixture = new OrderFixture();
   fixture.plantVersion(fixture.version, "Ben", [{ version: fixture.version, amount: 349 }], {
     authors: [
@@ -53,7 +53,7 @@ test.each([
   [1, 2_500, 3_333, 5_001],
   [3, 0, 0, 10_000],
 ])(
-  "N-221 the payouts shown for a ruling that voids %i units are what every party receives",
+  "the payouts shown for a ruling that voids %i units are what every party receives",
   (voided, buyerBps, feeOnBuyerBps, bondBps) => {
     const fixture = new OrderFixture();
     const order = fixture.disputed({ lines: freight(fixture) });
@@ -81,7 +81,7 @@ test.each([
   },
 );
 
-test("N-221 a late order that settles before shipping refunds the penalty and the unpaid freight", () => {
+test("a late order that settles before shipping refunds the penalty and the unpaid freight", () => {
   const fixture = new OrderFixture();
   const order = fixture.ready({ lines: freight(fixture) });
   const proposal = { kind: "settle", ruling: PAY_IN_FULL } as const;

@@ -85,7 +85,7 @@ beforeAll(async () => {
 });
 
 describe("a credential", () => {
-  test("N-601 N-599 states the proven GTIN, maker and inspection, and nothing that the ledger lacks", () => {
+  test("N-601 states the proven GTIN, maker and inspection, and nothing that the ledger lacks", () => {
     const { product, conformityClaim, materialsProvenance } = payloadOf(sound).credentialSubject;
     expect(product).toMatchObject({
       id: `${BASE_URL}/01/${GTIN}/21/A%2F1`,
@@ -215,14 +215,14 @@ describe("a nameplate", () => {
     return elements.find((it: Untyped) => it.idShort === idShort);
   }
 
-  test("N-607 aas-core finds no error, even for text that XML cannot hold", async () => {
+  test("aas-core finds no error, even for text that XML cannot hold", async () => {
     const environment = await nameplateOf(units.sound, `\u0000\ud800${"😀".repeat(600)}`);
     expect(aasErrors(JSON.stringify(environment))).toEqual([]);
     named(environment.submodels[0].submodelElements, "DateOfManufacture").value = "yesterday";
     expect(aasErrors(JSON.stringify(environment))).not.toEqual([]);
   });
 
-  test("N-602 N-607 of a recalled unit has a warning", async () => {
+  test("N-602 of a recalled unit has a warning", async () => {
     const environment = await nameplateOf(units.recalled);
     expect(aasErrors(JSON.stringify(environment))).toEqual([]);
     const [{ description, submodelElements }] = environment.submodels;
@@ -231,7 +231,7 @@ describe("a nameplate", () => {
     expect(named(value, "Authenticity").value).toBe("recalled");
   });
 
-  test.runIf(hasSchemas)("N-607 has the template's mandatory elements, types and semantic ids", async () => {
+  test.runIf(hasSchemas)("has the template's mandatory elements, types and semantic ids", async () => {
     const file = "passport/aas/IDTA 02006-3-0-1_Template_Digital Nameplate.json";
     const [template] = readOutside(file).submodels;
     const shapeOf = ({ modelType, valueType, semanticId }: Untyped) => ({ modelType, valueType, semanticId });

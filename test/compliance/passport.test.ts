@@ -63,7 +63,7 @@ function challenged(seal: Id<"seal">): AuthenticitySubject {
   return { seal, challenge: { kind: "executed", height: fixture.ledger.engine.height } };
 }
 
-test("N-251 a passport has every inspection with its tolerances, its parts, and no private field", async () => {
+test("a passport has every inspection with its tolerances, its parts, and no private field", async () => {
   const [{ unit }, screw] = [fixture.sealed(), fixture.liveUnit()];
   fixture.install(screw, unit);
   fixture.mustSend("Mia", fixture.inspectOp(unit, 106));
@@ -81,7 +81,7 @@ test("N-251 a passport has every inspection with its tolerances, its parts, and 
   expect(timeline.at(-1)).toMatchObject({ kind: "unit.accepted", fields: undefined });
 });
 
-test("N-320 a passport proves the label, the warranty and the recycled content, or shows no product", async () => {
+test("a passport proves the label, the warranty and the recycled content, or shows no product", async () => {
   plantRole(fixture.ledger, "Mia", "supplier");
   const [mia, arbiter, backupArbiter] = ["Mia", "Arb", "Backup"].map((it) => fixture.ledger.id(it));
   const recycle = {
@@ -136,7 +136,7 @@ test("N-320 a passport proves the label, the warranty and the recycled content, 
     expect((await readPassport(failingOn(space), { unit })).product).toBeUndefined();
 });
 
-test("N-251 a passport follows a lot to its supplier, and shows failed and revoked certificates", async () => {
+test("a passport follows a lot to its supplier, and shows failed and revoked certificates", async () => {
   const barrel = fixture.register(100);
   const split = fixture.send("Sue", { kind: "lot.split", lot: barrel, quantities: [quantity(50)] });
   const lot = idIn(split, "lot.split", "lot", "part");
@@ -162,7 +162,7 @@ test("N-251 a passport follows a lot to its supplier, and shows failed and revok
   expect((await readPassport(failingOn(certificates), { unit })).product).toBeUndefined();
 });
 
-test("N-251 one unproven detail makes a genuine unit unverified, but does not hide a clone", async () => {
+test("one unproven detail makes a genuine unit unverified, but does not hide a clone", async () => {
   const sealed = fixture.sealed();
   const resultOf = async () => {
     const early: string[] = [];
@@ -175,14 +175,14 @@ test("N-251 one unproven detail makes a genuine unit unverified, but does not hi
   expect(await resultOf()).toEqual(["suspected clone", "suspected clone", undefined]);
 });
 
-test("N-251 an unknown id is not found, which is no fault of the node", async () => {
+test("an unknown id is not found, which is no fault of the node", async () => {
   expect(await readPassport(source, { unit: toId("unit", new Uint8Array(20)) })).toMatchObject({
     authenticity: { reasons: [{ code: "NOT_FOUND" }] },
     failure: undefined,
   });
 });
 
-test("N-252 only a recent challenge that is in the digital thread shows presence", async () => {
+test("only a recent challenge that is in the digital thread shows presence", async () => {
   const sealed = fixture.sealed();
   const outcome = async (of: AuthenticitySubject, from = source) => {
     const { result, isPresent } = (await readPassport(from, of)).authenticity;
@@ -198,7 +198,7 @@ test("N-252 only a recent challenge that is in the digital thread shows presence
   expect(await outcome(subject, { ...source, read })).toEqual(["genuine", false]);
 });
 
-test("N-252 a seal's entry from before the challenge cannot hide the clone that it revealed", async () => {
+test("a seal's entry from before the challenge cannot hide the clone that it revealed", async () => {
   const sealed = fixture.sealed();
   const before = await source.read(publicSeals, sealed.seal);
   fixture.clone(sealed);

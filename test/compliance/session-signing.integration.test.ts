@@ -58,7 +58,7 @@ function preferring(signer: AsyncSigner, seen: StepToSign[] = []): Partial<Workf
   return { review };
 }
 
-test("N-260 N-261 a non-extractable session key signs within its limit, and a larger payment is reviewed again", async () => {
+test("a non-extractable session key signs within its limit, and a larger payment is reviewed again", async () => {
   const { node, newSession, pay } = await start();
   const { key, signer, state } = await newSession();
   await expect(crypto.subtle.exportKey("pkcs8", key.privateKey)).rejects.toThrow();
@@ -75,7 +75,7 @@ test("N-260 N-261 a non-extractable session key signs within its limit, and a la
   });
 });
 
-test("N-260 a step that is cancelled in review is not signed and leaves no unfinished run", async () => {
+test("a step that is cancelled in review is not signed and leaves no unfinished run", async () => {
   const { node, pay } = await start();
   const before = node.balance;
   await expect(pay(5, { review: () => Promise.reject(CANCELLED) })).rejects.toBe(CANCELLED);
@@ -84,7 +84,7 @@ test("N-260 a step that is cancelled in review is not signed and leaves no unfin
   await pay(5, { idempotencyKey: "invoice" });
 });
 
-test("N-240 N-260 a run that is resumed under a new session repeats no step", async () => {
+test("a run that is resumed under a new session repeats no step", async () => {
   const { node, connect, newSession } = await start();
   const before = node.balance;
   const payTwice = (signer: AsyncSigner, second: () => Promise<number>) =>
@@ -99,7 +99,7 @@ test("N-240 N-260 a run that is resumed under a new session repeats no step", as
   expect(node.balance).toBe(before + 11);
 });
 
-test("N-262 the daily scope covers no step that needs the participant's key, and nothing once it is revoked", async () => {
+test("the daily scope covers no step that needs the participant's key, and nothing once it is revoked", async () => {
   const { node, connect, newSession } = await start();
   const { session, state } = await newSession();
   expect(sessionCovers(await state(), [node.transfer(1)])).toBe(true);

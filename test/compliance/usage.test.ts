@@ -11,7 +11,7 @@ import { expect, test, vi } from "vitest";
 import { hours, installOp, MeterFixture } from "../../packages/state/test/modules/meters/meter-fixture.ts";
 import { signerOf } from "../../packages/state/test/support/parties.ts";
 
-test("N-302 a node cannot lower a part's hours by pairing its record with a unit entry from before the installation", async () => {
+test("a node cannot lower a part's hours by pairing its record with a unit entry from before the installation", async () => {
   const it = new MeterFixture();
   const [engine, fan] = [it.engine(), it.make(it.fans)];
   it.certify(fan, 90);
@@ -44,7 +44,7 @@ test("N-303 the ledger accepts a reading that was signed offline and carried as 
   expect(() => parseReadings(`${line}\n{}`)).toThrow("line 2");
 });
 
-test("N-304 a removal needs confirmation only if the assembly has no recent reading", async () => {
+test("a removal needs confirmation only if the assembly has no recent reading", async () => {
   const it = new MeterFixture();
   const engine = it.engine();
   const fan = it.fanIn(engine);

@@ -45,7 +45,7 @@ function crash(): never {
   throw CRASH;
 }
 
-test("N-240 a resumed run keeps its secrets and repeats no step, and a finished one starts again", async () => {
+test("a resumed run keeps its secrets and repeats no step, and a finished one starts again", async () => {
   const { node, connect } = await start();
   const before = node.balance;
   const titles: string[] = [];
@@ -58,7 +58,7 @@ test("N-240 a resumed run keeps its secrets and repeats no step, and a finished 
   expect([titles[1] === titles[0], titles[2] === titles[0]]).toEqual([true, false]);
 });
 
-test("N-240 an attempt that fails before its first step does not forget the steps of an earlier one", async () => {
+test("an attempt that fails before its first step does not forget the steps of an earlier one", async () => {
   const { node, connect } = await start();
   const before = node.balance;
   await expect(payTwice(connect(), node, crash)).rejects.toBe(CRASH);
@@ -67,7 +67,7 @@ test("N-240 an attempt that fails before its first step does not forget the step
   expect(node.balance).toBe(before + 11);
 });
 
-test("N-240 an idempotency key executes once, fits no other request and adopts no unfinished run", async () => {
+test("an idempotency key executes once, fits no other request and adopts no unfinished run", async () => {
   const { node, connect } = await start();
   const before = node.balance;
   const pay = (amount: number) =>
@@ -82,7 +82,7 @@ test("N-240 an idempotency key executes once, fits no other request and adopts n
   expect(node.balance).toBe(before + 6);
 });
 
-test("N-242 N-244 a refusal has its details, and the next signature needs a new confirmation", async () => {
+test("a refusal has its details, and the next signature needs a new confirmation", async () => {
   const { node, connect } = await start();
   const before = node.balance;
   const refusal = await payTwice(connect(), node, () => Amount.max).catch((error: unknown) => error);
@@ -97,7 +97,7 @@ test("N-242 N-244 a refusal has its details, and the next signature needs a new 
   expect(node.balance).toBe(before + 1);
 });
 
-test("N-241 N-243 under every attack, a workflow pays the named participant once and returns the true id", async () => {
+test("under every attack, a workflow pays the named participant once and returns the true id", async () => {
   const { node, connect } = await start();
   const proxy = await ByzantineProxy.start(node.api.url);
   onTestFinished(() => proxy.stop());

@@ -40,7 +40,7 @@ function checkout() {
 
 const bundleIn = (directory: string) => readFileSync(join(directory, "bundle"), "utf8");
 
-test("N-430 an edit that keeps the size and modification time gets new bundles, and the old ones stay", () => {
+test("an edit that keeps the size and modification time gets new bundles, and the old ones stay", () => {
   const { root, write } = checkout();
   const first = currentBundles(root);
   expect(currentBundles(root)).toBe(first);
@@ -50,14 +50,14 @@ test("N-430 an edit that keeps the size and modification time gets new bundles, 
   expect([bundleIn(currentBundles(root)), bundleIn(first)]).toEqual(["two", "one"]);
 });
 
-test("N-430 a failed build reports the bundler's error and leaves nothing to run", () => {
+test("a failed build reports the bundler's error and leaves nothing to run", () => {
   const { root, write } = checkout();
   write(SOURCE, "bad");
   expect(() => currentBundles(root)).toThrow("unexpected token");
   expect(readdirSync(join(root, "node_modules/.cache/bundles"))).toEqual([]);
 });
 
-test("N-430 a start succeeds if a concurrent build finishes first", () => {
+test("a start succeeds if a concurrent build finishes first", () => {
   const { root, write } = checkout();
   const directory = currentBundles(root);
   rmSync(directory, { recursive: true });
@@ -66,7 +66,7 @@ test("N-430 a start succeeds if a concurrent build finishes first", () => {
   expect(readdirSync(dirname(directory))).toHaveLength(1);
 });
 
-test("N-430 old bundles are removed unless a running process uses them", () => {
+test("old bundles are removed unless a running process uses them", () => {
   const { root, write } = checkout();
   const used = currentBundles(root);
   write(SOURCE, "two");

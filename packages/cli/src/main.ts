@@ -9,5 +9,5 @@ enableCompileCache(join(homedir(), ".cache/touchmark"));
 const { runCliMain } = await import("./process.ts");
 
 const scriptPath = realpathSync(process.argv[1] ?? "");
-// N-94: found relative to this file, with the same extension (.ts in a clone, .js when packaged).
+// Found relative to this file, with the same extension (.ts in a clone, .js when packaged).
 await runCliMain(join(dirname(scriptPath), `../../node/src/main${extname(scriptPath)}`));

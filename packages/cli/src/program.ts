@@ -157,7 +157,7 @@ function channelSessionOf(argv: readonly string[], io: Io): Session | undefined 
   }
 }
 
-/** Runs one command and returns its exit code (N-91). `argv` excludes the binary's name. */
+/** Runs one command and returns its exit code. `argv` excludes the binary's name. */
 export async function run(argv: readonly string[], io: Io): Promise<number> {
   let exit: number = EXIT.ok;
   // Capture commander's errors, to print them in the same format as all others.

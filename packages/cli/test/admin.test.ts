@@ -31,7 +31,7 @@ async function serveAdminSocket(respond: (body: string) => object): Promise<stri
 
 const admin = (...argv: readonly string[]) => user.run("admin", ...argv, "--home", user.directory);
 
-test("N-101 each admin command sends one request to the socket in the node's home", async () => {
+test("each admin command sends one request to the socket in the node's home", async () => {
   const requests = await serveAdminSocket(() => ({ result: { ok: true, message: "done" } }));
   const key = "ab".repeat(32);
   const commands = [
@@ -57,7 +57,7 @@ test("N-101 each admin command sends one request to the socket in the node's hom
   );
 });
 
-test("N-101 a failed command and a stopped node are reported with distinct exit codes", async () => {
+test("a failed command and a stopped node are reported with distinct exit codes", async () => {
   expect(await admin("stop")).toMatchObject({ code: EXIT.unreachable });
   await serveAdminSocket((body) =>
     body.includes("unban")

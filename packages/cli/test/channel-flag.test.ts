@@ -56,7 +56,7 @@ beforeAll(async () => {
 
 afterAll(() => user.stop());
 
-test("N-468 TOUCHMARK_CHANNEL selects the channel's node, and an error says how to start it", async () => {
+test("TOUCHMARK_CHANNEL selects the channel's node, and an error says how to start it", async () => {
   const env = { TOUCHMARK_CHANNEL: "supply", TOUCHMARK_API_KEY: "not sent, and so not checked" };
   for (const command of ["status", "admin stop"]) {
     const { code, err } = await user.runIn({ env }, ...command.split(" "));
@@ -67,13 +67,13 @@ test("N-468 TOUCHMARK_CHANNEL selects the channel's node, and an error says how 
   expect((await user.runIn({ env: { TOUCHMARK_CHANNEL: "unknown" } }, "key", "list")).code).toBe(EXIT.ok);
 });
 
-test("N-468 genesis show reads a saved channel's genesis", async () => {
+test("genesis show reads a saved channel's genesis", async () => {
   const { out } = await user.run("genesis", "show", "--channel", "supply");
   expect(out).toContain(`Complete. Chain id: ${channel.chainId}`);
   expect(out).toContain(`of ${channelGenesisOf(channel.json)?.mainChainId}`);
 });
 
-test("N-468 a suggested command gets --channel, unless it names its channel or uses no chain", () => {
+test("a suggested command gets --channel, unless it names its channel or uses no chain", () => {
   const commands = [
     "inbox",
     "validator request KEY > request.json",
@@ -90,7 +90,7 @@ test("N-468 a suggested command gets --channel, unless it names its channel or u
   ]);
 });
 
-test("N-468 a channel command refuses another --channel, but ignores TOUCHMARK_CHANNEL", async () => {
+test("a channel command refuses another --channel, but ignores TOUCHMARK_CHANNEL", async () => {
   const deposit = ["channel", "deposit", "two", "5", "EUR"];
   const { code, err } = await user.run(...deposit, "--channel", "supply");
   expect(code).toBe(EXIT.usage);
@@ -108,14 +108,14 @@ test.each([
     new InputError("no role", "Choose another key with --as, or ask a registrar.", "ROLE_MISSING"),
     "`touchmark proposal open grant-role NAME registrar --channel supply`",
   ],
-])("N-468 the advice for an error in a channel applies to that channel (%#)", async (error, advice) => {
+])("the advice for an error in a channel applies to that channel (%#)", async (error, advice) => {
   const rethrow = rethrowInChannel({ channel: "supply", channels: new Channels(home) });
   await expect(Promise.reject(error).catch(rethrow)).rejects.toMatchObject({
     advice: expect.stringContaining(advice),
   });
 });
 
-test("N-468 a saved channel is refused with another main network", async () => {
+test("a saved channel is refused with another main network", async () => {
   new Networks(home).put("other", { nodes: [CHANNEL_URL], genesis: objectOf(otherMain.json) });
   const { code, err } = await user.run("inbox", "--channel", "supply");
   expect(code).toBe(EXIT.usage);

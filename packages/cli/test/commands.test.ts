@@ -19,8 +19,8 @@ afterEach(() => user.stop());
 const PLAIN = "--insecure-plain-keys";
 const PAY = ["op", "pay", "transfer", "--to", ACCOUNT, "--currency", "EUR", "--amount", "5"] as const;
 
-describe("N-93 keys", () => {
-  test("N-93 a key can be created, listed, shown, exported and imported", async () => {
+describe("keys", () => {
+  test("a key can be created, listed, shown, exported and imported", async () => {
     expect((await user.run("key", "list")).out).toContain("touchmark key new");
     const created = await user.run("key", "new", "mine", PLAIN);
     expect(created).toMatchObject({ code: EXIT.ok, err: "" });
@@ -36,7 +36,7 @@ describe("N-93 keys", () => {
     expect((await user.run("key", "show", "mine")).out).toContain(listed[0].publicKey);
   });
 
-  test("N-93 a new passphrase is prompted twice, and can later come from a file or the environment", async () => {
+  test("a new passphrase is prompted twice, and can later come from a file or the environment", async () => {
     const typedTwice = { typed: ["correct horse", "correct horse"] };
     expect((await user.runIn(typedTwice, "key", "new", "a")).code).toBe(EXIT.ok);
     expect(user.questions).toHaveLength(2);
@@ -54,7 +54,7 @@ describe("N-93 keys", () => {
     expect(byEnv.out).toBe(byFile.out);
   });
 
-  test("N-93 a mismatched, missing, empty or wrong passphrase fails and writes no key", async () => {
+  test("a mismatched, missing, empty or wrong passphrase fails and writes no key", async () => {
     expect((await user.runIn({ typed: ["a", "b"] }, "key", "new", "k")).err).toContain("PASSPHRASE_MISMATCH");
     expect(await user.run("key", "new", "k")).toMatchObject({ code: EXIT.key });
     expect(await user.runIn({ typed: [""] }, "key", "new", "k")).toMatchObject({ code: EXIT.usage });
@@ -65,7 +65,7 @@ describe("N-93 keys", () => {
     });
   });
 
-  test("N-93 overwriting a key, path traversal and loose permissions are rejected", async () => {
+  test("overwriting a key, path traversal and loose permissions are rejected", async () => {
     await user.run("key", "new", "mine", PLAIN);
     const before = readFileSync(join(user.directory, ".touchmark/keys/mine.json"), "utf8");
     expect(await user.run("key", "new", "mine", PLAIN)).toMatchObject({ code: EXIT.key });
@@ -95,8 +95,8 @@ test("N-66 validator replace uses a node's key file", async () => {
   ]);
 });
 
-describe("N-92 operations and transactions", () => {
-  test("N-92 an operation is signed, submitted and can be looked up", async () => {
+describe("operations and transactions", () => {
+  test("an operation is signed, submitted and can be looked up", async () => {
     await user.run("key", "new", "mine", PLAIN);
     const paid = await user.run(...PAY, "--json");
     expect(paid).toMatchObject({ code: EXIT.ok, err: "" });
@@ -110,7 +110,7 @@ describe("N-92 operations and transactions", () => {
     expect((await user.run("pay", "balance", ACCOUNT)).out).toContain("0.11");
   });
 
-  test("N-92 a transaction signed offline can be decoded, and sending it twice executes it once", async () => {
+  test("a transaction signed offline can be decoded, and sending it twice executes it once", async () => {
     await user.run("key", "new", "mine", PLAIN);
     const ops = JSON.stringify({ kind: "pay.transfer", to: ACCOUNT, currency: "EUR", amount: 9 });
     const signed = await user.runIn({ input: ops }, "tx", "sign", "-", "--chain", "story-0011223344556677");
@@ -125,7 +125,7 @@ describe("N-92 operations and transactions", () => {
     expect((await user.runIn({ input: dry.out }, "tx", "decode", "-")).out).toContain("isSigned");
   });
 
-  test("N-92 every operation has a command and appears in op list", async () => {
+  test("every operation has a command and appears in op list", async () => {
     const listed = (await user.run("op", "list")).out;
     const op = subcommand(parser(), "op");
     for (const { name, fields } of operationTexts()) {
@@ -158,13 +158,13 @@ describe("N-92 operations and transactions", () => {
     ["an invalid height", ["block", "first"], "invalid height"],
     ["an invalid timeout", ["--timeout", "soon", "status"], "--timeout"],
     ["an invalid node URL", ["--node", "localhost", "status"], "http://"],
-  ])("N-91 %s is a usage error with a hint", async (_, argv, hint) => {
+  ])("%s is a usage error with a hint", async (_, argv, hint) => {
     await user.run("key", "new", "mine", PLAIN);
     const { code, err } = await user.run(...argv);
     expect({ code, hint: err.includes(hint) ? hint : err }).toEqual({ code: EXIT.usage, hint });
   });
 
-  test("N-92 --as is required unless there is exactly one key", async () => {
+  test("--as is required unless there is exactly one key", async () => {
     expect((await user.run(...PAY)).err).toContain("touchmark key new");
     await user.run("key", "new", "a", PLAIN);
     await user.run("key", "new", "b", PLAIN);
@@ -173,7 +173,7 @@ describe("N-92 operations and transactions", () => {
   });
 });
 
-describe("N-90 queries", () => {
+describe("queries", () => {
   test.each<[readonly string[], string]>([
     [["status"], "story-0011223344556677"],
     [["block"], "No blocks yet"],
@@ -183,7 +183,7 @@ describe("N-90 queries", () => {
     [["peers"], "role"],
     [["clocks"], "-42"],
     [["pay", "balance", ACCOUNT], "No balances"],
-  ])("N-90 %j prints readable output", async (argv, expected) => {
+  ])("%j prints readable output", async (argv, expected) => {
     const { code, out, err } = await user.run(...argv);
     expect({ code, err, out: out.includes(expected) ? expected : out }).toEqual({
       code: EXIT.ok,
@@ -192,7 +192,7 @@ describe("N-90 queries", () => {
     });
   });
 
-  test("N-90 --json prints one complete object per line", async () => {
+  test("--json prints one complete object per line", async () => {
     const [status, peer] = [await user.run("status", "--json"), await user.run("peers", "--json")];
     expect(JSON.parse(status.out)).toMatchObject({ peers: 3, validators: 4 });
     const [first = "", ban = ""] = peer.out.split("\n");
@@ -200,7 +200,7 @@ describe("N-90 queries", () => {
     expect(JSON.parse(ban)).toMatchObject({ target: "192.0.2.7", reason: "HANDSHAKE" });
   });
 
-  test("N-90 control characters from a node never reach the terminal", async () => {
+  test("control characters from a node never reach the terminal", async () => {
     const { out } = await user.run("peers");
     expect(out).not.toContain("\u001b");
     expect(out).toContain("\ufffd[2Jgone");
@@ -216,7 +216,7 @@ describe("N-90 queries", () => {
     expect(json.code).toBe(EXIT.ok);
   });
 
-  test("N-91 each failure has its exit code, and --json prints the error as an object", async () => {
+  test("each failure has its exit code, and --json prints the error as an object", async () => {
     const unreachable = await user.run("--node", "http://127.0.0.1:1", "status", "--json");
     expect(unreachable.code).toBe(EXIT.unreachable);
     expect(JSON.parse(unreachable.err)).toMatchObject({ error: "NODE_UNREACHABLE" });
@@ -225,8 +225,8 @@ describe("N-90 queries", () => {
   });
 });
 
-describe("N-97 chips", () => {
-  test("N-97 a chip can be created, shown and tampered with, but not overwritten", async () => {
+describe("chips", () => {
+  test("a chip can be created, shown and tampered with, but not overwritten", async () => {
     const file = join(user.directory, "chip.json");
     const created = JSON.parse((await user.run("chip", "new", file, "--json")).out);
     expect(JSON.parse((await user.run("chip", "show", file, "--json")).out)).toMatchObject({
@@ -239,8 +239,8 @@ describe("N-97 chips", () => {
   });
 });
 
-describe("N-156 the journal", () => {
-  test("N-156 a payment is not signed again after its output was lost, with or without a new idempotency key", async () => {
+describe("the journal", () => {
+  test("a payment is not signed again after its output was lost, with or without a new idempotency key", async () => {
     await user.run("key", "new", "mine", PLAIN);
     const pay = ["op", "pay", "transfer", "--currency", "EUR", "--amount", "5", "--to", ACCOUNT];
     const lost = await user.runIn({ outputError: new Error("disk full") }, ...pay);
@@ -250,7 +250,7 @@ describe("N-156 the journal", () => {
     expect(JSON.parse((await user.run(...pay, "--once", "retry", "--json")).out).isResent).toBe(false);
   });
 
-  test("N-156 a command with an unknown outcome is resent, also with a relative time, until it is forgotten", async () => {
+  test("a command with an unknown outcome is resent, also with a relative time, until it is forgotten", async () => {
     await user.run("key", "new", "mine", PLAIN);
     const parties = ["--releaser", ACCOUNT, "--payee", ACCOUNT];
     const hold = ["op", "pay", "hold", "--currency", "EUR", "--amount", "5", ...parties, "--until", "+1h"];

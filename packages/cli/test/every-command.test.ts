@@ -51,7 +51,7 @@ function argumentsOf(line: string): readonly string[] {
   return words.slice(1, end < 0 ? undefined : end).map((it) => it.replaceAll(/^["']|["']$/g, ""));
 }
 
-test("N-90 every command's help ends with examples of that command, which parse", async () => {
+test("every command's help ends with examples of that command, which parse", async () => {
   expect(LOCAL_COMMANDS.length).toBeGreaterThan(200);
   for (const command of LOCAL_COMMANDS) {
     const out = helpOf(command);
@@ -61,7 +61,7 @@ test("N-90 every command's help ends with examples of that command, which parse"
   }
 });
 
-test("N-90 no command redefines a global flag", () => {
+test("no command redefines a global flag", () => {
   const globalFlags = program.options.map((it) => it.long).filter((it) => it !== "--version");
   const result = LOCAL_COMMANDS.flatMap((command) =>
     command.options
@@ -71,7 +71,7 @@ test("N-90 no command redefines a global flag", () => {
   expect(result).toEqual([]);
 });
 
-test("N-90 every command suggests a correction for a mistyped flag", async () => {
+test("every command suggests a correction for a mistyped flag", async () => {
   for (const command of LOCAL_COMMANDS) {
     const flags = command.options.flatMap((it) => (it.long != null && it.long.length > 5 ? [it.long] : []));
     const args = command.registeredArguments.map(() => "bash");
@@ -82,7 +82,7 @@ test("N-90 every command suggests a correction for a mistyped flag", async () =>
   }
 });
 
-test("N-90 every noun suggests a correction for a mistyped verb", async () => {
+test("every noun suggests a correction for a mistyped verb", async () => {
   // These are also commands by themselves, so an unknown word after them is an extra argument.
   const exempt = ["devnet", "gateway"];
   for (const noun of program.commands.filter((it) => it.commands.length > 0 && !exempt.includes(it.name()))) {
@@ -123,7 +123,7 @@ const QUERIES = [
   ),
 ];
 
-test("N-91 every query exits with 4 and advice when no node responds", async () => {
+test("every query exits with 4 and advice when no node responds", async () => {
   for (const command of QUERIES) {
     const { code, out, err } = await user.run("--node", UNREACHABLE_URL, ...command.split(" "));
     // A task command needs a genesis before it contacts a node.
@@ -133,7 +133,7 @@ test("N-91 every query exits with 4 and advice when no node responds", async () 
   }
 });
 
-test("N-92 every operation's example succeeds, and an operation exits with 4 without a node", async () => {
+test("every operation's example succeeds, and an operation exits with 4 without a node", async () => {
   const failures: string[] = [];
   for (const { name, fields } of operationTexts()) {
     const flags = fields.flatMap(({ name: field, sample, isOptional }) => {
@@ -145,7 +145,7 @@ test("N-92 every operation's example succeeds, and an operation exits with 4 wit
       if (code !== EXIT.unreachable) failures.push(`${name}: ${err}`);
     }
     const result = await user.run("op", ...name.split("."), ...flags);
-    // N-163: without a genesis, the unit of a recorded proof is unverified.
+    // Without a genesis, the unit of a recorded proof is unverified.
     const expected = name === "seal.prove" ? EXIT.notGenuine : EXIT.ok;
     if (result.code !== expected) failures.push(`${name}: ${result.err}`);
   }

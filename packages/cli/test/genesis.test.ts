@@ -168,7 +168,7 @@ test("N-120 invalid input is rejected and leaves the genesis file unchanged", as
   expect(readFileSync(file, "utf8")).toBe(before);
 });
 
-test("N-125 networks are saved by name, and --network overrides the current one", async () => {
+test("networks are saved by name, and --network overrides the current one", async () => {
   const add = (name: string, url: string) => user.run("network", "add", name, "--node", url, "--unverified");
   expect((await user.run("network", "list")).out).toContain("touchmark network add");
   await add("mint", "http://127.0.0.1:1");
@@ -192,7 +192,7 @@ test("N-125 networks are saved by name, and --network overrides the current one"
   expect(await user.run("network", "add", "none")).toMatchObject({ code: EXIT.usage });
 });
 
-test("N-127 the completion script completes nouns, verbs, flags and choices", async () => {
+test("the completion script completes nouns, verbs, flags and choices", async () => {
   const file = join(user.directory, "completion");
   writeFileSync(file, (await user.run("completion", "bash")).out);
   const complete = (...words: readonly string[]) => {

@@ -2,7 +2,7 @@ import { INBOX_ACTIONS, idToText, inboxCommands, toId } from "@touchmark/client"
 import { expect, test } from "vitest";
 import { parser } from "./support/parser.ts";
 
-test("N-212 every command that the inbox prints parses, and names the record by a short id", async () => {
+test("every command that the inbox prints parses, and names the record by a short id", async () => {
   const program = parser();
   const record = idToText("ordr", toId("ordr", new Uint8Array(20)));
   const parse = (line: string) =>

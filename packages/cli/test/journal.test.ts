@@ -5,7 +5,7 @@ import { setTimeout } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { Journal } from "../src/common/journal.ts";
 
-test("N-368 an unattended store waits for a recent lock, and takes over one that a crash has left", async () => {
+test("an unattended store waits for a recent lock, and takes over one that a crash has left", async () => {
   const home = mkdtempSync(join(tmpdir(), "touchmark-journal-"));
   onTestFinished(() => rmSync(home, { recursive: true }));
   const lock = join(home, "workflows", "run", "key.lock");

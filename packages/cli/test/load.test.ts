@@ -25,7 +25,7 @@ beforeAll(async () => {
 
 afterAll(() => user.stop());
 
-test("N-128 quantiles are accurate to about 1%", () => {
+test("quantiles are accurate to about 1%", () => {
   const latencies = new Latencies();
   expect(latencies.quantile(0.5)).toBe(0);
   for (let ms = 1; ms <= 1_000; ms++) latencies.add(ms);
@@ -37,7 +37,7 @@ test("N-128 quantiles are accurate to about 1%", () => {
   expect(latencies.render().at(-1)).toMatch(/<= 1000 ms {2}█+ \d+$/);
 });
 
-test("N-128 limits are checked against exact latencies, not histogram buckets", () => {
+test("limits are checked against exact latencies, not histogram buckets", () => {
   const latencies = new Latencies([100, Number.POSITIVE_INFINITY]);
   for (let i = 0; i < 99; i++) latencies.add(99.9);
   latencies.add(200);
@@ -47,7 +47,7 @@ test("N-128 limits are checked against exact latencies, not histogram buckets", 
   ]);
 });
 
-test("N-128 at a fixed rate, latency is measured from when a request was due", async () => {
+test("at a fixed rate, latency is measured from when a request was due", async () => {
   const run = new LoadRun({ ...plan, rate: 100, concurrency: 1, ms: 200 });
   // Each request takes twice its interval, so the delay accumulates.
   await run.run(resolvesAfter(20, "ok"));
@@ -56,14 +56,14 @@ test("N-128 at a fixed rate, latency is measured from when a request was due", a
   expect(run.latencies.get("pay")?.quantile(1)).toBeGreaterThan(150);
 });
 
-test("N-128 a stalled network does not prolong the run, and unsent requests count as failed", async () => {
+test("a stalled network does not prolong the run, and unsent requests count as failed", async () => {
   const run = new LoadRun({ ...plan, rate: 100, concurrency: 1, ms: 50 });
   await run.run(resolvesAfter(400, "ok"));
   expect(run.results).toEqual(new Map(Object.entries({ ok: 1, NOT_SENT: 4 })));
   expect([run.completed, run.failedPercent]).toEqual([1, 80]);
 });
 
-test("N-128 rejections are counted by code, and Retry-After is honoured without --rate", async () => {
+test("rejections are counted by code, and Retry-After is honoured without --rate", async () => {
   const busy = { code: "NODE_BUSY", status: 503, title: "busy", detail: undefined };
   const run = new LoadRun({ ...plan, rate: undefined, concurrency: 1, ms: 100 });
   await run.run((seq) => (seq === 0 ? Promise.reject(new ApiError(busy, 200)) : Promise.resolve("ok")));
@@ -77,7 +77,7 @@ test("N-128 rejections are counted by code, and Retry-After is honoured without 
   ).rejects.toThrow("ours");
 });
 
-test("N-128 a load test reports its results per action", async () => {
+test("a load test reports its results per action", async () => {
   const { code, out } = await user.run(
     ...LOAD,
     "--json",
@@ -99,7 +99,7 @@ test("N-128 a load test reports its results per action", async () => {
   expect(text.out).toContain("█");
 });
 
-test("N-128 a missed target exits with 10", async () => {
+test("a missed target exits with 10", async () => {
   const load = ["load", "--currency", "FEW", "--seconds", "1", "--rate", "10"];
   const { code, out } = await user.run(...load, "--json");
   expect(code).toBe(EXIT.missed);
@@ -109,14 +109,14 @@ test("N-128 a missed target exits with 10", async () => {
   });
 });
 
-test("N-128 the preflight catches a setup error before the test starts", async () => {
+test("the preflight catches a setup error before the test starts", async () => {
   const { code, out, err } = await user.run("load", "--currency", "NONE", "--seconds", "60");
   expect([code, out]).toEqual([EXIT.refused, ""]);
   expect(err).toContain("BAD_SIGNATURE");
   expect((await user.run("load", "--currency", "eur", "--seconds", "60")).code).toBe(EXIT.usage);
 });
 
-test("N-128 keys without an account are skipped, or are an error if named with --as", async () => {
+test("keys without an account are skipped, or are an error if named with --as", async () => {
   const file = join(user.directory, "unregistered.txt");
   writeFileSync(file, UNREGISTERED_SEED);
   expect((await user.run("key", "import", "unregistered", file, "--insecure-plain-keys")).code).toBe(EXIT.ok);
@@ -137,7 +137,7 @@ async function interruptWhileRunning(...argv: readonly string[]) {
   return await user.runIn({ interrupted: stop.signal, onErr }, ...argv);
 }
 
-test("N-128 an interrupted run prints a partial report and does not pass", async () => {
+test("an interrupted run prints a partial report and does not pass", async () => {
   const stop = new AbortController();
   const run = new LoadRun({ ...plan, rate: 100, concurrency: 2, ms: 60_000, stopped: stop.signal });
   const hangs = new Promise<never>((_, reject) => {
@@ -158,21 +158,21 @@ test("N-128 an interrupted run prints a partial report and does not pass", async
   expect(text.out).toContain("MISSED: interrupted");
 });
 
-test("N-128 a Retry-After of one hour does not prolong the run", async () => {
+test("a Retry-After of one hour does not prolong the run", async () => {
   const busy = { code: "NODE_BUSY", status: 503, title: "busy", detail: undefined };
   const run = new LoadRun({ ...plan, rate: undefined, concurrency: 1, ms: 100 });
   await run.run(() => Promise.reject(new ApiError(busy, 3_600_000)));
   expect(run.completed).toBe(1);
 });
 
-test("N-128 a timed-out request counts as failed and its latency is recorded", async () => {
+test("a timed-out request counts as failed and its latency is recorded", async () => {
   const run = new LoadRun({ ...plan, rate: 10, concurrency: 1, ms: 100 });
   await run.run(resolvesAfter(50, "RECEIVED"));
   expect(run.failedPercent).toBe(100);
   expect(run.latencies.get("pay")?.quantile(1)).toBeGreaterThan(45);
 });
 
-test("N-128 the mix is interleaved, and every key performs every action through every node", () => {
+test("the mix is interleaved, and every key performs every action through every node", () => {
   expect(parseMix("pay=2,read=2,hold")).toEqual(["pay", "read", "hold", "pay", "read"]);
   for (const actions of [1, 2, 3, 10]) {
     for (const keys of [2, 3, 4, 8]) {
@@ -195,13 +195,13 @@ test.each([
   [[...LOAD, "--mix", "steal=3"], "pay=8"],
   [[...LOAD, "--rate", "0"], "--rate"],
   [[...LOAD, "--failed", "200"], "--failed"],
-])("N-128 %j is rejected with a hint before anything is sent", async (argv, hint) => {
+])("%j is rejected with a hint before anything is sent", async (argv, hint) => {
   const { code, out, err } = await user.run(...argv);
   expect([EXIT.usage, EXIT.notFound]).toContain(code);
   expect(out).toBe("");
   expect(err).toContain(hint);
 });
 
-test("N-128 an unreachable node exits with 4", async () => {
+test("an unreachable node exits with 4", async () => {
   expect(await user.run("--node", "http://127.0.0.1:1", ...LOAD)).toMatchObject({ code: EXIT.unreachable });
 });

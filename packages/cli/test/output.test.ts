@@ -9,7 +9,7 @@ function failingStream(code: string): Writable {
 test.each([
   ["EPIPE", undefined],
   ["ENOSPC", "ENOSPC"],
-])("N-91 a write that fails with %s stops the command, and flush reports %s", async (code, reported) => {
+])("a write that fails with %s stops the command, and flush reports %s", async (code, reported) => {
   const onClosed = vi.fn();
   const { out, flush } = watchOutput(failingStream(code), onClosed);
   out("first");

@@ -6,7 +6,7 @@ function terminal(): { readonly input: PassThrough & { isTTY?: boolean }; readon
   return { input: Object.assign(new PassThrough(), { isTTY: true }), output: new PassThrough() };
 }
 
-test("N-93 a typed passphrase is not echoed", async () => {
+test("a typed passphrase is not echoed", async () => {
   const { input, output } = terminal();
   const prompt = promptHidden("Passphrase: ", input, output);
   input.write("correct horse\r");
@@ -14,7 +14,7 @@ test("N-93 a typed passphrase is not echoed", async () => {
   expect(output.read().toString()).toBe("Passphrase: \n");
 });
 
-test("N-93 the prompt returns undefined without a terminal or when input closes", async () => {
+test("the prompt returns undefined without a terminal or when input closes", async () => {
   expect(await promptHidden("Passphrase: ", new PassThrough(), new PassThrough())).toBeUndefined();
   const { input, output } = terminal();
   const prompt = promptHidden("Passphrase: ", input, output);

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { Session } from "../src/common/session.ts";
 import type { Io } from "../src/index.ts";
 
-test("N-171 only the first node receives the API key", async () => {
+test("only the first node receives the API key", async () => {
   const apiKey = `tmk_${"ab".repeat(32)}`;
   const io: Io = {
     env: { TOUCHMARK_API_KEY: apiKey },

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { RelayMetrics } from "../src/common/relay-metrics.ts";
 
-test("N-103 alerts refer only to metrics that the relayer exports", () => {
+test("alerts refer only to metrics that the relayer exports", () => {
   const alerts = readFileSync(join(import.meta.dirname, "../../../deploy/alerts.yml"), "utf8");
   const used = alerts.match(/touchmark_relay_\w+/g) ?? [];
   const exported = new RelayMetrics("supply").render();

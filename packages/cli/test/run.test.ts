@@ -17,7 +17,7 @@ function runWith(...argv: readonly string[]): Promise<RunResult> {
 }
 
 describe("the command line", () => {
-  test("N-90 --version prints only the package version", async () => {
+  test("--version prints only the package version", async () => {
     const { code, out, err } = await runWith("--version");
     expect({ code, err }).toEqual({ code: 0, err: "" });
     expect(MANIFEST).toContain(`"version": "${out.trimEnd()}"`);

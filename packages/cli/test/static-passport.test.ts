@@ -3,7 +3,7 @@ import { fromJson, isRejection, trustPoint } from "@touchmark/client";
 import { expect, test } from "vitest";
 import { staticPassportHtml } from "../src/common/static-passport.ts";
 
-test("N-254 neither the script nor the configuration can end its element, and the policy has the script's hash", () => {
+test("neither the script nor the configuration can end its element, and the policy has the script's hash", () => {
   const attack = "</script><!--";
   const trusted = fromJson(trustPoint, { chainId: attack, epoch: 0, validators: ["11".repeat(32)] });
   if (isRejection(trusted)) throw new Error(`${trusted}`);

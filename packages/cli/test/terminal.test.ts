@@ -9,13 +9,13 @@ function shown(isTerminal: boolean): string {
   return parts.join("");
 }
 
-test("N-245 colour appears only on a terminal, unless NO_COLOR is set", () => {
+test("colour appears only on a terminal, unless NO_COLOR is set", () => {
   expect(paint({ isTerminal: true, env: {} }, "red", "a")).toBe("\u001b[31ma\u001b[39m");
   expect(paint({ isTerminal: true, env: { NO_COLOR: "1" } }, "red", "a")).toBe("a");
   expect(paint({ isTerminal: false, env: {} }, "red", "a")).toBe("a");
 });
 
-test("N-245 progress appears only on a terminal, without escape sequences from its message", () => {
+test("progress appears only on a terminal, without escape sequences from its message", () => {
   expect(shown(false)).toBe("");
   expect(shown(true)).toContain("Uploading \ufffd[31mhub.stl ████████████░░░░░░░░░░░░ 50%");
 });

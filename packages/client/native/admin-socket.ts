@@ -1,5 +1,5 @@
 /**
- * N-101: The client side of a node's admin socket. A connection carries one request and one response, each a line of
+ * The client side of a node's admin socket. A connection carries one request and one response, each a line of
  * JSON. The response is `{ result }` or `{ error: { code, at, detail } }`.
  */
 import { connect, type Socket } from "node:net";

@@ -1,4 +1,4 @@
-/** N-367: the API's responses about bills of materials and sub-orders. They are not proven. */
+/** The API's responses about bills of materials and sub-orders. They are not proven. */
 import { idSchema, integer, list, tuple } from "@touchmark/core";
 import { BILL_PARTS_MAX, SUB_ORDERS_MAX, subOrder } from "@touchmark/state";
 import { pageOf } from "./api-schemas.ts";

@@ -1,4 +1,4 @@
-/** N-520: YAML configuration files. Every error names the file, the line and the key. */
+/** YAML configuration files. Every error names the file, the line and the key. */
 import {
   closestMatch,
   DURATION_FORMAT,

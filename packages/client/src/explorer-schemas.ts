@@ -1,4 +1,4 @@
-/** N-285, N-286: lists of recent transactions, and a node's activity. Both are one node's word. */
+/** Lists of recent transactions, and a node's activity. Both are one node's word. */
 import {
   Duration,
   Height,

@@ -43,7 +43,7 @@ export function requirePrefixFormat(prefix: string): void {
 /** A GTIN-8 must be padded with zeros, because serial numbers such as 20260131/2 are common. */
 const GTIN_REFERENCE = /^([0-9]{12,14})\/(.+)$/;
 
-/** N-542: splits `GTIN/serial` or `GTIN/batch`. Undefined for any other name. */
+/** Splits `GTIN/serial` or `GTIN/batch`. Undefined for any other name. */
 export function parseGtinReference(
   text: string,
 ): { readonly gtin: string; readonly number: string } | undefined {

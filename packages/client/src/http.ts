@@ -253,7 +253,7 @@ export class Api extends LightApi {
     return result;
   }
 
-  /** N-207: the records of one kind with this name or id prefix, unverified. Use `resolve` to verify them. */
+  /** The records of one kind with this name or id prefix, unverified. Use `resolve` to verify them. */
   names(
     kind: IdKind,
     text: string,

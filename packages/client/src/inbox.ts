@@ -1,4 +1,4 @@
-/** N-210: what waits for a participant. The inbox is one node's word, so every command checks its own records. */
+/** What waits for a participant. The inbox is one node's word, so every command checks its own records. */
 import {
   boolean,
   type Id,

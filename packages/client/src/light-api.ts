@@ -1,6 +1,6 @@
 /**
  * N-81: the HTTP transport, with the few public routes that a passport needs. `Api` adds sign-in and the other
- * routes, whose schemas are much larger (N-250).
+ * routes, whose schemas are much larger.
  */
 import {
   bytesToHex,

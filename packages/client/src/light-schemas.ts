@@ -1,6 +1,6 @@
 /**
  * The API responses that a light client verifies. They are separate from api-schemas.ts, which imports every
- * ledger module and would triple the size of the passport page (N-250).
+ * ledger module and would triple the size of the passport page.
  */
 import { finalityCertificate, setChange } from "@touchmark/consensus";
 import {

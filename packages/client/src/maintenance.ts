@@ -1,4 +1,4 @@
-/** N-300: the service and life limits that units are approaching. The forecast has no proof. */
+/** The service and life limits that units are approaching. The forecast has no proof. */
 import { boolean, type Id, idToText, list, Nanos, optional, tuple, type ValueOf } from "@touchmark/core";
 import { choice, countSchema, type MeterValues, meterSchema, serialText, unitId } from "@touchmark/state";
 import type { Api, CallOptions } from "./http.ts";
@@ -16,7 +16,7 @@ const maintenanceItem = tuple({
   /** The total at which the limit is reached. */
   dueAt: countSchema,
   status: choice(["ok", "due", "overdue"]),
-  /** N-301: when the limit will be reached. Absent if it has been, or if there is no recent usage. */
+  /** When the limit will be reached. Absent if it has been, or if there is no recent usage. */
   forecast: optional(Nanos.schema),
 });
 export type MaintenanceItem = ValueOf<typeof maintenanceItem>;

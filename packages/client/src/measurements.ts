@@ -1,5 +1,5 @@
 /**
- * N-225: quantities and measurements as people write them, such as `1.5kg` and `40.02mm`. The ledger stores
+ * Quantities and measurements as people write them, such as `1.5kg` and `40.02mm`. The ledger stores
  * a whole number and a unit name. Conversion is exact: a value is never rounded.
  */
 import { Quantity } from "@touchmark/core";

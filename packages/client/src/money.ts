@@ -1,4 +1,4 @@
-/** N-243: decimal money. The ledger counts minor units, such as cents. */
+/** Decimal money. The ledger counts minor units, such as cents. */
 import { Amount } from "@touchmark/core";
 import { InputError } from "./errors.ts";
 

@@ -1,4 +1,4 @@
-/** N-92: describes operations and parses them from strings. A *shape* is a field's schema as data. */
+/** Describes operations and parses them from strings. A *shape* is a field's schema as data. */
 import {
   closestMatch,
   DURATION_FORMAT,

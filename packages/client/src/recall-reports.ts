@@ -1,4 +1,4 @@
-/** N-310 to N-313: recall and diversion reports from a node's index. They have no proofs. */
+/** Recall and diversion reports from a node's index. They have no proofs. */
 import {
   type Id,
   idSchema,

@@ -1,4 +1,4 @@
-/** N-245: what a front end needs to show any record: its entity, and the units of its numbers. */
+/** What a front end needs to show any record: its entity, and the units of its numbers. */
 import {
   type FieldShapes,
   fromBech32m,

@@ -1,4 +1,4 @@
-/** N-207: the response to a name lookup. It is one node's word, without proofs. */
+/** The response to a name lookup. It is one node's word, without proofs. */
 import { list, text, tuple, type ValueOf } from "@touchmark/core";
 
 export const NAMES_MAX = 50;

@@ -1,4 +1,4 @@
-/** N-206, N-208, N-209: queries on a node's index. The results are that node's word, without proofs. */
+/** Queries on a node's index. The results are that node's word, without proofs. */
 import {
   Amount,
   boolean,

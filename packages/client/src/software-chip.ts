@@ -86,7 +86,7 @@ export function parseChipRecord(text: string): ChipRecord | undefined {
 }
 
 /**
- * N-281: the record to keep when a chip file is loaded. `known` is the record that is stored under the same UID,
+ * The record to keep when a chip file is loaded. `known` is the record that is stored under the same UID,
  * and `ledgerCounter` is the last counter that the ledger accepted from the seal.
  */
 export function admitChipRecord(

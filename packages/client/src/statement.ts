@@ -1,4 +1,4 @@
-/** N-290 to N-292: a participant's holds, movements and earnings in a node's index. They are that node's word. */
+/** A participant's holds, movements and earnings in a node's index. They are that node's word. */
 import {
   Amount,
   boolean,

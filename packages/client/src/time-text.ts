@@ -1,4 +1,4 @@
-/** N-92: times as people write them on the command line. */
+/** Times as people write them on the command line. */
 import {
   addNanos,
   type Duration,

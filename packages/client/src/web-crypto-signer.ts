@@ -1,4 +1,4 @@
-/** N-261: Ed25519 keys that WebCrypto holds. A script can sign with such a key, but cannot read it. */
+/** Ed25519 keys that WebCrypto holds. A script can sign with such a key, but cannot read it. */
 import { assert, hexToBytes, type SecretKey } from "@touchmark/core";
 import { type AsyncSigner, signerOf } from "./keys.ts";
 

@@ -14,7 +14,7 @@ function read(text: string) {
   return values;
 }
 
-test("N-520 values stay text, and relative paths start from the file's directory", () => {
+test("values stay text, and relative paths start from the file's directory", () => {
   expect(read("serial: 007\nevery: 1h\nmqtt:\n  port: 9\ninputs:\n  - file: a\n  - file: /b")).toEqual({
     serial: "007",
     port: 9,
@@ -35,6 +35,6 @@ test.each([
   ["serial: 1\nmqtt: on", "etc/a.yaml:2: mqtt: expected indented lines"],
   ["serial: 1\nserial: 2", "etc/a.yaml:2: Map keys must be unique"],
   ["- a", 'etc/a.yaml: expected lines such as "key: value"'],
-])("N-520 the error for %j names its place", (text, message) => {
+])("the error for %j names its place", (text, message) => {
   expect(() => read(text)).toThrow(message);
 });

@@ -39,7 +39,7 @@ function labelledState() {
 
 const NOTHING = [undefined, undefined];
 
-test("N-540 a label resolves only while its brand holds the prefix or is a predecessor", async () => {
+test("a label resolves only while its brand holds the prefix or is a predecessor", async () => {
   const { put, find } = labelledState();
   expect(await find("9521234000013")).toEqual([unit, lot]);
   put(companyPrefixes, prefix, { holder: other, predecessors: [], registrar: other });
@@ -48,14 +48,14 @@ test("N-540 a label resolves only while its brand holds the prefix or is a prede
   expect(await find()).toEqual([unit, lot]);
 });
 
-test("N-540 an index entry from before an item got another number does not resolve", async () => {
+test("an index entry from before an item got another number does not resolve", async () => {
   const { put, find } = labelledState();
   put(unitGtins, unit, { gtin, serial: "2", prefix, brand });
   put(lotGtins, lot, { gtin, batch: "2", prefix, brand });
   expect(await find()).toEqual(NOTHING);
 });
 
-test("N-540 a malformed GTIN or number matches nothing", async () => {
+test("a malformed GTIN or number matches nothing", async () => {
   const { find } = labelledState();
   expect([await find("9521234000014"), await find(gtin, "a b")]).toEqual([NOTHING, NOTHING]);
 });
@@ -66,12 +66,12 @@ test("GT-1 the error for a GTIN names a wrong check digit or length", () => {
     expect(() => parseGtin(text)).toThrow("is not a GTIN");
 });
 
-test("N-542 a name is a GTIN reference only if it starts with 12 to 14 digits and a slash", () => {
+test("a name is a GTIN reference only if it starts with 12 to 14 digits and a slash", () => {
   expect(parseGtinReference("9521234000013/2027/03")).toEqual({ gtin, number: "2027/03" });
   expect(["20260131/2", "9521234000013", "HUB-1"].filter(parseGtinReference)).toEqual([]);
 });
 
-test("N-541 a series of serial numbers keeps its leading zeros, and needs a number to count from", () => {
+test("a series of serial numbers keeps its leading zeros, and needs a number to count from", () => {
   expect([serialAfter("A1-0099", 1), serialAfter("9", 2), serialAfter("X", 0)]).toEqual([
     "A1-0100",
     "11",

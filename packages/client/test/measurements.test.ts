@@ -3,7 +3,7 @@ import { formatMeasurement, measurementIn, parseMeasurement, storageUnitOf } fro
 
 const convert = (text: string, unit: string): number => measurementIn(parseMeasurement(text), unit);
 
-describe("N-225: measurements", () => {
+describe("measurements", () => {
   it.each([
     ["40.02mm", "um", 40_020],
     ["1.005 kg", "mg", 1_005_000],

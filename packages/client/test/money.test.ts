@@ -11,14 +11,11 @@ test.each([
   ["1.15", EUR, 115, "1.15 EUR"],
   ["90071992547409.91", EUR, Number.MAX_SAFE_INTEGER, "90071992547409.91 EUR"],
   ["300", JPY, 300, "300 JPY"],
-])("N-243 %s is parsed and formatted exactly", (text, currency, minorUnits, formatted) => {
+])("%s is parsed and formatted exactly", (text, currency, minorUnits, formatted) => {
   expect(parseMoney(text, currency)).toBe(minorUnits);
   expect(formatMoney(minorUnits, currency)).toBe(formatted);
 });
 
-test.each(["2.505", "2,50", "-1", "1e3", "", ".", "90071992547409.92"])(
-  "N-243 %j is not an amount",
-  (text) => {
-    expect(() => parseMoney(text, EUR)).toThrow("invalid amount");
-  },
-);
+test.each(["2.505", "2,50", "-1", "1e3", "", ".", "90071992547409.92"])("%j is not an amount", (text) => {
+  expect(() => parseMoney(text, EUR)).toThrow("invalid amount");
+});

@@ -20,7 +20,7 @@ function gramsOf(quantities: ReturnType<typeof planReservations>) {
   return quantities.map(({ lot, quantity }) => [lot[0], quantity / 1_000]);
 }
 
-describe("N-227 material for a job", () => {
+describe("material for a job", () => {
   const reserve = (owned: ReturnType<typeof stock>[], chosen: typeof owned = []) =>
     gramsOf(planReservations(PLA, 3, { owned, chosen }));
   const consume = (grams: number, ...used: string[]) =>
@@ -77,7 +77,7 @@ describe("N-227 material for a job", () => {
   });
 });
 
-describe("N-227 default serial numbers", () => {
+describe("default serial numbers", () => {
   test.each([
     ["Wheel hub", "WHEEL-HUB"],
     [" Gehäuse (v2) ", "GEHAUSE-V2"],
@@ -99,7 +99,7 @@ describe("N-227 default serial numbers", () => {
   });
 });
 
-describe("N-229 inspection", () => {
+describe("inspection", () => {
   const width = { code: "width", nominal: 40_000, lower: 39_800, upper: 40_200, unit: "um" };
   const compare = (...texts: string[]) => compareWithTolerances([width], texts.map(parseNamedMeasurement));
 

@@ -4,19 +4,19 @@ import { admitChipRecord, newChipRecord, parseChipRecord } from "../src/software
 const TYPE = { profile: "counter", algorithm: "p256" } as const;
 const chip = { ...newChipRecord(TYPE), counter: 3 };
 
-test("N-281 loading an older file neither lowers a chip's counter nor clears its tamper flag", () => {
+test("loading an older file neither lowers a chip's counter nor clears its tamper flag", () => {
   const known = { ...chip, counter: 9, isOpened: true };
   expect(admitChipRecord(chip, known, 9)).toEqual(known);
   expect(admitChipRecord(known, chip, 9)).toEqual(known);
 });
 
-test("N-281 a file that is behind the ledger's counter is rejected as a copy", () => {
+test("a file that is behind the ledger's counter is rejected as a copy", () => {
   expect(admitChipRecord(chip, undefined, 3)).toEqual(chip);
   expect(() => admitChipRecord(chip, undefined, 4)).toThrow("is an old copy");
   expect(() => admitChipRecord(chip, chip, 4)).toThrow("is an old copy");
 });
 
-test("N-281 a fake with a stored chip's UID cannot overwrite that chip", () => {
+test("a fake with a stored chip's UID cannot overwrite that chip", () => {
   const fake = { ...newChipRecord(TYPE), uid: chip.uid, counter: 99 };
   expect(() => admitChipRecord(fake, chip, 0)).toThrow("is already stored");
   expect(() => admitChipRecord({ ...chip, profile: "challenge" }, chip, 0)).toThrow("is already stored");

@@ -15,12 +15,12 @@ function propose(action: object, closesAt = "+1d") {
   return opFromTexts("proposal.open", { action: JSON.stringify(action), closesAt }, NOW_MS);
 }
 
-test("N-92, W-30 a duration field stores the length of time, not a timestamp", () => {
+test("W-30 a duration field stores the length of time, not a timestamp", () => {
   expect(publish("30d")).toMatchObject({ auditMaxAge: 30n * DAY });
   expect(publish("1h30m")).toMatchObject({ auditMaxAge: HOUR + 30n * MINUTE });
 });
 
-test.each(["+30d", "30", "2027-01-31T12:00:00Z", `${NOW}`])("N-92 a duration field rejects %s", (text) => {
+test.each(["+30d", "30", "2027-01-31T12:00:00Z", `${NOW}`])("a duration field rejects %s", (text) => {
   expect(publish(text)).toMatchObject({
     code: "FIELD_INVALID",
     data: { path: ".auditMaxAge", want: expect.stringContaining("a duration, such as 30d") },
@@ -34,22 +34,22 @@ test.each([
   ["2026-09-21T14:13Z", NOW - 20_000_000_000n],
   ["2026-09-21T14:13:20.5Z", NOW + 500_000_000n],
   ["2026-09-21T14:13:20.000000007Z", NOW + 7n],
-])("N-92 %s is a time", (text, time) => expect(timeFromText(text, NOW_MS)).toBe(time));
+])("%s is a time", (text, time) => expect(timeFromText(text, NOW_MS)).toBe(time));
 
-test.each(["30d", "30", "+30", `${NOW_MS}`, "1969-01-01T00:00Z"])("N-92 a time field rejects %s", (text) => {
+test.each(["30d", "30", "+30", `${NOW_MS}`, "1969-01-01T00:00Z"])("a time field rejects %s", (text) => {
   const action = { kind: "params.set", parameter: 62, value: { kind: "duration", value: "60d" } };
   expect(propose(action)).toMatchObject({ closesAt: NOW + DAY, action: { value: { value: 60n * DAY } } });
   expect(propose(action, text)).toMatchObject({ data: { path: ".closesAt", want: TIME_EXPECTED } });
 });
 
-test("N-92 a time inside a nested value is parsed like any other", () => {
+test("a time inside a nested value is parsed like any other", () => {
   const participant = idToText("acct", toId("acct", new Uint8Array(ID_BYTES)));
   const grant = (until: string) => propose({ kind: "role.grant", participant, role: "registrar", until });
   expect(grant("+30d")).toMatchObject({ action: { until: NOW + 30n * DAY } });
   expect(grant("30d")).toMatchObject({ data: { path: ".action.until", want: TIME_EXPECTED } });
 });
 
-test("N-92 help describes a duration field as a duration", () => {
+test("help describes a duration field as a duration", () => {
   const fields = operationTexts().find((it) => it.name === "offer.publish")?.fields ?? [];
   expect(fields.filter((it) => ["leadTime", "until"].includes(it.name))).toMatchObject([
     { format: expect.stringMatching(/^duration/), sample: "30d" },

@@ -67,7 +67,7 @@ test("N-82 an invalid operation is not signed", () => {
   expect(() => builder.build()).toThrow(expect.objectContaining({ code: "OPERATION_INVALID" }));
 });
 
-test("N-92 every field has a described format, and operations parse from strings", () => {
+test("every field has a described format, and operations parse from strings", () => {
   expect(operationTexts().length).toBeGreaterThan(60);
   for (const { fields } of operationTexts())
     for (const { format: wants } of fields) expect(wants).not.toBe("");

@@ -1,4 +1,4 @@
-/** N-552: what an operator can do with a buffer, whether or not its gateway is running. */
+/** What an operator can do with a buffer, whether or not its gateway is running. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Id, InputError } from "@touchmark/client";

@@ -183,7 +183,7 @@ class Gateway {
     }
   }
 
-  /** N-546: a full buffer holds the input back, so that the data stays at its source. */
+  /** A full buffer holds the input back, so that the data stays at its source. */
   private async waitForCapacity(log: Log): Promise<void> {
     const { config, untilDone } = this.options;
     const hasCapacity = () => this.queue.size() < config.buffer.bytesMax;

@@ -1,4 +1,4 @@
-/** N-547: finds out whether a finite input had the data that its rules need, so that a typo cannot pass for success. */
+/** Finds out whether a finite input had the data that its rules need, so that a typo cannot pass for success. */
 import type { Database } from "./buffer/database.ts";
 import type { Item } from "./common/input.ts";
 import type { InputConfig } from "./config.ts";

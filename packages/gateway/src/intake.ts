@@ -1,4 +1,4 @@
-/** N-545: applies an input's rules to its batches, and stores the result together with the input's position. */
+/** Applies an input's rules to its batches, and stores the result together with the input's position. */
 import type { Database } from "./buffer/database.ts";
 import { keepMalformed } from "./buffer/malformed.ts";
 import { Queue } from "./buffer/queue.ts";

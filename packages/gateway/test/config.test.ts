@@ -14,11 +14,11 @@ test.each([
   [`meters: [${METER}, ${METER}]`, "another rule already has"],
   ["ca-file: ca.pem", "needs an mqtts:// URL"],
   ["username: u\npassword-file: missing", "cannot read missing"],
-])("N-545 an invalid configuration is rejected with its cause (%#)", async (keys, error) => {
+])("an invalid configuration is rejected with its cause (%#)", async (keys, error) => {
   await expect(configWith(keys)).rejects.toThrow(error);
 });
 
-test("N-555 overlapping topic filters are rejected, and a password in the URL is not printed", async () => {
+test("overlapping topic filters are rejected, and a password in the URL is not printed", async () => {
   const read = (keys: string) =>
     readGatewayConfig("g.yaml", `inputs: [{ type: mqtt, client-id: c, ${keys} }]`);
   await expect(read("url: mqtt://b, topics: [{ topic: a/+/c }, { topic: a/b/# }]")).rejects.toThrow(

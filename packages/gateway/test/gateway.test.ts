@@ -66,7 +66,7 @@ const FAULTS: Pick<Input, "run" | "isFinite"> = {
   },
 };
 
-test("N-545 N-546 an input fills the buffer without a node, pauses, and resumes at its position", async () => {
+test("an input fills the buffer without a node, pauses, and resumes at its position", async () => {
   const config = await configWith("", "4KiB");
   const first = start(config, FAULTS);
   await vi.waitFor(() => expect(first.warnings.join()).toMatch(/reading has paused.*cannot connect/), WAIT);
@@ -86,7 +86,7 @@ test("N-545 N-546 an input fills the buffer without a node, pauses, and resumes 
   await second.stop();
 });
 
-test("N-546 a buffer rejects a second gateway, and a gateway for another chain", async () => {
+test("a buffer rejects a second gateway, and a gateway for another chain", async () => {
   const config = await configWith("", "1KiB");
   const first = start(config, FAULTS);
   await expect(start(config, FAULTS).done).rejects.toThrow("another gateway is using the buffer");
@@ -96,7 +96,7 @@ test("N-546 a buffer rejects a second gateway, and a gateway for another chain",
   );
 });
 
-test("N-545 a failed input is run again, but a finite input with an invalid source stops the gateway", async () => {
+test("a failed input is run again, but a finite input with an invalid source stops the gateway", async () => {
   const positions: (string | undefined)[] = [];
   const { done } = start(await configWith(), {
     isFinite: true,
@@ -110,7 +110,7 @@ test("N-545 a failed input is run again, but a finite input with an invalid sour
   expect(positions).toEqual([undefined, "1"]);
 });
 
-test("N-552 a retry or a discard that names an unknown event changes nothing", async () => {
+test("a retry or a discard that names an unknown event changes nothing", async () => {
   const { buffer, feed, queue } = await openIntake();
   feed({ kind: "gap", time: at(1), reason: "lost" });
   queue.refuse(1, "refused");

@@ -13,7 +13,7 @@ function state(seconds: number, value: string) {
   return observed(seconds, "State", value);
 }
 
-test("N-547 a step lasts through a pause, and has the observations between its start and its end", async () => {
+test("a step lasts through a pause, and has the observations between its start and its end", async () => {
   const { feed, events } = await openIntake();
   feed(observed(1, "program", "OLD"), state(2, "RUNNING"), observed(2, "program", "A"), state(3, "paused"));
   feed(state(4, "running"), observed(5, "program", "B"), state(6, "idle"), observed(7, "load", 0));
@@ -33,20 +33,20 @@ test("N-547 a step lasts through a pause, and has the observations between its s
   expect(second?.lines[0].parameters).toEqual({ program: "B" });
 });
 
-test("N-547 a step below min-duration is skipped with a warning, and starts no job", async () => {
+test("a step below min-duration is skipped with a warning, and starts no job", async () => {
   const { feed, queue, warnings } = await openIntake("steps: { min-duration: 5s }");
   feed(state(1, "running"), state(2, "idle"));
   expect(queue.next()).toBeUndefined();
   expect(warnings).toEqual([expect.stringContaining("shorter than min-duration")]);
 });
 
-test("N-547 `steps: off` finds no steps", async () => {
+test("`steps: off` finds no steps", async () => {
   const { feed, queue } = await openIntake("steps: off");
   feed(state(1, "running"), state(2, "idle"));
   expect(queue.next()).toBeUndefined();
 });
 
-test("N-546 a step that outgrows the file size continues in parts, and keeps every observation", async () => {
+test("a step that outgrows the file size continues in parts, and keeps every observation", async () => {
   const { intake, events } = await openIntake("", "4KiB");
   const loads = Array.from({ length: 60 }, (_, i) => observed(2 + i, "load", i));
   intake.commit({ items: [state(1, "running"), ...loads, state(70, "idle")] });
@@ -60,7 +60,7 @@ test("N-546 a step that outgrows the file size continues in parts, and keeps eve
   expect(samples.map((it) => it.value)).toEqual(loads.map((it) => it.value));
 });
 
-test("N-549 a redelivered start or end of an earlier step does not affect the next one", async () => {
+test("a redelivered start or end of an earlier step does not affect the next one", async () => {
   const { feed, events } = await openIntake();
   feed(state(1, "running"), state(2, "idle"), state(1, "running"), state(5, "running"), state(2, "idle"));
   feed(observed(6, "load", 1), observed(6, "load", 1), state(7, "idle"));
@@ -70,7 +70,7 @@ test("N-549 a redelivered start or end of an earlier step does not affect the ne
   ]);
 });
 
-test("N-549 a log that is replayed adds no event of any kind", async () => {
+test("a log that is replayed adds no event of any kind", async () => {
   const { feed, intake, events } = await openIntake([METER, TEMPERATURE, HOT].join("\n"));
   const log: readonly Item[] = [
     ...[state(1, "running"), observed(1, "run", 60), observed(1, "parts", 1), observed(2, "temp", 20)],
@@ -93,7 +93,7 @@ test("N-549 a log that is replayed adds no event of any kind", async () => {
   expect(events()).toEqual(first);
 });
 
-test("N-549 an older log that is read after a newer one is recorded", async () => {
+test("an older log that is read after a newer one is recorded", async () => {
   const { feed, events } = await openIntake(HOT);
   for (const start of [100, 10])
     feed(
@@ -105,7 +105,7 @@ test("N-549 an older log that is read after a newer one is recorded", async () =
   expect(events().map((it) => it.period[0])).toEqual([100, 101, 100, 10, 11, 10]);
 });
 
-test("N-549 a time in the far future does not hide the steps after it", async () => {
+test("a time in the far future does not hide the steps after it", async () => {
   const { feed, events } = await openIntake();
   feed(state(FUTURE, "running"), state(1, "running"), state(FUTURE + 1, "idle"));
   feed(state(5, "running"), observed(FUTURE, "load", 1), state(6, "idle"));
@@ -116,7 +116,7 @@ test("N-549 a time in the far future does not hide the steps after it", async ()
   ]);
 });
 
-test("N-549 a time in the far future does not hide the readings and unit conditions after it", async () => {
+test("a time in the far future does not hide the readings and unit conditions after it", async () => {
   const { feed, intake, events } = await openIntake([METER, TEMPERATURE].join("\n"));
   const report = (time: number) => feed(...["run", "parts", "temp"].map((it) => observed(time, it, 1)));
   report(FUTURE);
@@ -135,7 +135,7 @@ test("N-549 a time in the far future does not hide the readings and unit conditi
   ]);
 });
 
-test("N-546 a step cannot fill the disk while the machine's clock stands still", async () => {
+test("a step cannot fill the disk while the machine's clock stands still", async () => {
   const { intake, database } = await openIntake();
   const images = Array.from({ length: 18 }, (_, i) => observed(1, `image ${i}`, "x".repeat(2 ** 20)));
   intake.commit({ items: [state(1, "running"), ...images] });
@@ -143,7 +143,7 @@ test("N-546 a step cannot fill the disk while the machine's clock stands still",
   expect(listMalformed(database)).toHaveLength(2);
 });
 
-test("N-548 a condition is queued only when its level changes", async () => {
+test("a condition is queued only when its level changes", async () => {
   const { feed, events, database } = await openIntake(HOT);
   feed(...[80, 81, 95, "UNAVAILABLE", "n/a", 90, "12.5", 3].map((it, i) => observed(i, "temp", it)));
   expect(events()).toMatchObject([
@@ -153,7 +153,7 @@ test("N-548 a condition is queued only when its level changes", async () => {
   expect(listMalformed(database)).toMatchObject([{ reason: "temp is not a number" }]);
 });
 
-test("N-549 a fault that returns at the same time is queued again, but not by a replay", async () => {
+test("a fault that returns at the same time is queued again, but not by a replay", async () => {
   const { intake, events } = await openIntake(HOT);
   const items = [90, 91, 20, 92, 93, 21, 94].map((it) => observed(1, "temp", it));
   for (const batch of [items, items, items.slice(2)]) {
@@ -166,7 +166,7 @@ test("N-549 a fault that returns at the same time is queued again, but not by a 
   }
 });
 
-test("N-547 a log that lacks a named observation is reported, and is read again", async () => {
+test("a log that lacks a named observation is reported, and is read again", async () => {
   const { intake } = await openIntake(`steps: { state: exce }\n${HOT}`, undefined, true);
   intake.commit({ items: [observed(1, "exec", "running"), observed(1, "TEMP", 1)], position: "1" });
   expect(intake.finish()).toMatch(/has no observation named exce$/);
@@ -175,7 +175,7 @@ test("N-547 a log that lacks a named observation is reported, and is read again"
   expect([intake.finish(), intake.position]).toEqual([undefined, "2"]);
 });
 
-test("N-547 a log is reported if all of it is malformed, but not if a part is", async () => {
+test("a log is reported if all of it is malformed, but not if a part is", async () => {
   const { feed, intake } = await openIntake("", undefined, true);
   expect(intake.finish()).toBeUndefined();
   feed({ kind: "malformed", reason: "no timestamp", data: "x" });
@@ -184,7 +184,7 @@ test("N-547 a log is reported if all of it is malformed, but not if a part is", 
   expect([intake.finish(), intake.malformed]).toEqual([undefined, 1]);
 });
 
-test("N-546 the queue's size counts pending and refused events", async () => {
+test("the queue's size counts pending and refused events", async () => {
   const { feed, queue } = await openIntake();
   feed(...[1, 2, 3].map((it) => ({ kind: "gap", time: at(it), reason: "lost" }) as const));
   for (const id of [1, 2]) queue.refuse(id, "refused");
@@ -196,7 +196,7 @@ test("N-546 the queue's size counts pending and refused events", async () => {
   expect(queue.size()).toBe(1_024);
 });
 
-test("N-549 the buffer forgets the oldest condition codes, but not the latest step", async () => {
+test("the buffer forgets the oldest condition codes, but not the latest step", async () => {
   const { feed, database } = await openIntake();
   database.run(`WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 10100)
     INSERT INTO events (series, starts, ends, tag, status, size, body)
@@ -207,7 +207,7 @@ test("N-549 the buffer forgets the oldest condition codes, but not the latest st
   expect(oldest.map((it) => it.text("series"))).toEqual(["step mqtt", "condition mqtt E101"]);
 });
 
-test("N-548 a reading has all meters, and the last value of a quiet machine follows after the interval", async () => {
+test("a reading has all meters, and the last value of a quiet machine follows after the interval", async () => {
   vi.useFakeTimers({ toFake: ["Date"] });
   onTestFinished(() => void vi.useRealTimers());
   const { feed, intake, events } = await openIntake(METER);
@@ -225,7 +225,7 @@ test("N-548 a reading has all meters, and the last value of a quiet machine foll
   expect(readings().at(-1)).toEqual([13, 2, 8]);
 });
 
-test("N-548 a unit's condition has the extremes of each interval", async () => {
+test("a unit's condition has the extremes of each interval", async () => {
   const { feed, intake, events } = await openIntake(TEMPERATURE);
   feed(
     observed(0, "temp", 4),
@@ -240,7 +240,7 @@ test("N-548 a unit's condition has the extremes of each interval", async () => {
   ]);
 });
 
-test("N-545 a batch that fails leaves neither its events nor its position", async () => {
+test("a batch that fails leaves neither its events nor its position", async () => {
   const { intake, queue, database } = await openIntake();
   intake.commit({ items: [], position: "1" });
   database.run(
@@ -251,7 +251,7 @@ test("N-545 a batch that fails leaves neither its events nor its position", asyn
   expect([intake.position, queue.next()]).toEqual(["1", undefined]);
 });
 
-test("N-554 malformed input is kept within limits, and the rest of its batch counts", async () => {
+test("malformed input is kept within limits, and the rest of its batch counts", async () => {
   const { intake, database, events } = await openIntake();
   const flood = Array.from(
     { length: 1_000 },

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** N-430: The entry point from which `touchmark-node` is bundled. */
+/** The entry point from which `touchmark-node` is bundled. */
 import { limitMainHeap } from "./runtime/heaps.ts";
 
 if (process.argv.includes("start")) limitMainHeap();

@@ -17,7 +17,7 @@ async function metricsOfNode(): Promise<ReadonlySet<string>> {
   return new Set([...text.matchAll(/^# TYPE (\S+) /gm)].map(([, name = ""]) => name));
 }
 
-test("N-103 the dashboard uses exactly the metrics that a node exports", async () => {
+test("the dashboard uses exactly the metrics that a node exports", async () => {
   const exported = await metricsOfNode();
   const used = [...fileOf("grafana.json").matchAll(/touchmark_[a-z0-9_]+/g)].map(([name]) =>
     name.replace(/_(?:bucket|sum|count)$/, ""),
@@ -26,7 +26,7 @@ test("N-103 the dashboard uses exactly the metrics that a node exports", async (
   expect([...exported].filter((name) => !used.includes(name))).toEqual([]);
 });
 
-test("N-103 alerts refer only to existing metrics", async () => {
+test("alerts refer only to existing metrics", async () => {
   const exported = await metricsOfNode();
   // The CLI's tests check the relayer's metrics.
   const used = [...fileOf("alerts.yml").matchAll(/touchmark_(?!relay_)[a-z0-9_]+/g)].map(([name]) => name);
@@ -34,11 +34,11 @@ test("N-103 alerts refer only to existing metrics", async () => {
   expect(used.filter((name) => !exported.has(name))).toEqual([]);
 });
 
-test("N-103 the node unit allows AF_NETLINK, which listening on all interfaces needs", () => {
+test("the node unit allows AF_NETLINK, which listening on all interfaces needs", () => {
   expect(fileOf("touchmark.service")).toMatch(/^RestrictAddressFamilies=.*\bAF_NETLINK\b/m);
 });
 
-test("N-103 each unit runs touchmark-node with a valid command and flags", async () => {
+test("each unit runs touchmark-node with a valid command and flags", async () => {
   const units = readdirSync(DIRECTORY).filter((name) => name.endsWith(".service"));
   expect(units).toHaveLength(2);
   for (const unit of units) {

@@ -1,7 +1,7 @@
 /**
  * N-472: `@touchmark/state/module`, the only import of a custom module. See docs/guide/custom-modules.md.
  *
- * N-477: its tests import `@touchmark/state/testing`, which is built from the story runner in `test`.
+ * Its tests import `@touchmark/state/testing`, which is built from the story runner in `test`.
  *
  * Running channels depend on these names and on their exact behaviour. Add exports, but never remove one.
  */

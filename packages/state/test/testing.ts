@@ -1,4 +1,4 @@
-/** N-477: `@touchmark/state/testing`, the story runner for the authors of custom modules. */
+/** `@touchmark/state/testing`, the story runner for the authors of custom modules. */
 import { readFileSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { CustomModule } from "../src/engine/custom-module.ts";

@@ -27,19 +27,19 @@ const EARNINGS = [
   earning("2026-10-31", 300, 2, "kitFee"),
 ];
 
-test("N-292 monthly totals cross a year's end, include empty months and lose no payment", () => {
+test("monthly totals cross a year's end, include empty months and lose no payment", () => {
   const today = dayOf("2027-01-31");
   const period = { today, unit: "month", count: monthsSince(dayOf("2026-10-31"), today) } as const;
   expect(firstDayOf(period)).toBe(dayOf("2026-10-01"));
   expect(totalsOverTime(EARNINGS, period).map((it) => it.total)).toEqual([300, 0, 71, 5]);
 });
 
-test("N-292 daily totals end with today", () => {
+test("daily totals end with today", () => {
   const totals = totalsOverTime(EARNINGS, { today: dayOf("2027-01-01"), unit: "day", count: 3 });
   expect(totals.map((it) => it.total)).toEqual([0, 70, 5]);
 });
 
-test("N-292 designs are ranked by their total, which is split by source", () => {
+test("designs are ranked by their total, which is split by source", () => {
   expect(sumsByDesign(EARNINGS)).toMatchObject([
     { total: 370, royalty: 70, kitFee: 300, accessFee: 0, payments: 2 },
     { total: 6, royalty: 5, kitFee: 0, accessFee: 1, payments: 2 },

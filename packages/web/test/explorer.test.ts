@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { parseApiReference, requestPath } from "../src/explorer/openapi.ts";
 import { timeAxisOf } from "../src/explorer/time-axis.ts";
 
-test("N-289 the API reference drops paths that could leave the node or break out of a shell command", () => {
+test("the API reference drops paths that could leave the node or break out of a shell command", () => {
   const paths = [
     "@evil.example/v1/a",
     ".evil.example/v1/a",

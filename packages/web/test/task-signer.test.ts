@@ -53,7 +53,7 @@ interface Options {
   readonly unlocks?: boolean;
 }
 
-test("N-260 a task is reviewed before its first step, and again only for a new summary", async () => {
+test("a task is reviewed before its first step, and again only for a new summary", async () => {
   const { task, sign, reviews } = start();
   expect(await task.signer()).toBe(SESSION);
   expect(await Promise.all([sign([PAY]), sign([PAY, PAY])])).toEqual([SESSION, SESSION]);
@@ -66,14 +66,14 @@ test("N-260 a task is reviewed before its first step, and again only for a new s
   ]);
 });
 
-test("N-260 cancelling one of two parallel steps cancels both", async () => {
+test("cancelling one of two parallel steps cancels both", async () => {
   const { sign, reviews } = start({ agrees: false });
   const results = await Promise.allSettled([sign([PAY]), sign([PAY])]);
   expect(results).toMatchObject([{ reason: { code: "CANCELLED" } }, { reason: { code: "CANCELLED" } }]);
   expect(reviews).toHaveLength(1);
 });
 
-test("N-262 a step outside the scope unlocks the participant key once, and only with the passphrase", async () => {
+test("a step outside the scope unlocks the participant key once, and only with the passphrase", async () => {
   const { sign, reasons } = start();
   expect([await sign([PAY]), await sign([PAY, CLOSE]), await sign([CLOSE])]).toEqual([
     SESSION,
@@ -84,7 +84,7 @@ test("N-262 a step outside the scope unlocks the participant key once, and only 
   await expect(start({ unlocks: false }).sign([CLOSE])).rejects.toMatchObject({ code: "CANCELLED" });
 });
 
-test("N-262 an ending session and a refused payment need the passphrase, and a machine's step does not", async () => {
+test("an ending session and a refused payment need the passphrase, and a machine's step does not", async () => {
   const ending = start({ status: "ending" });
   expect(await ending.sign([PAY], undefined, MACHINE)).toBe(MACHINE);
   expect(await ending.sign([PAY])).toBe(PARTICIPANT);

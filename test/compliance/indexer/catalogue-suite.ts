@@ -60,7 +60,7 @@ function versionId(key: string, seq = 1): string {
 }
 
 export function catalogueSuite(database: NewDatabase): void {
-  test("N-206 search ranks, filters and sorts, with the same results at any page size", async () => {
+  test("search ranks, filters and sorts, with the same results at any page size", async () => {
     const node = await catalogueNode(database);
     const [hub, cap, axle, gear, , odd] = CATALOGUE.map((it) => it.title);
     const cases: readonly (readonly [Query, readonly unknown[]])[] = [
@@ -97,7 +97,7 @@ export function catalogueSuite(database: NewDatabase): void {
     });
   });
 
-  test("N-207 a title names the newest available version of each design, and a retired one only if none is", async () => {
+  test("a title names the newest available version of each design, and a retired one only if none is", async () => {
     const files = new Map<string, Uint8Array>();
     const node = await catalogueNode(database, CATALOGUE, files);
     const plant = (design: PlantedDesign) => node.chain.append(plantDesign(design, files));
@@ -118,7 +118,7 @@ export function catalogueSuite(database: NewDatabase): void {
     expect(await named(node, "acct", "nul\0")).toHaveLength(1);
   });
 
-  test("N-205 late metadata is indexed, and invalid or unattached metadata never is", async () => {
+  test("late metadata is indexed, and invalid or unattached metadata never is", async () => {
     const [files, late] = [new Map<string, Uint8Array>(), new Map<string, Uint8Array>()];
     const designs = [
       { key: "invalid", title: "", bytes: utf8ToBytes('{"title":"Secret"}') },

@@ -39,7 +39,7 @@ test.each([
   ["SQLite", newSqlite],
   ["PostgreSQL", newPostgres],
 ])(
-  "N-202 after kill -9 in the middle of a block, %s has none of it and then applies it once",
+  "after kill -9 in the middle of a block, %s has none of it and then applies it once",
   async (_, database) => {
     const settings = await database();
     const height =
@@ -74,7 +74,7 @@ describe("PostgreSQL", () => {
   recallSuite(newPostgres);
   statementSuite(newPostgres);
 
-  test("N-203 a second node cannot write to the database", async () => {
+  test("a second node cannot write to the database", async () => {
     const settings = await newPostgres();
     const first = await caughtUp(story().chain(), settings);
     const second = startNode(story().chain(3), settings);
@@ -83,7 +83,7 @@ describe("PostgreSQL", () => {
     expect(await eventCountsIn(first.indexer)).toEqual(story().eventCounts);
   });
 
-  test("N-203 queries fail while the server is down, and the index then continues by itself", async () => {
+  test("queries fail while the server is down, and the index then continues by itself", async () => {
     const node = await caughtUp(story().chain(5), await newPostgres());
     server.crash();
     for (const block of story().ledger.blocks.slice(5)) node.chain.append(block);

@@ -62,11 +62,11 @@ export async function expectSameAsScan(it: PlayedStory, database: NewDatabase): 
 }
 
 export function indexingSuite(database: NewDatabase): void {
-  test("N-201 an index that follows each block equals one built from a snapshot", async () => {
+  test("an index that follows each block equals one built from a snapshot", async () => {
     await expectSameAsScan(story(), database);
   });
 
-  test("N-202 a transaction that fails part-way changes nothing, and each event is applied once", async () => {
+  test("a transaction that fails part-way changes nothing, and each event is applied once", async () => {
     const [settings, chain] = [await database(), story().chain()];
     let failures = 0;
     for (let isDone = false, allowed = 0; !isDone; allowed += 7) {
@@ -95,7 +95,7 @@ export function indexingSuite(database: NewDatabase): void {
     expect(failures).toBeGreaterThan(5);
   });
 
-  test("N-203 a database of another chain is left unchanged, also by a request to rebuild on PostgreSQL", async () => {
+  test("a database of another chain is left unchanged, also by a request to rebuild on PostgreSQL", async () => {
     const settings = await database();
     await (await caughtUp(story().chain(), settings)).indexer.close();
     const node = startNode(new MemoryChain(), { ...settings, chainId: "other" });
@@ -114,7 +114,7 @@ export function indexingSuite(database: NewDatabase): void {
     expect(await eventCountsIn((await caughtUp(pruned, settings)).indexer)).toEqual(story().eventCounts);
   });
 
-  test("N-203 a writer whose cursor was moved by another one discards its transaction", async () => {
+  test("a writer whose cursor was moved by another one discards its transaction", async () => {
     const [settings, chain] = [await database(), story().chain()];
     const opened = await openDatabase(settings);
     onTestFinished(() => opened.close());
@@ -128,7 +128,7 @@ export function indexingSuite(database: NewDatabase): void {
     expect(await eventCountsIn(opened.reader)).toEqual(story().eventCounts);
   });
 
-  test("N-203 the index is rebuilt after a rollback, and on a chain with other state roots", async () => {
+  test("the index is rebuilt after a rollback, and on a chain with other state roots", async () => {
     const settings = await database();
     await (await caughtUp(story().chain(), settings)).indexer.close();
     const rolledBack = await caughtUp(story().chain(4), settings);
@@ -139,7 +139,7 @@ export function indexingSuite(database: NewDatabase): void {
     expect(await stateRowsIn((await caughtUp(fork, settings)).indexer)).toHaveLength(1);
   });
 
-  test("N-203 the index is rebuilt if blocks were pruned before it read them, and drops pruned events", async () => {
+  test("the index is rebuilt if blocks were pruned before it read them, and drops pruned events", async () => {
     const node = await caughtUp(story().chain(2), await database());
     for (const block of story().ledger.blocks.slice(2)) node.chain.append(block);
     node.chain.first = Height.of(10);
@@ -151,7 +151,7 @@ export function indexingSuite(database: NewDatabase): void {
     expect(await node.indexer.query("SELECT * FROM events")).toEqual([]);
   });
 
-  test("N-203 a rebuild restores damaged rows", async () => {
+  test("a rebuild restores damaged rows", async () => {
     const [settings, chain] = [await database(), story().chain()];
     const before = await caughtUp(chain, settings);
     const rows = await stateRowsIn(before.indexer);
@@ -167,13 +167,13 @@ export function indexingSuite(database: NewDatabase): void {
     expect(await eventCountsIn(node.indexer)).toEqual(story().eventCounts);
   });
 
-  test("N-204 a query waits for the final height, and reports an index that has not reached it", async () => {
+  test("a query waits for the final height, and reports an index that has not reached it", async () => {
     const node = startNode(story().chain(), await database());
     expect(await node.indexer.reach(node.chain.height, 0)).toBe("behind");
     expect((await node.get("/v1/names", { query: { kind: "unit", q: "B3" } })).items).toHaveLength(1);
   });
 
-  test("N-200 the schema reference names every column, and its example queries return rows", async () => {
+  test("the schema reference names every column, and its example queries return rows", async () => {
     const { indexer } = await caughtUp(story().chain(), await database());
     const page = readFileSync(join(import.meta.dirname, "../../../docs/guide/index-database.md"), "utf8");
     const examples = [...page.matchAll(/```sql\n([^`]+)```/g)].map(([, it = ""]) => it);

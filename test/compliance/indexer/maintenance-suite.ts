@@ -44,7 +44,7 @@ export function maintenanceSuite(database: NewDatabase): void {
     (await (await nodeOf(it)).get("/v1/units/{id}/maintenance", { id: idToText("unit", unit) })).items;
   const inDays = (now: Nanos, days: bigint) => `${(now / MILLISECOND) * MILLISECOND + days * DAY}`;
 
-  test("N-301 the forecast uses the last 30 days of the nearest device, for the unit and its nested parts", async () => {
+  test("the forecast uses the last 30 days of the nearest device, for the unit and its nested parts", async () => {
     const { it, engine, runDays } = setUp();
     runDays(1, 10);
     runDays(35, 1);
@@ -54,7 +54,7 @@ export function maintenanceSuite(database: NewDatabase): void {
     ]);
   });
 
-  test("N-301 a correction does not count as recent usage", async () => {
+  test("a correction does not count as recent usage", async () => {
     const { it, engine, runDays } = setUp();
     runDays(2, 1);
     it.certify(engine, 30);
@@ -66,7 +66,7 @@ export function maintenanceSuite(database: NewDatabase): void {
     });
   });
 
-  test("N-300, N-211 only the owner sees its fleet, and its inbox lists each problem of a unit or part", async () => {
+  test("only the owner sees its fleet, and its inbox lists each problem of a unit or part", async () => {
     const { it, engine, fan } = setUp();
     it.run(engine, 95);
     it.mustSend("Mia", it.damageOp(fan));

@@ -47,7 +47,7 @@ interface Unit {
 }
 
 export function productionSuite(database: NewDatabase): void {
-  test("N-207 names and id prefixes find only the records that the caller may read", async () => {
+  test("names and id prefixes find only the records that the caller may read", async () => {
     const it = story();
     const node = await caughtUp(it.chain(), await database());
     const found = async (kind: string, q: string, as?: RouteCall["as"]) => {
@@ -67,7 +67,7 @@ export function productionSuite(database: NewDatabase): void {
     expect(await found("unit", it.id("unit", "b1").slice(0, 6), it.member("Max"))).toEqual([]);
   });
 
-  test("N-208 makers are found by machine, region, certificate and track record, and match an RFQ as on the ledger", async () => {
+  test("makers are found by machine, region, certificate and track record, and match an RFQ as on the ledger", async () => {
     const it = new PlayedStory("bracket-delivered.story", MAKERS);
     const node = await caughtUp(it.chain(), await database());
     node.now = it.ledger.now;
@@ -114,7 +114,7 @@ export function productionSuite(database: NewDatabase): void {
     expect((await matches()).items).toEqual([]);
   });
 
-  test("N-209 a lot is traced through a split and a merge to the units that the caller may see", async () => {
+  test("a lot is traced through a split and a merge to the units that the caller may see", async () => {
     const it = new PlayedStory("bracket-delivered.story", MIXED);
     const node = await caughtUp(it.chain(), await database());
     const serials = async (route: string, call: RouteCall): Promise<readonly string[]> => {

@@ -142,7 +142,7 @@ async function recallAtScale(unitCount: number, database: NewDatabase) {
 }
 
 function scaleTest(database: NewDatabase, units: number): void {
-  const name = `N-311 N-315 recalling one lot among ${units} units flags exactly the affected ones, at a bounded cost per operation`;
+  const name = `recalling one lot among ${units} units flags exactly the affected ones, at a bounded cost per operation`;
   test(name, async ({ annotate }) => {
     const [baseline, result] = [
       await recallAtScale(BASELINE_UNITS, database),
@@ -158,7 +158,7 @@ function scaleTest(database: NewDatabase, units: number): void {
 }
 
 function linkTests(database: NewDatabase): void {
-  test("N-311 a machine recall reaches only the jobs in its period", async () => {
+  test("a machine recall reaches only the jobs in its period", async () => {
     const it = new RecallFixture();
     const lot = it.giveLot("Mia", 100);
     const early = it.madeFrom(lot);
@@ -171,7 +171,7 @@ function linkTests(database: NewDatabase): void {
     expect([early, inside, late].filter(({ unit }) => it.isAffected(unit))).toEqual([inside]);
   });
 
-  test("N-310 N-311 a recall reaches the units made from a recycled unit, and lots that are split later", async () => {
+  test("a recall reaches the units made from a recycled unit, and lots that are split later", async () => {
     const it = new RecallFixture();
     const [source, recycled] = [it.giveLot("Mia", 100), it.giveLot("Mia", 100)];
     it.ledger.plant(lots, recycled, {
@@ -187,7 +187,7 @@ function linkTests(database: NewDatabase): void {
     expect(await node.inbox("Sue")).toEqual(["recall.extend"]);
   });
 
-  test("N-315 the loop stops if a node keeps listing the same steps", async () => {
+  test("the loop stops if a node keeps listing the same steps", async () => {
     const it = new RecallFixture();
     const { recall, unit } = it.recalled();
     const steps = { links: [], parts: [unit], next: idToText("unit", unit) };
@@ -202,7 +202,7 @@ function linkTests(database: NewDatabase): void {
 }
 
 function reportTests(database: NewDatabase): void {
-  test("N-312 N-316 holders see their recalled units, and the issuer sees the completion but no holder", async () => {
+  test("holders see their recalled units, and the issuer sees the completion but no holder", async () => {
     const it = new RecallFixture();
     const [part, assembly, loose, scrapped] = [it.liveUnit(), it.liveUnit(), it.liveUnit(), it.liveUnit()];
     it.mustSend("Mia", it.installOp(part, assembly), {
@@ -239,7 +239,7 @@ function reportTests(database: NewDatabase): void {
     });
   });
 
-  test("N-313 the maker sees sales and code uses outside the market, and a buyer does not", async () => {
+  test("the maker sees sales and code uses outside the market, and a buyer does not", async () => {
     const it = new RecallFixture();
     const { ledger } = it;
     ledger.plant(participants, ledger.id("Cy"), {

@@ -117,33 +117,33 @@ async function expectSameAcrossRanges(
 }
 
 export function statementSuite(database: NewDatabase): void {
-  test("N-432 statements stay complete across ranges of heights, and when part of a range is pruned", async () => {
+  test("statements stay complete across ranges of heights, and when part of a range is pruned", async () => {
     await expectSameAcrossRanges(new PlayedStory(SETTLED).ledger, database);
   });
 
-  test("N-290 N-291 N-292 after a disputed order, statements and earnings add up to the ledger's balances", async () => {
+  test("after a disputed order, statements and earnings add up to the ledger's balances", async () => {
     await expectStatementsAddUp(new PlayedStory(SETTLED).ledger, database);
   });
 
   test.each(["core-remanufactured", "core-disputed", "warranty-claimed"])(
-    "N-321 after the story %s, statements add up to the ledger's balances",
+    "after the story %s, statements add up to the ledger's balances",
     async (story) => {
       await expectStatementsAddUp(new PlayedStory(`${story}.story`).ledger, database);
     },
   );
 
-  test("N-291 SC-11 after a ruling on a rental, statements add up to the ledger's balances", async () => {
+  test("SC-11 after a ruling on a rental, statements add up to the ledger's balances", async () => {
     await expectStatementsAddUp(new PlayedStory("rental-damaged.story").ledger, database);
   });
 
   test.each(["invoice-paid", "invoice-defaulted", "advance-repaid"])(
-    "N-342 after the story %s, statements add up to the ledger's balances",
+    "after the story %s, statements add up to the ledger's balances",
     async (story) => {
       await expectStatementsAddUp(new PlayedStory(`${story}.story`).ledger, database);
     },
   );
 
-  test("N-342 an advance that settlement repays, and money in an invoice's pool, are accounted for", async () => {
+  test("an advance that settlement repays, and money in an invoice's pool, are accounted for", async () => {
     const repaid = new PlayedStory(
       "bracket-made.story",
       `+1 s | Mia | advance.request order=three financier=Max amount=900 repayment=950 lateInterest={bpsPerYear=0 capBps=0} -> advn loan | ok
@@ -159,7 +159,7 @@ export function statementSuite(database: NewDatabase): void {
     await expectStatementsAddUp(pooled.ledger, database);
   });
 
-  test("N-292 royalties that a contest withheld count as earnings once it is dismissed", async () => {
+  test("royalties that a contest withheld count as earnings once it is dismissed", async () => {
     const story = new PlayedStory(
       "bracket-made.story",
       `+1 s | Cy | design.contest version=d2 bond=1000 reason=digest(mine) | ok
@@ -173,7 +173,7 @@ export function statementSuite(database: NewDatabase): void {
     expect(items).toMatchObject([{ version: story.id("vers", "d2"), source: "royalty", amount: 699 }]);
   });
 
-  test("N-291 in members mode only the holder reads a statement, and a designer does not learn the buyer", async () => {
+  test("in members mode only the holder reads a statement, and a designer does not learn the buyer", async () => {
     const story = new PlayedStory(SETTLED);
     const node = await caughtUp(story.chain(), await database());
     const id = story.id("acct", "Ada");
@@ -186,7 +186,7 @@ export function statementSuite(database: NewDatabase): void {
     expect(JSON.stringify(own)).not.toMatch(new RegExp(`${story.id("acct", "Cy")}|ordr1`));
   });
 
-  test("N-291 N-292 a node without the earliest blocks says that its figures are incomplete", async () => {
+  test("a node without the earliest blocks says that its figures are incomplete", async () => {
     const story = new PlayedStory(SETTLED);
     const node = await caughtUp(story.chain(), await database());
     const call = { id: story.id("acct", "Ada") };

@@ -11,19 +11,19 @@ const STRIDE = sampleSize({ quick: 40, full: 1 });
 const SAMPLE = STORIES.filter((_, i) => i % STRIDE === 0);
 
 // Together the stories use every operation, so this finds a record that changes without an event.
-test.each(SAMPLE)("N-201 the index of %s equals one built from a snapshot", async (file) => {
+test.each(SAMPLE)("the index of %s equals one built from a snapshot", async (file) => {
   await expectSameAsScan(new PlayedStory(file), newSqlite);
 });
 
 // This finds a payment that no movement accounts for.
-test.each(SAMPLE)("N-290 N-291 N-292 the statements of %s add up to the balances", async (file) => {
+test.each(SAMPLE)("the statements of %s add up to the balances", async (file) => {
   await expectStatementsAddUp(new PlayedStory(file).ledger, newSqlite);
 });
 
 const WALK_BLOCKS = sampleSize({ quick: 60, full: 1_000 });
 
 test.each(sampleSize({ quick: [1], full: [1, 2] }))(
-  "N-290 N-291 N-292 the statements of random walk %i add up to the balances",
+  "the statements of random walk %i add up to the balances",
   async (seed) => {
     const blocks = makeHistory(seed, WALK_BLOCKS).applied;
     await expectStatementsAddUp({ genesisWrites: START.writes, blocks }, newSqlite);

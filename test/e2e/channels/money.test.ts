@@ -8,9 +8,9 @@ import { Amount, balances, Duration, HOUR, idToText, newKey, op, SECOND, signerO
 import { ZERO_DIGEST } from "@touchmark/core";
 import { channelIdOf, channelJoinDigest } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ChannelNetwork } from "./support/channel-network.ts";
 import { pidOfNode } from "../../support/node-pid.ts";
 import { claimPorts } from "../../support/ports.ts";
+import { ChannelNetwork } from "./support/channel-network.ts";
 
 const TOUCHMARK = join(import.meta.dirname, "../../../scripts/touchmark.ts");
 const RELAY_OPERATIONS =

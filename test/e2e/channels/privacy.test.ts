@@ -10,8 +10,8 @@ import { writeKeyFile } from "@touchmark/client/native";
 import { bytesToHex } from "@touchmark/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ROUTE_NAMES } from "../../../packages/node/test/api/handlers.ts";
-import { ChannelNetwork } from "./support/channel-network.ts";
 import { claimPorts } from "../../support/ports.ts";
+import { ChannelNetwork } from "./support/channel-network.ts";
 
 const NODE_BINARY = join(import.meta.dirname, "../../../scripts/touchmark-node.ts");
 const SIGN_IN_ROUTES = ["GET /v1/auth/challenge", "POST /v1/auth/token"];

@@ -47,8 +47,8 @@ import {
 } from "@touchmark/state";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
-import { type RunningDevnet, startDevnet } from "../devnet-process.ts";
 import { pidOfNode } from "../../support/node-pid.ts";
+import { type RunningDevnet, startDevnet } from "../devnet-process.ts";
 
 const VALIDATORS = [0, 1, 2, 3];
 const TITLE = "Impeller";

@@ -21,7 +21,7 @@ const DIGEST = /^[0-9a-f]{64}$/i;
 
 type Send = (command: Command, request: JsonObject) => Promise<void>;
 
-/** N-101: Commands for a running node, sent over the admin socket in its home directory. */
+/** Commands for a running node, sent over the admin socket in its home directory. */
 export function addAdminCommands(program: Command, sessionOf: SessionOf): void {
   const admin = program
     .command("admin")

@@ -8,7 +8,7 @@ const AS_FLAG = [
   "Key to sign in with, if the node requires it (default: your only key)",
 ] as const;
 
-/** N-171: prints a bearer token for other HTTP clients. */
+/** Prints a bearer token for other HTTP clients. */
 export function addAuthCommands(program: Command, sessionOf: SessionOf): void {
   const token = program
     .command("auth")

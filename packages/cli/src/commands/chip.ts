@@ -1,4 +1,4 @@
-/** N-97: commands for software chips, which are files that simulate the secure chip in a seal. */
+/** Commands for software chips, which are files that simulate the secure chip in a seal. */
 import { bytesToHex } from "@touchmark/client";
 import { ChipFile } from "@touchmark/client/native";
 import { type Command, Option } from "commander";

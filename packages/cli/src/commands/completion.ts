@@ -132,7 +132,7 @@ complete -c touchmark -F -n "string match -q -- '-*' (commandline -opc)[-1]; and
 
 const SHELLS = { bash, zsh, fish } as const;
 
-/** N-127: prints a self-contained completion script, so that completing a word starts no process. */
+/** Prints a self-contained completion script, so that completing a word starts no process. */
 export function addCompletionCommand(program: Command, sessionOf: SessionOf): void {
   const command = program
     .command("completion")

@@ -42,7 +42,7 @@ interface DevnetOptions {
   readonly exit?: boolean;
 }
 
-/** N-95: runs a local network. */
+/** Runs a local network. */
 export function addDevnetCommand(
   program: Command,
   sessionOf: SessionOf,
@@ -79,7 +79,7 @@ export function addDevnetCommand(
   addFund(devnet, sessionOf);
 }
 
-/** N-236: a newcomer's source of test money. */
+/** A newcomer's source of test money. */
 function addFund(parent: Command, sessionOf: SessionOf): void {
   const fund = parent
     .command("fund")
@@ -150,7 +150,7 @@ async function runDevnet(
     if (!signal.aborted) await setUp(actors);
     if (!signal.aborted && channel.exists) await channel.start();
     const unit = await runDemos({ actors, out, channel }, nodes, demo).catch((error: unknown) => {
-      // N-99: users may have changed what the demo needs, and their network must still start.
+      // Users may have changed what the demo needs, and their network must still start.
       const failure = exit === true || signal.aborted ? undefined : toCliError(error);
       if (failure === undefined) throw error;
       out.note(

@@ -15,7 +15,7 @@ async function saveKey({ keys, out }: Session, name: string, secret: SecretKey, 
   out.record({ name, publicKey: await keys.publicKey(name), file: keys.path(name) });
 }
 
-/** N-93: key management commands. */
+/** Key management commands. */
 export function addKeyCommands(program: Command, sessionOf: SessionOf): void {
   const key = program.command("key").description("Manage your signing keys");
   const plain = ["--insecure-plain-keys", "Store the key unencrypted"] as const;

@@ -1,4 +1,4 @@
-/** N-623: `NOUN list --csv`, which prints every field of every record. */
+/** `NOUN list --csv`, which prints every field of every record. */
 import {
   Amount,
   type CsvColumn,

@@ -142,7 +142,7 @@ function sortedResults(run: LoadRun): readonly (readonly [string, number])[] {
   return [...run.results].sort(([, a], [, b]) => b - a);
 }
 
-/** N-128: generates load on a network and checks it against latency and failure targets. */
+/** Generates load on a network and checks it against latency and failure targets. */
 export function addLoadCommand(
   program: Command,
   sessionOf: SessionOf,

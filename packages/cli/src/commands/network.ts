@@ -7,7 +7,7 @@ import { withExample } from "../common/flags.ts";
 import { isObject } from "../common/output.ts";
 import type { GlobalOptions, SessionOf } from "../common/session.ts";
 
-/** N-125: commands that manage named networks. */
+/** Commands that manage named networks. */
 export function addNetworkCommands(program: Command, sessionOf: SessionOf): void {
   const network = program.command("network").description("Manage saved networks");
 

@@ -6,7 +6,7 @@ import { type Io, nodeEnv, stopSignal } from "../common/io.ts";
 import type { GlobalOptions, SessionOf } from "../common/session.ts";
 
 /**
- * N-94: commands that are forwarded to the `touchmark-node` binary, which also supplies their help and exit
+ * Commands that are forwarded to the `touchmark-node` binary, which also supplies their help and exit
  * codes.
  */
 const FORWARDED_COMMANDS: Readonly<Record<string, string>> = {
@@ -38,7 +38,7 @@ function forward(parent: Command, name: string, sessionOf: SessionOf, setExit: S
       if (passphraseFile !== undefined && name in FORWARDED_COMMANDS)
         flags.push("--passphrase-file", passphraseFile);
       const code = await runNodeBinary(io, [...words, ...flags, ...args]);
-      // N-466: the other members' nodes do not know the new key.
+      // The other members' nodes do not know the new key.
       if (name === "recover" && channel !== undefined && code === EXIT.ok && !args.includes("--help"))
         io.err(`Next, send another member the request from: touchmark channel join ${channel}\n`);
       setExit(code);

@@ -40,7 +40,7 @@ import type { Session, SessionOf } from "../common/session.ts";
 import { withTask } from "../common/task.ts";
 import { printRecordsAsCsv } from "./list-csv.ts";
 
-/** N-126: the help text for each noun, which is the first word of a command such as `order place`. */
+/** The help text for each noun, which is the first word of a command such as `order place`. */
 const nouns = derived(() => new Map(MANIFESTS.flatMap((it) => Object.entries(it.commands))));
 
 /** Nodes submit evidence themselves, so it has commands only under `op`. */
@@ -209,7 +209,7 @@ async function showEntry(
 }
 
 /**
- * N-163: puts the authenticity result first in the row of a unit or seal. The proven fields replace the node's,
+ * Puts the authenticity result first in the row of a unit or seal. The proven fields replace the node's,
  * which could pair the id of a genuine unit with the serial number of a fake.
  */
 async function withAuthenticity(light: LightClient | undefined, row: JsonObject): Promise<JsonObject> {

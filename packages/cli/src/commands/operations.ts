@@ -34,7 +34,7 @@ import type { Session, SessionOf } from "../common/session.ts";
 import { DEFAULT_VALID_FOR, withTransactionFlags } from "../common/transaction-flags.ts";
 import { describeNoun } from "./nouns.ts";
 
-/** N-92: generates one command per ledger operation from its schema. */
+/** Generates one command per ledger operation from its schema. */
 
 export interface SubmitFlags {
   readonly as?: string;
@@ -76,7 +76,7 @@ function parseSubmitFlags({ timeoutMs, io }: Session, { wait = "final", spread =
 }
 
 /**
- * N-156: signs and submits an operation, or prints it. `request` is the same whenever the same command is
+ * Signs and submits an operation, or prints it. `request` is the same whenever the same command is
  * repeated. It is needed if the operation is not, for example because it contains a relative time.
  *
  * Without --once, the request itself is the idempotency key, and only until its outcome is known.
@@ -155,7 +155,7 @@ function parseOperation(name: string, texts: Readonly<Record<string, string>>, n
   );
 }
 
-/** N-92: a field that is named like a flag of every command gets a suffix, as in `--channel-id`. */
+/** A field that is named like a flag of every command gets a suffix, as in `--channel-id`. */
 function flagOf(command: Command, { name, idKind }: OperationText["fields"][number]): string {
   const flag = `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
   const isGlobal = (it: Command | null): boolean =>

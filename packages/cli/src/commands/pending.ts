@@ -82,7 +82,7 @@ async function resolveAll(session: Session): Promise<void> {
   );
 }
 
-/** N-156: commands for the transactions whose outcome is not known yet. */
+/** Commands for the transactions whose outcome is not known yet. */
 export function addPendingCommands(tx: Command, sessionOf: SessionOf): void {
   withExample(withCsv(tx.command("pending")), "tx pending")
     .description("List the transactions signed here whose outcome is not known yet")

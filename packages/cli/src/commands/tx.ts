@@ -66,7 +66,7 @@ function signedOf(
   return known.find((it) => bytesToHex(it.txid) === bytesToHex(txid));
 }
 
-/** N-159: replaces the outcome that a node claims with the proven one. Undefined if none can be proven. */
+/** Replaces the outcome that a node claims with the proven one. Undefined if none can be proven. */
 async function provenResponse(
   session: Session,
   claim: TransactionResponse,

@@ -45,7 +45,7 @@ async function rotate(session: Session, signer: Signer, options: SubmitFlags): P
   await signAndSubmit(session, rotation, options, `validator replace ${bytesToHex(newKey)}`);
 }
 
-/** N-467: the rotation comes first, so that it does not depend on the main chain. A repeated command only claims the new key. */
+/** The rotation comes first, so that it does not depend on the main chain. A repeated command only claims the new key. */
 async function replaceInChannel(session: Session, channel: string, signer: Signer, options: SubmitFlags) {
   const isRotated = (await (await session.light())?.read(validators, signer.publicKey))?.value !== undefined;
   if (!isRotated) await rotate(session, signer, options);

@@ -1,4 +1,4 @@
-/** N-159: reads accounts and balances, with proofs if a genesis is known. */
+/** Reads accounts and balances, with proofs if a genesis is known. */
 import {
   type Api,
   accountUsage,

@@ -3,7 +3,7 @@ import { CliError, EXIT } from "./errors.ts";
 import { type JsonObject, objectOf, textOf } from "./output.ts";
 import type { Session } from "./session.ts";
 
-/** N-101: sends a request to the session's local node, and returns its result. */
+/** Sends a request to the session's local node, and returns its result. */
 export async function callAdmin(
   { nodeHome: home, channel, timeoutMs }: Session,
   request: JsonObject,

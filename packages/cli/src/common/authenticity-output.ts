@@ -1,4 +1,4 @@
-/** N-163: prints the authenticity result, which comes first wherever a unit or seal is shown. */
+/** Prints the authenticity result, which comes first wherever a unit or seal is shown. */
 import {
   ApiError,
   type Authenticity,
@@ -71,7 +71,7 @@ export async function gtinText(client: WorkflowClient, unit: Id<"unit">): Promis
   return found && `(01) ${found.gtin} (21) ${found.serial}`;
 }
 
-/** N-229: names the maker, because a serial number is unique only per maker. */
+/** Names the maker, because a serial number is unique only per maker. */
 async function unitFields(client: WorkflowClient, { unit, unitRecord }: Authenticity): Promise<Row> {
   if (unit === undefined || unitRecord === undefined) return {};
   const { serial, version, maker, status, quality } = unitRecord;

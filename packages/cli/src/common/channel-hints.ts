@@ -1,4 +1,4 @@
-/** N-468: keeps the commands that the CLI suggests on the chain that the user is working on. */
+/** Keeps the commands that the CLI suggests on the chain that the user is working on. */
 import { ClientError } from "@touchmark/client";
 import type { Channels } from "./channels.ts";
 import { CliError, toCliError } from "./errors.ts";

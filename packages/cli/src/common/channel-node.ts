@@ -37,7 +37,7 @@ interface NodeAddress {
 const KEY_FILE = "validator_key.json";
 const LOOPBACK = "127.0.0.1";
 const HOST = /^[0-9A-Za-z.:-]{1,200}$/;
-/** N-10: the offsets of a node's ports from its port base. */
+/** The offsets of a node's ports from its port base. */
 const PORTS = { p2p: 1, api: 2, metrics: 3 } as const;
 const PORT_BASE_MIN = 1_024;
 const PORT_BASE_MAX = 65_532;

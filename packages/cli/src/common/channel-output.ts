@@ -1,4 +1,4 @@
-/** N-456: formats a channel's summary. */
+/** Formats a channel's summary. */
 import {
   anchorInterval,
   bytesToHex,

@@ -1,4 +1,4 @@
-/** N-228: finds the software chips that a command can scan. */
+/** Finds the software chips that a command can scan. */
 import { join } from "node:path";
 import { ChipFile, openChips } from "@touchmark/client/native";
 import { Option } from "commander";

@@ -1,4 +1,4 @@
-/** N-623: which commands accept --csv. Any other command fails before it reads or signs anything. */
+/** Which commands accept --csv. Any other command fails before it reads or signs anything. */
 import { type Command, Option } from "commander";
 import { usageError } from "./errors.ts";
 import { commandPath, parseInteger } from "./flags.ts";

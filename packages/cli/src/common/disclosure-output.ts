@@ -1,4 +1,4 @@
-/** N-485: finds, verifies and prints a disclosure, for every command that accepts one. */
+/** Finds, verifies and prints a disclosure, for every command that accepts one. */
 import { existsSync } from "node:fs";
 import {
   type DisclosureReport,

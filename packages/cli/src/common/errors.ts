@@ -1,7 +1,7 @@
 import { ApiError, ClientError, type ClientErrorCode, InputError } from "@touchmark/client";
 import { KeyFileError, ModuleError } from "@touchmark/client/native";
 
-/** N-91: exit codes. They are documented in docs/guide/cli.md. */
+/** Exit codes. They are documented in docs/guide/cli.md. */
 export const EXIT = {
   ok: 0,
   internal: 1,

@@ -11,7 +11,7 @@ import {
 import { type Command, Option } from "commander";
 import { usageError } from "./errors.ts";
 
-/** N-90: appends examples to a command's help. */
+/** Appends examples to a command's help. */
 export function withExample(command: Command, ...lines: readonly string[]): Command {
   const examples = lines.map((it) => `  touchmark ${it}`).join("\n");
   return command.addHelpText("after", `\nExample:\n${examples}`);

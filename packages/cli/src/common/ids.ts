@@ -1,4 +1,4 @@
-/** N-243: names and id prefixes for the generated commands, which know only the kind of an id. */
+/** Names and id prefixes for the generated commands, which know only the kind of an id. */
 import { entityOfKind, InputError, idFromText, idToText, isRejection, resolve } from "@touchmark/client";
 import { usageError } from "./errors.ts";
 import type { Session } from "./session.ts";

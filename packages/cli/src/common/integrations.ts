@@ -1,4 +1,4 @@
-/** N-521: the configuration and the database that the `integrations` commands share. */
+/** The configuration and the database that the `integrations` commands share. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { ConfigSection } from "@touchmark/client";

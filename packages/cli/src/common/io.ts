@@ -2,7 +2,7 @@ import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
 
 /**
- * N-90: a command's access to its environment. `process.ts` supplies the real process and tests supply fakes.
+ * A command's access to its environment. `process.ts` supplies the real process and tests supply fakes.
  */
 export interface Io {
   /** No newline is appended. */
@@ -28,7 +28,7 @@ export interface Io {
 }
 
 /**
- * N-91: writes to a stream that may fail. A failure calls `onClosed` and does not end the process, so the command
+ * Writes to a stream that may fail. A failure calls `onClosed` and does not end the process, so the command
  * still decides the exit code. A closed pipe, as with `| head`, is not an error: its reader wants no more text.
  */
 export function watchOutput(stream: Writable, onClosed: () => void): Pick<Io, "out" | "flush"> {
@@ -118,7 +118,7 @@ export function stopSignal({ interrupted }: Pick<Io, "interrupted">): "SIGINT" |
   return interrupted.reason === "SIGTERM" ? "SIGINT" : "SIGTERM";
 }
 
-/** N-94: the environment for a child node. The node stops by itself if this process is killed. */
+/** The environment for a child node. The node stops by itself if this process is killed. */
 export function nodeEnv(io: Pick<Io, "env">): Record<string, string> {
   const entries = Object.entries(io.env).flatMap(([name, value]) =>
     value === undefined || CLI_VARIABLES.includes(name) ? [] : [[name, value] as const],

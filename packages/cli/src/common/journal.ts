@@ -33,7 +33,7 @@ function hexOf(entry: OutboxEntry | undefined): string | undefined {
   return entry && bytesToHex(entry.bytes);
 }
 
-/** N-156: a directory of signed transactions, one file per key, that several processes can share. */
+/** A directory of signed transactions, one file per key, that several processes can share. */
 export class Journal implements Outbox {
   private readonly directory: string;
   private readonly isUnattended: boolean;
@@ -43,7 +43,7 @@ export class Journal implements Outbox {
     this.isUnattended = isUnattended;
   }
 
-  /** N-368: a store for a process that has no operator. It deletes runs at once, and takes over stale locks. */
+  /** A store for a process that has no operator. It deletes runs at once, and takes over stale locks. */
   static unattendedStore(home: string): NonNullable<WorkflowOptions["store"]> {
     const open = (name: string) => new Journal(join(home, "workflows", name), true);
     return { open, remove: (name) => Promise.resolve(open(name).remove()) };
@@ -59,7 +59,7 @@ export class Journal implements Outbox {
     return new Journal(join(home, "pending"));
   }
 
-  /** The steps and secrets of one workflow run (N-240). */
+  /** The steps and secrets of one workflow run. */
   static workflow(home: string, name: string): Journal {
     return new Journal(join(home, "workflows", name));
   }

@@ -30,7 +30,7 @@ interface WriteOptions {
   readonly isPlain: boolean;
 }
 
-/** N-93: the user's named keys, stored as key files (N-80) in the `keys` directory of the home. */
+/** The user's named keys, stored as key files (N-80) in the `keys` directory of the home. */
 export class KeyStore {
   private readonly directory: string;
   private readonly io: Io;
@@ -98,7 +98,7 @@ export class KeyStore {
 
   /** Like `write`, for a key file outside the store. */
   async writeFile(path: string, secret: SecretKey, { isPlain }: WriteOptions, label = path): Promise<void> {
-    // N-230: a devnet's keys protect nothing, so there is no prompt for a passphrase.
+    // A devnet's keys protect nothing, so there is no prompt for a passphrase.
     const isTestKey = this.isDevnet && this.configuredPassphrase() === undefined;
     const passphrase = isPlain || isTestKey ? undefined : await this.newPassphrase(label);
     createDirectory(dirname(path));

@@ -10,11 +10,11 @@ import { isObject, type JsonObject, objectOf } from "./output.ts";
 export interface Network {
   readonly nodes: readonly string[];
   readonly genesis: JsonObject | undefined;
-  /** N-230: the directory with this network's keys, if it has its own, as a devnet does. */
+  /** The directory with this network's keys, if it has its own, as a devnet does. */
   readonly home?: string | undefined;
 }
 
-/** N-125: named networks, stored in `networks.json` in the home directory. */
+/** Named networks, stored in `networks.json` in the home directory. */
 export class Networks {
   private readonly path: string;
 

@@ -1,4 +1,4 @@
-/** N-157: prints the outcome of a transaction, with advice that cannot lead to a double payment. */
+/** Prints the outcome of a transaction, with advice that cannot lead to a double payment. */
 import {
   bytesToHex,
   failureDetails,

@@ -70,12 +70,12 @@ interface ListOptions {
   readonly times?: readonly string[];
 }
 
-/** N-623: where the table from --table goes. */
+/** Where the table from --table goes. */
 interface CsvTarget extends Pick<Io, "out"> {
   readonly table: string | undefined;
 }
 
-/** N-90: prints results as tables, with --json as one object per line, or with --csv as CSV. */
+/** Prints results as tables, with --json as one object per line, or with --csv as CSV. */
 export class Output {
   private readonly io: Pick<Io, "out">;
   private readonly isJson: boolean;
@@ -151,12 +151,12 @@ export class Output {
     if (!this.isJson) for (const line of lines) this.io.out(`${formatValue(line)}\n`);
   }
 
-  /** N-159: states whether the output was proven against a genesis. */
+  /** States whether the output was proven against a genesis. */
   verification(isProven: boolean): void {
     this.note(isProven ? "Verified." : "Not verified. Pass --trust GENESIS to verify the node's response.");
   }
 
-  /** N-159: marks output that has no proof even if a genesis is known. `alternative` names one that has. */
+  /** Marks output that has no proof even if a genesis is known. `alternative` names one that has. */
   unproven(alternative = ""): void {
     this.note(`Not verified: this is the node's own report. ${alternative}`.trimEnd());
   }

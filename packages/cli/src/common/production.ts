@@ -125,7 +125,7 @@ export async function findUnit(
   });
 }
 
-/** N-600: replaces a scanned GS1 Digital Link with the id of its unit. Any other text is returned unchanged. */
+/** Replaces a scanned GS1 Digital Link with the id of its unit. Any other text is returned unchanged. */
 async function followDigitalLink({ client }: Task, text: string): Promise<string> {
   const link = /^https?:\/\//.test(text) && (await import("@touchmark/standards")).serialisedGtinIn(text);
   if (!link) return text;

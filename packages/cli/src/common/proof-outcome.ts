@@ -1,5 +1,5 @@
 /**
- * N-162, N-163: reports the outcome of `seal.prove`. The transaction also succeeds if the response reveals a
+ * N-162: reports the outcome of `seal.prove`. The transaction also succeeds if the response reveals a
  * clone or tampering, so the authenticity result decides the exit code.
  */
 import {

@@ -31,7 +31,7 @@ export interface ReadAccessOptions {
   readonly isChannel: boolean;
 }
 
-/** N-171: chooses the credentials with which a command reads, and caches tokens in the `tokens` directory. */
+/** Chooses the credentials with which a command reads, and caches tokens in the `tokens` directory. */
 export class ReadAccess {
   private readonly options: ReadAccessOptions;
   private preferred: string | undefined;
@@ -71,7 +71,7 @@ export class ReadAccess {
   private apiKey(): string | undefined {
     const { io, as, apiKeyFile, isChannel } = this.options;
     if (apiKeyFile !== undefined) return checkApiKey(readApiKeyFile(apiKeyFile), apiKeyFile);
-    // N-468: the variable holds the key of a main-chain node, which a channel's node must not learn.
+    // The variable holds the key of a main-chain node, which a channel's node must not learn.
     const variable = isChannel ? "" : (io.env[API_KEY_VARIABLE] ?? "");
     return variable === "" || as !== undefined ? undefined : checkApiKey(variable, API_KEY_VARIABLE);
   }

@@ -1,4 +1,4 @@
-/** N-245: rewrites a record's JSON form for reading, with names, decimal money and units. */
+/** Rewrites a record's JSON form for reading, with names, decimal money and units. */
 import {
   Amount,
   entityOfKind,

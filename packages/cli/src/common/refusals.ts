@@ -1,4 +1,4 @@
-/** N-244: turns a failed transaction into an error with its details and the fix. */
+/** Turns a failed transaction into an error with its details and the fix. */
 import {
   ApiError,
   ClientError,

@@ -1,4 +1,4 @@
-/** N-458: the relayer's Prometheus gauges. */
+/** The relayer's Prometheus gauges. */
 import { createServer } from "node:http";
 import {
   CHAIN_NAMES,

@@ -52,14 +52,14 @@ const DEFAULT_TIMEOUT = "30s";
 const TIMEOUT_MAX = HOUR;
 
 /**
- * N-90: the settings and services of one command. Flags override environment variables, which override
+ * The settings and services of one command. Flags override environment variables, which override
  * defaults.
  */
 export class Session {
   readonly io: Io;
   /** The directory from --home. It holds the saved networks, and may be a node's home. */
   readonly root: string;
-  /** Holds keys, chips and channels. It is `root`, unless the network in use has its own directory (N-230). */
+  /** Holds keys, chips and channels. It is `root`, unless the network in use has its own directory. */
   readonly home: string;
   readonly out: Output;
   readonly keys: KeyStore;
@@ -70,7 +70,7 @@ export class Session {
   readonly channels: Channels;
   /** The channel from --channel. Undefined on the main chain. */
   readonly channel: string | undefined;
-  /** N-468: holds the journals of this chain's transactions. Each channel has its own. */
+  /** Holds the journals of this chain's transactions. Each channel has its own. */
   readonly journalHome: string;
   /** The home of this chain's local node. */
   readonly nodeHome: string;
@@ -88,7 +88,7 @@ export class Session {
 
   constructor(io: Io, options: GlobalOptions, main?: Session) {
     const { home, node, json = false, csv = false, table, passphraseFile, timeout, trust } = options;
-    // N-623: standard output holds only the CSV, so all other text goes to standard error.
+    // Standard output holds only the CSV, so all other text goes to standard error.
     this.io = csv ? { ...io, out: io.err, isTerminal: false } : io;
     this.root = resolve(home ?? io.env["TOUCHMARK_HOME"] ?? join(io.homeDirectory, ".touchmark"));
     this.networks = new Networks(this.root);
@@ -166,7 +166,7 @@ export class Session {
   }
 
   /**
-   * N-125: the trust point from --trust, the saved network or genesis.json in the home, in that order.
+   * The trust point from --trust, the saved network or genesis.json in the home, in that order.
    * Undefined if there is no genesis, in which case responses cannot be verified.
    */
   trusted(): Promise<TrustPoint | undefined> {
@@ -183,7 +183,7 @@ export class Session {
     return file === undefined ? undefined : trustGenesis(await readJson(this.io, file), NATIVE_CRYPTO);
   }
 
-  /** N-468: networks that share a home also share its saved channels. */
+  /** Networks that share a home also share its saved channels. */
   private async requireOwnMainChain(): Promise<void> {
     if (this.channel === undefined || this.network?.genesis === undefined) return;
     const expected = channelGenesisOf(this.network.genesis)?.mainChainId;
@@ -225,7 +225,7 @@ export class Session {
   }
 
   /**
-   * N-125: takes the chain id from the genesis if there is one. A malicious node could otherwise report
+   * Takes the chain id from the genesis if there is one. A malicious node could otherwise report
    * another chain's id, and so obtain a transaction signed for that chain.
    */
   async chainId(): Promise<string> {

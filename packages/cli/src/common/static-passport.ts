@@ -1,4 +1,4 @@
-/** N-254: builds the static passport from the installed web package. A node could supply a page that lies. */
+/** Builds the static passport from the installed web package. A node could supply a page that lies. */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";

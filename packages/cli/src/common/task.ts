@@ -1,4 +1,4 @@
-/** N-242: the shared behaviour of task commands, which parse their flags, call a workflow and print its result. */
+/** The shared behaviour of task commands, which parse their flags, call a workflow and print its result. */
 
 import { join } from "node:path";
 import {

@@ -1,4 +1,4 @@
-/** N-245: colour and progress. Both appear only on a terminal. */
+/** Colour and progress. Both appear only on a terminal. */
 import { styleText } from "node:util";
 import type { Progress } from "@touchmark/client";
 import type { Io } from "./io.ts";

@@ -59,7 +59,7 @@ export class Actors {
     return client;
   }
 
-  /** N-231: a client for one step that executes once in the devnet's life. Repeating it returns the same result. */
+  /** A client for one step that executes once in the devnet's life. Repeating it returns the same result. */
   async once(name: string, step: string): Promise<WorkflowClient> {
     const home = join(this.devnet.directory, "setup");
     const store: WorkflowOptions["store"] = {

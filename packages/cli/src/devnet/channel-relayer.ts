@@ -3,7 +3,7 @@ import type { Actors } from "./actors.ts";
 
 const ROUND_INTERVAL_MS = 1_000;
 
-/** N-510: relays as Mia until the signal is aborted. A round reports a node's failures without throwing. */
+/** Relays as Mia until the signal is aborted. A round reports a node's failures without throwing. */
 export async function relay(main: Actors, channel: Actors, id: Id<"chan">): Promise<void> {
   const { signal } = channel;
   const relayer = Relayer.connect({ main: await main.as("mia"), channel: await channel.as("mia") }, id);

@@ -1,4 +1,4 @@
-/** N-510: the devnet's private channel. Its directory has the same layout as a devnet's. */
+/** The devnet's private channel. Its directory has the same layout as a devnet's. */
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import {
@@ -39,7 +39,7 @@ import { PARTICIPANTS } from "./participants.ts";
 
 export const CHANNEL_NAME = "supply";
 
-/** Each member operates a validator, and can arbitrate an order between the other two. N-461: none is a registrar. */
+/** Each member operates a validator, and can arbitrate an order between the other two. None is a registrar. */
 const MEMBERS: Readonly<Record<string, readonly Role[]>> = {
   mia: ["maker", "designer", "arbiter"],
   max: ["maker", "arbiter"],

@@ -33,7 +33,7 @@ export const ACCESS_MODES = ["public", "members"] as const;
 export type Access = (typeof ACCESS_MODES)[number];
 
 /**
- * N-95: a local test network. Its directory holds the genesis, the ledger secret, every participant's
+ * A local test network. Its directory holds the genesis, the ledger secret, every participant's
  * unencrypted key and a home directory for each node.
  */
 export interface Devnet {
@@ -278,7 +278,7 @@ export function existingDevnet(directory: string): Devnet {
   return loadDevnet({ directory, validators: undefined, portBase: undefined, access: undefined });
 }
 
-/** N-232: returns the follower's home, and creates it on first use. By default, its ports follow the validators' ports. */
+/** Returns the follower's home, and creates it on first use. By default, its ports follow the validators' ports. */
 export function openFollower(io: Io, devnet: Devnet, portBase: number | undefined): string {
   const home = nodeHome(devnet, FOLLOWER);
   if (!existsSync(home))

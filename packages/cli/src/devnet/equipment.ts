@@ -1,4 +1,4 @@
-/** N-231: the devnet's standard, machines, material and chips. Each step executes once, so all can be repeated. */
+/** The devnet's standard, machines, material and chips. Each step executes once, so all can be repeated. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import {

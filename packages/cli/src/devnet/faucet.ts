@@ -27,7 +27,7 @@ export async function mint(bank: WorkflowClient, to: Id<"acct">, amount: Amount)
   await mintMoney(bank, { to, amount, currency: CURRENCY });
 }
 
-/** N-236: mints test money for each of the accounts. */
+/** Mints test money for each of the accounts. */
 export async function giveMoney(
   actors: Actors,
   accounts: readonly Id<"acct">[],

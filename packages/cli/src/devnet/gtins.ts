@@ -1,4 +1,4 @@
-/** N-544: the devnet's GS1 identifiers. GS1 reserves the prefixes that start with 952 for examples. */
+/** The devnet's GS1 identifiers. GS1 reserves the prefixes that start with 952 for examples. */
 import {
   assignLotGtin,
   assignUnitGtins,

@@ -35,7 +35,7 @@ interface ChannelNodes {
   readonly credentials: Credentials;
 }
 
-/** N-95: starts, monitors and stops a devnet's node processes. */
+/** Starts, monitors and stops a devnet's node processes. */
 export class NodeProcesses {
   readonly apis: readonly Api[];
   private readonly running: readonly NodeProcess[];

@@ -6,7 +6,7 @@ interface DevnetParticipant {
   readonly about?: string;
 }
 
-/** N-231: the participants in a devnet's genesis. Each one's key has the same name. */
+/** The participants in a devnet's genesis. Each one's key has the same name. */
 export const PARTICIPANTS: Readonly<Record<string, DevnetParticipant>> = {
   ada: { roles: ["designer"], about: "designer" },
   ben: { roles: ["designer"], about: "designer" },

@@ -1,4 +1,4 @@
-/** N-280: the devnet service's routes for machine keys and software chips. They use the same files as the CLI. */
+/** The devnet service's routes for machine keys and software chips. They use the same files as the CLI. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import {

@@ -34,7 +34,7 @@ const ROUTES: Readonly<Record<string, Handler>> = {
 };
 
 /**
- * N-249: gives the web app a devnet's test keys and test money. It runs in the devnet command, so that a node
+ * Gives the web app a devnet's test keys and test money. It runs in the devnet command, so that a node
  * has no code that serves keys.
  */
 export class DevnetService {
@@ -68,7 +68,7 @@ export class DevnetService {
     return this.channelActors;
   }
 
-  /** N-507: the main chain does not know the address of the channel's node. */
+  /** The main chain does not know the address of the channel's node. */
   private listChannels() {
     const { channel } = this;
     return channel.exists

@@ -1,4 +1,4 @@
-/** N-231: gives a new devnet's participants their money, machines, material and seals. */
+/** Gives a new devnet's participants their money, machines, material and seals. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Amount, issueSeals } from "@touchmark/client";

@@ -10,7 +10,7 @@ import { listedParticipants } from "./participants.ts";
 const NETWORK = "devnet";
 
 /**
- * N-230: saves the devnet as a network, so that other commands need no flags. It never displaces the user's own
+ * Saves the devnet as a network, so that other commands need no flags. It never displaces the user's own
  * network. Returns the shell command that selects the devnet, if one is needed.
  */
 export function saveNetwork({ root, networks }: Session, devnet: Devnet): string | undefined {

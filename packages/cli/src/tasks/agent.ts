@@ -1,4 +1,4 @@
-/** N-368: runs a maker unattended. */
+/** Runs a maker unattended. */
 import {
   Agent,
   type AgentEvent,

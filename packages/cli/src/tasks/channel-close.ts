@@ -1,4 +1,4 @@
-/** N-457: `channel close` and `channel settle`. */
+/** `channel close` and `channel settle`. */
 import {
   type Channel,
   channels,

@@ -1,4 +1,4 @@
-/** N-485: `channel disclose` and `disclosure show`. */
+/** `channel disclose` and `disclosure show`. */
 import {
   DISCLOSURE_EXTRAS,
   type DisclosureExtra,

@@ -1,4 +1,4 @@
-/** N-465, N-466: `channel add` and `channel remove`. */
+/** `channel add` and `channel remove`. */
 import { join } from "node:path";
 import {
   addChannelMember,

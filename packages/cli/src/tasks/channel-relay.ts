@@ -1,4 +1,4 @@
-/** N-450: runs a channel's relayer. */
+/** Runs a channel's relayer. */
 import {
   CHAIN_NAMES,
   type ChainName,

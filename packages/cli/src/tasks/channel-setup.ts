@@ -244,7 +244,7 @@ async function planOf(task: Task, name: string, flags: CreateFlags): Promise<Cha
   };
 }
 
-/** N-463: the invitation is stored before it is registered, so that a repeated command continues with it. */
+/** The invitation is stored before it is registered, so that a repeated command continues with it. */
 async function invitationFor({ client, session }: Task, plan: ChannelPlan): Promise<Json> {
   const path = join(session.channels.directoryOf(plan.name), "creation.json");
   const fingerprint = storageName(plan);

@@ -1,4 +1,4 @@
-/** N-456: `channel list` and `channel show`. */
+/** `channel list` and `channel show`. */
 import {
   bytesToKey,
   channelRole,

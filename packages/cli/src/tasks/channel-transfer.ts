@@ -1,4 +1,4 @@
-/** N-455: `channel deposit` and `channel withdraw`. */
+/** `channel deposit` and `channel withdraw`. */
 import {
   bytesToHex,
   type ChannelTransfer,

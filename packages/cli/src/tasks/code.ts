@@ -1,4 +1,4 @@
-/** N-313, N-317: the commands for scratch-off codes, intended markets and the diversion report. */
+/** N-317: the commands for scratch-off codes, intended markets and the diversion report. */
 import {
   assignMarket,
   checkCode,

@@ -10,7 +10,7 @@ interface IssueFlags {
   readonly expires?: string;
 }
 
-/** N-234: credentials. */
+/** Credentials. */
 export function addCredentialTasks(program: Command, sessionOf: SessionOf): void {
   const noun = subcommand(program, "credential");
   const issue = defineTask(noun, "issue <participant> <document>", {

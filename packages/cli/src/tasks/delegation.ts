@@ -56,7 +56,7 @@ function addShow(noun: Command, sessionOf: SessionOf): void {
   });
 }
 
-/** N-234: acting for another participant. */
+/** Acting for another participant. */
 export function addDelegationTasks(program: Command, sessionOf: SessionOf): void {
   const noun = subcommand(program, "delegation");
   addOffer(noun, sessionOf);

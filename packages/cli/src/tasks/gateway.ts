@@ -1,4 +1,4 @@
-/** N-545: runs the machine gateway, and manages its buffer. */
+/** Runs the machine gateway, and manages its buffer. */
 import {
   type AsyncSigner,
   ClientError,

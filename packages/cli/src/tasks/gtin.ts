@@ -236,7 +236,7 @@ function addRemovalTasks(noun: Command, sessionOf: SessionOf): void {
   });
 }
 
-/** N-541: company prefixes and GTINs. */
+/** Company prefixes and GTINs. */
 export function addGtinTasks(program: Command, sessionOf: SessionOf): void {
   const noun = subcommand(program, "gtin");
   addAssignmentTasks(noun, sessionOf);

@@ -1,4 +1,4 @@
-/** N-212: shows what waits for a participant, with the commands that deal with each item. */
+/** Shows what waits for a participant, with the commands that deal with each item. */
 import { type InboxItem, inboxCommands, inboxSummary, readInbox } from "@touchmark/client";
 import type { Command } from "commander";
 import { withCsv } from "../common/csv.ts";

@@ -1,4 +1,4 @@
-/** N-521, N-522: runs the integration server and manages its API keys. */
+/** Runs the integration server and manages its API keys. */
 import { once } from "node:events";
 import { formatSize, SIZE_FORMAT, sizeFromText } from "@touchmark/client";
 import type { Command } from "commander";

@@ -1,4 +1,4 @@
-/** N-625: `invoice export` and `order export`, which write EN 16931 invoices in UBL. */
+/** `invoice export` and `order export`, which write EN 16931 invoices in UBL. */
 import { equalBytes, type Id, invoices, orders, resolvePreferring } from "@touchmark/client";
 import {
   type Charge,

@@ -35,7 +35,7 @@ function withKeyFlags(command: Command): Command {
   return command.option(...PLAIN_KEYS_FLAG);
 }
 
-/** N-227: stores a key named after the machine. An unregistered key of that name is from an interrupted attempt. */
+/** Stores a key named after the machine. An unregistered key of that name is from an interrupted attempt. */
 function machineKey(task: Task, serial: string, { insecurePlainKeys = false }: NewKeyFlags): NewMachineKey {
   const store = task.session.keys;
   const base = serialPrefixOf(serial).toLowerCase();
@@ -282,7 +282,7 @@ function addAssessmentTasks(noun: Command, sessionOf: SessionOf): void {
   );
 }
 
-/** N-543: the reports that the state keeps, which have a proof. */
+/** The reports that the state keeps, which have a proof. */
 function addConditionsTask(noun: Command, sessionOf: SessionOf): void {
   const command = defineTask(noun, "conditions <machine>", {
     summary: "Show the latest warnings and faults that your machine reported",

@@ -1,4 +1,4 @@
-/** N-234: the keys that task commands create. A key is stored before anything that names it is signed. */
+/** The keys that task commands create. A key is stored before anything that names it is signed. */
 import { newKey, type Signer } from "@touchmark/client";
 import type { Task } from "../common/task.ts";
 

@@ -1,4 +1,4 @@
-/** N-360: the parts of an order: its sub-orders, and installing what they deliver. */
+/** The parts of an order: its sub-orders, and installing what they deliver. */
 import {
   assembleOrder,
   findOrder,

@@ -1,4 +1,4 @@
-/** N-234: replacing and recovering a participant's key. */
+/** Replacing and recovering a participant's key. */
 import {
   bytesToHex,
   idToText,
@@ -36,7 +36,7 @@ function dueText(due: Nanos | undefined): string | undefined {
   return due === undefined ? undefined : timeToText(due);
 }
 
-/** N-468: an organisation uses one key on the main chain and in its channels, but each chain records it separately. */
+/** An organisation uses one key on the main chain and in its channels, but each chain records it separately. */
 function warnOfOtherChains(task: Task, oldName: string, newName: string): void {
   const { channel, channels } = task.session;
   for (const other of [undefined, ...channels.names].filter((it) => it !== channel)) {

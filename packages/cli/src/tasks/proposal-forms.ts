@@ -1,4 +1,4 @@
-/** N-235: the subcommands of `proposal open`, one for each kind of action (G-5). */
+/** The subcommands of `proposal open`, one for each kind of action (G-5). */
 import {
   activationHeight,
   Height,

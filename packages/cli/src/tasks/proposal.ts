@@ -1,4 +1,4 @@
-/** N-235: governance commands. */
+/** Governance commands. */
 import {
   activationOutlook,
   bytesToHex,

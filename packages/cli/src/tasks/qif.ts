@@ -1,4 +1,4 @@
-/** N-562: `job inspect --qif`, and the flags that give a design the tolerances of a QIF file. */
+/** `job inspect --qif`, and the flags that give a design the tolerances of a QIF file. */
 import {
   bytesToHex,
   type Characteristic,

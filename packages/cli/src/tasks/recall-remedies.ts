@@ -1,4 +1,4 @@
-/** N-316: the commands that offer and accept a remedy for a recalled unit. */
+/** The commands that offer and accept a remedy for a recalled unit. */
 import {
   acceptRemedy,
   hashFile,

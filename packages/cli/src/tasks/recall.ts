@@ -1,4 +1,4 @@
-/** N-315: the commands for the issuer of a recall, and for anyone who follows or extends one. */
+/** The commands for the issuer of a recall, and for anyone who follows or extends one. */
 import {
   certificates,
   completionOf,

@@ -1,4 +1,4 @@
-/** N-234: the flags that sessions and delegations share. */
+/** The flags that sessions and delegations share. */
 import { fromBech32m, isRejection, type ScopeInput } from "@touchmark/client";
 import type { Command } from "commander";
 import { usageError } from "../common/errors.ts";

@@ -1,4 +1,4 @@
-/** N-206, N-208, N-209: commands that query the node's index. */
+/** Commands that query the node's index. */
 import {
   DESIGN_SORTS,
   type DesignSort,

@@ -29,7 +29,7 @@ async function findSession({ client, session }: Task, text: string): Promise<Id<
   return holder?.kind === "session" ? holder.id : (await resolve(client, sessions, text)).id;
 }
 
-/** N-234: temporary keys. */
+/** Temporary keys. */
 export function addSessionTasks(program: Command, sessionOf: SessionOf): void {
   const noun = subcommand(program, "session");
   const grant = defineTask(noun, "grant <key-name>", {

@@ -41,7 +41,7 @@ export interface TermsFlags {
   readonly [attribute: string]: unknown;
 }
 
-/** N-220: add these after the command's own flags. */
+/** Add these after the command's own flags. */
 export function addTermsFlags(command: Command): Command {
   const presets = Object.keys(TERMS_PRESETS).join(", ");
   const options = [

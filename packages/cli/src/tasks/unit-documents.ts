@@ -1,4 +1,4 @@
-/** N-254, N-256: the commands that write a unit's label and the static passport. They need no key. */
+/** The commands that write a unit's label and the static passport. They need no key. */
 import {
   disclosureIdIn,
   disclosures,
@@ -26,7 +26,7 @@ interface LabelFlags extends UnitFlags {
   readonly url?: string;
 }
 
-/** N-485: outsiders cannot reach a channel's node, so the label of its unit leads to the disclosure. */
+/** Outsiders cannot reach a channel's node, so the label of its unit leads to the disclosure. */
 async function publicUrl(task: Task, product: Product, base: string | undefined): Promise<string> {
   const { session, client } = task;
   const { id: unit } = product;

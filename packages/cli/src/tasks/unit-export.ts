@@ -1,4 +1,4 @@
-/** N-603, N-606, N-607: the commands that export a unit's passport in standard formats, and verify an export. */
+/** N-603, N-606: the commands that export a unit's passport in standard formats, and verify an export. */
 import { readFileSync, statSync } from "node:fs";
 import {
   exportPassport,

@@ -1,4 +1,4 @@
-/** N-123, N-163: the commands that check a unit. They need no key, because a passport is public. */
+/** N-123: the commands that check a unit. They need no key, because a passport is public. */
 
 import {
   ApiError,

@@ -1,4 +1,4 @@
-/** N-535: manages the webhooks of the integration server. The commands work whether or not it is running. */
+/** Manages the webhooks of the integration server. The commands work whether or not it is running. */
 import type { Webhook, WebhookStore } from "@touchmark/integrations";
 import type { Command } from "commander";
 import { withCsv } from "../common/csv.ts";

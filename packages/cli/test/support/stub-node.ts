@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { parseArgs } from "node:util";
 import { stubApi } from "./stub-api.ts";
 
-/** A fake node binary for command tests. It has the real command line (N-11) and serves the stub API. */
+/** A fake node binary for command tests. It has the real command line and serves the stub API. */
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {

@@ -1,5 +1,5 @@
 /**
- * N-361: runs a maker unattended. Nodes only suggest which RFQs and orders to look at. Every decision depends on
+ * Runs a maker unattended. Nodes only suggest which RFQs and orders to look at. Every decision depends on
  * proven state and on the agent's own store, so a restart continues where the ledger is.
  */
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";

@@ -1,4 +1,4 @@
-/** N-363: decides on RFQs and direct orders, and follows a bid until it wins or loses. */
+/** Decides on RFQs and direct orders, and follows a bid until it wins or loses. */
 import { type Amount, durationToText, equalBytes, type Id, type Nanos, ZERO_DIGEST } from "@touchmark/core";
 import { bids, ORDER_UNITS_MAX, type Order, rfqs, type Terms } from "@touchmark/state";
 import { ownBid, placeBid, revealBid } from "../workflows/bids.ts";

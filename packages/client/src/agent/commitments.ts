@@ -1,4 +1,4 @@
-/** N-364: an agent's durable list of its bids and orders. Its spending limits depend on no node. */
+/** An agent's durable list of its bids and orders. Its spending limits depend on no node. */
 import {
   Amount,
   boolean,

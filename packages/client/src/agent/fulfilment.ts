@@ -1,4 +1,4 @@
-/** N-366: takes an order from acceptance to payment. Each call takes the next step that proven state allows. */
+/** Takes an order from acceptance to payment. Each call takes the next step that proven state allows. */
 import { equalBytes, type Id } from "@touchmark/core";
 import { type Order, orderOutcomes, orders } from "@touchmark/state";
 import { assembleOrder, isInProduction, type OrderPart, readOrderParts } from "../workflows/bills.ts";

@@ -1,4 +1,4 @@
-/** N-362: the syntax and the keys of an agent's policy file. `readPolicy` checks the values. */
+/** The syntax and the keys of an agent's policy file. `readPolicy` checks the values. */
 import { closestMatch } from "@touchmark/core";
 import { isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
 import { InputError } from "../errors.ts";

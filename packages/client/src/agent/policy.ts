@@ -1,4 +1,4 @@
-/** N-362: what an agent may make, charge, buy and spend. */
+/** What an agent may make, charge, buy and spend. */
 import { type Amount, type Duration, durationToText, equalBytes, type Id } from "@touchmark/core";
 import { designVersions, machines } from "@touchmark/state";
 import { ClientError, InputError } from "../errors.ts";

@@ -1,4 +1,4 @@
-/** N-363: what an agent charges for a design, and the most that the parts of an order can cost it. */
+/** What an agent charges for a design, and the most that the parts of an order can cost it. */
 import { Amount, bytesToKey, type Id } from "@touchmark/core";
 import {
   type BillLines,

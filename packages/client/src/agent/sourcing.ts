@@ -1,4 +1,4 @@
-/** N-366: gets the parts of an order, from suppliers or from the agent's own machines. */
+/** Gets the parts of an order, from suppliers or from the agent's own machines. */
 import {
   Amount,
   bytesToHex,

@@ -1,4 +1,4 @@
-/** N-366: an agent's machines and material. */
+/** An agent's machines and material. */
 import type { Id } from "@touchmark/core";
 import { type Job, machines, type Version } from "@touchmark/state";
 import { formatMeasurement } from "../measurements.ts";

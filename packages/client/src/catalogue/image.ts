@@ -22,7 +22,7 @@ export async function imageMediaType(name: string, source: FileSource): Promise<
   );
 }
 
-/** N-271: the type comes from the first bytes, because the designer controls the stated one. */
+/** The type comes from the first bytes, because the designer controls the stated one. */
 export async function imageBlob(name: string, bytes: Uint8Array): Promise<Blob> {
   return new Blob([Uint8Array.from(bytes)], { type: await imageMediaType(name, bytesSource(bytes)) });
 }

@@ -1,4 +1,4 @@
-/** N-270: a model's triangles in memory, for previews. Publishing measures a model without keeping them. */
+/** A model's triangles in memory, for previews. Publishing measures a model without keeping them. */
 import type { Point } from "./geometry.ts";
 import { ModelDefect } from "./model-defect.ts";
 

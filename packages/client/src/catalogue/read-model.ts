@@ -19,7 +19,7 @@ export function readModel(name: string, source: FileSource): Promise<Model> {
 }
 
 /**
- * N-270: reads a model's triangles. Returns undefined for a file that the SDK cannot measure. Throws like
+ * Reads a model's triangles. Returns undefined for a file that the SDK cannot measure. Throws like
  * `readModel`, and also for a model with more than `MESH_TRIANGLES_MAX` triangles.
  */
 export async function readMesh(name: string, source: FileSource): Promise<Mesh | undefined> {

@@ -1,4 +1,4 @@
-/** N-216: reads ASCII and binary STL as a stream. STL has no unit, so coordinates count as millimetres. */
+/** Reads ASCII and binary STL as a stream. STL has no unit, so coordinates count as millimetres. */
 import { concatBytes } from "@touchmark/core";
 import type { FileSource } from "../transfer/file-source.ts";
 import { BoundingBox, geometryOf, type Point, Surface } from "./geometry.ts";

@@ -1,4 +1,4 @@
-/** N-217: reads one model part of a 3MF file into objects and build items, with lengths in millimetres. */
+/** Reads one model part of a 3MF file into objects and build items, with lengths in millimetres. */
 import { type Point, Surface } from "./geometry.ts";
 import { checkMeshSize } from "./mesh.ts";
 import { decimalOf, ModelDefect, quote } from "./model-defect.ts";

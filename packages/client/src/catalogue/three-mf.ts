@@ -1,4 +1,4 @@
-/** N-217: reads a 3MF file, and measures the objects that its build places. */
+/** Reads a 3MF file, and measures the objects that its build places. */
 
 import type { FileSource } from "../transfer/file-source.ts";
 import { BoundingBox, geometryOf, type Point } from "./geometry.ts";

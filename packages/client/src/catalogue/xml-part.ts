@@ -1,5 +1,5 @@
 /**
- * N-217: parses an XML part of a 3MF file as a stream. The parser is not hardened against malicious input, so
+ * Parses an XML part of a 3MF file as a stream. The parser is not hardened against malicious input, so
  * this file bounds everything that it keeps in memory and rejects document type declarations.
  */
 import { parser as createParser, type QualifiedTag } from "sax";

@@ -1,4 +1,4 @@
-/** N-217: reads the ZIP archive of a 3MF file, with limits on what it may expand to. */
+/** Reads the ZIP archive of a 3MF file, with limits on what it may expand to. */
 // The library's other entry points use `import.meta`, which a bundle for a plain script tag cannot contain.
 import { type FileEntry, type Reader, ZipReader } from "@zip.js/zip.js/lib/zip-core-reader.js";
 import type { FileSource } from "../transfer/file-source.ts";

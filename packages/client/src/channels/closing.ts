@@ -1,4 +1,4 @@
-/** N-457: closing a channel. These workflows need only the main chain. */
+/** Closing a channel. These workflows need only the main chain. */
 import { equalBytes, type Id } from "@touchmark/core";
 import { anchorExpiry, type Channel, channelAnchors, channels } from "@touchmark/state";
 import { InputError } from "../errors.ts";

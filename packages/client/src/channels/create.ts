@@ -1,4 +1,4 @@
-/** N-463: builds a channel's genesis from its founders' requests. `joinChannel` then registers it. */
+/** Builds a channel's genesis from its founders' requests. `joinChannel` then registers it. */
 import {
   bytesToKey,
   DAY,

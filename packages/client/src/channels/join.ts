@@ -77,7 +77,7 @@ export async function joinChannel(main: WorkflowClient, input: JoinChannelInput)
   return await main.require(channels, id);
 }
 
-/** H-3, N-467: claims a new validator key of a member, unless it is claimed already. */
+/** H-3: claims a new validator key of a member, unless it is claimed already. */
 export function claimChannelValidator(
   main: WorkflowClient,
   id: Id<"chan">,
@@ -157,7 +157,7 @@ function isListedArbiter({ body }: ChannelGenesis, { entry }: Founder): boolean 
   return body.arbiters.some((it) => equalBytes(it, entry.key));
 }
 
-/** N-461: no founder's signature covers the list, so the creator could leave only arbiters that it controls. */
+/** No founder's signature covers the list, so the creator could leave only arbiters that it controls. */
 function requireArbiterList(genesis: ChannelGenesis, founders: readonly Founder[], isOpen: boolean): void {
   if (founders.filter((it) => isListedArbiter(genesis, it)).length !== genesis.body.arbiters.length)
     throw invalid("its list of arbiters has a key that belongs to no founder or guest");

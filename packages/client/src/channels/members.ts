@@ -1,4 +1,4 @@
-/** N-465: adds and removes a channel's members. Every member makes the same call, in the channel. */
+/** Adds and removes a channel's members. Every member makes the same call, in the channel. */
 import { bytesToHex, encode, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Action,
@@ -31,7 +31,7 @@ export type MembershipChange =
   | { readonly kind: "done" }
   | { readonly kind: "voting"; readonly proposal: Id<"prop">; readonly tally: Tally };
 
-/** N-466: the request is from a member that has a new node, which is to replace the validator with this key. */
+/** The request is from a member that has a new node, which is to replace the validator with this key. */
 export interface NodeReplacement {
   readonly kind: "replacement";
   readonly replaces: Uint8Array;
@@ -81,7 +81,7 @@ export async function addChannelMember(
   });
 }
 
-/** N-466: no vote follows, so control of the main-chain account alone must not give access to the ledger. */
+/** No vote follows, so control of the main-chain account alone must not give access to the ledger. */
 async function requireChannelKey(
   channel: WorkflowClient,
   participant: Id<"acct">,

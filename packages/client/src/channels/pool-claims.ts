@@ -1,4 +1,4 @@
-/** N-457: the money that each member has in a closed channel, including transfers that never arrived. */
+/** The money that each member has in a closed channel, including transfers that never arrived. */
 import { equalBytes, type Id, type Nanos } from "@touchmark/core";
 import {
   balances,

@@ -1,4 +1,4 @@
-/** N-450: a relayer's view of one chain. Every entry that it reads is verified, and keeps its proof. */
+/** A relayer's view of one chain. Every entry that it reads is verified, and keeps its proof. */
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { equalBytes, type Height } from "@touchmark/core";
 import {

@@ -1,4 +1,4 @@
-/** N-450: derives the operations that each chain needs from proven state. Planning sends nothing. */
+/** Derives the operations that each chain needs from proven state. Planning sends nothing. */
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { Duration, equalBytes, type Id, MINUTE, type Nanos } from "@touchmark/core";
 import {
@@ -76,7 +76,7 @@ interface PlanOptions {
 const ANCHOR_INTERVAL_MAX = 10n * MINUTE;
 const ANCHORS_PER_TIMEOUT = 6n;
 
-/** N-451: the interval is fixed, so that the times of anchors reveal nothing about activity in the channel. */
+/** The interval is fixed, so that the times of anchors reveal nothing about activity in the channel. */
 export function anchorInterval(anchorTimeout: Duration): Duration {
   const share = anchorTimeout / ANCHORS_PER_TIMEOUT;
   return Duration.of(share < ANCHOR_INTERVAL_MAX ? share : ANCHOR_INTERVAL_MAX);
@@ -156,7 +156,7 @@ class Planner {
     return this.steps;
   }
 
-  /** N-453: a transaction for a halted chain would only wait until it expires. */
+  /** A transaction for a halted chain would only wait until it expires. */
   private accepts(to: ChainName): boolean {
     return this.state[to].isFresh && (to === "channel" || isChannelLive(this.state.main.record.value));
   }
@@ -179,7 +179,7 @@ class Planner {
     }
   }
 
-  /** N-454: compares the block that the main chain has anchored with the channel's own. */
+  /** Compares the block that the main chain has anchored with the channel's own. */
   private async planForkReport(): Promise<void> {
     const { height, stateRoot } = this.state.main.anchor;
     const latest = this.state.channel.head.certificate;
@@ -205,7 +205,7 @@ class Planner {
       });
   }
 
-  /** N-451: the anchor's own time decides when the next is due, so several relayers share one schedule. */
+  /** The anchor's own time decides when the next is due, so several relayers share one schedule. */
   private planAnchor(to: ChainName): void {
     const { id, now } = this.options;
     const { anchor } = this.state[to];

@@ -1,4 +1,4 @@
-/** N-450: sends the planned steps. A relayer stores nothing, and remembers only when to retry. */
+/** Sends the planned steps. A relayer stores nothing, and remembers only when to retry. */
 import { type Id, type Nanos, SECOND } from "@touchmark/core";
 import type { LightCrypto } from "../light/trusted-set.ts";
 import { refusalTitle } from "../submission/submit.ts";
@@ -72,7 +72,7 @@ function retryName(to: ChainName, { kind, transfer }: RelayStep): string {
 
 export class Relayer {
   private readonly options: RelayerOptions;
-  /** N-453: the transfers and other steps whose last attempt failed. */
+  /** The transfers and other steps whose last attempt failed. */
   private readonly retries = new Map<string, Retry>();
 
   constructor(options: RelayerOptions) {

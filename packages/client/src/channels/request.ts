@@ -49,7 +49,7 @@ const ADDRESS = /^\/(?:ip4|ip6|dns|dns4|dns6)\/[0-9A-Za-z.:-]+\/tcp\/\d{1,5}$/;
 const HASHING = { hasher: portableHasher };
 
 /**
- * N-461: members certify and arbitrate for each other, so that they can produce and trade without outside offices.
+ * Members certify and arbitrate for each other, so that they can produce and trade without outside offices.
  * The ledger's independence rules still stop a member from doing either for itself.
  */
 const MEMBER_ROLES: readonly Role[] = ["standards", "certifier", "auditor", "arbiter"];

@@ -1,4 +1,4 @@
-/** N-457: dividing the pool of a closed channel (H-13). */
+/** Dividing the pool of a closed channel (H-13). */
 import { equalBytes, type Id } from "@touchmark/core";
 import {
   type Channel,

@@ -1,4 +1,4 @@
-/** N-456: the proven state of a channel. It needs only the main chain, and adds the channel's part if it can. */
+/** The proven state of a channel. It needs only the main chain, and adds the channel's part if it can. */
 import { Amount, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import {
   anchorExpiry,

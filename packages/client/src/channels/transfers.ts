@@ -1,4 +1,4 @@
-/** N-455: deposits and withdrawals, from the first signature to the proven outcome. */
+/** Deposits and withdrawals, from the first signature to the proven outcome. */
 import { Duration, equalBytes, HOUR, type Id, type Nanos, type Txid } from "@touchmark/core";
 import {
   type Channel,

@@ -1,4 +1,4 @@
-/** N-621: the CSV columns of a schema. They do not depend on the rows, so every page has the same header. */
+/** The CSV columns of a schema. They do not depend on the rows, so every page has the same header. */
 import { Nanos, type Shape } from "@touchmark/core";
 import { exactTimeText } from "../time-text.ts";
 

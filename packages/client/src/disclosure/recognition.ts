@@ -1,4 +1,4 @@
-/** Recognises disclosures. The passport page loads the rest of this directory only if it meets one (N-250). */
+/** Recognises disclosures. The passport page loads the rest of this directory only if it meets one. */
 import { type Id, idFromText, isRejection } from "@touchmark/core";
 
 export const DISCLOSURE_PROOF_FORMAT = "touchmark.disclosure/1";

@@ -1,4 +1,4 @@
-/** N-287: a block, with what can be proven about it. */
+/** A block, with what can be proven about it. */
 import { equalBytes, type Height, type Txid } from "@touchmark/core";
 import { type LedgerHeader, txidsDigest } from "@touchmark/state";
 import type { BlockResponse } from "../api-schemas.ts";

@@ -1,4 +1,4 @@
-/** N-288: finds what a search text refers to. The results are the node's word until their pages prove them. */
+/** Finds what a search text refers to. The results are the node's word until their pages prove them. */
 import { equalBytes, Height, hexToBytes, type IdKind, idToText, type Txid, toTxid } from "@touchmark/core";
 import { currencies, isCurrencyCode } from "@touchmark/state";
 import { ApiError } from "../errors.ts";

@@ -1,4 +1,4 @@
-/** N-287: a proven record of any kind, in the form that a generic page shows. */
+/** A proven record of any kind, in the form that a generic page shows. */
 import type { Json, Shape } from "@touchmark/core";
 import { isAccessError } from "../record-fields.ts";
 import { describeEntry, parseEntryKey, projectionKeyOf, shapeOfEntry } from "../state-entries.ts";

@@ -1,4 +1,4 @@
-/** N-287: a transaction, with what can be proven about it. */
+/** A transaction, with what can be proven about it. */
 import { encode, equalBytes, type Height, type Nanos, type Txid } from "@touchmark/core";
 import { REFUSALS } from "@touchmark/state";
 import { signedEnvelope, type TransactionResponse, type TransactionStatus } from "../api-schemas.ts";

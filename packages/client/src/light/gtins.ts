@@ -1,4 +1,4 @@
-/** N-540: proven GTIN lookups. An assignment that its company prefix no longer supports is treated as absent. */
+/** Proven GTIN lookups. An assignment that its company prefix no longer supports is treated as absent. */
 import type { Id } from "@touchmark/core";
 import {
   type CompanyPrefix,

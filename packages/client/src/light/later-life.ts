@@ -1,4 +1,4 @@
-/** N-320: a unit's condition, warranties and recycled content, from public state entries only. */
+/** A unit's condition, warranties and recycled content, from public state entries only. */
 import type { Id, Nanos } from "@touchmark/core";
 import {
   type Keyspace,

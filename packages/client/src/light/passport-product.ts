@@ -1,4 +1,4 @@
-/** N-251: assembles the product of a passport from public, proven records. Independent reads run in parallel. */
+/** Assembles the product of a passport from public, proven records. Independent reads run in parallel. */
 
 import {
   assert,
@@ -163,7 +163,7 @@ export interface PassportUsage extends Usage {
   readonly histories: readonly (readonly MeterPoint[])[];
   /** Newest first. */
   readonly services: readonly PassportService[];
-  /** N-302: how often a certifier has lowered a total. */
+  /** How often a certifier has lowered a total. */
   readonly decreases: number;
 }
 
@@ -470,7 +470,7 @@ class ProductReader {
     return hasCode ? (await this.source.read(scratchCodes, unit)).value : undefined;
   }
 
-  /** N-599: as for the code, the digital thread shows whether there is a GTIN to read. */
+  /** As for the code, the digital thread shows whether there is a GTIN to read. */
   private async gtin(unit: Id<"unit">): Promise<UnitGtin | undefined> {
     if (!this.items.some((it) => it.kind === "unit.gtinAssigned")) return undefined;
     return await unitGtin({ get: async (space, key) => (await this.source.read(space, key)).value }, unit);

@@ -1,4 +1,4 @@
-/** N-251: reads a unit's passport. Either everything in it is proven, or it shows no product at all. */
+/** Reads a unit's passport. Either everything in it is proven, or it shows no product at all. */
 import { durationBetween, type Id, MINUTE } from "@touchmark/core";
 import { type Keyspace, publicJobs, publicSeals, sealSlots, type UnitGtin } from "@touchmark/state";
 import { ApiError, ClientError } from "../errors.ts";
@@ -34,7 +34,7 @@ export interface PassportOptions {
   readonly onResult?: (authenticity: Authenticity) => void;
 }
 
-/** N-252: an older chip challenge no longer shows that the item is present. */
+/** An older chip challenge no longer shows that the item is present. */
 const PRESENCE_AGE_MAX = 5n * MINUTE;
 
 /** A node that fails or lies gives a passport with a `failure`, not an exception. */
@@ -71,7 +71,7 @@ export async function readPassport(
   return { authenticity: withUnprovenRecord(authenticity, id, failure.message), product: undefined, failure };
 }
 
-/** N-600: the unit that has a GTIN and serial number. Undefined if it is proven that none has. */
+/** The unit that has a GTIN and serial number. Undefined if it is proven that none has. */
 export async function findPassportUnit(
   source: PassportSource,
   gtin: Pick<UnitGtin, "gtin" | "serial">,

@@ -1,4 +1,4 @@
-/** N-256: a unit's printable label. The passport and `touchmark unit label` both make it here. */
+/** A unit's printable label. The passport and `touchmark unit label` both make it here. */
 import { type Id, idToText } from "@touchmark/core";
 import { encode } from "uqr";
 import { shortId } from "../short-id.ts";

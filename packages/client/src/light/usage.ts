@@ -1,4 +1,4 @@
-/** N-302: a unit's totals, limits and faults, computed from proven entries by the ledger's own functions. */
+/** A unit's totals, limits and faults, computed from proven entries by the ledger's own functions. */
 import { type Id, isRejection, Nanos, validate } from "@touchmark/core";
 import {
   ASSEMBLY_DEPTH_MAX,

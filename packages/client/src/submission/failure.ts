@@ -1,4 +1,4 @@
-/** N-244: explains why a transaction did not succeed. */
+/** Explains why a transaction did not succeed. */
 import { bytesToHex } from "@touchmark/core";
 import { REFUSALS } from "@touchmark/state";
 import { ApiError, ClientError } from "../errors.ts";

@@ -1,4 +1,4 @@
-/** N-221: who receives what from an order. The amounts come from the functions that the ledger settles with. */
+/** Who receives what from an order. The amounts come from the functions that the ledger settles with. */
 import { Amount, type Id, type Nanos } from "@touchmark/core";
 import {
   bpsOf,

@@ -1,4 +1,4 @@
-/** N-220: order terms as people write them, in a preset, a YAML file or flags. */
+/** Order terms as people write them, in a preset, a YAML file or flags. */
 import { closestMatch } from "@touchmark/core";
 import { isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
 import { InputError } from "../errors.ts";

@@ -1,4 +1,4 @@
-/** N-500: the channel nodes that a user has connected the web app to. */
+/** The channel nodes that a user has connected the web app to. */
 
 import { isValidatorKey } from "@touchmark/consensus";
 import { equalBytes, type Id, list, text, tuple, type ValueOf } from "@touchmark/core";

@@ -1,4 +1,4 @@
-/** N-247: what a node tells the pages that it serves. */
+/** What a node tells the pages that it serves. */
 import { optional, text, tuple, type ValueOf } from "@touchmark/core";
 import { chainName, choice } from "@touchmark/state";
 import { trustPoint } from "../light/trusted-set.ts";

@@ -1,4 +1,4 @@
-/** N-254: the configuration that is built into a static passport. */
+/** The configuration that is built into a static passport. */
 import { list, text, tuple, type ValueOf } from "@touchmark/core";
 import { trustPoint } from "../light/trusted-set.ts";
 

@@ -1,4 +1,4 @@
-/** N-340: borrowing against an order that is in escrow. */
+/** Borrowing against an order that is in escrow. */
 import type { Amount, Id } from "@touchmark/core";
 import {
   ADVANCE_ORDER_STATUSES,

@@ -1,4 +1,4 @@
-/** N-290: a participant's proven balances, and the holds that make up the held money. */
+/** A participant's proven balances, and the holds that make up the held money. */
 import { bytesToKey, equalBytes, fromBech32m, type Id, isRejection } from "@touchmark/core";
 import { type Balance, balances, currencies, type Hold, holds } from "@touchmark/state";
 import { PAGE_MAX } from "../light-schemas.ts";

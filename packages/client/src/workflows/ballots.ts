@@ -1,4 +1,4 @@
-/** N-293: how a participant has voted on a proposal, and may still vote (G-1, G-3). */
+/** How a participant has voted on a proposal, and may still vote (G-1, G-3). */
 import { equalBytes, type Id } from "@touchmark/core";
 import { memberVotes, type Proposal, participants } from "@touchmark/state";
 import type { WorkflowClient } from "./client.ts";

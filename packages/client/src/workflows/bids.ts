@@ -82,7 +82,7 @@ export async function ownBid(client: WorkflowClient, rfq: Rfq): Promise<Found<"b
   return (await readBids(client, rfq)).find(({ record }) => equalBytes(record.bidder, me));
 }
 
-/** N-224: places an open or a sealed bid, or lowers an open one. A sealed bid must be revealed with `revealBid`. */
+/** Places an open or a sealed bid, or lowers an open one. A sealed bid must be revealed with `revealBid`. */
 export async function placeBid(
   client: WorkflowClient,
   input: BidInput,
@@ -262,7 +262,7 @@ export interface RevealedBid {
   readonly order: Id<"ordr"> | undefined;
 }
 
-/** N-224: reveals the caller's sealed bid. With `shouldWait`, it first waits for bidding to close. */
+/** Reveals the caller's sealed bid. With `shouldWait`, it first waits for bidding to close. */
 export async function revealBid(
   client: WorkflowClient,
   { rfq: id, shouldWait = false }: { readonly rfq: Id<"rfq">; readonly shouldWait?: boolean | undefined },

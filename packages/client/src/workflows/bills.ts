@@ -1,4 +1,4 @@
-/** N-360: bills of materials, an order's sub-orders, and installing its parts. All reads are proven. */
+/** Bills of materials, an order's sub-orders, and installing its parts. All reads are proven. */
 import { type Amount, bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   BILL_PARTS_MAX,

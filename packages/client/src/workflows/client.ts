@@ -1,4 +1,4 @@
-/** N-240: everything that a workflow needs to act for one participant. */
+/** Everything that a workflow needs to act for one participant. */
 import {
   addNanos,
   type Duration,
@@ -57,7 +57,7 @@ export interface LockedKey {
   signer(): Promise<AsyncSigner>;
 }
 
-/** N-242: what the user agrees to before money moves. */
+/** What the user agrees to before money moves. */
 export interface Summary {
   /** For example "Order 3 × Wheel hub from mia". */
   readonly title: string;
@@ -72,7 +72,7 @@ export interface SummaryLine {
   readonly value: string;
 }
 
-/** N-260: a transaction that is about to be signed. */
+/** A transaction that is about to be signed. */
 export interface StepToSign {
   readonly ops: readonly Op[];
   /** Set if the workflow has chosen the key, such as a machine's. The `review` hook cannot replace that key. */
@@ -108,7 +108,7 @@ export interface WorkflowOptions {
   /** Resolves to false to cancel. The default accepts everything. */
   readonly confirm?: ((summary: Summary) => Promise<boolean>) | undefined;
   /**
-   * N-260: shows a step before it is signed, and throws to cancel it. It may return another key of the same
+   * Shows a step before it is signed, and throws to cancel it. It may return another key of the same
    * participant, such as a session's. If the step exceeds that key's scope, it is reviewed once more.
    */
   readonly review?: ((step: StepToSign) => Promise<AsyncSigner | undefined>) | undefined;
@@ -288,7 +288,7 @@ export class WorkflowClient {
     if (this.signal.aborted) throw new ClientError("ABORTED", "the workflow");
   }
 
-  /** N-242: throws CANCELLED unless the user agrees. Call it in a step's `build`, so that every signature is covered. */
+  /** Throws CANCELLED unless the user agrees. Call it in a step's `build`, so that every signature is covered. */
   async confirm(summary: Summary): Promise<void> {
     if ((await this.options.confirm?.(summary)) === false) throw new InputError("cancelled", "", "CANCELLED");
   }

@@ -1,4 +1,4 @@
-/** N-332: returning the unit of a service contract, and disputes about its deposit. */
+/** Returning the unit of a service contract, and disputes about its deposit. */
 import { Amount, type Digest } from "@touchmark/core";
 import { awardLimit, type Contract, contracts, periodEnd } from "@touchmark/state";
 import { InputError } from "../errors.ts";

@@ -1,4 +1,4 @@
-/** N-333: a service contract, its statements and its next step, from proven records. */
+/** A service contract, its statements and its next step, from proven records. */
 import { equalBytes, type Id, type Nanos, ZERO_DIGEST } from "@touchmark/core";
 import {
   type Contract,

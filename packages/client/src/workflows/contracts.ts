@@ -1,4 +1,4 @@
-/** N-332: offering, accepting and running service contracts. `contract-closing.ts` ends them. */
+/** Offering, accepting and running service contracts. `contract-closing.ts` ends them. */
 import {
   Amount,
   DAY,

@@ -1,4 +1,4 @@
-/** N-234: statements by a registrar, certifier, standards body or auditor about another participant (I-11). */
+/** Statements by a registrar, certifier, standards body or auditor about another participant (I-11). */
 import type { Duration, Id } from "@touchmark/core";
 import { CREDENTIAL_ISSUER_ROLES, hasRole, participants } from "@touchmark/state";
 import { InputError } from "../errors.ts";

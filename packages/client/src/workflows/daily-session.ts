@@ -1,4 +1,4 @@
-/** N-262: the session that a browser uses for daily work, and the steps that it may sign. */
+/** The session that a browser uses for daily work, and the steps that it may sign. */
 import { equalBytes, type Id, idToText, MINUTE } from "@touchmark/core";
 import { keys, type Op, participants, type Session, sessions } from "@touchmark/state";
 import type { WorkflowClient } from "./client.ts";
@@ -89,7 +89,7 @@ export async function activeSessions(client: WorkflowClient): Promise<readonly S
   return states.filter((it) => it.status === "active" || it.status === "ending");
 }
 
-/** Whether the scope lists every operation. The ledger alone knows what they spend (N-260). */
+/** Whether the scope lists every operation. The ledger alone knows what they spend. */
 export function sessionCovers({ id, record, status }: SessionState, ops: readonly Op[]): boolean {
   // L-8: a session can always revoke itself.
   const isCovered = (it: Op) =>

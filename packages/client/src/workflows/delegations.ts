@@ -1,4 +1,4 @@
-/** N-234: letting another participant act within a scope (I-9). */
+/** Letting another participant act within a scope (I-9). */
 import type { Id } from "@touchmark/core";
 import { delegations } from "@touchmark/state";
 import { InputError } from "../errors.ts";

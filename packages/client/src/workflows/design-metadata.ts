@@ -52,7 +52,7 @@ export function imagesAmong(
   );
 }
 
-/** N-271: downloads an image. Throws if it is not a raster image. */
+/** Downloads an image. Throws if it is not a raster image. */
 export async function readImage(client: CatalogueReader, image: Attachment): Promise<Blob | undefined> {
   const bytes = await readAttachment(client, image, IMAGE_BYTES_MAX);
   return bytes && (await imageBlob(shortId("file", image.file), bytes));

@@ -1,4 +1,4 @@
-/** N-218: publishes a design, a revision of a design, or another file of a version. */
+/** Publishes a design, a revision of a design, or another file of a version. */
 import { type Amount, equalBytes, type Id, toId } from "@touchmark/core";
 import {
   type Attachment,

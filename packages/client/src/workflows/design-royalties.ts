@@ -1,4 +1,4 @@
-/** N-219: the parents, the minimum price and the royalty split of a version, from the ledger's own functions. */
+/** The parents, the minimum price and the royalty split of a version, from the ledger's own functions. */
 import { Amount, bytesToKey, compareBytes, equalBytes, ID_BYTES, type Id, toId } from "@touchmark/core";
 import {
   ANCESTORS_MAX,

@@ -1,4 +1,4 @@
-/** N-226: operations that refer to a document, such as a report, by its digest. */
+/** Operations that refer to a document, such as a report, by its digest. */
 import { type Digest, type Id, portableHasher, toId } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { requireValidOps } from "../transaction.ts";

@@ -1,4 +1,4 @@
-/** N-541: confirms company prefixes, and gives units and lots their GTINs. */
+/** Confirms company prefixes, and gives units and lots their GTINs. */
 import { bytesToKey, equalBytes, type Id } from "@touchmark/core";
 import { companyPrefixes, gtinAuthorizations, JOB_UNITS_MAX, publicUnits } from "@touchmark/state";
 import { InputError } from "../errors.ts";

@@ -1,4 +1,4 @@
-/** N-212: each inbox action in words, and the CLI commands that deal with it. */
+/** Each inbox action in words, and the CLI commands that deal with it. */
 import type { InboxAction, InboxItem } from "../inbox.ts";
 import { shortIdText } from "./ids.ts";
 

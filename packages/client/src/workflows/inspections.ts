@@ -1,4 +1,4 @@
-/** N-229: inspects units against the tolerances of their design. */
+/** Inspects units against the tolerances of their design. */
 import { equalBytes, type Id, isRejection, type Nanos, tuple, validate } from "@touchmark/core";
 import {
   type Characteristic,
@@ -282,7 +282,7 @@ function inspectionBatches(inspections: readonly UnitInspection[]): readonly (re
 }
 
 /**
- * N-562: records different measurements for each unit, with one report. It asks for confirmation before it
+ * Records different measurements for each unit, with one report. It asks for confirmation before it
  * records a FAIL or a disputed verdict.
  */
 export async function recordInspectionReport(

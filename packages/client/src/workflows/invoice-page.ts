@@ -1,4 +1,4 @@
-/** N-340: everything that a party needs to know about an invoice, or about an order's finance. All of it is proven. */
+/** Everything that a party needs to know about an invoice, or about an order's finance. All of it is proven. */
 import type { Amount, Id, Nanos } from "@touchmark/core";
 import {
   type Advance,

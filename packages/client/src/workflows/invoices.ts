@@ -1,4 +1,4 @@
-/** N-340: paying invoices, and selling, pledging and passing on receivables. */
+/** Paying invoices, and selling, pledging and passing on receivables. */
 import { Amount, DAY, Duration, equalBytes, type Id, type IdKind, type Nanos } from "@touchmark/core";
 import {
   amountDue,

@@ -1,4 +1,4 @@
-/** N-227: which lots a job reserves, and how much of them its units consume. */
+/** Which lots a job reserves, and how much of them its units consume. */
 import { type Id, Quantity } from "@touchmark/core";
 import type { Lot, LotQuantities, Version } from "@touchmark/state";
 import { InputError } from "../errors.ts";

@@ -1,4 +1,4 @@
-/** N-227: infers the quantity, machine, settings, licence and material of a new job. */
+/** Infers the quantity, machine, settings, licence and material of a new job. */
 import { Amount, addNanos, DAY, type Digest, Duration, equalBytes, type Id, toDigest } from "@touchmark/core";
 import {
   certificates,

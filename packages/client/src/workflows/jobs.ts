@@ -1,4 +1,4 @@
-/** N-227: production jobs, from opening one to recording its units. */
+/** Production jobs, from opening one to recording its units. */
 import { type Digest, type Duration, equalBytes, type Id, Nanos } from "@touchmark/core";
 import { designVersions, type Job, jobs, lots, type Op, orders, unitSerials } from "@touchmark/state";
 import { InputError } from "../errors.ts";

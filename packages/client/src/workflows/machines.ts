@@ -148,7 +148,7 @@ export async function offerMachine(
   });
 }
 
-/** N-227: replaces the key in the same transaction, because the previous owner knows the old one. */
+/** Replaces the key in the same transaction, because the previous owner knows the old one. */
 export async function acceptMachine(
   client: WorkflowClient,
   input: MachineInput & { readonly newKey: NewMachineKey },
@@ -197,7 +197,7 @@ export async function actingMachine(client: WorkflowClient): Promise<Id<"mach"> 
   return holder?.kind === "machine" ? holder.id : undefined;
 }
 
-/** N-227: the signer for what only a machine can report. `command` is what to run where its key is. */
+/** The signer for what only a machine can report. `command` is what to run where its key is. */
 export async function machineSigner(
   client: WorkflowClient,
   id: Id<"mach">,

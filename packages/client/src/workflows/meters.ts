@@ -209,7 +209,7 @@ export async function refreshLimits(client: WorkflowClient, input: FieldsOf<"met
   await client.submit("meter.refresh", input, () => op("meter.refresh", input));
 }
 
-/** N-304: asks before a removal that would make a part's life unknown. `reading` is submitted with the removal. */
+/** Asks before a removal that would make a part's life unknown. `reading` is submitted with the removal. */
 export async function confirmRemoval(
   client: Pick<WorkflowClient, "get" | "now" | "confirm">,
   assembly: Id<"unit">,

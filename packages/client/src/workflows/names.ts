@@ -1,4 +1,4 @@
-/** N-243: finds records by name or id prefix. The node only suggests candidates, and the client proves them. */
+/** Finds records by name or id prefix. The node only suggests candidates, and the client proves them. */
 import {
   fromBech32m,
   type Id,
@@ -84,7 +84,7 @@ export async function resolve<Kind extends IdKind, V>(
   );
 }
 
-/** N-542: a GTIN never falls back to a name, because any maker can choose a serial number that looks like one. */
+/** A GTIN never falls back to a name, because any maker can choose a serial number that looks like one. */
 async function findByGtin<Kind extends IdKind>(
   client: WorkflowClient,
   kind: Kind,

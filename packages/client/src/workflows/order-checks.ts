@@ -1,4 +1,4 @@
-/** N-222: finds an order by name, and explains why an action does not apply to it. */
+/** Finds an order by name, and explains why an action does not apply to it. */
 import { equalBytes, type Id } from "@touchmark/core";
 import { type Order, orders, type Terms } from "@touchmark/state";
 import { InputError } from "../errors.ts";

@@ -169,7 +169,7 @@ export interface ReceiveInput extends OrderRef {
   readonly isCustodyOnly?: boolean | undefined;
 }
 
-/** N-222: the buyer checks the seals, accepts the units and releases the payment. */
+/** The buyer checks the seals, accepts the units and releases the payment. */
 export function receiveOrder(
   client: WorkflowClient,
   { order: id, chips, isCustodyOnly = false }: ReceiveInput,

@@ -38,7 +38,7 @@ import { documentReaders } from "./orders.ts";
 import { requireFunds } from "./payments.ts";
 import { withProvenState } from "./proven-state.ts";
 
-/** N-223: all of it is stored encrypted, for the buyer, the maker and both arbiters. */
+/** All of it is stored encrypted, for the buyer, the maker and both arbiters. */
 export interface Statement {
   readonly order: Id<"ordr">;
   readonly text?: string | undefined;

@@ -1,4 +1,4 @@
-/** N-223: the files that orders, offers, RFQs and payments refer to by digest. */
+/** The files that orders, offers, RFQs and payments refer to by digest. */
 import { bytesToHex, type Digest, type Id } from "@touchmark/core";
 import { InputError } from "../errors.ts";
 import { bytesSource, digestOfSource } from "../transfer/file-source.ts";

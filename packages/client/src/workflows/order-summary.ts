@@ -1,4 +1,4 @@
-/** N-221: describes an order's money and terms for people. */
+/** Describes an order's money and terms for people. */
 import { equalBytes, type Id, MILLISECOND, type Nanos, ZERO_DIGEST } from "@touchmark/core";
 import {
   creditRecords,

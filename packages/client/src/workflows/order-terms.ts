@@ -1,4 +1,4 @@
-/** N-220: turns written terms into the complete terms of an order, offer or RFQ. */
+/** Turns written terms into the complete terms of an order, offer or RFQ. */
 import {
   Amount,
   DAY,

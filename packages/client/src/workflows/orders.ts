@@ -136,7 +136,7 @@ export interface OrderPreview {
   readonly isFirm: boolean;
 }
 
-/** N-275: the terms and payouts that `placeOrder` would ask the buyer to confirm. It signs nothing. */
+/** The terms and payouts that `placeOrder` would ask the buyer to confirm. It signs nothing. */
 export async function previewOrder(client: WorkflowClient, input: OrderInput): Promise<OrderPreview> {
   const { terms, isFirm } = await draftOrder(client, input);
   return { terms, isFirm, payouts: await withProvenState(client, (state) => plannedPayouts(state, terms)) };

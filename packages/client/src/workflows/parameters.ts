@@ -1,4 +1,4 @@
-/** N-235: the governance parameters (L-17) as text. */
+/** The governance parameters (L-17) as text. */
 import {
   type Action,
   PARAMETER_NAMES,

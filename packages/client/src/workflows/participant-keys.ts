@@ -1,4 +1,4 @@
-/** N-234: replacing a participant's key (I-6, I-7). The caller stores a new key before passing it in. */
+/** Replacing a participant's key (I-6, I-7). The caller stores a new key before passing it in. */
 import { bytesToHex, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import { participants } from "@touchmark/state";
 import { InputError } from "../errors.ts";

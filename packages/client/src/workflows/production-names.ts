@@ -1,4 +1,4 @@
-/** N-229: finds standards, units, lots and seals by their public records. */
+/** Finds standards, units, lots and seals by their public records. */
 import { type Id, utf8Length } from "@touchmark/core";
 import {
   type Entity,

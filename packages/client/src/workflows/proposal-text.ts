@@ -1,4 +1,4 @@
-/** N-235: describes the action of a governance proposal in words. */
+/** Describes the action of a governance proposal in words. */
 import { bytesToHex, idToText } from "@touchmark/core";
 import { type Action, PARAMETER_NAMES, type ParameterName, parameterOf } from "@touchmark/state";
 import { formatParameter } from "../parameter-text.ts";

@@ -1,4 +1,4 @@
-/** N-235: opening governance proposals, voting on them and reading their tally (G-1 to G-3). */
+/** Opening governance proposals, voting on them and reading their tally (G-1 to G-3). */
 import { type Amount, Duration, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   ACTION_RULES,

@@ -1,4 +1,4 @@
-/** N-316: what a recall means for the holder of a unit: acknowledging it, and getting a remedy. */
+/** What a recall means for the holder of a unit: acknowledging it, and getting a remedy. */
 import { type Duration, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   isAffected,

@@ -1,4 +1,4 @@
-/** N-315: opening, extending, funding and withdrawing recalls. */
+/** Opening, extending, funding and withdrawing recalls. */
 import {
   type Amount,
   type Digest,

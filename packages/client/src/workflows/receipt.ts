@@ -1,4 +1,4 @@
-/** N-241: the proven result of a transaction that succeeded. */
+/** The proven result of a transaction that succeeded. */
 import {
   deriveId,
   equalBytes,

@@ -1,4 +1,4 @@
-/** N-243: the proven name of a record. */
+/** The proven name of a record. */
 import { type Id, toId } from "@touchmark/core";
 import {
   channels,

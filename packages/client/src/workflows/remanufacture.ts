@@ -35,7 +35,7 @@ import { findRelated } from "./related.ts";
 import type { FileInput } from "./store-file.ts";
 import { requireLive } from "./units.ts";
 
-/** N-320: like the passport's, with participants as names. */
+/** Like the passport's, with participants as names. */
 export async function laterLifeOf(client: WorkflowClient, unit: Id<"unit">): Promise<LaterLife<string>> {
   return await readLaterLife(
     (space, key) => client.get(space, key),

@@ -1,4 +1,4 @@
-/** N-240: one execution of a workflow, which can be resumed. */
+/** One execution of a workflow, which can be resumed. */
 import { bytesToHex, portableHasher } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import type { AsyncSigner } from "../keys.ts";

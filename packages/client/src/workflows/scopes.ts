@@ -1,4 +1,4 @@
-/** N-234: the scope (L-8) of a session or a delegation, from operation names and decimal limits. */
+/** The scope (L-8) of a session or a delegation, from operation names and decimal limits. */
 import { type Amount, closestMatch, type Duration, durationToText } from "@touchmark/core";
 import { DEFAULT_VIA, registry, type Scope } from "@touchmark/state";
 import { InputError } from "../errors.ts";

@@ -1,4 +1,4 @@
-/** N-228: challenges the chips of seals, to check them, to activate them or to prove receipt. */
+/** Challenges the chips of seals, to check them, to activate them or to prove receipt. */
 import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Op,

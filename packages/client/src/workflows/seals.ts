@@ -1,4 +1,4 @@
-/** N-228: issuing seals, attaching them to units, and reporting suspect ones. */
+/** Issuing seals, attaching them to units, and reporting suspect ones. */
 import { bytesToHex, type Id } from "@touchmark/core";
 import {
   arbiterRoster,

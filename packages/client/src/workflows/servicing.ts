@@ -197,7 +197,7 @@ export async function reportDamage(
   return { file };
 }
 
-/** N-302: the newest service records, newest first. Each names the previous one, so a node cannot omit any. */
+/** The newest service records, newest first. Each names the previous one, so a node cannot omit any. */
 export async function readServiceHistory(
   client: WorkflowClient,
   unit: Id<"unit">,

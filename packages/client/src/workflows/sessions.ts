@@ -1,4 +1,4 @@
-/** N-234: temporary keys that act within a scope (I-8). */
+/** Temporary keys that act within a scope (I-8). */
 import { durationToText, type Id, type Nanos } from "@touchmark/core";
 import { sessions } from "@touchmark/state";
 import { InputError } from "../errors.ts";

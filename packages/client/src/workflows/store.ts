@@ -1,4 +1,4 @@
-/** N-240: durable storage for workflows. */
+/** Durable storage for workflows. */
 import { equalBytes } from "@touchmark/core";
 import type { Outbox, OutboxEntry } from "../submission/submit-once.ts";
 

@@ -22,7 +22,7 @@ function setUp() {
   return { open, reserve, reserveParts };
 }
 
-test("N-364 one order cannot exceed its limit, even in steps", async () => {
+test("one order cannot exceed its limit, even in steps", async () => {
   const { reserve } = setUp();
   await expect(reserve(1, 601)).rejects.toThrow("it can cost 6.01 EUR, and limits.per-order is 6.00 EUR");
   await reserve(1, 400);
@@ -30,7 +30,7 @@ test("N-364 one order cannot exceed its limit, even in steps", async () => {
   await expect(reserve(1, 601)).rejects.toThrow("limits.per-order");
 });
 
-test("N-364 a repeated reservation counts once, and a finished order counts for exactly 24 hours", async () => {
+test("a repeated reservation counts once, and a finished order counts for exactly 24 hours", async () => {
   const { open, reserve } = setUp();
   await reserve(1, 600);
   await reserve(1, 600);
@@ -40,7 +40,7 @@ test("N-364 a repeated reservation counts once, and a finished order counts for 
   await reserve(3, 600, DAY);
 });
 
-test("N-364 a lost bid frees its amount and its place, and an old open order keeps its place", async () => {
+test("a lost bid frees its amount and its place, and an old open order keeps its place", async () => {
   const { open, reserve } = setUp();
   await reserve(1, 500);
   await reserve(2, 500);
@@ -49,13 +49,13 @@ test("N-364 a lost bid frees its amount and its place, and an old open order kee
   await reserve(3, 500);
 });
 
-test("N-364 concurrent reservations cannot together exceed a limit", async () => {
+test("concurrent reservations cannot together exceed a limit", async () => {
   const { reserve } = setUp();
   const results = await Promise.allSettled([reserve(1, 600), reserve(2, 600)]);
   expect(results.map((it) => it.status).sort()).toEqual(["fulfilled", "rejected"]);
 });
 
-test("N-364 a won bid and its order are one commitment", async () => {
+test("a won bid and its order are one commitment", async () => {
   const { open, reserve } = setUp();
   const order = toId("ordr", new Uint8Array(20));
   await reserve(1, 500);
@@ -64,7 +64,7 @@ test("N-364 a won bid and its order are one commitment", async () => {
   expect(await open().open()).toMatchObject([{ ...rfq(1), order, amount: 600 }]);
 });
 
-test("N-364 attack: raising the royalty of one part after another cannot exceed the limit", async () => {
+test("attack: raising the royalty of one part after another cannot exceed the limit", async () => {
   const { open, reserve, reserveParts } = setUp();
   await reserve(1, 70);
   await reserveParts([500, 10]);
@@ -73,7 +73,7 @@ test("N-364 attack: raising the royalty of one part after another cannot exceed 
   expect(await open().open()).toMatchObject([{ amount: 600, partCosts: [500, 50] }]);
 });
 
-test("N-364 attack: a raised royalty cannot cost more than the order's earnings and bond", async () => {
+test("attack: a raised royalty cannot cost more than the order's earnings and bond", async () => {
   const { open, reserve, reserveParts } = setUp();
   await reserve(1, 70);
   await expect(reserveParts([141, 10], 100)).rejects.toThrow("the parts now cost 1.51 EUR");

@@ -2,7 +2,7 @@ import { toId, ZERO_DIGEST } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { objectionTo } from "../../src/agent/bidding.ts";
 
-test("N-363 attack: an unknown buyer cannot name an inspector that would fail the units for the bond", () => {
+test("attack: an unknown buyer cannot name an inspector that would fail the units for the bond", () => {
   const buyer = toId("acct", new Uint8Array(20).fill(1));
   const inspector = toId("acct", new Uint8Array(20).fill(2));
   const terms = {

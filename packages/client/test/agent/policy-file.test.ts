@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parsePolicyFile } from "../../src/agent/policy-file.ts";
 
-test("N-362 a policy keeps amounts as text, and remembers where each value was written", () => {
+test("a policy keeps amounts as text, and remembers where each value was written", () => {
   const text = "machines: [a, b]\nbuyers: cy\npricing:\n  per-unit: 1.10\n  materials: { PLA: 25.00/kg }\n";
   expect(parsePolicyFile("p.yaml", text)).toEqual({
     machines: { items: ["a", "b"], source: "p.yaml:1: machines" },
@@ -21,7 +21,7 @@ test.each([
   ["pricing:\n  materials: PLA", "p.yaml:2: pricing.materials: expected a value", "25.00/kg"],
   ["currency: EUR\ncurrency: USD", "p.yaml:2: Map keys must be unique", "--help"],
   ["", "p.yaml: expected lines", "--help"],
-])("N-362 the policy %j is rejected with its place and a fix", (text, message, advice) => {
+])("the policy %j is rejected with its place and a fix", (text, message, advice) => {
   expect(() => parsePolicyFile("p.yaml", text)).toThrow(
     expect.objectContaining({
       message: expect.stringContaining(message),

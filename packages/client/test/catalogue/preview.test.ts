@@ -9,21 +9,21 @@ function meshOf(name: string, content: string | Buffer) {
   return readMesh(name, bytesSource(Buffer.from(content)));
 }
 
-test("N-270 STL and 3MF files give the same triangles, and other formats give none", async () => {
+test("STL and 3MF files give the same triangles, and other formats give none", async () => {
   expect(await meshOf("box.stl", binaryStl(BOX_TRIANGLES))).toEqual(BOX);
   expect(await meshOf("box.stl", asciiStl(BOX_TRIANGLES))).toEqual(BOX);
   expect(await meshOf("box.3mf", threeMf(modelXml()))).toEqual(BOX);
   expect(await meshOf("box.step", "ISO-10303-21;")).toBeUndefined();
 });
 
-test("N-270 a 3MF preview has every placed copy, after its transform", async () => {
+test("a 3MF preview has every placed copy, after its transform", async () => {
   const build = '<item objectid="1"/><item objectid="1" transform="1 0 0 0 1 0 0 0 1 90 0 0"/>';
   const shifted = BOX.map((it, at) => (at % 3 === 0 ? it + 90 : it));
   const mesh = await meshOf("box.3mf", threeMf(modelXml(BOX_OBJECT, build)));
   expect(mesh).toEqual(Float32Array.from([...BOX, ...shifted]));
 });
 
-test("N-270 a small 3MF file that expands to millions of triangles is rejected", async () => {
+test("a small 3MF file that expands to millions of triangles is rejected", async () => {
   const copies = (id: number) =>
     `<object id="${id}"><components>${`<component objectid="${id - 1}"/>`.repeat(100)}</components></object>`;
   const repeated = BOX_OBJECT.replace(

@@ -19,7 +19,7 @@ test.each([
   ["ASCII with CR line endings", ASCII.replaceAll("\n", "\r")],
   ["ASCII with two solids", asciiStl(BOX_TRIANGLES.slice(0, 5)) + asciiStl(BOX_TRIANGLES.slice(5))],
   ["ASCII with NaN normals", ASCII.replaceAll("normal 0 0 0", "normal nan nan nan")],
-])("N-216 %s is measured, wherever its chunks end", async (_, content) => {
+])("%s is measured, wherever its chunks end", async (_, content) => {
   for (const chunkBytes of [7, 65_536])
     expect(await read("Box.STL", content, chunkBytes)).toEqual({
       format: "stl",
@@ -27,7 +27,7 @@ test.each([
     });
 });
 
-test("N-216 a model far from the origin keeps its size and volume", async () => {
+test("a model far from the origin keeps its size and volume", async () => {
   const moved = BOX_TRIANGLES.map((it) => it.map((point) => point.map((value) => value - 1_000_000.1)));
   expect((await read("box.stl", asciiStl(moved))).geometry).toEqual(BOX);
 });
@@ -35,12 +35,12 @@ test("N-216 a model far from the origin keeps its size and volume", async () => 
 test.each([
   ["a hole", BOX_TRIANGLES.slice(1)],
   ["a flipped triangle", BOX_TRIANGLES.map((it, i) => (i === 4 ? it.toReversed() : it))],
-])("N-216 a surface with %s has dimensions but no volume", async (_, triangles) => {
+])("a surface with %s has dimensions but no volume", async (_, triangles) => {
   const { geometry } = await read("box.stl", binaryStl(triangles));
   expect(geometry).toEqual({ dimensions: BOX.dimensions, triangles: triangles.length });
 });
 
-test("N-216 every truncation of a binary or ASCII file is rejected", async () => {
+test("every truncation of a binary or ASCII file is rejected", async () => {
   const triangles = BOX_TRIANGLES.slice(0, 2);
   const ascii = asciiStl(triangles).replace(/ box\n$/, "");
   for (const whole of [binaryStl(triangles, "solid".padEnd(80)), Buffer.from(ascii)])
@@ -75,11 +75,11 @@ test.each([
   ["no endsolid", ASCII.replace("endsolid box\n", ""), "is truncated"],
   ["an endless line", `solid ${"x".repeat(100_000)}`, "more than 4096 characters"],
   ["a terminal escape", "solid a\n\u001b[2J\n", 'found "?[2J"'],
-])("N-216 a file with %s is rejected with the reason", async (_, content, reason) => {
+])("a file with %s is rejected with the reason", async (_, content, reason) => {
   await expect(read("box.stl", content)).rejects.toThrow(reason);
 });
 
-test("N-216 a file in another format is accepted without geometry, unless it is empty", async () => {
+test("a file in another format is accepted without geometry, unless it is empty", async () => {
   expect(await read("hub.step", "ISO-10303-21;")).toEqual({ format: "step" });
   expect(await read("README", "text")).toEqual({ format: "bin" });
   await expect(read("hub.step", "")).rejects.toThrow("hub.step: the file is empty");

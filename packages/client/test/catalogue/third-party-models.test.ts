@@ -33,7 +33,7 @@ function readSample(ending: string) {
 }
 
 describe.skipIf(paths.length === 0)("third-party models", () => {
-  test("N-217 every valid sample is measured, and every invalid one is rejected for its own defect", async () => {
+  test("every valid sample is measured, and every invalid one is rejected for its own defect", async () => {
     for (const path of paths) {
       const name = basename(path);
       const chapter = /^MUSTFAIL_Chapter([^_]+)/.exec(name)?.[1];
@@ -46,12 +46,12 @@ describe.skipIf(paths.length === 0)("third-party models", () => {
     }
   });
 
-  test("N-216 the ASCII and binary forms of a sample have the same size", async () => {
+  test("the ASCII and binary forms of a sample have the same size", async () => {
     for (const name of ["Cube.stl", "Moon.stl", "Star.stl"])
       expect(await readSample(`stl_ascii/${name}`)).toEqual(await readSample(`stl_binary/${name}`));
   });
 
-  test("N-217 the sample box has its known size and volume", async () => {
+  test("the sample box has its known size and volume", async () => {
     const box = { dimensions: { width: 10, depth: 20, height: 30 }, triangles: 12, volume: 6_000 };
     expect((await readSample("/box.3mf")).geometry).toEqual(box);
   });

@@ -14,7 +14,7 @@ function nested(levels: number, copies: number, first = BOX_OBJECT): string {
   return modelXml(first + objects.join(""), `<item objectid="${levels + 1}"/>`);
 }
 
-test("N-217 the unit applies to vertices and to translations", async () => {
+test("the unit applies to vertices and to translations", async () => {
   const build = '<item objectid="1"/><item objectid="1" transform="1 0 0 0 1 0 0 0 1 90 0 0"/>';
   expect(await geometryOf(modelXml(BOX_OBJECT, build, 'unit="inch"'))).toEqual({
     dimensions: { width: 2_540, depth: 508, height: 762 },
@@ -23,7 +23,7 @@ test("N-217 the unit applies to vertices and to translations", async () => {
   });
 });
 
-test("N-217 a component's transform applies before its build item's", async () => {
+test("a component's transform applies before its build item's", async () => {
   // The component mirrors and doubles x, then the item turns x into y, y into z and z into x.
   const component =
     '<component objectid="1" transform="-2 0 0 0 1 0 0 0 1 -5 0 0"/><component objectid="1"/>';
@@ -36,14 +36,14 @@ test("N-217 a component's transform applies before its build item's", async () =
   });
 });
 
-test("N-217 the production extension places objects from another part", async () => {
+test("the production extension places objects from another part", async () => {
   const root = modelXml("", '<item objectid="1" p:path="/3D/Objects/Box.model"/>', 'requiredextensions="p"');
   const part = { name: "3D/Objects/box.model", content: modelXml(BOX_OBJECT, "") };
   expect(await geometryOf(root, part)).toMatchObject({ triangles: 12, volume: 6_000 });
   await expect(geometryOf(root)).rejects.toThrow('no part "/3d/objects/box.model"');
 });
 
-test("N-217 supports and objects outside the build are not measured", async () => {
+test("supports and objects outside the build are not measured", async () => {
   const others =
     BOX_OBJECT.replace('id="1"', 'id="2" type="support"') + BOX_OBJECT.replace('id="1"', 'id="3"');
   const build = '<item objectid="1"/><item objectid="2" transform="9 0 0 0 9 0 0 0 9 0 0 0"/>';
@@ -53,7 +53,7 @@ test("N-217 supports and objects outside the build are not measured", async () =
   });
 });
 
-test("N-217 a file that requires an unknown extension is accepted without geometry", async () => {
+test("a file that requires an unknown extension is accepted without geometry", async () => {
   const attributes = 'xmlns:v="urn:example:volumes" requiredextensions="v"';
   expect(await geometryOf(modelXml(undefined, undefined, attributes))).toBeUndefined();
 });
@@ -100,11 +100,11 @@ test.each([
   ["an unknown unit", modelXml(undefined, undefined, 'unit="cubit"'), 'the unit "cubit" is unknown'],
   ["an empty build", modelXml(BOX_OBJECT, ""), "the build has no triangles"],
   ["an empty model part", "", "Empty document"],
-])("N-217 a model with %s is rejected with the reason", async (_, model, reason) => {
+])("a model with %s is rejected with the reason", async (_, model, reason) => {
   await expect(geometryOf(model)).rejects.toThrow(reason);
 });
 
-test("N-217 a zip bomb is rejected, whether or not it declares its size", async () => {
+test("a zip bomb is rejected, whether or not it declares its size", async () => {
   const bomb = { name: "3D/texture.png", content: Buffer.alloc(17 * 2 ** 20) };
   await expect(geometryOf(modelXml(), bomb)).rejects.toThrow("looks like a zip bomb");
   await expect(geometryOf(modelXml(), { ...bomb, declaredSize: 100 })).rejects.toThrow(
@@ -112,7 +112,7 @@ test("N-217 a zip bomb is rejected, whether or not it declares its size", async 
   );
 });
 
-test("N-217 an entry that expands beyond its declared size is not parsed to its end", async () => {
+test("an entry that expands beyond its declared size is not parsed to its end", async () => {
   const content = `${modelXml().replace("</build></model>", "")}${"<p:a/>".repeat(100_000)}<!DOCTYPE a>`;
   const root = modelXml("", '<item objectid="1" p:path="/big.model"/>');
   await expect(geometryOf(root, { name: "big.model", content, declaredSize: 100 })).rejects.toThrow(
@@ -120,7 +120,7 @@ test("N-217 an entry that expands beyond its declared size is not parsed to its 
   );
 });
 
-test("N-217 a damaged texture or a second entry with the model's name is rejected", async () => {
+test("a damaged texture or a second entry with the model's name is rejected", async () => {
   const texture = { name: "3D/texture.png", content: "png", declaredCrc: 1 };
   await expect(geometryOf(modelXml(), texture)).rejects.toThrow("is corrupt");
   await expect(geometryOf(modelXml(), { name: "3d/MODEL.model", content: "" })).rejects.toThrow(
@@ -128,7 +128,7 @@ test("N-217 a damaged texture or a second entry with the model's name is rejecte
   );
 });
 
-test("N-217 a truncated archive is rejected", async () => {
+test("a truncated archive is rejected", async () => {
   const whole = threeMf(modelXml());
   for (const length of [1, 30, whole.length >> 1, whole.length - 23, whole.length - 1])
     await expect(read("box.3mf", whole.subarray(0, length))).rejects.toThrow(

@@ -6,19 +6,19 @@ import { labelSvg, passportUrl } from "../../src/index.ts";
 const UNIT = toId("unit", new Uint8Array(20).fill(7));
 const LABEL = { url: passportUrl("https://node.example", UNIT), title: "Hub", serial: "HUB-1", maker: "mia" };
 
-test("N-256 a label links to a node's passport or to a static one", () => {
+test("a label links to a node's passport or to a static one", () => {
   const id = idToText("unit", UNIT);
   expect(passportUrl("https://node.example/", UNIT)).toBe(`https://node.example/p/${id}`);
   expect(passportUrl("https://brand.example/p.html", UNIT)).toBe(`https://brand.example/p.html#${id}`);
 });
 
-test("N-256 a label draws exactly the modules of its URL's QR code", () => {
+test("a label draws exactly the modules of its URL's QR code", () => {
   const drawn = [...labelSvg(LABEL).matchAll(/M(\d+) (\d+)h1/g)].map(([, x, y]) => `${x} ${y}`);
   const { data } = encode(LABEL.url, { ecc: "M", border: 4 });
   expect(drawn).toEqual(data.flatMap((row, y) => row.flatMap((isDark, x) => (isDark ? [`${x} ${y}`] : []))));
 });
 
-test("N-256 participants' text cannot add markup to a label", () => {
+test("participants' text cannot add markup to a label", () => {
   const attack = '</text><script a="\u0000\u202e&">';
   const svg = labelSvg({ ...LABEL, title: attack, serial: attack, maker: attack });
   const tags = new Set([...svg.matchAll(/<\/?([^\s>/]*)/g)].map(([, name]) => name));
@@ -26,7 +26,7 @@ test("N-256 participants' text cannot add markup to a label", () => {
   expect(svg).not.toMatch(/&(?!#\d+;)|[^\P{Cc}\n]|\p{Cf}/u);
 });
 
-test("N-256 a label shortens a long title but never a serial number", () => {
+test("a label shortens a long title but never a serial number", () => {
   const serial = "0123456789abcdef".repeat(4);
   const svg = labelSvg({ ...LABEL, title: "word ".repeat(40).trim(), serial });
   const lines = [...svg.matchAll(/<text[^>]*>([^<]*)/g)].map(([, text]) => text);

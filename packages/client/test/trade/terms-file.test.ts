@@ -15,18 +15,18 @@ function itemsOf(terms: WrittenTerms) {
 }
 
 test.each(Object.keys(TERMS_PRESETS).filter(isPresetName))(
-  "N-220 the file printed for %s has the preset's terms",
+  "the file printed for %s has the preset's terms",
   (name) => {
     expect(itemsOf(parseTermsFile("terms.yaml", termsTemplate(name)))).toEqual(itemsOf(presetTerms(name)));
   },
 );
 
-test("N-220 every example in a printed file is valid once it is uncommented", () => {
+test("every example in a printed file is valid once it is uncommented", () => {
   const text = termsTemplate("basic").replaceAll(/^# (?=[a-z-]+: )/gm, "");
   expect(Object.keys(parseTermsFile("terms.yaml", text))).toEqual(termKeys());
 });
 
-test("N-220 values keep their exact text and their line", () => {
+test("values keep their exact text and their line", () => {
   const text =
     "# A comment\nbond: 90071992547409.10\npayments:\n  - 1.10 to ben on delivery\njurisdiction: NO\n";
   expect(parseTermsFile("t.yaml", text)).toEqual({
@@ -36,7 +36,7 @@ test("N-220 values keep their exact text and their line", () => {
   });
 });
 
-test("N-220 a flag lists items with commas, and none empties the list", () => {
+test("a flag lists items with commas, and none empties the list", () => {
   const terms = writtenTerms({ "lot-standards": "A, B", payments: "none", market: "EU, UK" }, (key) => key);
   expect(itemsOf(terms)).toEqual({ "lot-standards": ["A", "B"], payments: [], market: ["EU, UK"] });
 });
@@ -55,7 +55,7 @@ test.each([
   ["an alias", "market: &a EU\njurisdiction: *a", "t.yaml:2: jurisdiction: expected a value", "DE"],
   ["a list of terms", "- bond", "t.yaml:1: expected lines", "order terms"],
   ["a second document", "bond: 1\n---\nbond: 2", "t.yaml:2: ", "order terms"],
-])("N-220 a file with %s is rejected with its line", (_, text, message, advice) => {
+])("a file with %s is rejected with its line", (_, text, message, advice) => {
   const error = { message: expect.stringContaining(message), advice: expect.stringContaining(advice) };
   expect(() => parseTermsFile("t.yaml", text)).toThrow(expect.objectContaining(error));
 });

@@ -91,7 +91,7 @@ function openFile(directory: string, name: string): DatabaseSync {
   return new DatabaseSync(join(directory, name));
 }
 
-/** N-546: the operating system releases this lock when the process ends, even after `kill -9`. */
+/** The operating system releases this lock when the process ends, even after `kill -9`. */
 export function lockBuffer(directory: string): { release(): void } {
   let lock: DatabaseSync | undefined;
   try {

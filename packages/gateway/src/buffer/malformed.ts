@@ -1,4 +1,4 @@
-/** N-554: input that could not be parsed, kept for the operator. */
+/** Input that could not be parsed, kept for the operator. */
 import { Nanos } from "@touchmark/client";
 import type { Malformed } from "../common/input.ts";
 import { now } from "../common/time.ts";

@@ -1,7 +1,7 @@
 import { equalBytes, type Outbox } from "@touchmark/client";
 import type { Database } from "./database.ts";
 
-/** N-550: holds signed transactions before they are sent. */
+/** Holds signed transactions before they are sent. */
 export function openOutbox(database: Database, name: string): Outbox {
   const read = (key: string) => {
     const row = database.get("SELECT fingerprint, bytes FROM outbox WHERE name = ? AND key = ?", name, key);

@@ -5,7 +5,7 @@ import { type EventBody, eventBody } from "./event.ts";
 import { removeOutbox } from "./outbox.ts";
 import { fromStored, toStored } from "./stored-json.ts";
 
-/** N-549: how many finished events are remembered, besides the latest one of each series. */
+/** How many finished events are remembered, besides the latest one of each series. */
 const FINISHED_EVENTS_MAX = 100_000;
 /** A machine can report any number of condition codes, and each one is a series. */
 const CONDITION_SERIES_MAX = 10_000;
@@ -23,7 +23,7 @@ export interface Period {
   readonly to: Nanos;
 }
 
-/** N-549: `series`, `from` and `tag` identify an event. */
+/** `series`, `from` and `tag` identify an event. */
 export interface NewEvent extends Period {
   readonly series: string;
   readonly tag?: string;
@@ -111,7 +111,7 @@ export class Queue {
     return row?.has("telemetry") ? row.bytes("telemetry") : undefined;
   }
 
-  /** N-550: the signed transactions are deleted together with the change of status. False if already finished. */
+  /** The signed transactions are deleted together with the change of status. False if already finished. */
   finish(id: number, status: FinalStatus): boolean {
     return this.database.transaction(() => {
       removeOutbox(this.database, outboxNameOf(id));
@@ -121,7 +121,7 @@ export class Queue {
     });
   }
 
-  /** N-552: the event keeps its telemetry and its signed transactions, so that a retry repeats nothing. */
+  /** The event keeps its telemetry and its signed transactions, so that a retry repeats nothing. */
   refuse(id: number, reason: string): void {
     const sql = "UPDATE events SET status = 'refused', reason = ? WHERE id = ? AND status = 'pending'";
     this.database.run(sql, reason, id);

@@ -1,4 +1,4 @@
-/** N-553: the observations of a period, which become one file in the JSON Lines format. */
+/** The observations of a period, which become one file in the JSON Lines format. */
 import type { Nanos } from "@touchmark/client";
 import type { Value } from "../common/input.ts";
 import { formatTimestamp } from "../common/time.ts";

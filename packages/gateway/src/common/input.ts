@@ -91,7 +91,7 @@ export interface InputContext {
   /** The position of the last committed batch. Undefined on the first run. */
   readonly position: string | undefined;
   /**
-   * N-545: stores the batch and its position in one transaction, and resolves once they are on disk. It waits while
+   * Stores the batch and its position in one transaction, and resolves once they are on disk. It waits while
    * the buffer is full. Await it before the next call, and before acknowledging the data to its source.
    */
   commit(batch: Batch): Promise<void>;

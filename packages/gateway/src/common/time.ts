@@ -15,7 +15,7 @@ export function now(): Nanos {
 }
 
 /**
- * N-549: whether `suspect` is over a day ahead of both `time` and the gateway's clock. A rule must not wait for
+ * Whether `suspect` is over a day ahead of both `time` and the gateway's clock. A rule must not wait for
  * the machine's clock to reach it. If `time` is also that far ahead, the gateway's clock may be the wrong one.
  */
 export function isClockError(suspect: Nanos, time: Nanos): boolean {

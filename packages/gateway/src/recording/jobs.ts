@@ -1,4 +1,4 @@
-/** N-551: chooses the job to which a machine's activity belongs. */
+/** Chooses the job to which a machine's activity belongs. */
 import {
   equalBytes,
   findRelated,

@@ -48,7 +48,7 @@ async function startedJob(recording: Recording, body: BodyOf<"jobStart" | "step"
   return job;
 }
 
-/** N-549: the same activity gives the same file, so the ledger detects a replay into an empty buffer. */
+/** The same activity gives the same file, so the ledger detects a replay into an empty buffer. */
 async function requireNewTelemetry({ client, run, event }: Recording, digest: Digest): Promise<void> {
   // The result is remembered, because a later attempt would find this event's own file.
   await run.remember("checked", async () => {
@@ -63,7 +63,7 @@ async function requireNewTelemetry({ client, run, event }: Recording, digest: Di
   });
 }
 
-/** N-553: the file is stored before the event that names its digest. */
+/** The file is stored before the event that names its digest. */
 async function storeTelemetry(recording: Recording): Promise<Digest> {
   const { client, run, telemetry } = recording;
   if (telemetry === undefined) throw new InputError("the event was discarded", "");
@@ -78,7 +78,7 @@ async function stepName(client: WorkflowClient, job: MachineJob, { name, outcome
   const { requiredSteps } = await client.require(designVersions, job.version);
   const step =
     name ?? requiredSteps.find((it) => !job.stepsDone.includes(it)) ?? requiredSteps.at(-1) ?? DEFAULT_STEP;
-  // N-547: under its own name, an unfinished step would count as one of the design's required steps.
+  // Under its own name, an unfinished step would count as one of the design's required steps.
   const suffix = outcome === "completed" ? "" : `:${outcome}`;
   return truncate(step, STEP_NAME_BYTES_MAX - suffix.length) + suffix;
 }
@@ -128,7 +128,7 @@ async function opOf(recording: Recording, body: BodyOf<"step" | "reading" | "con
 }
 
 /**
- * N-550: resolves once the event is on the ledger. After a crash, the stored transaction is sent again, and its
+ * Resolves once the event is on the ledger. After a crash, the stored transaction is sent again, and its
  * operation is built again only with proof that it never executes.
  */
 export async function recordEvent(recording: Recording): Promise<void> {

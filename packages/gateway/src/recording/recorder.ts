@@ -19,7 +19,7 @@ import type { Log } from "../common/input.ts";
 import { formatTimestamp } from "../common/time.ts";
 import { recordEvent } from "./record-event.ts";
 
-/** N-552: these say nothing about the event, and would affect every event in the queue. */
+/** These say nothing about the event, and would affect every event in the queue. */
 const TEMPORARY_CODES: ReadonlySet<string> = new Set([
   "EXPIRED",
   "NOT_YET_VALID",
@@ -38,7 +38,7 @@ function isRefusal(error: unknown): boolean {
   );
 }
 
-/** N-546: the events in a buffer are valid only for the chain and the machine that they were collected for. */
+/** The events in a buffer are valid only for the chain and the machine that they were collected for. */
 export function bindBuffer(database: Database, name: "chain" | "machine", value: string): void {
   const bound = database.setting(name) ?? value;
   if (bound !== value)
@@ -82,7 +82,7 @@ export class Recorder {
     this.queue = new Queue(database);
     this.meterKeys = meterKeys;
     this.log = log;
-    // N-550: a run's own name depends on the key, so a key rotation would hide its transactions.
+    // A run's own name depends on the key, so a key rotation would hide its transactions.
     const store = {
       open: () => openOutbox(database, outboxNameOf(this.currentEvent)),
       // `Queue.finish` removes them.

@@ -1,4 +1,4 @@
-/** N-548: the machine's condition, from its own alarms, from thresholds and from gaps in its data. */
+/** The machine's condition, from its own alarms, from thresholds and from gaps in its data. */
 import type { ConfigSection } from "@touchmark/client";
 import { CODE_BYTES_MAX, MESSAGE_BYTES_MAX, truncate } from "../buffer/event.ts";
 import { CONDITION_SERIES_PREFIX } from "../buffer/queue.ts";
@@ -17,7 +17,7 @@ function bodyOf({ code, level, message }: Omit<Condition, "kind" | "time">) {
 }
 
 /**
- * N-549: returns a function for one batch. It compares with the level at the condition's own time, so that a replay
+ * Returns a function for one batch. It compares with the level at the condition's own time, so that a replay
  * finds no change. A level that returns at the same time is numbered, which a replay of the batch repeats.
  */
 function reporter({ queue, input }: RuleContext): (condition: Omit<Condition, "kind">) => void {

@@ -1,4 +1,4 @@
-/** N-548: readings of a unit's meters, at most one per interval. */
+/** Readings of a unit's meters, at most one per interval. */
 import {
   type ConfigSection,
   idToText,
@@ -73,7 +73,7 @@ function startRun({ unit, every, sources }: MeterSettings, context: RuleContext)
   return {
     apply(item) {
       if (item.kind !== "observation") return;
-      // N-549: the ledger accepts only readings that are later than the last one.
+      // The ledger accepts only readings that are later than the last one.
       if (item.time < state.at && !isClockError(state.at, item.time)) return;
       for (const source of sources) if (isOneOf(item.name, [source.observation])) update(source, item);
     },

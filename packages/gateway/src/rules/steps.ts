@@ -1,4 +1,4 @@
-/** N-547: finds the steps in an input, and collects their telemetry. */
+/** Finds the steps in an input, and collects their telemetry. */
 import {
   boolean,
   type ConfigSection,
@@ -110,7 +110,7 @@ class StepRun implements RuleRun {
   apply(item: Exclude<Item, { readonly kind: "malformed" }>): void {
     if (this.open !== undefined && isClockError(this.open.from, item.time))
       this.end(this.open.to, "interrupted");
-    // N-549: a redelivered end of the previous step must not end this one.
+    // A redelivered end of the previous step must not end this one.
     if (this.open !== undefined && item.time < this.open.from) this.hasLateItems = true;
     else if (item.kind === "observation") this.observe(item);
     else if (item.kind === "step-start") this.start(item);
@@ -167,7 +167,7 @@ class StepRun implements RuleRun {
   private start({ time, step, job, content, parameters = {} }: StepStart): void {
     const { context, settings } = this;
     const earlier = context.queue.latest(this.series, time);
-    // N-549: this time belongs to a step that was found before.
+    // This time belongs to a step that was found before.
     if (this.open?.from === time || (earlier !== undefined && isWithin(earlier, time))) return;
     this.end(time, "interrupted");
     this.open = {
@@ -191,7 +191,7 @@ class StepRun implements RuleRun {
 
   private collect(sample: Sample): void {
     const full = this.open;
-    // N-546: a step that never ends must not fill the disk.
+    // A step that never ends must not fill the disk.
     if (full !== undefined && full.bytes >= this.context.telemetryBytesMax && full.to > full.from) {
       this.end(full.to, "partial");
       this.open = { ...full, from: full.to, bytes: 0 };
@@ -199,7 +199,7 @@ class StepRun implements RuleRun {
     const { open } = this;
     if (open === undefined) return;
     const to = sample.time > open.to && !isClockError(sample.time, open.to) ? sample.time : open.to;
-    // N-546: a part is identified by its start time, so a file cannot end while the machine's clock stands still.
+    // A part is identified by its start time, so a file cannot end while the machine's clock stands still.
     if (to === open.from && open.bytes >= TELEMETRY_BYTES_MAX) {
       const data = JSON.stringify({ ...sample, time: formatTimestamp(sample.time) });
       this.context.reject({ reason: "too much data has the same time. Check the machine's clock", data });
@@ -217,7 +217,7 @@ class StepRun implements RuleRun {
     const telemetry = this.telemetry.take({ from, to }, { outcome, parameters });
     const previous = context.queue.latest(series, from);
     const isAdjacent = previous?.to === from;
-    // N-549: a replay starts a step at the last timestamp of a step that was found before.
+    // A replay starts a step at the last timestamp of a step that was found before.
     if (isAdjacent && from === to && !isPartial(previous)) return;
     const paramsDigest = digestOfJson(parameters);
     const body = {

@@ -1,4 +1,4 @@
-/** N-548: the minimum and maximum of a unit's condition, such as its temperature, in each interval. */
+/** The minimum and maximum of a unit's condition, such as its temperature, in each interval. */
 import { type ConfigSection, idToText, integer, Nanos, tuple } from "@touchmark/client";
 import { MEASURED_BYTES_MAX, MEASURED_IN_BYTES_MAX, measure } from "../buffer/event.ts";
 import { Telemetry } from "../buffer/telemetry.ts";
@@ -71,7 +71,7 @@ function startRun(settings: Settings, context: RuleContext): RuleRun {
       if (item.kind !== "observation" || !isOneOf(item.name, [settings.observation])) return;
       const number = numberOf(context, item);
       const earlier = context.queue.latest(series, item.time);
-      // N-549: this time belongs to an interval that was reported before.
+      // This time belongs to an interval that was reported before.
       if (number === undefined || (earlier !== undefined && item.time <= earlier.to)) return;
       const scaled = toInteger(settings.scale(number));
       if (Number.isSafeInteger(scaled)) add(item, scaled);

@@ -26,7 +26,7 @@ async function printing(shop: FakePrintShop): Promise<FakePrintShop> {
   return shop;
 }
 
-test("N-575, N-577: after a crash at any call, each piece is printed and recorded once, and its file is deleted", async () => {
+test("after a crash at any call, each piece is printed and recorded once, and its file is deleted", async () => {
   const baseline = new FakePrintShop([jobOf(1, 2), jobOf(2, 1)]);
   await work(baseline);
   expect(baseline.crashPoints).toBeGreaterThan(100);
@@ -47,7 +47,7 @@ test("N-575, N-577: after a crash at any call, each piece is printed and recorde
   }
 });
 
-test("N-575: a print whose result OctoPrint lost is a fault, and is not repeated", async () => {
+test("a print whose result OctoPrint lost is a fault, and is not repeated", async () => {
   const shop = await printing(new FakePrintShop([jobOf(1, 1)], { reprintsMax: 5 }));
   shop.restartOctoPrint();
   await work(shop);
@@ -55,17 +55,14 @@ test("N-575: a print whose result OctoPrint lost is a fault, and is not repeated
   expect([shop.prints, shop.files.size]).toEqual([1, 0]);
 });
 
-test.each([0, 2])(
-  "N-575: with max-reprints %i, failed prints are repeated that often",
-  async (reprintsMax) => {
-    const shop = new FakePrintShop([jobOf(1, 1)], { reprintsMax });
-    await work(shop, "failures");
-    expect([shop.prints, shop.files.size]).toEqual([1 + reprintsMax, 0]);
-    expect(shop.events().slice(0, 3)).toEqual(["step-start", "interrupted", "PRINT_FAILED warning"]);
-  },
-);
+test.each([0, 2])("with max-reprints %i, failed prints are repeated that often", async (reprintsMax) => {
+  const shop = new FakePrintShop([jobOf(1, 1)], { reprintsMax });
+  await work(shop, "failures");
+  expect([shop.prints, shop.files.size]).toEqual([1 + reprintsMax, 0]);
+  expect(shop.events().slice(0, 3)).toEqual(["step-start", "interrupted", "PRINT_FAILED warning"]);
+});
 
-test("N-575: a print that an operator repeats in OctoPrint is reported, and counts towards the job", async () => {
+test("a print that an operator repeats in OctoPrint is reported, and counts towards the job", async () => {
   const shop = await printing(new FakePrintShop([jobOf(1, 2)]));
   shop.endPrint("successes");
   shop.startPrint(shop.selected ?? "");
@@ -74,14 +71,14 @@ test("N-575: a print that an operator repeats in OctoPrint is reported, and coun
   expect(shop.prints).toBe(2);
 });
 
-test("N-575: a job that was started elsewhere, or has ended, gets no further print", async () => {
+test("a job that was started elsewhere, or has ended, gets no further print", async () => {
   const shop = await printing(new FakePrintShop([jobOf(1, 5, "RUNNING"), jobOf(2, 5)]));
   shop.jobs = shop.jobs.slice(0, 1);
   await work(shop);
   expect([shop.prints, shop.files.size]).toEqual([1, 0]);
 });
 
-test("N-574: a file with a wrong digest is fetched once, prints nothing and does not block the next job", async () => {
+test("a file with a wrong digest is fetched once, prints nothing and does not block the next job", async () => {
   const shop = new FakePrintShop([jobOf(1, 1), jobOf(2, 1)]);
   shop.corruptJob = 1;
   await work(shop);
@@ -92,7 +89,7 @@ test("N-574: a file with a wrong digest is fetched once, prints nothing and does
   expect([shop.prints, shop.fetches]).toEqual([1, 2]);
 });
 
-test("N-576: neither time, a restart nor deleting the confirmation file starts a print", async () => {
+test("neither time, a restart nor deleting the confirmation file starts a print", async () => {
   const shop = new FakePrintShop([jobOf(1, 1)]);
   await shop.poll(MANY_POLLS);
   shop.files.clear();
@@ -102,7 +99,7 @@ test("N-576: neither time, a restart nor deleting the confirmation file starts a
   expect([...shop.files.keys()]).toEqual([CONFIRMATION_FILE]);
 });
 
-test("N-576: a confirmation lapses if an operator prints another file", async () => {
+test("a confirmation lapses if an operator prints another file", async () => {
   const shop = new FakePrintShop([jobOf(1, 1)]);
   await shop.poll();
   shop.clearBed();
@@ -114,7 +111,7 @@ test("N-576: a confirmation lapses if an operator prints another file", async ()
   expect(shop.prints).toBe(0);
 });
 
-test("N-576: automatic bed clearing needs an operator only after a print that did not succeed", async () => {
+test("automatic bed clearing needs an operator only after a print that did not succeed", async () => {
   const shop = new FakePrintShop([jobOf(1, 3)], { confirmsBed: false });
   for (const result of ["successes", "failures"] as const) {
     await shop.poll(2);

@@ -32,7 +32,7 @@ async function recovered(history: History, last: string, live: string): Promise<
   return texts.join(" ");
 }
 
-describe("N-572 catching up from history", () => {
+describe("catching up from history", () => {
   test.each([
     ["several pages", "a1 b2 c3 d4 e5 f6 g7 h8 i9", "b2", "h8", "c3 d4 e5 f6 g7 h8"],
     ["equal timestamps at both ends", "a1 b1 c2 d3 e3 f3", "a1", "e3", "b1 c2 d3 e3"],

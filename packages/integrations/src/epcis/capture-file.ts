@@ -1,4 +1,4 @@
-/** N-587: the file that holds a captured document, with everything that is needed to restore its events. */
+/** The file that holds a captured document, with everything that is needed to restore its events. */
 import { createHash } from "node:crypto";
 import type { Json } from "@touchmark/client";
 import {

@@ -1,4 +1,4 @@
-/** N-587: the durable queue of capture jobs, and the organisation's files that may hold captures (N-589). */
+/** The durable queue of capture jobs, and the organisation's files that may hold captures. */
 import { FILE_CHARGE_BYTES_MIN, formatSize, type Id, toId } from "@touchmark/client";
 import type { ApiKey } from "../server/api-keys.ts";
 import type { Database, Row } from "../server/database.ts";

@@ -1,4 +1,4 @@
-/** N-587: the routes that accept partners' documents and report on their capture jobs. */
+/** The routes that accept partners' documents and report on their capture jobs. */
 import { STATUS_CODES } from "node:http";
 import type { Json } from "@touchmark/client";
 import { EPCIS_CONTEXT, isJsonObject, timeAt } from "@touchmark/standards";

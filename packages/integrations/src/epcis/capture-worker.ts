@@ -1,5 +1,5 @@
 /**
- * N-587, N-589: stores captured documents as files, and adds their events in the order in which the ledger
+ * Stores captured documents as files, and adds their events in the order in which the ledger
  * registered those files. A rebuilt database therefore gives each event id to the same partner as before.
  */
 import {
@@ -73,7 +73,7 @@ export class CaptureWorker {
       const { id } = await storeFile(client, { ...file, isPublic: !this.isEncrypted });
       jobs.setFile(job.id, idToText("file", id));
     } catch (error) {
-      // N-587: the document was acknowledged, so it stays queued until the operator has fixed the cause.
+      // The document was acknowledged, so it stays queued until the operator has fixed the cause.
       if (!(error instanceof InputError || error instanceof TransactionError)) throw error;
       if (error.code === "UPLOAD_LOST")
         return jobs.add(parseCapture(jobs.contentOf(job)), new Date().toISOString());

@@ -1,4 +1,4 @@
-/** The stored EPCIS events and their search index, and the rules for who may use an event id (N-588). */
+/** The stored EPCIS events and their search index, and the rules for who may use an event id. */
 import { type JsonObject, type SearchTerm, searchTermsOf, timeAt } from "@touchmark/standards";
 import type { Database } from "../server/database.ts";
 

@@ -1,4 +1,4 @@
-/** N-585: what all EPCIS routes share: the GS1 headers, problem types, JSON bodies and discovery. */
+/** What all EPCIS routes share: the GS1 headers, problem types, JSON bodies and discovery. */
 import { inputErrorFrom, type Json } from "@touchmark/client";
 import type { ApiKey } from "../server/api-keys.ts";
 import { reasonOf } from "../server/background.ts";

@@ -1,4 +1,4 @@
-/** N-582: turns the server's log of ledger events into stored EPCIS events. */
+/** Turns the server's log of ledger events into stored EPCIS events. */
 import { setImmediate } from "node:timers/promises";
 import { equalBytes, type Id, InputError, isTraceEvent } from "@touchmark/client";
 import { measuredLotsOf, type SearchTerm, searchTermsOf, toEpcisEvent } from "@touchmark/standards";
@@ -29,7 +29,7 @@ export function indexEvent(
   facts.apply(event);
   const mapped = toEpcisEvent(entry, owner.chainId, facts);
   if (mapped === undefined) return;
-  // N-584: the record URI still finds the event after the GTIN has been removed.
+  // The record URI still finds the event after the GTIN has been removed.
   const byRecord = searchTermsOf(mapped).flatMap(([field, value]): SearchTerm[] => {
     const record =
       typeof value === "string" && value.startsWith("https:") ? facts.recordOf(value) : undefined;

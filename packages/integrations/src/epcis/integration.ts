@@ -17,7 +17,7 @@ export const epcis: Integration = {
     [CAPTURE_SCOPE]: "Capture EPCIS documents, and see the key's own capture jobs",
   },
   configure(config, settings) {
-    // N-583: without the earlier GTIN assignments, events would get other ids than on other servers.
+    // Without the earlier GTIN assignments, events would get other ids than on other servers.
     const hasHistory = settings.history === "all";
     const isEnabled = config.boolean("enabled") ?? hasHistory;
     const isEncrypted = config.boolean("encrypt-captures") ?? true;

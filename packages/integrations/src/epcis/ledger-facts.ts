@@ -1,4 +1,4 @@
-/** N-583, N-584: the public facts that the EPCIS mapping needs, as of the last indexed ledger event. */
+/** The public facts that the EPCIS mapping needs, as of the last indexed ledger event. */
 import {
   bytesToHex,
   type Id,

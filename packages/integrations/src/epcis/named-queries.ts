@@ -1,4 +1,4 @@
-/** N-585: saved queries. Each API key has its own. */
+/** Saved queries. Each API key has its own. */
 import type { Json } from "@touchmark/client";
 import {
   type EpcisParameters,

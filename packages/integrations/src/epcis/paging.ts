@@ -1,4 +1,4 @@
-/** N-586: page sizes, page tokens and the Link header. A token holds its own position, so it never expires. */
+/** Page sizes, page tokens and the Link header. A token holds its own position, so it never expires. */
 import { createHash } from "node:crypto";
 import type { EpcisParameters } from "@touchmark/standards";
 import { HttpError } from "../server/http-error.ts";

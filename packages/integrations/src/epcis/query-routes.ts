@@ -1,4 +1,4 @@
-/** N-585: the routes that return events, and the collections that lead to them. */
+/** The routes that return events, and the collections that lead to them. */
 import {
   EPC_FIELDS,
   EPCIS_CONTEXT,
@@ -30,7 +30,7 @@ function collection(member: readonly string[]): JsonObject {
   return { "@context": EPCIS_CONTEXT, type: "Collection", member };
 }
 
-/** N-588: the sources are listed outside the events, so that captured events keep their hashes. */
+/** The sources are listed outside the events, so that captured events keep their hashes. */
 function queryDocument(queryName: string, events: readonly FoundEvent[]): JsonObject {
   const captures = events.flatMap(({ event, capture }) =>
     capture === undefined

@@ -1,4 +1,4 @@
-/** N-585, N-586: runs EPCIS queries on the search index. */
+/** Runs EPCIS queries on the search index. */
 import type { EpcisFilter, EpcisQuery, JsonObject } from "@touchmark/standards";
 import type { Database, Parameters } from "../server/database.ts";
 import { HttpError } from "../server/http-error.ts";
@@ -38,7 +38,7 @@ const LIST = "(SELECT value FROM json_each(?))";
 /** "0" is the character after "/". */
 const inClass = (column: string) => `${column} > class.value || '/' AND ${column} < class.value || '0'`;
 
-/** N-584: a unit or lot is found by its record URI and by its current GS1 identifier. */
+/** A unit or lot is found by its record URI and by its current GS1 identifier. */
 const MATCH = `seq IN (
   SELECT seq FROM epcis_terms WHERE field IN ${LIST} AND value IN (
     SELECT value FROM json_each(?)

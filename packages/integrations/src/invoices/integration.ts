@@ -1,4 +1,4 @@
-/** N-629: serves the organisation's invoices and settled orders to its ERP system, as EN 16931 UBL. */
+/** Serves the organisation's invoices and settled orders to its ERP system, as EN 16931 UBL. */
 import { readFileSync } from "node:fs";
 import { type Id, type IdKind, InputError, idFromText, inputErrorFrom, isRejection } from "@touchmark/client";
 import {

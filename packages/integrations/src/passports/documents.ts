@@ -1,4 +1,4 @@
-/** N-608: serves the credentials and nameplates of the organisation's own units, and its DID document. */
+/** Serves the credentials and nameplates of the organisation's own units, and its DID document. */
 import {
   designVersions,
   equalBytes,

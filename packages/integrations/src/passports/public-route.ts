@@ -9,7 +9,7 @@ const HEADERS = {
   "cache-control": "no-cache",
 };
 
-/** N-598: adds a route that reads the ledger anonymously, and that pages of any origin may call. */
+/** Adds a route that reads the ledger anonymously, and that pages of any origin may call. */
 export function addPublicRoute(server: ServerContext, path: string, handle: (call: Call) => unknown): void {
   server.route({
     method: "GET",

@@ -1,4 +1,4 @@
-/** N-596: resolves GS1 Digital Links with proven, anonymous reads. */
+/** Resolves GS1 Digital Links with proven, anonymous reads. */
 import {
   findLotByGtin,
   findUnitByGtin,

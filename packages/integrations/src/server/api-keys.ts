@@ -1,4 +1,4 @@
-/** N-522: the API keys that the organisation gives to its own systems and to partners. */
+/** The API keys that the organisation gives to its own systems and to partners. */
 import { createHash, randomBytes } from "node:crypto";
 import { InputError } from "@touchmark/client";
 import type { Database, Row } from "./database.ts";

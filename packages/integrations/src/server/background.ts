@@ -1,4 +1,4 @@
-/** N-526: the server's background tasks, and the problems that `/health` reports. */
+/** The server's background tasks, and the problems that `/health` reports. */
 import { systemTimer } from "@touchmark/client";
 import type { Logger } from "./integration.ts";
 

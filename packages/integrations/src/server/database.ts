@@ -1,4 +1,4 @@
-/** N-523: the server's SQLite database. Commands can use it while the server runs. */
+/** The server's SQLite database. Commands can use it while the server runs. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync, type SQLInputValue, type SQLOutputValue, type StatementSync } from "node:sqlite";

@@ -1,4 +1,4 @@
-/** N-524: copies verified events from the nodes to the event log. */
+/** Copies verified events from the nodes to the event log. */
 import { setImmediate } from "node:timers/promises";
 import { type FeedEvent, readVerifiedEvents, type WorkflowClient } from "@touchmark/client";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";

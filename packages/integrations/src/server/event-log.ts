@@ -1,4 +1,4 @@
-/** N-524: a local copy of the verified ledger events that the organisation may read. */
+/** A local copy of the verified ledger events that the organisation may read. */
 import { EventEmitter, once } from "node:events";
 import {
   type FeedEvent,

@@ -1,4 +1,4 @@
-/** N-525: errors as RFC 9457 problem details. */
+/** Errors as RFC 9457 problem details. */
 import { ApiError, ClientError, InputError } from "@touchmark/client";
 
 export class HttpError extends Error {

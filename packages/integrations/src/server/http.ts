@@ -1,4 +1,4 @@
-/** N-522, N-525: the HTTP listener. It checks a route's access before it reads the body. */
+/** The HTTP listener. It checks a route's access before it reads the body. */
 import { readFileSync } from "node:fs";
 import { STATUS_CODES } from "node:http";
 import { inputErrorFrom, type WorkflowClient } from "@touchmark/client";

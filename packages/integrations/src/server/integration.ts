@@ -14,7 +14,7 @@ export interface Call {
   readonly query: URLSearchParams;
   /** The raw body, of any content type. */
   readonly body: Uint8Array;
-  /** N-522: anonymous on a public route, and the organisation's on any other. */
+  /** Anonymous on a public route, and the organisation's on any other. */
   readonly client: WorkflowClient;
 }
 

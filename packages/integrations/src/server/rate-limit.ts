@@ -1,4 +1,4 @@
-/** N-525: limits the requests of callers without an API key, because each can cost many requests to the node. */
+/** Limits the requests of callers without an API key, because each can cost many requests to the node. */
 import ipaddr from "ipaddr.js";
 
 export const RATE_WINDOW_MS = 60_000;

@@ -1,4 +1,4 @@
-/** N-521: starts the integration server for one organisation. */
+/** Starts the integration server for one organisation. */
 import {
   Api,
   type ConfigSection,
@@ -41,7 +41,7 @@ export function planServer(
   return { settings, features };
 }
 
-/** N-523: ties the database to one chain and one organisation. Returns the cursor at which its event log starts. */
+/** Ties the database to one chain and one organisation. Returns the cursor at which its event log starts. */
 function claimDatabase(db: Database, owner: string, start: string, directory: string): string {
   db.define("CREATE TABLE IF NOT EXISTS server (owner TEXT NOT NULL, start TEXT NOT NULL)");
   db.run("INSERT INTO server SELECT ?, ? WHERE NOT EXISTS (SELECT * FROM server)", [owner, start]);

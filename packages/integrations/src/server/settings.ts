@@ -1,4 +1,4 @@
-/** N-521: the top-level keys of the configuration file. */
+/** The top-level keys of the configuration file. */
 import { isIP } from "node:net";
 import { type ConfigSection, DAY, Duration, MILLISECOND, SECOND } from "@touchmark/client";
 import ipaddr from "ipaddr.js";

@@ -1,4 +1,4 @@
-/** N-530: the cursor after which a webhook starts or resumes. */
+/** The cursor after which a webhook starts or resumes. */
 import { InputError, parseCursor } from "@touchmark/client";
 
 interface HeadReader {

@@ -1,4 +1,4 @@
-/** N-532, N-533: delivers each webhook's events one at a time, in ledger order. */
+/** Delivers each webhook's events one at a time, in ledger order. */
 import { setMaxListeners } from "node:events";
 import { setImmediate } from "node:timers/promises";
 import type { FeedEvent, RetryTimer } from "@touchmark/client";

@@ -1,4 +1,4 @@
-/** N-530: selects the events of a webhook. */
+/** Selects the events of a webhook. */
 import {
   closestMatch,
   type FeedEvent,

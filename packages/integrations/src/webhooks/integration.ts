@@ -1,4 +1,4 @@
-/** N-535: the routes with which a subscriber manages its own webhooks. */
+/** The routes with which a subscriber manages its own webhooks. */
 import { InputError, inputErrorFrom, systemTimer } from "@touchmark/client";
 import type { ApiKey } from "../server/api-keys.ts";
 import type { Call, Integration, Route } from "../server/integration.ts";

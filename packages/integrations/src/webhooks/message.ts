@@ -1,4 +1,4 @@
-/** N-531: the body and the signature of a message, as the Standard Webhooks specification defines them. */
+/** The body and the signature of a message, as the Standard Webhooks specification defines them. */
 import { createHash, createHmac, randomBytes } from "node:crypto";
 import { type FeedEvent, MILLISECOND, registry, toJson } from "@touchmark/client";
 

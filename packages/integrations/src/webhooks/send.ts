@@ -1,4 +1,4 @@
-/** N-533, N-534: one delivery attempt. It follows no redirect and ignores the response body. */
+/** One delivery attempt. It follows no redirect and ignores the response body. */
 import * as http from "node:http";
 import * as https from "node:https";
 import type { TargetPolicy } from "./targets.ts";

@@ -1,4 +1,4 @@
-/** N-530, N-532, N-533: webhooks with their cursors and failure states. */
+/** Webhooks with their cursors and failure states. */
 import { randomBytes } from "node:crypto";
 import { InputError } from "@touchmark/client";
 import { API_KEYS_TABLE } from "../server/api-keys.ts";

@@ -1,4 +1,4 @@
-/** N-534: keeps webhooks away from internal addresses. */
+/** Keeps webhooks away from internal addresses. */
 import { lookup } from "node:dns/promises";
 import { isIP, type LookupFunction } from "node:net";
 import { networkInterfaces } from "node:os";

@@ -20,14 +20,14 @@ function history(repository: TestRepository, epc: string): readonly unknown[] {
   return repository.values("touchmark:event", `MATCH_anyEPC=${epc}`);
 }
 
-test("N-583 identical ledger events in one millisecond get distinct ids, which are their hashes", () => {
+test("identical ledger events in one millisecond get distinct ids, which are their hashes", () => {
   const repository = new TestRepository();
   repository.emit(...Array(20).fill(flagged));
   expect(new Set(repository.values("eventID")).size).toBe(20);
   expect(repository.find().map((it) => epcisEventHash(it))).toEqual(repository.values("eventID"));
 });
 
-test("N-583 an id does not depend on which private events the organisation may read", () => {
+test("an id does not depend on which private events the organisation may read", () => {
   const [maker, outsider] = [new TestRepository(), new TestRepository()];
   maker.emit({ kind: "job.produced", job, units: 1, scrap: 0, consumed: [{ lot, quantity: 5 }] }, made);
   outsider.emit({ kind: "transferred" }, made);
@@ -35,7 +35,7 @@ test("N-583 an id does not depend on which private events the organisation may r
   expect(outsider.values("eventID")).toEqual(maker.values("eventID").slice(1));
 });
 
-test("N-584 a GTIN that is assigned later finds the whole history, and changes no event", () => {
+test("a GTIN that is assigned later finds the whole history, and changes no event", () => {
   const repository = new TestRepository();
   repository.emit(made, { ...made, unit: other });
   const before = repository.find();
@@ -64,7 +64,7 @@ test.each([
   { kind: "gtin.prefixRevoked", ...prefix },
   { ...confirmed, holder: bob },
   { ...assigned, kind: "unit.gtinRemoved" },
-])("N-584 after $kind, the GTIN no longer stands for the unit", (event) => {
+])("after $kind, the GTIN no longer stands for the unit", (event) => {
   const repository = new TestRepository();
   repository.emit(made, confirmed, assigned, event, flagged);
   expect(history(repository, LINK)).toEqual(["unit.gtinAssigned"]);
@@ -73,7 +73,7 @@ test.each([
   );
 });
 
-test("N-582 a shipped order lists its units without the scrapped ones, and no price", () => {
+test("a shipped order lists its units without the scrapped ones, and no price", () => {
   const repository = new TestRepository();
   const parties = { order, buyer: bob, maker: mia };
   repository.emit(
@@ -88,7 +88,7 @@ test("N-582 a shipped order lists its units without the scrapped ones, and no pr
   expect(JSON.stringify(repository.find())).not.toMatch(/\b987654\b|EUR/);
 });
 
-test("N-582 conditions become sensor data in standard units, whatever their names contain", () => {
+test("conditions become sensor data in standard units, whatever their names contain", () => {
   const repository = new TestRepository();
   const condition = { kind: "unit.conditionReported", unit, machine, from: time, to: time, digest };
   repository.emit(
@@ -104,7 +104,7 @@ test("N-582 conditions become sensor data in standard units, whatever their name
   expect(validateEpcisDocument(JSON.parse(documentOf(repository.find())))).toEqual([]);
 });
 
-test("N-582 the ledger events that no demo emits also become valid EPCIS events", () => {
+test("the ledger events that no demo emits also become valid EPCIS events", () => {
   const repository = new TestRepository();
   const kinds = [
     ...["lot.split", "lot.movedInto", "lot.lost", "lot.withdrawn", "lot.blocked", "lot.unblocked"],
@@ -137,7 +137,7 @@ test("N-582 the ledger events that no demo emits also become valid EPCIS events"
   expect(validateEpcisDocument(JSON.parse(documentOf(repository.find())))).toEqual([]);
 });
 
-test("N-588 a partner cannot keep, repeat or retract the id of a ledger event", () => {
+test("a partner cannot keep, repeat or retract the id of a ledger event", () => {
   const [preview, repository] = [new TestRepository(), new TestRepository()];
   preview.emit(flagged);
   const eventID = String(preview.values("eventID")[0]);

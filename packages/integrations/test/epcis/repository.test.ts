@@ -6,7 +6,7 @@ import { documentOf, observation, queryOf, TestRepository } from "./support.ts";
 const shipped = observation({ eventID: "urn:example:1", bizStep: "shipping" });
 const errorDeclaration = { declarationTime: "2027-02-01T00:00:00Z", reason: "did_not_occur" };
 
-test("N-588 a partner cannot replace or retract another partner's event", () => {
+test("a partner cannot replace or retract another partner's event", () => {
   const repository = new TestRepository();
   repository.capture("acme", documentOf([shipped]));
   const { eventID: _, ...withoutId } = shipped;
@@ -24,7 +24,7 @@ test("N-588 a partner cannot replace or retract another partner's event", () => 
   expect(repository.find()).toHaveLength(1);
 });
 
-test("N-588 a partner corrects its own event only with an error declaration, and repeats are skipped", () => {
+test("a partner corrects its own event only with an error declaration, and repeats are skipped", () => {
   const repository = new TestRepository();
   const changed = { ...shipped, bizStep: "receiving" };
   expect(repository.capture("acme", documentOf([shipped, changed]))).toEqual([
@@ -37,7 +37,7 @@ test("N-588 a partner corrects its own event only with an error declaration, and
   expect(repository.values("errorDeclaration")).toEqual([undefined, errorDeclaration]);
 });
 
-test("N-588 a partner cannot retract another partner's event under an id of its own", () => {
+test("a partner cannot retract another partner's event under an id of its own", () => {
   const repository = new TestRepository();
   repository.capture("acme", documentOf([shipped]));
   const eventID = "urn:example:rival";
@@ -47,7 +47,7 @@ test("N-588 a partner cannot retract another partner's event under an id of its 
   ]);
 });
 
-test("N-588 an event id has at most 16 error declarations", () => {
+test("an event id has at most 16 error declarations", () => {
   const repository = new TestRepository();
   const declared = (number: number) => ({
     ...shipped,
@@ -58,7 +58,7 @@ test("N-588 an event id has at most 16 error declarations", () => {
   expect(repository.capture("acme", documentOf([declared(16)]))).toEqual([expect.stringContaining("limit")]);
 });
 
-test("N-580 a small document that expands to many megabytes is rejected", () => {
+test("a small document that expands to many megabytes is rejected", () => {
   const capture = (context: Json, events: readonly Json[]) => () =>
     new TestRepository().capture(
       "acme",
@@ -94,7 +94,7 @@ const SAMPLES = [
   },
 ].map((it, index) => ({ ...it, "example:number": index }));
 
-test("N-585 each filter selects exactly the matching events", () => {
+test("each filter selects exactly the matching events", () => {
   const repository = new TestRepository();
   repository.capture("acme", documentOf(SAMPLES));
   const expected = {
@@ -141,7 +141,7 @@ test.each([
     "eventType=Object",
   ],
   ...["MATCH_epc=urn:epc:idpat:sgtin:9521234.*.*", "orderBy=bizStep", "eventCountLimit=1", "maxEventCount=0"],
-])("N-585 the query %s is an error", (query) => {
+])("the query %s is an error", (query) => {
   expect(() => queryOf(query)).toThrow(expect.objectContaining({ code: expect.stringMatching(/^QUERY_/) }));
 });
 
@@ -150,7 +150,7 @@ test.each([
   "EQ_bizStep=shipping&GT_quantity=1",
   "GE_eventTime=2027-01-31T12:00:00Z&orderBy=eventTime",
   "GE_recordTime=2027-01-31T12:00:00Z",
-])("N-585 the query %s scans no table", (query) => {
+])("the query %s scans no table", (query) => {
   const [sql, parameters] = selectionOf(queryOf(query), 1, undefined);
   const plan = new TestRepository().db.all(`EXPLAIN QUERY PLAN ${sql}`, [...parameters, 1]);
   const scans = plan.map((it) => String(it["detail"])).filter((it) => /^SCAN (?!.*VIRTUAL TABLE)/.test(it));
@@ -162,7 +162,7 @@ test.each([
   "orderBy=eventTime",
   "orderBy=recordTime&orderDirection=ASC",
   "orderBy=eventTime&eventCountLimit=7",
-])("N-586 the pages of the query '%s' have no gap or duplicate while events arrive", (query) => {
+])("the pages of the query '%s' have no gap or duplicate while events arrive", (query) => {
   const repository = new TestRepository();
   let count = 0;
   const add = () =>

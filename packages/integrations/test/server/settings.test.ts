@@ -8,7 +8,7 @@ function settingsOf(text: string) {
   return planServer(INTEGRATIONS, ConfigSection.parse("a.yaml", text, ""), defaults).settings;
 }
 
-test("N-521 an empty configuration serves on loopback", () => {
+test("an empty configuration serves on loopback", () => {
   expect(settingsOf("")).toMatchObject({ host: "127.0.0.1", publicUrl: "http://127.0.0.1:7800" });
 });
 
@@ -24,11 +24,11 @@ test.each([
   ["tls-cert: a.pem", "tls-key: this key is required"],
   ["webhooks:\n  allowed-origins: [erp.internal]", "expected an origin"],
   ["webhook:\n  retry-for: 1d", "webhook: unknown key"],
-])("N-521 the configuration %j is rejected", (text, message) => {
+])("the configuration %j is rejected", (text, message) => {
   expect(() => settingsOf(text)).toThrow(message);
 });
 
-test("N-525 the rate limit counts an IPv6 /64 network as one address, for one minute", () => {
+test("the rate limit counts an IPv6 /64 network as one address, for one minute", () => {
   const limit = new RateLimit(1);
   const addresses = ["2001:db8::1", "2001:db8::2", "2001:db8:0:1::1", "192.0.2.1", "::ffff:192.0.2.1"];
   expect(addresses.map((it) => limit.allows(it, 1))).toEqual([true, false, true, true, false]);

@@ -86,7 +86,7 @@ async function setUp(resolve?: Resolver) {
   };
 }
 
-test("N-531 the standardwebhooks library accepts a message, and rejects an altered one", async () => {
+test("the standardwebhooks library accepts a message, and rejects an altered one", async () => {
   const { add, events, received } = await setUp();
   const verifier = new Verifier(add().secret);
   events.append([transfer(1)]);
@@ -101,7 +101,7 @@ test("N-531 the standardwebhooks library accepts a message, and rejects an alter
   expect(() => verifier.verify(body.replace("EUR", "USD"), Object(headers))).toThrow("No matching signature");
 });
 
-test("N-531 after a rotation both secrets verify, and after a day only the new one is used", async () => {
+test("after a rotation both secrets verify, and after a day only the new one is used", async () => {
   const { add, store, events, received, state } = await setUp();
   const webhook = add();
   const secret = store.rotateSecret(webhook, state.nowMs);
@@ -112,7 +112,7 @@ test("N-531 after a rotation both secrets verify, and after a day only the new o
   expect(store.secretsOf(webhook, state.nowMs + 24 * 3_600_000)).toEqual([secret]);
 });
 
-test("N-530 a webhook gets only the selected events after its cursor, also if the log is behind it", async () => {
+test("a webhook gets only the selected events after its cursor, also if the log is behind it", async () => {
   const { add, store, events, cursors } = await setUp();
   const ids = [
     add({ events: ["pay.*"], about: [idToText("acct", account(3))], cursor: "2.0" }).id,
@@ -125,7 +125,7 @@ test("N-530 a webhook gets only the selected events after its cursor, also if th
   expect(() => add({ about: ["unit1"] })).toThrow("is not an id");
 });
 
-test("N-532 N-533 a failed event is retried with the same id, and blocks the later ones", async () => {
+test("a failed event is retried with the same id, and blocks the later ones", async () => {
   const { add, store, events, received, state, cursors, idle } = await setUp();
   const { id } = add();
   state.statuses = [500, 429, 307];
@@ -150,7 +150,7 @@ test("N-532 N-533 a failed event is retried with the same id, and blocks the lat
 });
 
 test.each([[[410]], [[500, 500]]])(
-  "N-533 after %j a webhook fails, and resumes without a gap",
+  "after %j a webhook fails, and resumes without a gap",
   async (statuses) => {
     const { add, store, events, state, cursors, idle } = await setUp();
     const webhook = add();
@@ -171,7 +171,7 @@ test.each([[[410]], [[500, 500]]])(
   },
 );
 
-test("N-534 a name that later resolves to an internal address gets no connection", async () => {
+test("a name that later resolves to an internal address gets no connection", async () => {
   const { add, store, events, state, port } = await setUp(() => Promise.resolve(["127.0.0.1"]));
   const ids = ["rebound.example", "127.0.0.1"].map((host) => add({ url: `https://${host}:${port}/` }).id);
   events.append([transfer(1)]);
@@ -183,7 +183,7 @@ test("N-534 a name that later resolves to an internal address gets no connection
   expect(state.connections).toBe(0);
 });
 
-test("N-535 revoking an API key stops its webhooks", async () => {
+test("revoking an API key stops its webhooks", async () => {
   const { add, db, events, received, idle } = await setUp();
   const keys = new ApiKeys(db);
   keys.create("partner", ["webhooks"]);
@@ -197,7 +197,7 @@ test("N-535 revoking an API key stops its webhooks", async () => {
   expect(() => keys.create("partner", ["webhooks"])).toThrow("is taken");
 });
 
-test("N-533 a receiver that switches protocols fails the attempt instead of blocking it", async () => {
+test("a receiver that switches protocols fails the attempt instead of blocking it", async () => {
   const receiver = createServer((_, response) => {
     response.writeHead(101, { connection: "upgrade", upgrade: "other" }).end();
   });

@@ -19,7 +19,7 @@ test.each([
   ...["[::1]", "[::]", "[::ffff:127.0.0.1]", "[::127.0.0.1]", "[64:ff9b::a00:1]", "[2002:a00:1::]"],
   ...["[fd00:ec2::254]", "[fe80::1]", "[fec0::1]", "[2001::1]"],
   ...["internal.example", "mixed.example", "unknown.example", "10.0.0.5:8080"],
-])("N-534 the target https://%s is rejected", async (host) => {
+])("the target https://%s is rejected", async (host) => {
   await expect(policy.check(`https://${host}/`)).rejects.toMatchObject({ code: "TARGET_NOT_ALLOWED" });
 });
 
@@ -29,7 +29,7 @@ test.each([
   "http://10.0.0.5:8080@10.0.0.6/",
   "file:///a",
   "a",
-])("N-534 the target %s is rejected", async (url) => {
+])("the target %s is rejected", async (url) => {
   await expect(policy.check(url)).rejects.toMatchObject({ name: "InputError" });
 });
 
@@ -38,11 +38,11 @@ test.each([
   `https://${PUBLIC}/`,
   "https://[2606:4700::1]/",
   "http://10.0.0.5:8080/a",
-])("N-534 the target %s is accepted", async (url) => {
+])("the target %s is accepted", async (url) => {
   expect((await policy.check(url)).href).toBe(url);
 });
 
-test("N-534 none of this host's own addresses is public", () => {
+test("none of this host's own addresses is public", () => {
   const own = Object.values(networkInterfaces()).flatMap((list) => list?.map((it) => it.address) ?? []);
   expect(own.filter(isPublicAddress)).toEqual([]);
 });

@@ -1,5 +1,5 @@
 /**
- * N-101: The operator's connection to a running node: a Unix socket in the home directory. File permissions are the only
+ * The operator's connection to a running node: a Unix socket in the home directory. File permissions are the only
  * authentication, so no other user, web page or remote host can reach it.
  */
 import { chmodSync, rmSync } from "node:fs";
@@ -132,7 +132,7 @@ export async function startAdminServer(options: AdminServerOptions): Promise<Adm
   /** Each running backup or export worker, and the path that it writes to. */
   const workers = new Map<Worker, string>();
 
-  /** N-112, N-113: Backups and exports get their own thread, so they delay neither consensus nor execution. */
+  /** N-113: Backups and exports get their own thread, so they delay neither consensus nor execution. */
   async function runInWorker(method: keyof MaintenanceMethods, to: string): Promise<unknown> {
     const origin = { code: "STORE_IO", at: to } as const;
     const worker = startWorker(new URL("./maintenance-worker.ts", import.meta.url), "maintenance", origin);
@@ -203,7 +203,7 @@ const PATH_BYTES_MAX = 4_096;
 const WEEK_SECONDS = 7 * 24 * 3_600;
 const PROFILE_SECONDS_MAX = 300;
 
-/** N-101: Every request that the admin socket accepts. */
+/** Every request that the admin socket accepts. */
 export const adminRequest = variant({
   logLevel: [1, { level: choice([...LOG_LEVELS, "silent"]) }],
   /** `target` is a peer key in hex or an IP address. */
@@ -254,7 +254,7 @@ function failure(message: string): AdminResult {
   return { ok: false, message };
 }
 
-/** N-465, N-466: the requests with which `touchmark channel add` invites a node. */
+/** The requests with which `touchmark channel add` invites a node. */
 function executeMemberRequest({ membership, log }: AdminServerOptions, request: MemberRequest): unknown {
   if (request.kind === "addresses") {
     const items = membership.memberAddresses.map((it) => ({ ...it, key: bytesToHex(it.key) }));
@@ -267,7 +267,7 @@ function executeMemberRequest({ membership, log }: AdminServerOptions, request: 
   return success(`${key} may connect while ${replaces} is a validator.`);
 }
 
-/** N-101: Executes the `touchmark admin` commands, which change a running node without a restart. */
+/** Executes the `touchmark admin` commands, which change a running node without a restart. */
 export class Admin {
   private readonly options: AdminOptions;
   private isProfiling = false;

@@ -51,12 +51,12 @@ export function prepareDestination(to: string): void {
 }
 
 /**
- * N-112: Copies a home directory without its keys. The chain is copied as of one moment, and the WAL is
+ * Copies a home directory without its keys. The chain is copied as of one moment, and the WAL is
  * reduced to its latest checkpoint (Y-1) without the validator's own signed messages. A restored node
  * therefore cannot double-sign, however old the backup is. The state root and the history are verified
  * before the backup gets its final name.
  *
- * N-146: The backup includes the ledger secret, because no node can open the state without it.
+ * The backup includes the ledger secret, because no node can open the state without it.
  */
 export async function createBackup(
   home: string,
@@ -155,7 +155,7 @@ export interface RestoreOptions {
   readonly passphrase: string | undefined;
 }
 
-/** N-112: Creates a home directory from a backup, with a new validator key. */
+/** Creates a home directory from a backup, with a new validator key. */
 export async function restoreHome({ backup, home, passphrase }: RestoreOptions): Promise<CreatedHome> {
   const from = homePaths(backup);
   const isBackup = [from.config, from.genesis, from.chain, from.wal].every((it) => existsSync(it));

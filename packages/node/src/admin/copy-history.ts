@@ -1,4 +1,4 @@
-/** N-112: copies the history logs of a chain database that a running node may append to and prune. */
+/** Copies the history logs of a chain database that a running node may append to and prune. */
 import { copyFileSync, existsSync, mkdirSync, rmSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import {

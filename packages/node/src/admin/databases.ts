@@ -117,7 +117,7 @@ export async function latestCheckpoint(
   return startingPoint({ records: await readWalRecords(path, chain), stateHeight }).checkpoint;
 }
 
-/** N-112: Creates a WAL that holds only a checkpoint (Y-1) and nothing signed by this validator. */
+/** Creates a WAL that holds only a checkpoint (Y-1) and nothing signed by this validator. */
 export async function createCheckpointWal(
   path: string,
   chain: Chain,

@@ -50,7 +50,7 @@ export interface RuntimeDiagnostics {
   readonly lines: readonly string[];
 }
 
-/** N-114: Collects diagnostics for a bug report as JSON. The result contains no keys or other secrets. */
+/** Collects diagnostics for a bug report as JSON. The result contains no keys or other secrets. */
 export function createDump(
   paths: HomePaths,
   reader: ChainReader,
@@ -139,7 +139,7 @@ export interface NodesDiff {
 
 const ENTRIES_SHOWN = 100;
 
-/** N-114: Finds where two nodes diverge. Each argument is a dump file or a stopped node's home. */
+/** Finds where two nodes diverge. Each argument is a dump file or a stopped node's home. */
 export async function diffNodes(a: string, b: string): Promise<NodesDiff> {
   const sources: DiffSource[] = [];
   try {

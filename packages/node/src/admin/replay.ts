@@ -190,7 +190,7 @@ export interface RollbackResult {
 }
 
 /**
- * N-111: Resets the chain database to an earlier height in one atomic write. The WAL is not changed, so the
+ * Resets the chain database to an earlier height in one atomic write. The WAL is not changed, so the
  * next start executes the same blocks again. This repairs damage from a software or disk fault and cannot
  * undo a final block.
  */

@@ -1,4 +1,4 @@
-/** N-286: recent throughput and latency, in memory. It runs on the API thread, so consensus never waits for it. */
+/** Recent throughput and latency, in memory. It runs on the API thread, so consensus never waits for it. */
 import type { ActivityInterval, ActivityPeriod, ActivityResponse } from "@touchmark/client";
 import { Duration, MILLISECOND, Nanos } from "@touchmark/core";
 import type { BlockRecord } from "../execution/tables.ts";

@@ -22,7 +22,7 @@ export interface ApiConfig extends ApiSettings {
   readonly path: string;
   readonly api: ListenAddress;
   readonly metrics: ListenAddress;
-  /** N-200: Absent if the index is disabled. */
+  /** Absent if the index is disabled. */
   readonly index?: IndexSettings | undefined;
   /** N-169: The digests of the API keys at startup. */
   readonly apiKeys?: readonly string[];
@@ -98,7 +98,7 @@ export class ApiThread {
     return this.rpc.call("servePeer", [from, name, body]);
   }
 
-  /** N-203: Starts a rebuild of the index. Resolves to false if the index is disabled. */
+  /** Starts a rebuild of the index. Resolves to false if the index is disabled. */
   reindex(): Promise<boolean> {
     return this.rpc.call("reindex", []);
   }

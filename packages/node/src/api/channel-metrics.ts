@@ -1,4 +1,4 @@
-/** N-496: the state of each channel, read at every scrape. No metric has an amount or names a member. */
+/** The state of each channel, read at every scrape. No metric has an amount or names a member. */
 import { type Duration, type Id, idToText, must, type Nanos, SECOND } from "@touchmark/core";
 import {
   type Channel,

@@ -1,4 +1,4 @@
-/** N-622: the CSV form of the list routes. It converts the JSON reply, so the same access rules apply. */
+/** The CSV form of the list routes. It converts the JSON reply, so the same access rules apply. */
 import { type CsvColumn, csvColumns, csvLines } from "@touchmark/client";
 import type { Shape } from "@touchmark/core";
 import { choiceParameter, type Parameters } from "./parameters.ts";

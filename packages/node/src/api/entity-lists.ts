@@ -113,7 +113,7 @@ export async function entityPage(
   return { items, next: found.length > limit && last ? cursorOf(entity, last.id) : page.next };
 }
 
-/** N-209: no event names both a lot and a unit, so the index provides these units. */
+/** No event names both a lot and a unit, so the index provides these units. */
 export async function lotUnitsPage(
   sql: Sql,
   { view }: ChainReader,

@@ -1,4 +1,4 @@
-/** N-285: lists the transactions of final blocks, newest first. */
+/** Lists the transactions of final blocks, newest first. */
 import { statusOfCode, type TransactionSummary, type TransactionsResponse } from "@touchmark/client";
 import { Height, type Txid } from "@touchmark/core";
 import type { Service } from "./service.ts";

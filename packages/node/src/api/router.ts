@@ -157,7 +157,7 @@ export function route<const P extends Parameters, const Q extends Parameters, B 
   });
 }
 
-/** N-622: adds the CSV form to a route that returns a list. A route may have its own `format` parameter. */
+/** Adds the CSV form to a route that returns a list. A route may have its own `format` parameter. */
 function withCsv(base: Route): Route {
   const item = base.method === "GET" ? itemShapeOf(base.responses[200]?.schema?.shape) : undefined;
   if (item === undefined) return base;

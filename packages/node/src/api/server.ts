@@ -42,7 +42,7 @@ export interface ApiSettings extends HttpSettings, RateSettings {
   /** N-191: The keys with which this node acts as a custodian. */
   readonly encryptionKeys?: readonly EncryptionKeyPair[];
   readonly files: FileSettings;
-  /** N-246: Undefined serves no web app. */
+  /** Undefined serves no web app. */
   readonly web?: WebSettings | undefined;
   readonly limits?: ApiLimits;
 }

@@ -1,4 +1,4 @@
-/** N-246: Serves the files of the web app. */
+/** Serves the files of the web app. */
 import { readdir, readFile } from "node:fs/promises";
 import { dirname, extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -63,10 +63,10 @@ export function webSettingsOf({
   return { config: { trusted, access: config["api.access"], channel, devnetService } };
 }
 
-/** The node cannot list these hosts: it must not learn its users' channels (N-500), and tags name their verifiers (N-613). */
+/** The node cannot list these hosts: it must not learn its users' channels, and tags name their verifiers (N-613). */
 const OTHER_HOSTS = ["https:", "http://127.0.0.1:*", "http://localhost:*"];
 
-/** N-248: Only the app's own files may run. Only the main chain's pages may connect to other hosts. */
+/** Only the app's own files may run. Only the main chain's pages may connect to other hosts. */
 function contentSecurityPolicy({ channel, devnetService }: WebConfig, path: string): string {
   const hosts = channel === undefined && (path === APP_PAGE || path === PASSPORT_PAGE) ? OTHER_HOSTS : [];
   return [
@@ -89,7 +89,7 @@ export function webFileOf({ method, url, headers }: FastifyRequest): string | un
   const [path = ""] = url.split("?");
   if (method !== "GET" || path === "/v1" || path.startsWith("/v1/")) return undefined;
   if (path === WEB_CONFIG_PATH || path.startsWith(ASSETS)) return path;
-  // N-600: the page looks up the unit of a GS1 Digital Link itself, with a proof.
+  // The page looks up the unit of a GS1 Digital Link itself, with a proof.
   if (path.startsWith("/p/") || path.startsWith("/01/")) return PASSPORT_PAGE;
   // The app routes its own paths. An API client with a wrong path still gets a problem document.
   return path === "/" || headers.accept?.includes("text/html") === true ? APP_PAGE : undefined;
@@ -106,7 +106,7 @@ export class WebApp {
   /** `requested` comes from `webFileOf`. It is only a key into the loaded files, so it cannot reach another file. */
   async send(requested: string, request: FastifyRequest, reply: FastifyReply): Promise<void> {
     const { config } = this.settings;
-    // N-506: a channel's passports need sign-in, which only the app has.
+    // A channel's passports need sign-in, which only the app has.
     const path = requested === PASSPORT_PAGE && config.channel !== undefined ? APP_PAGE : requested;
     const file = (await this.load()).get(path);
     if (file === undefined) throw new Problem("ROUTE_NOT_FOUND", path);

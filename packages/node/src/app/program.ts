@@ -1,4 +1,4 @@
-/** N-13: The `touchmark-node` command line. */
+/** The `touchmark-node` command line. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { KeyFileError, ModuleError } from "@touchmark/client/native";
@@ -33,7 +33,7 @@ export interface ProgramIo {
   readonly env: Readonly<Record<string, string | undefined>>;
   out(text: string): void;
   err(text: string): void;
-  /** Registers a callback for SIGINT, SIGTERM and the end of the parent process (N-94). */
+  /** Registers a callback for SIGINT, SIGTERM and the end of the parent process. */
   onSignal(stop: () => void): void;
 }
 

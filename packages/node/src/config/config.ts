@@ -49,7 +49,7 @@ function invalid(source: string, detail: string): NodeError {
   return new NodeError("CONFIG_INVALID", { at: source, detail });
 }
 
-/** N-10: Precedence is flag, environment variable, file, default. Unknown names are errors. */
+/** Precedence is flag, environment variable, file, default. Unknown names are errors. */
 export function readConfig({ path, flags, env }: ConfigSources): Config {
   const file = readFile(path);
   const values: Partial<Record<SettingName, Value>> = {};
@@ -257,7 +257,7 @@ function tomlValue(kind: SettingKind["kind"], value: string): string {
   return kind === "text" || kind === "choice" ? JSON.stringify(value) : value;
 }
 
-/** N-11: Renders config.toml with a description of every setting. Defaults are commented out. */
+/** Renders config.toml with a description of every setting. Defaults are commented out. */
 export function renderConfig({ settings, peers }: ConfigOverrides): string {
   const lines = ["# Uncomment a setting to override its default.", ""];
   let section = "";

@@ -44,7 +44,7 @@ import { type Config, type ConfigOverrides, type ConfigSources, readConfig, rend
 import { readSecretFile, requireOwnerOnly, requireSecretForMembers, writeSecretFile } from "./secret-file.ts";
 import { checkTransport, readTlsFiles, type TlsFiles } from "./tls.ts";
 
-/** N-11: The layout of a node's home directory. */
+/** The layout of a node's home directory. */
 export interface HomePaths {
   readonly home: string;
   readonly config: string;
@@ -68,7 +68,7 @@ export interface HomePaths {
   readonly wal: string;
   /** N-425: The transactions that a follower has acknowledged and that may not be in a block yet. */
   readonly outbox: string;
-  /** N-200: The SQLite database of the index. */
+  /** The SQLite database of the index. */
   readonly index: string;
   readonly adminSocket: string;
   /** S-3: A file that marks that this validator has signed. Being outside the WAL, it reveals a lost WAL. */
@@ -127,7 +127,7 @@ export interface CreatedHome {
   readonly key: string;
 }
 
-/** N-11: Creates a home directory atomically. Never overwrites an existing one. */
+/** Creates a home directory atomically. Never overwrites an existing one. */
 export async function createHome(options: CreateHomeOptions): Promise<CreatedHome> {
   const exists = existsSync(options.home);
   // The CLI may already have stored user keys here.
@@ -252,7 +252,7 @@ export interface OpenHomeOptions extends Omit<ConfigSources, "path"> {
   passphrase(): Promise<string>;
 }
 
-/** N-11: Loads the configuration, genesis, ledger secret and keys that a node needs to start. */
+/** Loads the configuration, genesis, ledger secret and keys that a node needs to start. */
 export async function openHome(
   home: string,
   { flags, env, passphrase }: OpenHomeOptions,

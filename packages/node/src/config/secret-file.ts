@@ -51,7 +51,7 @@ export function requireOwnerOnly(path: string): void {
   if ((mode & GROUP_AND_OTHER_BITS) !== 0) throw new NodeError("SECRET_PERMISSIONS", { at: path });
 }
 
-/** N-147: Without a secret, proofs would reveal the records that members mode hides. */
+/** Without a secret, proofs would reveal the records that members mode hides. */
 export function requireSecretForMembers(settings: Settings, secret: LedgerSecret, at: string): void {
   if (settings["api.access"] === "members" && equalBytes(secret, ZERO_SECRET))
     throw new NodeError("MEMBERS_NEEDS_SECRET", { at });

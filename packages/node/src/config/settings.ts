@@ -1,5 +1,5 @@
 /**
- * N-10: Every node setting, with its name in config.toml, valid values and default. The flag (`--api-port`)
+ * Every node setting, with its name in config.toml, valid values and default. The flag (`--api-port`)
  * and the environment variable (`TOUCHMARK_API_PORT`) are derived from the name. Values that all nodes must
  * share belong in the genesis instead.
  */

@@ -64,7 +64,7 @@ export function pruneWrites(source: RecordSource, blocks: BlockHistory, height: 
   return [...rollbackWrites(blocks, height), ...certificate];
 }
 
-/** N-111: deletes a block's index entries. Its records stay in their segment, where nothing refers to them. */
+/** Deletes a block's index entries. Its records stay in their segment, where nothing refers to them. */
 export function rollbackWrites(blocks: BlockHistory, height: Height): readonly Write[] {
   const block = blocks.block(height);
   if (block === undefined) return [];

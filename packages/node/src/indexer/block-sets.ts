@@ -1,5 +1,5 @@
 /**
- * N-432: `movement_blocks` stores the heights of 32 consecutive blocks as the bits of one integer. An account that
+ * `movement_blocks` stores the heights of 32 consecutive blocks as the bits of one integer. An account that
  * pays in every block then needs one row for 32 blocks.
  */
 const SET_BLOCKS = 32;

@@ -1,4 +1,4 @@
-/** N-205: the searchable row of each design, from its newest available version and that version's metadata. */
+/** The searchable row of each design, from its newest available version and that version's metadata. */
 import type { DesignMetadata } from "@touchmark/client";
 import { designs, designVersions, participants, type StateView } from "@touchmark/state";
 import { insert, numberIn, queryEach, type Row, type Sql, textIn } from "./database.ts";

@@ -1,4 +1,4 @@
-/** N-201: collects the events and the changed records of a group of blocks, and writes their rows. */
+/** Collects the events and the changed records of a group of blocks, and writes their rows. */
 import { bytesToHex, bytesToKey, type Height, idToText, must, toId, toJson } from "@touchmark/core";
 import { type Named, type Receipt, registry, type StateView } from "@touchmark/state";
 import { idsIn } from "../execution/block-records.ts";

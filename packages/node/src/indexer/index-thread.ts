@@ -29,14 +29,14 @@ export interface IndexThreadData extends IndexSettings {
 }
 
 const ORIGIN = { code: "API_FAILED", at: "index" } as const;
-/** N-432: while no query waits, blocks are collected for this long. Larger groups cost less per block. */
+/** While no query waits, blocks are collected for this long. Larger groups cost less per block. */
 const GROUP_DELAY_MS = 1_000;
 const CALL_TIMEOUT_MS = 15_000;
 /** A database that does not respond must not delay the node's shutdown. */
 const CLOSE_TIMEOUT_MS = 2_000;
 const RESTART_DELAY_MS = 10_000;
 
-/** N-200: runs the indexer on a thread that belongs to the API thread. Consensus never waits for either. */
+/** Runs the indexer on a thread that belongs to the API thread. Consensus never waits for either. */
 export class IndexThread implements Index {
   readonly dialect: Dialect;
   private readonly data: IndexThreadData;

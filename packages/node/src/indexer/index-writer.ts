@@ -1,4 +1,4 @@
-/** N-202: moves an index database forward. Each step is one SQL transaction that includes the cursor. */
+/** Moves an index database forward. Each step is one SQL transaction that includes the cursor. */
 import { bytesToHex, Height } from "@touchmark/core";
 import { keyOf } from "@touchmark/state";
 import type { ChainReader } from "../execution/chain-reader.ts";
@@ -67,7 +67,7 @@ export class IndexWriter {
     this.chainId = chainId;
   }
 
-  /** Continues the index in the database, or starts a new one if it does not fit the chain (N-203). */
+  /** Continues the index in the database, or starts a new one if it does not fit the chain. */
   static async open(sql: Sql, chain: IndexedChain, chainId: string): Promise<IndexWriter> {
     const writer = new IndexWriter(sql, chain, chainId);
     await writer.transaction(() => writer.resume());

@@ -1,4 +1,4 @@
-/** N-200: keeps an index database in step with the final blocks, and answers queries on it. */
+/** Keeps an index database in step with the final blocks, and answers queries on it. */
 import { rmSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 import { isDamage, reportDamage } from "../storage/damage-reports.ts";
@@ -28,7 +28,7 @@ export type Readiness = "ready" | "behind" | "failed";
 
 /** What the API needs from the index, on the same thread or another. */
 export interface Index extends Sql {
-  /** N-204: waits until the index includes this final height, for at most `ms` milliseconds. */
+  /** Waits until the index includes this final height, for at most `ms` milliseconds. */
   reach(height: number, ms: number): Promise<Readiness>;
 }
 
@@ -111,7 +111,7 @@ export class Indexer implements Index {
     }
   }
 
-  /** N-203: discards the index and builds it again. */
+  /** Discards the index and builds it again. */
   rebuild(): void {
     this.wantsRebuild = true;
     this.failure = undefined;
@@ -136,7 +136,7 @@ export class Indexer implements Index {
     this.conditions.changed();
   }
 
-  /** N-203: no failure leaves this loop. The indexer reconnects and continues from the stored cursor. */
+  /** No failure leaves this loop. The indexer reconnects and continues from the stored cursor. */
   private async run(): Promise<void> {
     while (!this.isClosed) {
       try {

@@ -1,4 +1,4 @@
-/** N-321: the rows of a unit's condition and warranties. */
+/** The rows of a unit's condition and warranties. */
 import { type Id, MILLISECOND } from "@touchmark/core";
 import { type StateView, unitConditions, unitWarranties } from "@touchmark/state";
 import { accountText } from "./ids.ts";

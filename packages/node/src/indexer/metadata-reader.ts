@@ -1,4 +1,4 @@
-/** N-205: reads the metadata files that the index lacks. They are untrusted, and may arrive late or never. */
+/** Reads the metadata files that the index lacks. They are untrusted, and may arrive late or never. */
 import { METADATA_BYTES_MAX, parseMetadata } from "@touchmark/client";
 import { bytesToHex, type Digest, hexToBytes, isRejection, must, toDigest } from "@touchmark/core";
 import { attachments, type StateView } from "@touchmark/state";

@@ -1,4 +1,4 @@
-/** N-301: collects the rows of `meter_readings` for one block. */
+/** Collects the rows of `meter_readings` for one block. */
 import { assert, type Height, idToText, isRejection, Nanos, toId, validate } from "@touchmark/core";
 import { meterTotals, type Receipt } from "@touchmark/state";
 import { type NewRow, toMilliseconds } from "./rows.ts";

@@ -1,5 +1,5 @@
 /**
- * N-291: turns events into the movements of each account. A movement changes an account's available and held
+ * Turns events into the movements of each account. A movement changes an account's available and held
  * money together, so putting money on hold or releasing it is not one.
  *
  * The state may be later than the event. This file therefore reads only fields that never change.
@@ -95,7 +95,7 @@ function fundOf(state: StateView): Id<"acct"> | undefined {
 const settlement: PaymentsOf = (it, state) => {
   const [buyer, maker] = [it.account("buyer"), it.account("maker")];
   const order = { currency: it.text("currency"), record: it.record("ordr", "order") };
-  // N-342: under payment terms, the maker's share moves when the invoice is paid.
+  // Under payment terms, the maker's share moves when the invoice is paid.
   const earned = it.each("invoice").length > 0 ? 0 : it.number("earned");
   const price = earned + it.number("fund") + it.number("royalties") + it.number("kitFee");
   return [
@@ -253,7 +253,7 @@ function channelPayment(it: Fields, reason: MovementReason): Payment {
   return { ...it.money(), reason, record: it.record("chan", "channel") };
 }
 
-/** N-495: the main chain sends deposits and receives withdrawals, and a channel does the opposite. */
+/** The main chain sends deposits and receives withdrawals, and a channel does the opposite. */
 function channelTransfer(side: "from" | "to"): PaymentsOf {
   return (it, state) => {
     const isMain = state.get(channelLink, SINGLETON_KEY) === undefined;

@@ -21,7 +21,7 @@ function sqlOf(connection: Client | Pool): Sql {
   };
 }
 
-/** N-203: the writer holds an advisory lock for as long as it is connected. */
+/** The writer holds an advisory lock for as long as it is connected. */
 export async function openPostgres(url: string): Promise<Database> {
   const config = {
     connectionString: url,

@@ -1,4 +1,4 @@
-/** N-310, N-313: the rows from which the index answers questions about recalls and diversion. */
+/** The rows from which the index answers questions about recalls and diversion. */
 import { equalBytes, type Id, idToText, toId } from "@touchmark/core";
 import {
   type Named,

@@ -1,4 +1,4 @@
-/** N-201: the rows that the index holds for a record. They depend only on the ledger state. */
+/** The rows that the index holds for a record. They depend only on the ledger state. */
 
 import type { HoldPurpose } from "@touchmark/client";
 import {
@@ -309,7 +309,7 @@ const SPECIFICS = new Map([
       name: serial,
       parties: {
         ...orderParties(state, order),
-        // N-300: only these units can have limits that are near, in themselves or in their parts.
+        // Only these units can have limits that are near, in themselves or in their parts.
         maintainer: children.length > 0 || state.get(unitUsage, id) !== undefined ? owner : undefined,
       },
       details: {

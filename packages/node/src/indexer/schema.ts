@@ -1,4 +1,4 @@
-/** N-200: the tables of the index. docs/guide/index-database.md describes them. */
+/** The tables of the index. docs/guide/index-database.md describes them. */
 import type { Dialect, Sql } from "./database.ts";
 
 /** Increase this with any change to the tables or to their contents. Nodes then rebuild their index. */

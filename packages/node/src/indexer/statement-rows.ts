@@ -1,4 +1,4 @@
-/** N-291, N-292: collects the rows behind statements and earnings for a group of blocks. */
+/** Collects the rows behind statements and earnings for a group of blocks. */
 import { EARNING_SOURCES } from "@touchmark/client";
 import { bytesToKey, type Height, type Id, idToText, type Nanos } from "@touchmark/core";
 import type { Receipt, StateView } from "@touchmark/state";

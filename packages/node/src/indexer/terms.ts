@@ -1,5 +1,5 @@
 /**
- * N-206: the node splits text into terms itself, and the database only finds the designs that have all of
+ * The node splits text into terms itself, and the database only finds the designs that have all of
  * some terms. Both databases therefore return the same results.
  */
 import { createHash } from "node:crypto";

@@ -1,7 +1,7 @@
 import { bytesToKey, equalBytes } from "@touchmark/core";
 
 /**
- * N-466: the keys that may connect as followers because each is to replace a member's key. A member that has
+ * The keys that may connect as followers because each is to replace a member's key. A member that has
  * lost its node needs this to catch up and to submit its key rotation.
  */
 export class ReplacementKeys {

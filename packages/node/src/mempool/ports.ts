@@ -28,7 +28,7 @@ export interface BlockBodies {
   bodyOf(txid: Txid): Uint8Array | undefined;
 }
 
-/** N-77: records the progress of a transaction for latency metrics. */
+/** Records the progress of a transaction for latency metrics. */
 export type StageTracker = Pick<StageTimes, "begin" | "passed" | "forget">;
 
 /** A client's transaction, which the API thread has already hashed. */

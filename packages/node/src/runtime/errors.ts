@@ -123,7 +123,7 @@ const INTERNAL_ERRORS = {
 
 const ERRORS = { ...SETUP_ERRORS, ...DISK_ERRORS, ...NETWORK_ERRORS, ...HALTED_ERRORS, ...INTERNAL_ERRORS };
 
-/** N-13: The category determines the exit code of `touchmark-node`. */
+/** The category determines the exit code of `touchmark-node`. */
 export function categoryOf(code: NodeErrorCode): "setup" | "disk" | "network" | "halted" | "internal" {
   if (code in SETUP_ERRORS) return "setup";
   if (code in DISK_ERRORS) return "disk";

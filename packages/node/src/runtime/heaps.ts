@@ -5,7 +5,7 @@ const SEMI_SPACE_MIB = 4;
 /** Heap growth that triggers the next full garbage collection. V8's default allows fourfold growth. */
 const GROWTH_PERCENT = 50;
 
-/** N-130: limits V8's heap growth. Call it before starting any worker thread. */
+/** Limits V8's heap growth. Call it before starting any worker thread. */
 export function limitHeapGrowth(): void {
   setFlagsFromString(`--max-semi-space-size=${SEMI_SPACE_MIB}`);
   setFlagsFromString(`--heap-growing-percent=${GROWTH_PERCENT}`);
@@ -19,7 +19,7 @@ const SEMI_SPACE_FLAG = /--max[-_]semi[-_]space[-_]size/;
 const DESCRIPTOR_PATH = /\/(dev|proc\/self)\/fd\//;
 
 /**
- * N-130: V8 sizes the main thread's young generation before any code runs. This function therefore executes the
+ * V8 sizes the main thread's young generation before any code runs. This function therefore executes the
  * program again with the limit as a flag, keeping the process id. It returns if the flag is already set.
  */
 export function limitMainHeap(): void {

@@ -1,7 +1,7 @@
 const CHECK_INTERVAL_MS = 500;
 
 /**
- * N-94: calls `stop` when the `touchmark` command that started this process has ended. A command that is killed
+ * Calls `stop` when the `touchmark` command that started this process has ended. A command that is killed
  * cannot stop its nodes, and they would keep their databases locked. An IPC channel would not survive the
  * `execve` in `limitMainHeap`, so this function polls.
  */

@@ -1,5 +1,5 @@
 /**
- * N-431: Translates positions in bundles to source files. A map is read when it is needed and left to the garbage
+ * Translates positions in bundles to source files. A map is read when it is needed and left to the garbage
  * collector, because `--enable-source-maps` would keep every map in the memory of every thread.
  */
 import { readFileSync } from "node:fs";

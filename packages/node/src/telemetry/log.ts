@@ -1,4 +1,4 @@
-/** N-76: Structured logging with pino, as JSON lines or in a short format for terminals. */
+/** Structured logging with pino, as JSON lines or in a short format for terminals. */
 import { type Logger, pino } from "pino";
 import { stackWithSources } from "../runtime/source-maps.ts";
 
@@ -20,7 +20,7 @@ export interface LogOptions {
 
 /** Keep messages constant and put variable data in fields, so that logs can be searched. */
 export class Log {
-  /** N-114: The most recent lines, for `debug dump`. */
+  /** The most recent lines, for `debug dump`. */
   readonly lines: string[] = [];
   private readonly logger: Logger;
 

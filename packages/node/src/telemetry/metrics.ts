@@ -1,5 +1,5 @@
 /**
- * N-75: A prom-client registry that applies the node's conventions. Label values must come from a small fixed set,
+ * A prom-client registry that applies the node's conventions. Label values must come from a small fixed set,
  * because a value that an attacker can choose would grow memory without bound.
  */
 import { Counter, Gauge, Histogram, Registry } from "prom-client";

@@ -25,7 +25,7 @@ const MICROS_PER_SECOND = 1e6;
 /** Event loop sampling interval. At the default of 10 ms, sampling would dominate an idle node's CPU use. */
 const DELAY_SAMPLE_MS = 50;
 
-/** N-77: The metrics of the consensus thread. N-103: deploy/grafana.json must show every one of them. */
+/** The metrics of the consensus thread. deploy/grafana.json must show every one of them. */
 export class NodeMetrics {
   private readonly metrics = new Metrics();
   readonly stages = new StageTimes(

@@ -3,7 +3,7 @@ import { byteAt, type Height, type Txid } from "@touchmark/core";
 import type { Histogram } from "prom-client";
 
 /**
- * N-77: The stages of a transaction on this node. Each starts where the previous one ends, so they add up to
+ * The stages of a transaction on this node. Each starts where the previous one ends, so they add up to
  * the total latency.
  */
 export type Stage =

@@ -56,7 +56,7 @@ class Fixture {
   }
 }
 
-test("N-101 the log level changes without a restart", () => {
+test("the log level changes without a restart", () => {
   const fixture = new Fixture();
   fixture.log.debug("one");
   expect(fixture.succeeds({ kind: "logLevel", level: "debug" })).toBe(true);
@@ -66,7 +66,7 @@ test("N-101 the log level changes without a restart", () => {
   expect(fixture.lines.map((it) => (JSON.parse(it) as { message: string }).message)).toEqual(["two"]);
 });
 
-test("N-101 ban, unban and dial succeed or report why they failed", () => {
+test("ban, unban and dial succeed or report why they failed", () => {
   const fixture = new Fixture();
   const [peer, other] = [keyOf(2), keyOf(3)];
   fixture.peers.admit([{ key: peer, addresses: ["/ip4/10.0.0.2/tcp/7701"] }]);
@@ -88,7 +88,7 @@ test("N-101 ban, unban and dial succeed or report why they failed", () => {
   fixture.peers.close();
 });
 
-test("N-101 only one profile runs at a time, and stop takes effect after the response", async () => {
+test("only one profile runs at a time, and stop takes effect after the response", async () => {
   const fixture = new Fixture();
   expect(fixture.succeeds({ kind: "profile", seconds: 1 })).toBe(true);
   expect(fixture.succeeds({ kind: "profile", seconds: 1 })).toBe(false);
@@ -98,7 +98,7 @@ test("N-101 only one profile runs at a time, and stop takes effect after the res
   expect(JSON.parse(readFileSync(join(directory, "loop.cpuprofile"), "utf8"))).toHaveProperty("nodes");
 });
 
-test("N-101 the admin socket is private to its user, returns results and errors, and is removed on close", async () => {
+test("the admin socket is private to its user, returns results and errors, and is removed on close", async () => {
   const { adminSocket, data } = homePaths(directory);
   const dump = () => callRunningNode(directory, { kind: "dump" });
   mkdirSync(data);
@@ -119,7 +119,7 @@ test("N-101 the admin socket is private to its user, returns results and errors,
   expect(await dump()).toBeUndefined();
 });
 
-test("N-101 the admin socket rejects unknown, out-of-range and oversized requests", async () => {
+test("the admin socket rejects unknown, out-of-range and oversized requests", async () => {
   const { adminSocket, data } = homePaths(directory);
   mkdirSync(data);
   const listener = await listenOnAdminSocket(adminSocket, () => Promise.resolve("executed"));

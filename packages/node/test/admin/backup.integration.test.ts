@@ -36,7 +36,7 @@ async function copyOfSignedHome(): Promise<SignedHome> {
 
 function ignoreProgress(): void {}
 
-test("N-112 a backup taken during execution is consistent, and execution can continue from it", async () => {
+test("a backup taken during execution is consistent, and execution can continue from it", async () => {
   const genesis = genesisOf();
   const home = await homeWith(genesis, temporaryDirectory());
   const blocks = [...history(genesis, 120, 10)];
@@ -55,14 +55,14 @@ test("N-112 a backup taken during execution is consistent, and execution can con
   await copy.store.close();
 });
 
-test("N-112 a backup does not start without enough free disk space", async () => {
+test("a backup does not start without enough free disk space", async () => {
   const { home } = await copyOfSignedHome();
   const to = join(temporaryDirectory(), "backup");
   await expect(createBackup(home, to, () => 200e6)).rejects.toThrow(/Not enough disk space/);
   expect([existsSync(to), existsSync(`${to}.new`)]).toEqual([false, false]);
 });
 
-test("N-112 a backup or export to a directory that cannot be created fails instead of hanging", async () => {
+test("a backup or export to a directory that cannot be created fails instead of hanging", async () => {
   const { home } = await copyOfSignedHome();
   // In /proc, mkdir reports a missing parent although the parent exists.
   for (const to of ["/proc/x/y", join(homePaths(home).config, "below-a-file")]) {
@@ -91,7 +91,7 @@ test("N-189 a backup restores the stored files and the block list, but no partia
   expect(readFileSync(homePaths(restored).blockedFiles, "utf8")).toBe("ab".repeat(32));
 });
 
-test("N-112 a restored home has a new key and a WAL without signed messages", async () => {
+test("a restored home has a new key and a WAL without signed messages", async () => {
   const { home, genesis, records } = await copyOfSignedHome();
   expect(records.some((it) => it.kind === "sent")).toBe(true);
   const [backup, restored] = [join(temporaryDirectory(), "backup"), join(temporaryDirectory(), "restored")];
@@ -192,7 +192,7 @@ test("N-113 a snapshot file that is truncated or has a flipped bit is rejected",
   }
 });
 
-test("N-111 rollback reaches the oldest WAL checkpoint, but no lower and never above the current height", async () => {
+test("rollback reaches the oldest WAL checkpoint, but no lower and never above the current height", async () => {
   const { home, records } = await copyOfSignedHome();
   const heights = records.flatMap((it) => (it.kind === "checkpoint" ? [it.checkpoint.finality.height] : []));
   const oldest = Math.min(...heights);

@@ -24,7 +24,7 @@ async function twoHomes(heights = 20) {
   return { a, b };
 }
 
-test("N-114 debug diff compares two homes by height and by state entry", async () => {
+test("debug diff compares two homes by height and by state entry", async () => {
   const { a, b } = await twoHomes();
   expect(await run("debug", "diff", a, b)).toEqual({
     code: 0,
@@ -49,7 +49,7 @@ test("N-114 debug diff compares two homes by height and by state entry", async (
   ]);
 });
 
-test("N-114 a dump has the settings and recent heights, can be diffed, and contains no keys", async () => {
+test("a dump has the settings and recent heights, can be diffed, and contains no keys", async () => {
   const { a, b } = await twoHomes();
   const file = join(temporaryDirectory(), "dump.json");
   expect(await run("debug", "dump", "--home", a, "--to", file)).toMatchObject({ code: 0 });

@@ -49,7 +49,7 @@ async function executeBlocks(path: string, all: readonly FullBlock[]): Promise<D
   return root;
 }
 
-test("N-111, N-115 after a rollback the database equals its earlier contents, and re-execution gives the same root", {
+test("N-115 after a rollback the database equals its earlier contents, and re-execution gives the same root", {
   timeout: TIMEOUT_MS,
 }, async () => {
   const [path, early] = [join(temporaryDirectory(), "chain"), join(temporaryDirectory(), "chain")];
@@ -72,7 +72,7 @@ test("N-111, N-115 after a rollback the database equals its earlier contents, an
   expect(await entriesIn(chain)).toEqual(latest);
 });
 
-test("N-111 a rollback to the current height repairs corrupt state entries", async () => {
+test("a rollback to the current height repairs corrupt state entries", async () => {
   const path = join(temporaryDirectory(), "chain");
   await executeBlocks(path, blocks);
   const home = await homeWith(GENESIS, path);

@@ -18,7 +18,7 @@ function rig() {
   return { clock, log, add };
 }
 
-test("N-286 each interval has its counts and its mean and maximum latency, and idle intervals are zero", () => {
+test("each interval has its counts and its mean and maximum latency, and idle intervals are zero", () => {
   const { log, add } = rig();
   add(1_100, 800, 1_000);
   add(2_050, 2_000);
@@ -36,14 +36,14 @@ test("N-286 each interval has its counts and its mean and maximum latency, and i
   expect(log.report("1h").items).toMatchObject([{ blocks: 3, transactions: 3 }]);
 });
 
-test("N-286 blocks from before the start are left out, and a slow host clock gives no negative latency", () => {
+test("blocks from before the start are left out, and a slow host clock gives no negative latency", () => {
   const { log, add } = rig();
   add(100, -60_000);
   add(200, 9_000);
   expect(log.report("5m").items).toMatchObject([{ transactions: 1, latency: { mean: 0n, max: 0n } }]);
 });
 
-test("N-286 a report covers only its period", () => {
+test("a report covers only its period", () => {
   const { clock, log, add } = rig();
   add(100, 50);
   clock.ms = 300_000;

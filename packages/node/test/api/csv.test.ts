@@ -8,4 +8,4 @@ test.each([
   ["application/json, text/csv", false],
   ["text/csv;q=0", false],
   ["text/html,*/*;q=0.8", false],
-])("N-622 Accept: %s selects CSV: %s", (accept, expected) => expect(prefersCsv(accept)).toBe(expected));
+])("Accept: %s selects CSV: %s", (accept, expected) => expect(prefersCsv(accept)).toBe(expected));

@@ -180,7 +180,7 @@ test("N-70 a proof waits for its height to be certified, and times out with PROO
   expect(await waiting).toMatchObject({ status: 200, body: { height: block.block.height } });
 });
 
-test("N-285 the transaction list pages through final blocks, newest first, and returns each transaction once", async () => {
+test("the transaction list pages through final blocks, newest first, and returns each transaction once", async () => {
   const { loop, url } = await startNode();
   const blocks = [[1, 2, 3], [], [4], [5, 900_000_000]].map((amounts) =>
     amounts.map((it) => payment(loop, it)),

@@ -43,7 +43,7 @@ async function policyOf(url: string): Promise<readonly string[] | undefined> {
   return (await fetch(url)).headers.get("content-security-policy")?.split("; ");
 }
 
-test("N-246 each path gets its page without sign-in, and the API keeps its problem documents", async () => {
+test("each path gets its page without sign-in, and the API keeps its problem documents", async () => {
   const { url } = await startWebNode({ access: "members" });
   const textOf = async (path: string, init = {}) => await (await fetch(url + path, init)).text();
   expect(await textOf("/?q=gear")).toBe("app");
@@ -61,14 +61,14 @@ test("N-246 each path gets its page without sign-in, and the API keeps its probl
 });
 
 test.each(["/assets/../secret.txt", "/assets/%2e%2e/secret.txt", "/secret.txt"])(
-  "N-246 %s does not reach another file",
+  "%s does not reach another file",
   async (path) => {
     const { url } = await startWebNode();
     expect(await statusOf(url, { path })).toBe(404);
   },
 );
 
-test("N-246 only assets are cached, and files are compressed for clients that accept it", async () => {
+test("only assets are cached, and files are compressed for clients that accept it", async () => {
   const { url } = await startWebNode();
   const headersOf = async (path: string, encoding: string) => {
     const { headers } = await fetch(url + path, { headers: { "accept-encoding": encoding } });
@@ -78,21 +78,21 @@ test("N-246 only assets are cached, and files are compressed for clients that ac
   expect(await headersOf("/", "identity")).toEqual(["no-cache", null]);
 });
 
-test("N-246 a node explains a missing build, and serves the app once it is built", async () => {
+test("a node explains a missing build, and serves the app once it is built", async () => {
   const { url, directory } = await startWebNode({ isBuilt: false });
   expect(await problem(call(url, "/"))).toBe("503 WEB_APP_MISSING");
   build(directory);
   expect(await (await fetch(url)).text()).toBe("app");
 });
 
-test("N-246 pages count against the read rate limit", async () => {
+test("pages count against the read rate limit", async () => {
   const { url } = await startWebNode({ readsPerSecond: 1 });
   const remote = { headers: { "x-forwarded-for": "203.0.113.1" } };
   const statuses = await Promise.all(Array.from({ length: 20 }, () => statusOf(url, remote)));
   expect(new Set(statuses)).toEqual(new Set([200, 429]));
 });
 
-test("N-247, N-248 the configuration has no devnet service, and the passport may run only its own scripts", async () => {
+test("the configuration has no devnet service, and the passport may run only its own scripts", async () => {
   const { url } = await startWebNode();
   expect(await (await fetch(`${url}/web.json`)).json()).toEqual({ trusted: TRUSTED, access: "public" });
   const policy = await policyOf(`${url}/p/unit1`);
@@ -105,13 +105,13 @@ test("N-247, N-248 the configuration has no devnet service, and the passport may
   expect(policy).toEqual(expect.arrayContaining(required));
 });
 
-test("N-248, N-500 the main chain's app may connect to a channel's node, but run only its own scripts", async () => {
+test("the main chain's app may connect to a channel's node, but run only its own scripts", async () => {
   const policy = await policyOf((await startWebNode()).url);
   expect(policy).toContain("connect-src 'self' https: http://127.0.0.1:* http://localhost:*");
   expect(policy).toContain("script-src 'self'");
 });
 
-test("N-506 a channel's node serves the app for a passport, and lets it connect to no other node", async () => {
+test("a channel's node serves the app for a passport, and lets it connect to no other node", async () => {
   const { url } = await startWebNode({ channelName: "supply" });
   expect(await (await fetch(`${url}/p/unit1`)).text()).toBe("app");
   expect(await (await fetch(`${url}/web.json`)).json()).toMatchObject({ channel: "supply" });

@@ -32,7 +32,7 @@ function errorOf(text: string, sources: Partial<ConfigSources> = {}): string {
 }
 
 describe("configuration", () => {
-  test("N-10 an empty file gives the defaults, and ports are derived from port-base", () => {
+  test("an empty file gives the defaults, and ports are derived from port-base", () => {
     const config = read("");
     expect(Object.keys(config).sort()).toEqual([...SETTING_NAMES, "peers"].sort());
     expect([config["p2p.port"], config["api.port"], config["metrics.port"]]).toEqual([7_701, 7_702, 7_703]);
@@ -40,7 +40,7 @@ describe("configuration", () => {
     expect(read("port-base = 7710")["api.port"]).toBe(7_712);
   });
 
-  test("N-10 a flag overrides a variable, and a variable overrides the file", () => {
+  test("a flag overrides a variable, and a variable overrides the file", () => {
     const text = '[api]\nport = 1000\nhost = "0.0.0.0"\n[log]\nlevel = "warn"';
     const env = { TOUCHMARK_API_PORT: "2000", TOUCHMARK_LOG_LEVEL: "error" };
     expect(read(text)["api.port"]).toBe(1_000);
@@ -53,7 +53,7 @@ describe("configuration", () => {
     ]);
   });
 
-  test("N-10 each setting has a unique flag and variable derived from its name", () => {
+  test("each setting has a unique flag and variable derived from its name", () => {
     expect([flagOf("storage.retention-days"), variableOf("storage.retention-days")]).toEqual([
       "--storage-retention-days",
       "TOUCHMARK_STORAGE_RETENTION_DAYS",
@@ -62,7 +62,7 @@ describe("configuration", () => {
     expect(new Set(SETTING_NAMES.map(variableOf)).size).toBe(SETTING_NAMES.length);
   });
 
-  test("N-10 an unknown name is an error that suggests the closest match", () => {
+  test("an unknown name is an error that suggests the closest match", () => {
     expect(errorOf("[api]\nprot = 1")).toContain("unknown setting api.prot (did you mean api.port?)");
     expect(errorOf("", { env: { TOUCHMARK_API_PROT: "1" } })).toContain("did you mean TOUCHMARK_API_PORT?");
     expect(errorOf(`[[peer]]\nkey = "${KEY}"\nadresses = []`)).toContain("did you mean addresses?");
@@ -86,17 +86,17 @@ describe("configuration", () => {
     ],
     [`[[peer]]\nkey = "${KEY}"\naddresses = []`, "1 to 8 multiaddresses"],
     ["a = = 1", "invalid TOML"],
-  ])("N-10 %j is rejected: %s", (text, message) => {
+  ])("%j is rejected: %s", (text, message) => {
     expect(errorOf(text)).toContain(message);
   });
 
-  test("N-10 peers are read with their addresses, and duplicate keys are rejected", () => {
+  test("peers are read with their addresses, and duplicate keys are rejected", () => {
     const peer = `[[peer]]\nkey = "${KEY}"\naddresses = ["/ip4/127.0.0.1/tcp/7701", "/dns/maker.example/tcp/7701"]\n`;
     expect(read(peer).peers.map((it) => it.addresses.length)).toEqual([2]);
     expect(errorOf(peer + peer)).toContain("two peers have the same key");
   });
 
-  test("N-10 a missing file suggests running init", () => {
+  test("a missing file suggests running init", () => {
     expect(() => readConfig({ path: path(), flags: {}, env: {} })).toThrow("Run `touchmark-node init`");
   });
 });

@@ -53,7 +53,7 @@ const init = (...args: readonly string[]) =>
   run("init", "--home", at("home"), "--genesis", at("genesis.json"), "--api-access", "public", ...args);
 
 describe("home directory", () => {
-  test("N-11 init writes the genesis, private key files, peers and settings", async () => {
+  test("init writes the genesis, private key files, peers and settings", async () => {
     const result = await init("--insecure-plain-keys", "--port-base", "7710", "--peer", PEER);
     expect(result).toMatchObject({ code: 0, err: "" });
     const created = JSON.parse(result.out) as { home: string; chainId: string; key: string };
@@ -84,7 +84,7 @@ describe("home directory", () => {
     expect(result).toMatchObject({ code: 3, err: expect.stringContaining("Pass --api-access public") });
   });
 
-  test("N-11 init copies an existing encrypted key unchanged", async () => {
+  test("init copies an existing encrypted key unchanged", async () => {
     await writeKeyFile(at("key.json"), keyOf(2), "secret");
     const result = await init("--validator-key", at("key.json"));
     expect(JSON.parse(result.out)).toMatchObject({ key: bytesToHex(signerOf(2).publicKey) });
@@ -94,7 +94,7 @@ describe("home directory", () => {
     expect(opened.validatorKey?.bytes).toEqual(keyOf(2).bytes);
   });
 
-  test("N-11 init leaves an existing directory untouched and leaves nothing behind on failure", async () => {
+  test("init leaves an existing directory untouched and leaves nothing behind on failure", async () => {
     mkdirSync(at("home"));
     writeFileSync(join(at("home"), "letters"), "dear");
     expect(await init("--insecure-plain-keys")).toMatchObject({ code: 3 });
@@ -113,7 +113,7 @@ describe("home directory", () => {
     expect(readdirSync(directory)).toEqual(["genesis.json"]);
   });
 
-  test("N-11 init accepts a directory that only contains user keys", async () => {
+  test("init accepts a directory that only contains user keys", async () => {
     mkdirSync(join(at("home"), "keys"), { recursive: true });
     writeFileSync(join(at("home"), "keys", "mine.json"), "mine");
     expect(await init("--insecure-plain-keys")).toMatchObject({ code: 0 });
@@ -122,13 +122,13 @@ describe("home directory", () => {
     expect(await init("--insecure-plain-keys")).toMatchObject({ code: 3 });
   });
 
-  test("N-11 --home overrides TOUCHMARK_HOME, which overrides ~/.touchmark", () => {
+  test("--home overrides TOUCHMARK_HOME, which overrides ~/.touchmark", () => {
     expect(resolveHome("/a", { TOUCHMARK_HOME: "/b" })).toBe("/a");
     expect(resolveHome(undefined, { TOUCHMARK_HOME: "/b" })).toBe("/b");
     expect(resolveHome(undefined, {})).toMatch(/\.touchmark$/);
   });
 
-  test("N-11 an invalid configuration leaves no temporary directory behind", async () => {
+  test("an invalid configuration leaves no temporary directory behind", async () => {
     const options = {
       genesisFile: at("genesis.json"),
       validatorKeyFile: undefined,
@@ -153,13 +153,13 @@ describe("touchmark-node", () => {
     [["start", "--help=yes"], "unknown option '--help=yes'"],
     [["init"], "required option '--genesis <file>' not specified"],
     [["init", "--genesis", "a"], "a new key needs a passphrase"],
-  ])("N-13 %j exits with 2 and explains the usage error", async (args, message) => {
+  ])("%j exits with 2 and explains the usage error", async (args, message) => {
     const { code, err } = await run(...args);
     expect(code).toBe(2);
     expect(err).toContain(message);
   });
 
-  test("N-13 a missing home, an invalid setting and a missing or wrong passphrase each have their exit code", async () => {
+  test("a missing home, an invalid setting and a missing or wrong passphrase each have their exit code", async () => {
     expect(await run("start", "--home", at("none"))).toMatchObject({ code: 3 });
     await writeKeyFile(at("key.json"), keyOf(2), "secret");
     await init("--validator-key", at("key.json"));
@@ -173,7 +173,7 @@ describe("touchmark-node", () => {
     expect((await run("start", "--help")).out).toContain("--storage-archive");
   });
 
-  test("N-13 a signal during startup stops the node", async () => {
+  test("a signal during startup stops the node", async () => {
     await init("--insecure-plain-keys", "--port-base", `${await claimPorts()}`);
     const ended = await runUntil((stop) => stop(), "start", "--home", at("home"));
     expect(ended).toMatchObject({ code: 0, err: "", out: expect.stringContaining("stopped") });

@@ -82,7 +82,7 @@ test("N-145 a node does not start with a secret that others can read, a wrong se
   expect(existsSync(paths.chain)).toBe(false);
 });
 
-test("N-147 init and start reject members mode on a chain without a secret", async () => {
+test("init and start reject members mode on a chain without a secret", async () => {
   const { paths, init, start } = prepare({});
   const rejected = failure(/^MEMBERS_NEEDS_SECRET: .*--api-access public/);
   expect(await init("--api-access", "members")).toEqual(rejected);

@@ -88,7 +88,7 @@ test("N-405, N-406 a final transaction that the index has lost is never expired,
   expect((await verify(home)).difference).toBeUndefined();
 });
 
-test("N-112 a backup has the whole history, and fails if a record of it is damaged", async () => {
+test("a backup has the whole history, and fails if a record of it is damaged", async () => {
   const home = freshHome();
   const [first, second] = [join(home, "first"), join(home, "second")];
   expect(await createBackup(home, first)).toMatchObject({ height: chain.height });

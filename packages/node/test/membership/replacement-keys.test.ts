@@ -3,7 +3,7 @@ import { ReplacementKeys } from "../../src/membership/replacement-keys.ts";
 
 const keyOf = (seed: number) => new Uint8Array(32).fill(seed);
 
-test("N-466 one key per member may connect as its replacement, and only until that member leaves", () => {
+test("one key per member may connect as its replacement, and only until that member leaves", () => {
   const [member, first, second] = [keyOf(1), keyOf(2), keyOf(3)];
   let members = [member];
   const keys = new ReplacementKeys(() => members);

@@ -8,11 +8,11 @@ function bytesTaken(...how: readonly string[]): number {
   return Number(execFileSync(process.execPath, [PROGRAM, ...how], { encoding: "utf8" }));
 }
 
-test("N-130 a worker with medium-lived objects uses less than half the memory that it would with V8's defaults", () => {
+test("a worker with medium-lived objects uses less than half the memory that it would with V8's defaults", () => {
   expect(bytesTaken("small")).toBeLessThan(bytesTaken() / 2);
 });
 
-test("N-130 the main thread gets a semi-space of 16 MiB, unless the operator sets another size", () => {
+test("the main thread gets a semi-space of 16 MiB, unless the operator sets another size", () => {
   const program = fileURLToPath(new URL("./main-heap.ts", import.meta.url));
   const limitWith = (...flags: readonly string[]) =>
     Number(execFileSync(process.execPath, [...flags, program], { encoding: "utf8" }));

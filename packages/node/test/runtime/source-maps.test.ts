@@ -14,7 +14,7 @@ function bundleUrl(): string {
   return pathToFileURL(path).href;
 }
 
-test("N-431 a logged stack trace names source files, and keeps the positions that have no map", () => {
+test("a logged stack trace names source files, and keeps the positions that have no map", () => {
   const url = bundleUrl();
   const log = new Log({ level: "info", format: "json", write: () => undefined, now: () => 0 });
   log.error("failed", { stack: `Error\n at f (${url}:2:1)\n at ${url}:1:5\n at file:///missing.mjs:3:4` });
@@ -23,7 +23,7 @@ test("N-431 a logged stack trace names source files, and keeps the positions tha
   );
 });
 
-test("N-431 a profile names the source of each function and of each sampled line", () => {
+test("a profile names the source of each function and of each sampled line", () => {
   const callFrame = { functionName: "f", scriptId: "1", url: bundleUrl(), lineNumber: 1, columnNumber: 0 };
   const nodes = [{ id: 1, callFrame, positionTicks: [{ line: 2, ticks: 5 }] }];
   expect(profileWithSources({ nodes, startTime: 0, endTime: 1 }).nodes).toMatchObject([

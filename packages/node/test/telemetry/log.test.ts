@@ -10,7 +10,7 @@ function logLines(level: string, format: string): readonly string[] {
   return lines;
 }
 
-test("N-76 each JSON line has the time, level, message and fields", () => {
+test("each JSON line has the time, level, message and fields", () => {
   expect(logLines("info", "json").map((line): unknown => JSON.parse(line))).toEqual([
     { time: "2026-09-21T14:13:20.123Z", level: "info", message: "peer up", peers: 2 },
     { time: "2026-09-21T14:13:20.123Z", level: "warn", message: "clock set", by: "-3" },
@@ -18,7 +18,7 @@ test("N-76 each JSON line has the time, level, message and fields", () => {
   ]);
 });
 
-test("N-76 the pretty format is one short line, and lower levels are filtered out", () => {
+test("the pretty format is one short line, and lower levels are filtered out", () => {
   expect(logLines("warn", "pretty")).toEqual([
     "14:13:20.123 warn  clock set by=-3\n",
     "14:13:20.123 error halted\n",

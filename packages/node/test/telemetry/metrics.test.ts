@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Metrics } from "../../src/telemetry/metrics.ts";
 
-test("N-75 metrics are exported in the Prometheus text format with the touchmark_ prefix", async () => {
+test("metrics are exported in the Prometheus text format with the touchmark_ prefix", async () => {
   const metrics = new Metrics();
   const rejected = metrics.counter("rejected_total", "Rejected frames", ["code"]);
   metrics.sampledGauge("height", "Final height", () => 7);
@@ -28,7 +28,7 @@ test("N-75 metrics are exported in the Prometheus text format with the touchmark
   expect(text).toContain('touchmark_execute_seconds_bucket{le="+Inf"} 3\n');
 });
 
-test("N-75 a histogram has one series per label value", async () => {
+test("a histogram has one series per label value", async () => {
   const metrics = new Metrics();
   const seconds = metrics.histogram("wait_seconds", "Wait time", ["stage"]);
   for (let i = 0; i < 3; i++) seconds.observe({ stage: "cut" }, 0.002);
@@ -40,7 +40,7 @@ test("N-75 a histogram has one series per label value", async () => {
   expect(text).toContain('touchmark_wait_seconds_count{stage="agree"} 1\n');
 });
 
-test("N-75 duplicate names, invalid names, decrements and undeclared labels are rejected", () => {
+test("duplicate names, invalid names, decrements and undeclared labels are rejected", () => {
   const metrics = new Metrics();
   const counter = metrics.counter<string>("a_total", "a", ["code"]);
   expect(() => metrics.gauge("a_total", "again")).toThrow("already been registered");

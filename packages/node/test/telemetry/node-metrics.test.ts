@@ -21,7 +21,7 @@ async function countsOf(metrics: NodeMetrics): Promise<readonly number[]> {
   });
 }
 
-test("N-77 heights, transactions, rejections and events are exported", async () => {
+test("heights, transactions, rejections and events are exported", async () => {
   const metrics = new NodeMetrics();
   for (const height of [1, 2, 3]) metrics.delivered(blockOf(height, height));
   for (const height of [1, 2]) metrics.executed(Height.of(height), 0);
@@ -43,7 +43,7 @@ test("N-77 heights, transactions, rejections and events are exported", async () 
   expect(text).toMatch(/touchmark_cpu_seconds_total \d/);
 });
 
-test("N-77 each transaction is measured once per stage", async () => {
+test("each transaction is measured once per stage", async () => {
   const metrics = new NodeMetrics();
   const { stages } = metrics;
   const [first, second] = [txidOf(1, 0), txidOf(1, 1)];
@@ -66,7 +66,7 @@ test("N-77 each transaction is measured once per stage", async () => {
   expect(await metrics.toText()).toContain('touchmark_stage_seconds_sum{stage="durable"} 0.006\n');
 });
 
-test("N-77 under load only a sample of transactions is measured, and all of them again afterwards", async () => {
+test("under load only a sample of transactions is measured, and all of them again afterwards", async () => {
   vi.useFakeTimers({ toFake: ["performance"] });
   onTestFinished(() => void vi.useRealTimers());
   const metrics = new NodeMetrics();
@@ -86,7 +86,7 @@ test("N-77 under load only a sample of transactions is measured, and all of them
   expect(measured).toEqual([1_000, 200, 2, 10]);
 });
 
-test("N-77 a dropped transaction is no longer measured", async () => {
+test("a dropped transaction is no longer measured", async () => {
   const metrics = new NodeMetrics();
   metrics.stages.begin(txidOf(1, 0));
   metrics.stages.forget(txidOf(1, 0));

@@ -1,4 +1,4 @@
-/** N-597: GS1 linksets (RFC 9264), and the choice of one link for a request. */
+/** GS1 linksets (RFC 9264), and the choice of one link for a request. */
 import type { Json } from "@touchmark/client";
 
 export const LINKSET_MEDIA_TYPE = "application/linkset+json";

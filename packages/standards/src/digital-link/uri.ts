@@ -1,4 +1,4 @@
-/** N-595: GS1 Digital Link URIs whose primary key is a GTIN. */
+/** GS1 Digital Link URIs whose primary key is a GTIN. */
 import { type Id, InputError, isGs1Text, normalizeGtin, passportUrl, type UnitGtin } from "@touchmark/client";
 
 export interface DigitalLink {
@@ -76,7 +76,7 @@ export function digitalLinkPath({ gtin, batch, serial }: DigitalLink): string {
 }
 
 /**
- * N-599: the address of a unit's passport, which is a Digital Link if the unit has a GTIN. `base` is the URL of
+ * The address of a unit's passport, which is a Digital Link if the unit has a GTIN. `base` is the URL of
  * a resolver, a node or a static passport. A static passport is one file, so it cannot serve such paths.
  */
 export function unitUrl(

@@ -1,5 +1,5 @@
 /**
- * N-580: limits on the shape of a document. Contexts are copied into every event, and the event hash repeats a
+ * Limits on the shape of a document. Contexts are copied into every event, and the event hash repeats a
  * name for every item of a list, so a small document could otherwise take gigabytes to process.
  */
 import type { Json } from "@touchmark/client";

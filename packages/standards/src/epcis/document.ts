@@ -1,4 +1,4 @@
-/** N-580: validates EPCIS 2.0 documents in JSON, and lists their events. */
+/** Validates EPCIS 2.0 documents in JSON, and lists their events. */
 import type { Json } from "@touchmark/client";
 import { boundsProblem, copiedContextProblem } from "./bounds.ts";
 import { anyEvent, context } from "./event-rules.ts";

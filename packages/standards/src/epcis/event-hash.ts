@@ -1,4 +1,4 @@
-/** N-581: the EPCIS event hash of CBV 2.0, which identifies an event by its content. */
+/** The EPCIS event hash of CBV 2.0, which identifies an event by its content. */
 import { bytesToHex, type Json, portableHasher } from "@touchmark/client";
 import { parseTimestamp } from "./formats.ts";
 import { canonicalIdentifier } from "./identifiers.ts";

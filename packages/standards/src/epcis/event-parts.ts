@@ -15,7 +15,7 @@ import { toCodedMeasure } from "./measures.ts";
 export type EventOfKind<Kind> = Extract<TraceEvent, { readonly kind: Kind }>;
 
 /**
- * N-583: what a mapping may know besides its event. Every participant can read all of it, and it is as of that
+ * What a mapping may know besides its event. Every participant can read all of it, and it is as of that
  * event, so an EPCIS event has the same id on every server and after every rebuild.
  */
 export interface LedgerFacts {

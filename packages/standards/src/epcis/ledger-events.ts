@@ -1,4 +1,4 @@
-/** N-582: describes a ledger event as an EPCIS event. */
+/** Describes a ledger event as an EPCIS event. */
 import {
   bytesToHex,
   type FeedEvent,
@@ -48,7 +48,7 @@ export function toEpcisEvent(entry: FeedEvent, chainId: string, facts: LedgerFac
     eventTimeZoneOffset: "+00:00",
     ...fields,
     "touchmark:event": entry.event.kind,
-    // N-583: the position makes ids distinct. It is two numbers, because "7.1" and "7.10" have the same hash.
+    // The position makes ids distinct. It is two numbers, because "7.1" and "7.10" have the same hash.
     "touchmark:chain": chainId,
     "touchmark:height": entry.height,
     "touchmark:index": parseCursor(entry.cursor)?.index ?? 0,

@@ -1,4 +1,4 @@
-/** N-582: the EPCIS events for lots, jobs and orders. */
+/** The EPCIS events for lots, jobs and orders. */
 import type { Id } from "@touchmark/client";
 import { recordUri } from "../record-uri.ts";
 import {

@@ -1,4 +1,4 @@
-/** N-585: parses the parameters of an EPCIS SimpleEventQuery. An unsupported one is an error. */
+/** Parses the parameters of an EPCIS SimpleEventQuery. An unsupported one is an error. */
 import { InputError } from "@touchmark/client";
 import { EPCIS_ACTIONS, EPCIS_EVENT_TYPES } from "./event-rules.ts";
 import { isUri, parseTimestamp } from "./formats.ts";

@@ -1,4 +1,4 @@
-/** N-582: the EPCIS events for the life of a unit after it is made. */
+/** The EPCIS events for the life of a unit after it is made. */
 import { bytesToHex, type Id, type Meter, type MeterValues } from "@touchmark/client";
 import { recordUri } from "../record-uri.ts";
 import {

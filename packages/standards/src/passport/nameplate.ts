@@ -1,4 +1,4 @@
-/** N-607: a unit as an Asset Administration Shell (AAS) 3.0 with a Digital Nameplate (IDTA 02006-3-0). */
+/** A unit as an Asset Administration Shell (AAS) 3.0 with a Digital Nameplate (IDTA 02006-3-0). */
 import { designTitle, idToText, timeToText } from "@touchmark/client";
 import { unitUrl } from "../digital-link/uri.ts";
 import { recordUri } from "../record-uri.ts";

@@ -1,4 +1,4 @@
-/** N-561: converts a QIF file's characteristics and measured values to the integers that the ledger stores. */
+/** Converts a QIF file's characteristics and measured values to the integers that the ledger stores. */
 import {
   bytesToHex,
   type Characteristic,

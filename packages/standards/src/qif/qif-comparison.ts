@@ -1,4 +1,4 @@
-/** N-562: compares one serial number's results in a QIF file with a design's characteristics. */
+/** Compares one serial number's results in a QIF file with a design's characteristics. */
 import type { Characteristic, MeasuredCharacteristic } from "@touchmark/client";
 import { ceil, floor, multiply } from "./fraction.ts";
 import { codeOf, factorTo, listNames, worstValue } from "./qif-characteristics.ts";

@@ -1,4 +1,4 @@
-/** N-562: records the results of a QIF file as inspections of the units with the same serial numbers. */
+/** Records the results of a QIF file as inspections of the units with the same serial numbers. */
 import {
   type Characteristic,
   type Digest,

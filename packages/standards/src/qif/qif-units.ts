@@ -1,4 +1,4 @@
-/** N-561: converts the lengths and angles of a QIF file to nanometres and millidegrees. */
+/** Converts the lengths and angles of a QIF file to nanometres and millidegrees. */
 import { InputError } from "@touchmark/client";
 import { childAt, descendants, malformedInput, type XmlElement } from "../xml/xml-document.ts";
 import { type Fraction, fraction, multiply, parseDecimal } from "./fraction.ts";

@@ -1,4 +1,4 @@
-/** N-625: what the ledger charges under an invoice or a settled order, read with proofs. */
+/** What the ledger charges under an invoice or a settled order, read with proofs. */
 import {
   type CurrencyFormat,
   equalBytes,

@@ -1,4 +1,4 @@
-/** N-626: combines a charge with the parties file. A missing detail is an error, and never gets a default. */
+/** Combines a charge with the parties file. A missing detail is an error, and never gets a default. */
 import { InputError } from "@touchmark/client";
 import type { Charge, LedgerParty } from "./charge.ts";
 import { CURRENCY_CODES } from "./iso-codes.ts";

@@ -1,4 +1,4 @@
-/** N-628: writes an EN 16931 invoice in UBL 2.1. The UBL schema fixes the order of the elements. */
+/** Writes an EN 16931 invoice in UBL 2.1. The UBL schema fixes the order of the elements. */
 import { InputError, type Nanos, timeToText } from "@touchmark/client";
 import type { Charge, LedgerParty } from "./charge.ts";
 import { detailsOf, type InvoiceParty } from "./invoice-details.ts";

@@ -1,4 +1,4 @@
-/** N-626: the parties file, which holds what an invoice needs and the ledger does not record. */
+/** The parties file, which holds what an invoice needs and the ledger does not record. */
 import { ConfigSection, InputError } from "@touchmark/client";
 import { COUNTRY_CODES, CURRENCY_CODES } from "./iso-codes.ts";
 

@@ -1,4 +1,4 @@
-/** N-627: the amounts of an invoice. The ledger charges gross amounts, so VAT is taken out and never added. */
+/** The amounts of an invoice. The ledger charges gross amounts, so VAT is taken out and never added. */
 import { formatMoney, InputError } from "@touchmark/client";
 import type { Charge } from "./charge.ts";
 

@@ -1,4 +1,4 @@
-/** N-560: reads an untrusted XML document into a tree of bounded size. */
+/** Reads an untrusted XML document into a tree of bounded size. */
 import { InputError } from "@touchmark/client";
 import { parser as createParser } from "sax";
 

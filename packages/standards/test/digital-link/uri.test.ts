@@ -11,7 +11,7 @@ test.each([
   ["/01/9521234000013/21/A-1/", { gtin: GTIN, serial: "A-1" }],
   ["/01/95212340/10/B1", { gtin: "00000095212340", batch: "B1" }],
   [`/01/${GTIN}/22/V/10/B1/21/a%2Fb%25`, { gtin: GTIN, batch: "B1", serial: "a/b%" }],
-])("N-595 %s is parsed", (path, expected) => {
+])("%s is parsed", (path, expected) => {
   expect(parseDigitalLinkPath(path)).toEqual(expected);
 });
 
@@ -26,25 +26,25 @@ test.each([
   [`/01/${GTIN}/21/%zz`, /serial number must/],
   [`/01/${GTIN}/10/%C3`, /batch number must/],
   [`/01/${GTIN}/22/%00`, /variant must/],
-])("N-595 %s is rejected", (path, message) => {
+])("%s is rejected", (path, message) => {
   expect(() => parseDigitalLinkPath(path)).toThrow(message);
 });
 
-test("N-595 every GS1 punctuation character in a serial number survives a URL parser", () => {
+test("every GS1 punctuation character in a serial number survives a URL parser", () => {
   const serial = `!"%&'()*+,-./:;<=>?_`;
   const { pathname } = new URL(`https://brand.example${digitalLinkPath({ gtin: GTIN, serial })}`);
   expect(pathname).toMatch(/\/21\/[\w%.-]+$/);
   expect(parseDigitalLinkPath(pathname).serial).toBe(serial);
 });
 
-test("N-600 a scanned link may have any host, path prefix and query, but needs a serial number", () => {
+test("a scanned link may have any host, path prefix and query, but needs a serial number", () => {
   const scanned = ` https://brand.example/2027/01/shop/01/${GTIN}/21/A-1?17=270101#top\n`;
   expect(serialisedGtinIn(scanned)).toEqual({ gtin: GTIN, serial: "A-1" });
   for (const text of [`https://a.example/01/${GTIN}/10/B1`, "/01/09521234000014/21/A", "HUB-1"])
     expect(serialisedGtinIn(text)).toBeUndefined();
 });
 
-test("N-599 a unit's address is a Digital Link only if it has a GTIN and the host can serve that path", () => {
+test("a unit's address is a Digital Link only if it has a GTIN and the host can serve that path", () => {
   const [base, page, unit] = ["https://id.example", "https://a.example/p.html", idToText("unit", id)];
   const urls = [
     unitUrl(`${base}/`, { id, gtin: { gtin: GTIN, serial: "A/1" } }),

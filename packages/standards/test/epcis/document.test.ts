@@ -59,14 +59,14 @@ function* mutationsAt(value: Json, path: string, seen: Set<string>): Generator<J
 }
 
 describe.skipIf(isAbsent)("third-party documents", () => {
-  test("N-580 all 24 valid documents are accepted and all 10 invalid ones are rejected", () => {
+  test("all 24 valid documents are accepted and all 10 invalid ones are rejected", () => {
     const accepted = (directory: "valid" | "invalid") =>
       examples(directory).map((it) => validateEpcisDocument(it.json).length === 0);
     expect(accepted("valid")).toEqual(Array(24).fill(true));
     expect(accepted("invalid")).toEqual(Array(10).fill(false));
   });
 
-  test("N-580 on mutated documents the validator agrees with GS1's schema, but also requires namespaces", () => {
+  test("on mutated documents the validator agrees with GS1's schema, but also requires namespaces", () => {
     const seen = new Set<string>();
     const stride = sampleSize({ quick: 7, full: 1 });
     let index = 0;
@@ -110,11 +110,11 @@ test.each<[string, Json, string]>([
   ["a very long namespace", { ...EVENT, "@context": { a: `urn:${"b".repeat(300)}` } }, "namespace of more"],
   ["a very large context", { ...EVENT, "@context": Array(1_000).fill("urn:example:x") }, "@context of more"],
   ["too many values", { ...EVENT, "a:b": Array(100_000).fill(0) }, "more than 100000 values"],
-])("N-580 %s is rejected with its reason", (_, event, problem) => {
+])("%s is rejected with its reason", (_, event, problem) => {
   expect(validateEpcisDocument(documentOf(event))).toEqual([expect.stringContaining(problem)]);
 });
 
-test("N-588 an event cannot use the ledger's namespace under any prefix", () => {
+test("an event cannot use the ledger's namespace under any prefix", () => {
   const uses = (fields: JsonObject, context?: Json) =>
     epcisEventsOf(documentOf({ ...EVENT, ...fields }, context)).some(usesTouchmarkNamespace);
   expect(uses({ "touchmark:height": 1 })).toBe(true);

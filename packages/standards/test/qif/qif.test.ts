@@ -28,7 +28,7 @@ async function tolerancesOf(text: string, units?: readonly string[]) {
   return qifTolerances(await read(text, units));
 }
 
-test("N-561 inches become nanometres exactly, in QIF 2 and with the element names of QIF 3", async () => {
+test("inches become nanometres exactly, in QIF 2 and with the element names of QIF 3", async () => {
   const renamed = FLANGE.replaceAll("MeasurementsResults", "Results").replaceAll(
     "CharacteristicActual",
     "CharacteristicMeasurement",
@@ -57,11 +57,11 @@ test.each([
     FLANGE.replace("</PrimaryUnits>", "<PMILinearUnit><UnitName>cm</UnitName></PMILinearUnit>$&"),
     5_004_000,
   ],
-])("N-561 a value with %s is converted", async (_, text, value) => {
+])("a value with %s is converted", async (_, text, value) => {
   expect((await compare(text)).results[0]?.value).toBe(value);
 });
 
-test("N-561 a file without units is read as millimetres with a warning, unless the user names a unit", async () => {
+test("a file without units is read as millimetres with a warning, unless the user names a unit", async () => {
   expect(await tolerancesOf(NO_UNITS)).toMatchObject({
     tolerances: [{ nominal: 500_000 }, {}],
     warnings: [expect.stringContaining("read as mm")],
@@ -71,7 +71,7 @@ test("N-561 a file without units is read as millimetres with a warning, unless t
   await expect(read(NO_UNITS, ["yard"])).rejects.toThrow('unknown unit "yard"');
 });
 
-test("N-561 radians become millidegrees, and the limits are rounded inwards", async () => {
+test("radians become millidegrees, and the limits are rounded inwards", async () => {
   const { tolerances } = await tolerancesOf(FLANGE.replaceAll("Diameter", "Angle"), ["rad"]);
   expect(tolerances[0]).toEqual({
     code: "Bore",
@@ -82,7 +82,7 @@ test("N-561 radians become millidegrees, and the limits are rounded inwards", as
   });
 });
 
-test("N-561 a point's profile tolerance lies on both sides of the surface", async () => {
+test("a point's profile tolerance lies on both sides of the surface", async () => {
   const { tolerances } = await tolerancesOf(FLANGE.replaceAll("Flatness", "PointProfile"));
   expect(tolerances[1]).toMatchObject({ lower: -12_700, upper: 12_700 });
 });
@@ -92,7 +92,7 @@ test.each([
   ["99.6", 100, true],
   ["-100.4", -101, false],
   ["-7.6", -8, true],
-])("N-561 %s um is recorded as %d um for a tolerance of ±100 um", async (text, value, isWithin) => {
+])("%s um is recorded as %d um for a tolerance of ±100 um", async (text, value, isWithin) => {
   const design = [{ code: "Bore", nominal: 0, lower: -100, upper: 100, unit: "um" }];
   const { results, warnings } = await compare(
     FLANGE.replace("<Value>0.5004", `<Value linearUnit="um">${text}`),
@@ -106,18 +106,18 @@ test.each([
   ]);
 });
 
-test("N-561 a good value does not hide a bad one of the same serial number", async () => {
+test("a good value does not hide a bad one of the same serial number", async () => {
   const text = FLANGE.replace("<SerialNumber>2", "<SerialNumber>1");
   expect((await read(text)).results).toMatchObject([{ serial: "1", verdict: "FAIL" }]);
   expect(formatFailures((await compare(text)).results)).toBe("Bore 12.77874mm (12.6492mm to 12.7508mm)");
 });
 
-test("N-562 a result for two serial numbers is assigned to neither", async () => {
+test("a result for two serial numbers is assigned to neither", async () => {
   const { results, unidentifiedLines } = await read(FLANGE.replace("<Id>31</Id>", "$&<Id>32</Id>"));
   expect([results.map((it) => it.serial), unidentifiedLines.length]).toEqual([["2"], 1]);
 });
 
-test("N-562 long and repeated names get distinct codes, which match the file again", async () => {
+test("long and repeated names get distinct codes, which match the file again", async () => {
   const text = FLANGE.replace(/<Name>\w+/g, `<Name>${"Ø".repeat(20)}`);
   const { tolerances } = await tolerancesOf(text);
   expect(new Set(tolerances.map((it) => it.code)).size).toBe(2);
@@ -127,14 +127,14 @@ test("N-562 long and repeated names get distinct codes, which match the file aga
   });
 });
 
-test("N-561 a characteristic with one limit is left out with a warning", async () => {
+test("a characteristic with one limit is left out with a warning", async () => {
   expect(await tolerancesOf(FLANGE.replace(/<MinValue>.*/, ""))).toEqual({
     tolerances: [FACE],
     warnings: [expect.stringContaining("Left out: Bore")],
   });
 });
 
-test("N-562 a missing value and a value of another quantity are problems", async () => {
+test("a missing value and a value of another quantity are problems", async () => {
   const { problems } = await compare(FLANGE, [
     { ...BORE, unit: "mg" },
     { ...FACE, code: "Rim" },
@@ -151,7 +151,7 @@ test.each([
   ["<Id>31", '<Id xId="4">31', "<Id> refers to another file"],
   ['Item id="6"', 'Item id="5"', "the id 5 is used twice"],
   ["<Value>0.5004", '<Value linearUnit="ell">1', 'the unit "ell" is not declared'],
-])("N-561 a file with %s changed to %s is rejected with the line", async (from, to, message) => {
+])("a file with %s changed to %s is rejected with the line", async (from, to, message) => {
   const line = FLANGE.slice(0, FLANGE.indexOf(from)).split("\n").length;
   await expect(read(FLANGE.replace(from, to))).rejects.toThrow(`flange.qif, line ${line}: ${message}`);
 });
@@ -161,7 +161,7 @@ if (hasMachineData())
     test.each([
       ["covers", COVER_RESULTS, 28],
       ["plates", PLATE_RESULTS, 38],
-    ])("N-561 each measurement of the 20 %s gets the status that the file states", async (_, path, count) => {
+    ])("each measurement of the 20 %s gets the status that the file states", async (_, path, count) => {
       const text = readFileSync(path, "utf8");
       const document = await read(text);
       const { tolerances } = qifTolerances(document);

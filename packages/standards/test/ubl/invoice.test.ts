@@ -50,7 +50,7 @@ describe.skipIf(isAbsent)("the official Schematron", () => {
   });
 
   test(
-    "N-628 random invoices break no fatal rule",
+    "random invoices break no fatal rule",
     () => {
       for (const { seed, xml } of randomInvoices(sampleSize({ quick: 1, full: 20 })))
         expect(brokenRules(xml), `seed ${seed}`).toEqual([]);
@@ -58,7 +58,7 @@ describe.skipIf(isAbsent)("the official Schematron", () => {
     FULL_TIMEOUT_MS,
   );
 
-  test("N-628 every two sibling elements are in the order in which an official example has them", () => {
+  test("every two sibling elements are in the order in which an official example has them", () => {
     const official = new Set(examples.flatMap((it) => siblingOrder(readOfficial(it))));
     const ours = new Set(randomInvoices(28).flatMap((it) => siblingOrder(it.xml)));
     // No example has an exemption code in this element. The schema puts it between these three.
@@ -69,7 +69,7 @@ describe.skipIf(isAbsent)("the official Schematron", () => {
     ]);
   });
 
-  test("N-626 the Schematron knows every currency and country that a parties file accepts", () => {
+  test("the Schematron knows every currency and country that a parties file accepts", () => {
     const text = readOfficial("EN16931-UBL-validation-preprocessed.sch");
     const unknown = (rule: string, codes: ReadonlySet<string>) => {
       const [assertion = ""] = new RegExp(`id="${rule}".*`).exec(text) ?? [];
@@ -83,7 +83,7 @@ describe.skipIf(isAbsent)("the official Schematron", () => {
   });
 });
 
-test("N-627 the total and the amount due equal the ledger's exactly, and the parts add up", () => {
+test("the total and the amount due equal the ledger's exactly, and the parts add up", () => {
   const largest = { ...CHARGE, total: Number.MAX_SAFE_INTEGER, paid: 1 };
   for (const { charge, xml } of [
     ...randomInvoices(sampleSize({ quick: 40, full: 3_000 })),
@@ -109,14 +109,14 @@ test.each([
   [{ code: "JPY", decimals: 0 }, 10_000, ["8403", "1597"]],
   [{ code: "KWD", decimals: 3 }, 10_000, ["8.40", "1.60"]],
   [{ code: "EUR", decimals: 2 }, 1, ["0.01", "0.00"]],
-])("N-627 19 percent VAT is taken out of an amount in %j of %i minor units", (currency, total, expected) => {
+])("19 percent VAT is taken out of an amount in %j of %i minor units", (currency, total, expected) => {
   const xml = invoice({ currency, total });
   expect(["TaxableAmount", "TaxAmount"].flatMap((it) => textsAt(xml, `TaxTotal/TaxSubtotal/${it}`))).toEqual(
     expected,
   );
 });
 
-test("N-627 an amount with a third decimal place is rejected, not rounded", () => {
+test("an amount with a third decimal place is rejected, not rounded", () => {
   const currency = { code: "KWD", decimals: 3 };
   expect(() => invoice({ currency, total: 10_005 })).toThrow(
     "the total 10.005 KWD has more than 2 decimal places",
@@ -124,7 +124,7 @@ test("N-627 an amount with a third decimal place is rejected, not rounded", () =
   expect(() => invoice({ currency, paid: 5 })).toThrow("the paid amount 0.005 KWD");
 });
 
-test("N-628 a title cannot inject markup or characters that XML forbids", () => {
+test("a title cannot inject markup or characters that XML forbids", () => {
   const name = '</cbc:Name><x a="1"/>&lt;]]>';
   const xml = invoice({ item: { ...CHARGE.item, name: `${name}\u0000\ud800` } });
   expect(textsAt(xml, "InvoiceLine/Item/Name")).toEqual([`${name}\ufffd\ufffd`]);
@@ -144,11 +144,11 @@ test.each([
   ["country: NL", "country: UK", "expected an ISO 3166-1 country code"],
   ["country: NL", "country: NL, stret: x", "unknown key"],
   ["  cy:", "  MIA:", "listed twice"],
-])("N-626 a parties file with %j replaced by %j is rejected", (from, to, message) => {
+])("a parties file with %j replaced by %j is rejected", (from, to, message) => {
   expect(() => invoice({}, PARTIES.replace(from, to))).toThrow(message);
 });
 
-test("N-626 a currency outside ISO 4217 and a financial debt need entries of their own", () => {
+test("a currency outside ISO 4217 and a financial debt need entries of their own", () => {
   const currency = { code: "EUR.B", decimals: 2 };
   expect(() => invoice({ currency })).toThrow("EUR.B is not an ISO 4217 currency code");
   expect(
@@ -159,12 +159,12 @@ test("N-626 a currency outside ISO 4217 and a financial debt need entries of the
   expect(textsAt(xml, "TaxTotal/TaxAmount")).toEqual(["0.00"]);
 });
 
-test("N-626 a buyer's own VAT section replaces the default", () => {
+test("a buyer's own VAT section replaces the default", () => {
   const xml = invoice({}, PARTIES.replace("country: NL", "country: US, vat: { category: G }"));
   expect(textsAt(xml, "TaxTotal/TaxSubtotal/TaxCategory/ID")).toEqual(["G"]);
 });
 
-test("N-626 a participant that is named after another's id does not get its details", () => {
+test("a participant that is named after another's id does not get its details", () => {
   const buyer = { id: "acct1attacker", name: "acct1buyer" };
   expect(() => invoice({ buyer }, PARTIES.replace("cy:", "acct1buyer:"))).toThrow("is not listed");
 });

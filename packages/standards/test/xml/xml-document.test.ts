@@ -20,7 +20,7 @@ test.each([
     `<a ${Array.from({ length: 65 }, (_, at) => `b${at}=""`).join(" ")}/>`,
     "line 1: an element has more",
   ],
-])("N-560 a document with %s is rejected with its line", (_, text, message) => {
+])("a document with %s is rejected with its line", (_, text, message) => {
   expect(() => parse(text)).toThrow(`a.xml, ${message}`);
 });
 
@@ -28,7 +28,7 @@ test.each([
   ["utf8", "\ufeff"],
   ["utf16le", "\ufeff"],
   ["latin1", '<?xml version="1.0" encoding="ISO-8859-1"?>'],
-] as const)("N-560 text, CDATA and prefixed names are read in %s", (encoding, start) => {
+] as const)("text, CDATA and prefixed names are read in %s", (encoding, start) => {
   const bytes = Buffer.from(`${start}<a>\n<q:b id="1"> Ø &amp; <![CDATA[<5]]> </q:b></a>`, encoding);
   const element = childAt(parseXml("a.xml", bytes), "b");
   expect(element).toMatchObject({ text: "Ø & <5", line: 2, attributes: new Map([["id", "1"]]) });

@@ -169,7 +169,7 @@ test("N-470 a snapshot carries custom records, and cannot be imported without th
   expect(() => importInto(new MemoryStore())).toThrow("CHUNK_KEYSPACE");
 });
 
-test("N-477 a story that differs from the result throws with its line, and the module is removed again", () => {
+test("a story that differs from the result throws with its line, and the module is removed again", () => {
   expect(() => runRows("+1 s | Mia | tip.give to=Cy amount=99 | ok")).toThrow(
     /tips\.story:6: .*INSUFFICIENT_FUNDS/s,
   );

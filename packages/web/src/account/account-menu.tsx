@@ -13,7 +13,7 @@ import { signOut } from "./sessions.ts";
 import { isApplicant, signInOf, storedKey, storedKeys } from "./stored-keys.ts";
 import "./account-menu.css";
 
-/** N-267: it has no participants to list on any other network. */
+/** It has no participants to list on any other network. */
 function DevnetSwitcher() {
   const key = useConnection()?.key;
   const { route } = useLocation();

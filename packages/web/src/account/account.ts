@@ -60,7 +60,7 @@ function previousKey(): AccountKey | undefined {
   return stored && { kind: "stored", file: stored.file };
 }
 
-/** N-264: signing out, or removing the key, applies to every tab. */
+/** Signing out, or removing the key, applies to every tab. */
 function followOtherTabs(): void {
   const key = connection.peek()?.key;
   if (key?.kind !== "stored") return;
@@ -86,7 +86,7 @@ export function switchTo(next: Connection | undefined): void {
   connection.value = next;
 }
 
-/** N-267: acts as a devnet's test participant, or as a visitor if there is none with this name. */
+/** Acts as a devnet's test participant, or as a visitor if there is none with this name. */
 export async function actAs(name: string): Promise<void> {
   const key = devnetKey(name);
   const next = key && (await connect(key));

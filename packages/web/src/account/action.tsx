@@ -67,7 +67,7 @@ export function closeAction(): void {
   shownAction.value = undefined;
 }
 
-/** N-265: reports a task that a reload interrupted. Call it once, when the app starts. */
+/** Reports a task that a reload interrupted. Call it once, when the app starts. */
 export function reportInterruptedAction(): void {
   const title = sessionStorage.getItem(UNFINISHED);
   sessionStorage.removeItem(UNFINISHED);
@@ -135,7 +135,7 @@ class Task {
 
   private newClient(connection: Connection, signer: TaskSigner): WorkflowClient {
     const { chain, client, tokens, id } = connection;
-    // N-503: each chain has its own session. The participant key is unlocked once for both.
+    // Each chain has its own session. The participant key is unlocked once for both.
     const on: StepChain = {
       session: keysOf(connection, undefined).session,
       ask: (it) => this.ask(it, chain),
@@ -168,7 +168,7 @@ class Task {
     };
     this.progress({ message: "Preparing" });
     try {
-      // N-265: a tab that finishes a run deletes it. Another tab in the same run would then sign its steps again.
+      // A tab that finishes a run deletes it. Another tab in the same run would then sign its steps again.
       // The lock is named after the key, which is the same on every chain that the task may use.
       const lock = `touchmark.task ${bytesToHex(connection.record.key)}`;
       const { held = [] } = await navigator.locks.query();
@@ -209,7 +209,7 @@ export async function runAction<T>(
     if (connection === undefined)
       throw new InputError("you are not signed in", "Sign in, then try again.", "SIGN_IN_REQUIRED");
     const result = await task.run(connection, run, unlocked);
-    // N-265: a user who meant to pay a second time must learn that this did not happen.
+    // A user who meant to pay a second time must learn that this did not happen.
     if (task.hasOnlyResumed) task.show({ kind: "resumed" });
     else closeAction();
     showToast(success);

@@ -52,7 +52,7 @@ export function anonymousClient(chain: Chain): WorkflowClient {
   return new WorkflowClient({ apis: [nodeApi(chain)], trusted: chain.trusted });
 }
 
-/** N-266: signs in to the node. Without a key that may read, requests stay anonymous. */
+/** Signs in to the node. Without a key that may read, requests stay anonymous. */
 export function tokensOf(chain: Chain, signerNow: () => AsyncSigner | undefined): TokenSource {
   let token: string | undefined;
   return async ({ rejected }) => {
@@ -92,7 +92,7 @@ async function readerOf(chain: Chain, tokens: TokenSource): Promise<WorkflowClie
   if (chain.channel === undefined) return anonymousClient(chain);
   if ((await tokens({ isRequired: true, rejected: undefined })) === undefined) return undefined;
   const reader = new WorkflowClient({ apis: [nodeApi(chain, tokens)], trusted: chain.trusted });
-  // N-500: no page shows a channel before its node has proven which channel it runs.
+  // No page shows a channel before its node has proven which channel it runs.
   if (chain.channel.id !== undefined) await requireChannelId(reader, chain.channel.id);
   return reader;
 }
@@ -118,7 +118,7 @@ export async function connect(
     trusted: chain.trusted,
     store: workflowStore(ownerOn(chain.trusted.chainId, idToText("acct", holder.id))),
     key: {
-      // N-265: a run is named after the participant's key, so it resumes under a new session.
+      // A run is named after the participant's key, so it resumes under a new session.
       publicKey: () => Promise.resolve(publicKey),
       signer: () => Promise.reject(new Error("only useAction can sign, because it shows a review first")),
     },

@@ -15,12 +15,12 @@ export interface SignIn {
 
 /** Its own participant and session are those on the chain of the node that served the app. */
 export interface StoredKey extends SignIn {
-  /** N-263: always encrypted. */
+  /** Always encrypted. */
   readonly file: KeyFile;
   readonly name: string;
   readonly application?: Application | undefined;
   readonly hasBackup: boolean;
-  /** N-503: by chain id. */
+  /** By chain id. */
   readonly channels?: Readonly<Record<string, SignIn>> | undefined;
 }
 
@@ -56,7 +56,7 @@ export function database(): Promise<IDBPDatabase<Tables>> {
   return opened;
 }
 
-/** N-503: names a participant's runs, secrets and spool, so that no other chain can use them. */
+/** Names a participant's runs, secrets and spool, so that no other chain can use them. */
 export function ownerOn(chainId: string, participant: string): string {
   return chainId === network().trusted.chainId ? participant : `${chainId} ${participant}`;
 }

@@ -1,4 +1,4 @@
-/** N-267: the test participants that one person can act as on a devnet. */
+/** The test participants that one person can act as on a devnet. */
 import { signal } from "@preact/signals";
 import { hexToBytes, keyFromSeed, type Signer, signerOf } from "@touchmark/client";
 import { callDevnet, isDevnet } from "../network/devnet.ts";

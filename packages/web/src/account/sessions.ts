@@ -1,4 +1,4 @@
-/** N-264: starts and ends this browser's session. */
+/** Starts and ends this browser's session. */
 import {
   type AsyncSigner,
   buildTransaction,
@@ -87,7 +87,7 @@ export async function signIn(stored: StoredKey, { limits, unlocked, onDone }: Si
   await runAction(connection, { title: "Sign in", success, run, onDone: finish }, unlocked);
 }
 
-/** N-504: the revocation ends the session's access to a channel's node, so its outcome cannot be proven. */
+/** The revocation ends the session's access to a channel's node, so its outcome cannot be proven. */
 async function revokeOwnChannelSession(client: WorkflowClient, stored: StoredKey): Promise<void> {
   const signer = sessionSigner(stored.file.publicKey, currentChain());
   const state = signer && (await sessionOfKey(client, signer.publicKey).catch(ignoreDenial));

@@ -1,4 +1,4 @@
-/** N-197, N-265: keeps the stored bytes of files in transit, so that a transfer resumes after a reload. */
+/** N-197: keeps the stored bytes of files in transit, so that a transfer resumes after a reload. */
 import { blobSource, type Spool } from "@touchmark/client";
 import { DURABLE, database, startingWith } from "./database.ts";
 

@@ -1,4 +1,4 @@
-/** N-263: the participant keys in this browser. A stored key is named by its public key in hex. */
+/** The participant keys in this browser. A stored key is named by its public key in hex. */
 import { signal } from "@preact/signals";
 import {
   type AsyncSigner,
@@ -79,7 +79,7 @@ export function updateSignIn(key: StoredKey, chain: Chain, changes: SignIn): Pro
   );
 }
 
-/** N-264: deletes every session key in the browser, on all chains. */
+/** Deletes every session key in the browser, on all chains. */
 export async function deleteSessions(): Promise<void> {
   const withoutSessions = (stored: StoredKey): StoredKey => {
     const channels = Object.entries(stored.channels ?? {}).map(([id, { participant }]) => [

@@ -1,4 +1,4 @@
-/** N-260, N-262: decides which key signs each step of one task, and when the user must agree first. */
+/** Decides which key signs each step of one task, and when the user must agree first. */
 import {
   type AsyncSigner,
   InputError,

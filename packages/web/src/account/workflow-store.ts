@@ -1,4 +1,4 @@
-/** N-265: keeps signed steps and secrets, such as a sealed bid's salt, across reloads. */
+/** Keeps signed steps and secrets, such as a sealed bid's salt, across reloads. */
 import { equalBytes, type WorkflowStore } from "@touchmark/client";
 import { DURABLE, database, startingWith } from "./database.ts";
 

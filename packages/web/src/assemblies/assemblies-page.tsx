@@ -1,4 +1,4 @@
-/** N-369: a maker's assembly orders that are in production, with the state of their parts. */
+/** A maker's assembly orders that are in production, with the state of their parts. */
 import {
   describeGoods,
   equalBytes,

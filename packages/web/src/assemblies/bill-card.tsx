@@ -1,4 +1,4 @@
-/** N-369: a design's parts, and the assemblies that use it as a part. */
+/** A design's parts, and the assemblies that use it as a part. */
 import { type BillOfMaterials, findAssemblies, type Id, idToText } from "@touchmark/client";
 import type { ComponentChildren } from "preact";
 import { useClient } from "../account/account.ts";

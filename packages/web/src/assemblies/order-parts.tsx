@@ -1,4 +1,4 @@
-/** N-369: the parts that an order needs, and the sub-orders that supply them. */
+/** The parts that an order needs, and the sub-orders that supply them. */
 import { type Id, idToText, type OrderPart, shortId, unorderedParts } from "@touchmark/client";
 import { DesignLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";

@@ -1,4 +1,4 @@
-/** N-506: a channel's node needs sign-in, so its passports are pages of the app. */
+/** A channel's node needs sign-in, so its passports are pages of the app. */
 import "../passport/passport.css";
 import { type AuthenticitySubject, idToText, parseDisclosureId } from "@touchmark/client";
 import { useMemo } from "preact/hooks";

@@ -32,7 +32,7 @@ export interface ChannelView {
   readonly disclosed: Listing<DisclosureRow>;
 }
 
-/** N-505: the main chain's part of the page still loads while the channel's node is down. */
+/** The main chain's part of the page still loads while the channel's node is down. */
 export async function readChannelView(
   mainChain: Chain,
   own: Connection | undefined,

@@ -4,7 +4,7 @@ import { mainChain, saveChannel, savedChannel } from "../network/chains.ts";
 import { callDevnet, isDevnet } from "../network/devnet.ts";
 import { parseId } from "../records/ids.ts";
 
-/** N-507: connects the browser to a devnet's channel, with the same checks as for an address that the user types. */
+/** Connects the browser to a devnet's channel, with the same checks as for an address that the user types. */
 export async function addDevnetChannels(): Promise<void> {
   const main = mainChain();
   if (main === undefined || !isDevnet()) return;

@@ -32,7 +32,7 @@ function subjectOf(text: string): DisclosureSubject | undefined {
   return parsed?.kind === "cert" ? { kind: "certificate", id: toId("cert", parsed.id) } : undefined;
 }
 
-/** N-506: publishes a channel's unit, lot or certificate on the main chain. It renders nothing for another id. */
+/** Publishes a channel's unit, lot or certificate on the main chain. It renders nothing for another id. */
 export function DisclosePrompt({ id }: { readonly id: string }) {
   const own = useConnection();
   const [title, setTitle] = useState("");

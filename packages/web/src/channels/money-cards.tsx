@@ -49,7 +49,7 @@ interface TransferProps {
   readonly direction: keyof typeof DIRECTIONS;
 }
 
-/** N-505: the task delivers the transfer itself, and succeeds only with a proof that it has arrived. */
+/** The task delivers the transfer itself, and succeeds only with a proof that it has arrived. */
 function TransferPrompt({ view, currency, direction }: TransferProps) {
   const [text, setText] = useState("");
   const { label, icon, send, from, success } = DIRECTIONS[direction];

@@ -12,7 +12,7 @@ import { capitalize } from "../ui/text.ts";
 import { useSubmit } from "../ui/use-submit.ts";
 import type { ChannelView } from "./channel-view.ts";
 
-/** N-248: the Content Security Policy allows no other address. */
+/** The Content Security Policy allows no other address. */
 const ALLOWED_URL = /^(?:https:\/\/|http:\/\/(?:127\.0\.0\.1|localhost)(?::|$))/;
 
 function nodeAt(text: string): LightApi {
@@ -85,7 +85,7 @@ function ConnectedNode({ view, chain }: { readonly view: ChannelView; readonly c
   );
 }
 
-/** N-500: the main chain does not know a channel's nodes, so the user names one. */
+/** The main chain does not know a channel's nodes, so the user names one. */
 export function NodeCard({ view }: { readonly view: ChannelView }) {
   const { channelChain } = view;
   return (

@@ -1,4 +1,4 @@
-/** N-333: a contract's statements and its usage chart. */
+/** A contract's statements and its usage chart. */
 import {
   type ContractPage,
   DAY,

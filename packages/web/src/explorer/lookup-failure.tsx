@@ -31,7 +31,7 @@ export function undefinedIfMissing(error: unknown): undefined {
   throw error;
 }
 
-/** N-287: a response that fails verification replaces the whole page. */
+/** A response that fails verification replaces the whole page. */
 export function LookupFailure({ error, reload }: { readonly error: unknown; readonly reload: () => void }) {
   if (!(error instanceof ClientError && error.code === "UNPROVEN"))
     return <LoadFailure error={error} onRetry={reload} />;

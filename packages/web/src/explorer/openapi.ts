@@ -31,7 +31,7 @@ export interface ApiReference {
   readonly schemas: JsonSchema;
 }
 
-/** N-289: a path is appended to the node's origin and put into a shell command, so it must be a plain API path. */
+/** A path is appended to the node's origin and put into a shell command, so it must be a plain API path. */
 const API_PATH = /^\/v1(?:\/(?:[\w-][\w.-]*|\{\w+\}))+$/;
 const PARAMETER_NAME = /^[\w-]+$/;
 

@@ -14,7 +14,7 @@ export function StatusBadge({ status }: { readonly status: TransactionStatus }) 
   return <Badge tone={tone}>{label}</Badge>;
 }
 
-/** N-287: says whether this browser checked a card's content against the validators' signatures. */
+/** Says whether this browser checked a card's content against the validators' signatures. */
 export function ProofBadge({ isProven }: { readonly isProven: boolean }) {
   if (!isProven) return <Badge>Reported by this node</Badge>;
   return (

@@ -94,7 +94,7 @@ function Entries({ file, empty }: { readonly file: Id<"file">; readonly empty: C
   );
 }
 
-/** N-294: each entry is proven, and the page says that a node could still omit one. */
+/** Each entry is proven, and the page says that a node could still omit one. */
 export function AccessLog({ file, isOwner }: { readonly file: Id<"file">; readonly isOwner: boolean }) {
   const client = useClient();
   // Each entry needs a proof, so the log is read again only when the node's list changes.

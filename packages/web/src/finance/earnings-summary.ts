@@ -1,4 +1,4 @@
-/** N-292: sums a participant's daily earnings in one currency. Days count from 1970, in UTC. */
+/** Sums a participant's daily earnings in one currency. Days count from 1970, in UTC. */
 import { type DailyEarning, type EarningSource, type Id, idToText } from "@touchmark/client";
 
 export const DAY_MS = 86_400_000;

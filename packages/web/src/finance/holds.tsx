@@ -79,7 +79,7 @@ const COLUMNS: readonly Column<ProvenHold>[] = [
 /** Keeps the list short, so that the statement below it is easy to find. */
 const ROWS_AT_FIRST = 6;
 
-/** N-290: the proven totals show whether the node's list is complete. */
+/** The proven totals show whether the node's list is complete. */
 async function readReconciled(client: WorkflowClient, balances: readonly CurrencyBalance[]) {
   const holds = await readHolds(client);
   const gaps = balances

@@ -146,7 +146,7 @@ function Movements({ page, me }: { readonly page: MovementsPage; readonly me: Me
   );
 }
 
-/** N-291: the statement is not verified, and says so. */
+/** The statement is not verified, and says so. */
 export function Statement({ me }: { readonly me: Me }) {
   const client = useClient();
   const [cursors, setCursors] = useState<readonly string[]>([]);

@@ -21,7 +21,7 @@ import { ProposalBadge, proposalTitle } from "./proposal-labels.tsx";
 
 type Row = Found<"prop", Proposal>;
 
-/** N-293: the title comes from the proven record, so a node cannot disguise a proposal. */
+/** The title comes from the proven record, so a node cannot disguise a proposal. */
 function ProposalLink({ id }: Pick<Row, "id">) {
   const text = idToText("prop", id);
   const title = useCached(`proposal ${text}`, async (client) =>

@@ -41,7 +41,7 @@ const OUTCOMES: Readonly<Record<Proposal["status"], string>> = {
   FAILED: "The proposal passed, but then lost votes or could no longer be carried out.",
 };
 
-/** N-293: everything that a voter decides on is proven. */
+/** Everything that a voter decides on is proven. */
 async function readView(client: WorkflowClient, text: string | undefined, isSignedIn: boolean) {
   const id = parseId("prop", text);
   const record = await client.require(proposals, id);

@@ -24,7 +24,7 @@ interface VoteButtonProps {
   readonly asMember: boolean;
 }
 
-/** N-293: the ledger accepts a vote only from the participant key, so a session cannot sign it. */
+/** The ledger accepts a vote only from the participant key, so a session cannot sign it. */
 function VoteButton(props: VoteButtonProps) {
   const { proposal, approves, asMember } = props;
   const side = approves ? "in favour" : "against";

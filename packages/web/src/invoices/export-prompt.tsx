@@ -1,4 +1,4 @@
-/** N-625: downloads an invoice or a settled order as EN 16931 UBL. The parties file stays in the browser. */
+/** Downloads an invoice or a settled order as EN 16931 UBL. The parties file stays in the browser. */
 import { InputError, type WorkflowClient } from "@touchmark/client";
 import { type Charge, parseParties, ublInvoice } from "@touchmark/standards";
 import { useState } from "preact/hooks";

@@ -1,4 +1,4 @@
-/** N-340: the part of an order's page that shows its invoice or its advance. */
+/** The part of an order's page that shows its invoice or its advance. */
 import {
   ADVANCE_ACTIONS,
   ADVANCE_REQUEST,
@@ -131,7 +131,7 @@ export function OrderFinance({ id, page }: { readonly id: Id<"ordr">; readonly p
   );
 }
 
-/** N-625: what a settled order paid from escrow can be exported as a paid invoice. */
+/** What a settled order paid from escrow can be exported as a paid invoice. */
 export function OrderExport({ id, page }: { readonly id: Id<"ordr">; readonly page: OrderPage }) {
   if (page.outcome?.kind !== "settled" || page.outcome.units === 0) return null;
   return (

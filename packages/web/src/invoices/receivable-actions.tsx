@@ -1,4 +1,4 @@
-/** N-340: what the viewer can do with one receivable. */
+/** What the viewer can do with one receivable. */
 import {
   acceptReceivable,
   claimRecourse,

@@ -44,7 +44,7 @@ async function findDesigns(
   });
 }
 
-/** N-274: the results are not verified, so nothing here is signed. */
+/** The results are not verified, so nothing here is signed. */
 export function CataloguePage() {
   const client = useClient();
   const { query, url, linkTo } = useSearchQuery();

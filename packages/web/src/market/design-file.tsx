@@ -1,4 +1,4 @@
-/** N-272: the design file's terms, and its download, which is saved only after it has been verified. */
+/** The design file's terms, and its download, which is saved only after it has been verified. */
 import {
   type Attachment,
   FILE_BYTES_MAX,

@@ -125,7 +125,7 @@ export function MakersPage() {
   );
 }
 
-/** N-295: in members mode, a visitor can read who the makers are, but not their machines. */
+/** In members mode, a visitor can read who the makers are, but not their machines. */
 function MakerNames() {
   const client = useClient();
   const { after } = useSearchQuery().query;

@@ -117,7 +117,7 @@ function PublishForm({
     const currency = await client.currency(values.currency);
     const options = await withParts(client, optionsOf(values, currency, isMeasured), values.parts);
     await client.confirm(summaryOf(values, options, currency));
-    // N-273: the workflow encrypts a protected file before the first byte of it leaves the browser.
+    // The workflow encrypts a protected file before the first byte of it leaves the browser.
     const publishing = publishDesign(client, {
       ...options,
       file: files.file,

@@ -1,4 +1,4 @@
-/** N-268: an application as a link. It is in the fragment, which a browser does not send to the node. */
+/** An application as a link. It is in the fragment, which a browser does not send to the node. */
 import { InputError, type KeyRequestOf, parseKeyRequest, type Role, TRADING_ROLES } from "@touchmark/client";
 import type { Application } from "../account/database.ts";
 

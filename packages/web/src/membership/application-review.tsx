@@ -1,4 +1,4 @@
-/** N-268: a registrar checks an application and approves it. */
+/** A registrar checks an application and approves it. */
 import {
   approveRegistration,
   bytesToHex,

@@ -29,7 +29,7 @@ export function useBackupFields() {
         "the file is damaged, or is not a key file",
         "Choose another copy of your backup.",
       );
-    // N-263: decrypting first stops a damaged file from replacing a good key.
+    // Decrypting first stops a damaged file from replacing a good key.
     const secret = await unlockKey(file, passphrase.text);
     const encrypted = isKeyFileEncrypted(file)
       ? file

@@ -1,4 +1,4 @@
-/** N-504: a channel's node shows nothing before sign-in, so the key is unlocked before the session is chosen. */
+/** A channel's node shows nothing before sign-in, so the key is unlocked before the session is chosen. */
 import { type AsyncSigner, InputError, idToText, type KeyFile, signerOf } from "@touchmark/client";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";

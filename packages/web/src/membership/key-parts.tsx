@@ -12,7 +12,7 @@ const PASSPHRASE_LENGTH_MIN = 12;
 /** 128 bits, which is too many to search for another key that starts the same way. */
 const FINGERPRINT_DIGITS = 32;
 
-/** N-263: browsers offer WebCrypto only to pages that the network cannot alter. */
+/** Browsers offer WebCrypto only to pages that the network cannot alter. */
 export function SecureContext({ children }: { readonly children: ComponentChildren }) {
   if (isSecureContext) return <>{children}</>;
   return (

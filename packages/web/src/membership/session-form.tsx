@@ -1,4 +1,4 @@
-/** N-262: the user chooses how long a session lasts and how much it may spend. */
+/** The user chooses how long a session lasts and how much it may spend. */
 import {
   type AsyncSigner,
   currencies,

@@ -1,5 +1,5 @@
 /**
- * N-502: a page of a channel has its path and query in the URL's fragment, as in `/#CHAIN_ID/orders?status=PLACED`.
+ * A page of a channel has its path and query in the URL's fragment, as in `/#CHAIN_ID/orders?status=PLACED`.
  * A browser never sends the fragment, so a reload, a bookmark or a new tab tells the main-chain node nothing.
  */
 import { type Chain, currentChain, savedChannels, selectChain, servedChain } from "./chains.ts";
@@ -31,7 +31,7 @@ export function replaceAddress(path: string): void {
   history.replaceState(null, "", addressOn(currentChain(), path));
 }
 
-/** N-501: selects the chain that the URL names, and reloads the app whenever the URL names another one. */
+/** Selects the chain that the URL names, and reloads the app whenever the URL names another one. */
 export function selectChainOfAddress(): void {
   const named = parseFragment()?.chainId;
   const served = servedChain();

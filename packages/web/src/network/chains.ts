@@ -88,7 +88,7 @@ export function mainChain(): Chain | undefined {
   return network().channel === undefined ? servedChain() : undefined;
 }
 
-/** N-501: call it once, before anything reads `currentChain`. Another chain needs a new page load. */
+/** Call it once, before anything reads `currentChain`. Another chain needs a new page load. */
 export function selectChain(chain: Chain): void {
   selected = chain;
 }

@@ -6,7 +6,7 @@ export function isDevnet(): boolean {
   return network().devnetService !== undefined;
 }
 
-/** N-249: calls the service of the `touchmark devnet` command. `T` is not checked, because a devnet is trusted. */
+/** Calls the service of the `touchmark devnet` command. `T` is not checked, because a devnet is trusted. */
 export async function callDevnet<T>(
   method: "GET" | "POST",
   path: string,
@@ -21,7 +21,7 @@ export async function callDevnet<T>(
   return json;
 }
 
-/** N-507: calls a route for chips or machine keys, which each chain of the devnet has separately. */
+/** Calls a route for chips or machine keys, which each chain of the devnet has separately. */
 export function callEquipment<T>(
   method: "GET" | "POST",
   path: string,

@@ -9,7 +9,7 @@ import {
 
 let loaded: WebConfig | undefined;
 
-/** N-247: reads the configuration of the node that served the page. Call it before rendering. */
+/** Reads the configuration of the node that served the page. Call it before rendering. */
 export async function loadNetwork(): Promise<void> {
   const response = await fetch(WEB_CONFIG_PATH).catch(() => undefined);
   const config = response?.ok === true ? fromJson(webConfig, await response.json()) : undefined;

@@ -1,5 +1,5 @@
 /**
- * N-252: hands the outcome of a chip challenge from the app to the passport. It travels in this tab's session
+ * Hands the outcome of a chip challenge from the app to the passport. It travels in this tab's session
  * storage and not in the URL, so a link or QR code cannot claim that a chip answered.
  */
 import {

@@ -1,4 +1,4 @@
-/** N-250: this code decodes a transaction, so it loads only for a tap. */
+/** This code decodes a transaction, so it loads only for a tap. */
 import {
   ApiError,
   type ChipChallenge,

@@ -1,4 +1,4 @@
-/** N-486: the passport of a record that a private channel has disclosed. */
+/** The passport of a record that a private channel has disclosed. */
 import {
   ApiError,
   ClientError,

@@ -21,7 +21,7 @@ function labelFor({ site, product }: DocumentsProps): string | undefined {
   return url && labelSvg(labelOf(product, url));
 }
 
-/** N-256: as an image, the label's markup never becomes part of the page. */
+/** As an image, the label's markup never becomes part of the page. */
 function Label({ svg }: { readonly svg: string }) {
   const src = `data:image/svg+xml,${encodeURIComponent(svg)}`;
   return <img class="unit-label" src={src} alt="Label with the QR code of this passport" />;

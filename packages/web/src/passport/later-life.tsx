@@ -1,4 +1,4 @@
-/** N-320: the unit's condition, warranties and recycled content. */
+/** The unit's condition, warranties and recycled content. */
 import {
   type LaterLifeWarranty,
   type PassportParty,

@@ -15,7 +15,7 @@ interface ModelProps {
   readonly source: PassportSource;
 }
 
-/** N-250: for an open design. The viewer and the file are downloaded only on request. */
+/** For an open design. The viewer and the file are downloaded only on request. */
 export function ModelButton(props: ModelProps) {
   const [isOpen, setOpen] = useState(false);
   const { design } = props.product;

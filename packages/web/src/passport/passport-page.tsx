@@ -18,7 +18,7 @@ import { Trust } from "./trust.tsx";
 import { Usage, UsageWarning } from "./usage.tsx";
 import { type OpenedPassport, type PassportRequest, usePassport } from "./use-passport.ts";
 
-/** N-251: the result, followed by the product only if all of it is proven. */
+/** The result, followed by the product only if all of it is proven. */
 export function PassportPage({ site, request }: { readonly site: Site; readonly request: PassportRequest }) {
   const state = usePassport(site.trusted, request);
   const passport = state.status === "done" ? state.passport : undefined;

@@ -18,7 +18,7 @@ interface RouterProps {
   readonly onOpen: (id: string) => void;
 }
 
-/** N-250: the code for disclosures loads only when there is one. Resolves to undefined for any other passport. */
+/** The code for disclosures loads only when there is one. Resolves to undefined for any other passport. */
 async function loadDisclosure({ id, file }: RouterProps) {
   const proof = file && { json: await readProofFile(file) };
   if (parseDisclosureId(id) === undefined && !isDisclosureProof(proof?.json)) return undefined;

@@ -178,7 +178,7 @@ function Verdict({ authenticity, failure, isFromFile }: ResultProps) {
   );
 }
 
-/** N-252: says whether a chip answered, or only a code was read. */
+/** Says whether a chip answered, or only a code was read. */
 function Presence({ authenticity, checkHref, isFromFile }: ResultProps) {
   if (authenticity.isPresent)
     return (

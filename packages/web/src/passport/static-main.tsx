@@ -1,4 +1,4 @@
-/** N-254: the static passport. `touchmark unit passport-page` puts this script and its configuration in one file. */
+/** The static passport. `touchmark unit passport-page` puts this script and its configuration in one file. */
 import {
   fromJson,
   idToText,

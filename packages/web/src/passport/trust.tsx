@@ -4,7 +4,7 @@ import { Time } from "../ui/time.tsx";
 import type { Site } from "./site.ts";
 import type { OpenedPassport } from "./use-passport.ts";
 
-/** N-254: says what the reader still has to trust. */
+/** Says what the reader still has to trust. */
 export function Trust({ site, passport }: { readonly site: Site; readonly passport: OpenedPassport }) {
   const { authenticity, api, product } = passport;
   const { height, time } = authenticity;

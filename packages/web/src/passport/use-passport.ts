@@ -56,7 +56,7 @@ function isTarget(expected: PassportTarget, subject: AuthenticitySubject, { prod
   return subjects.map(subjectToText).includes(subjectToText(expected));
 }
 
-/** N-600: the ledger proves which unit a Digital Link names, so a node cannot show another unit's passport. */
+/** The ledger proves which unit a Digital Link names, so a node cannot show another unit's passport. */
 async function subjectOf(source: PassportSource, target: PassportTarget): Promise<AuthenticitySubject> {
   if (!("gtin" in target)) return target;
   const unit = await findPassportUnit(source, target);

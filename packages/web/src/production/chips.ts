@@ -1,4 +1,4 @@
-/** N-281: the software chips that the page can use. Two copies of a chip look like a clone, so a chip moves between holders. */
+/** The software chips that the page can use. Two copies of a chip look like a clone, so a chip moves between holders. */
 import {
   admitChipRecord,
   bytesToHex,

@@ -1,4 +1,4 @@
-/** N-280: the devnet's chips. They stay in the devnet's files, and the devnet service passes on each challenge. */
+/** The devnet's chips. They stay in the devnet's files, and the devnet service passes on each challenge. */
 import { bytesToHex, type ChipResponse, hexToBytes, type SealChip } from "@touchmark/client";
 import { callEquipment } from "../network/devnet.ts";
 

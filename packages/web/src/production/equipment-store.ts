@@ -1,4 +1,4 @@
-/** N-281, N-282: the machine keys and software chips that this browser holds. */
+/** The machine keys and software chips that this browser holds. */
 import type { ChipRecord, WebCryptoKey } from "@touchmark/client";
 import { type DBSchema, type IDBPDatabase, openDB } from "idb";
 import { currentChain } from "../network/chains.ts";

@@ -1,4 +1,4 @@
-/** N-282: the keys with which machines report their own work. */
+/** The keys with which machines report their own work. */
 import {
   type AsyncSigner,
   bytesToHex,

@@ -1,4 +1,4 @@
-/** N-271: a design's images, shown only if they match the digests on the ledger. */
+/** A design's images, shown only if they match the digests on the ledger. */
 import {
   type Attachment,
   type Id,

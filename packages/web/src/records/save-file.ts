@@ -1,7 +1,7 @@
 import { fetchFile, type Id, type WorkflowClient } from "@touchmark/client";
 import { download } from "../ui/download.ts";
 
-/** N-272: downloads a file and decrypts it if necessary. Nothing is saved until all of it has been verified. */
+/** Downloads a file and decrypts it if necessary. Nothing is saved until all of it has been verified. */
 export async function saveFile(client: WorkflowClient, file: Id<"file">, name: string): Promise<void> {
   // A browser can move blobs to disk, so a large file need not fit in memory.
   const parts: Blob[] = [];

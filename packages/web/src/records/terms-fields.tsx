@@ -1,4 +1,4 @@
-/** N-220: the form fields for the terms of an order, an offer or an RFQ. */
+/** The form fields for the terms of an order, an offer or an RFQ. */
 import {
   type CurrencyFormat,
   durationToText,

@@ -1,4 +1,4 @@
-/** N-260: shows the task that `useAction` runs. */
+/** Shows the task that `useAction` runs. */
 import { type Op, type Progress, type Summary, TransactionError } from "@touchmark/client";
 import { KeyRound } from "lucide-preact";
 import type { ComponentChildren } from "preact";

@@ -16,7 +16,7 @@ function ChainLabel({ chain }: { readonly chain: Chain }) {
   );
 }
 
-/** N-501: names the current chain. A browser that knows only the main chain has nothing to choose from. */
+/** Names the current chain. A browser that knows only the main chain has nothing to choose from. */
 export function ChainSwitcher() {
   const id = useId();
   const menu = useRef<HTMLDivElement>(null);

@@ -1,4 +1,4 @@
-/** N-502: routes a channel's pages by the URL's fragment. The pages use plain paths, as on the main chain. */
+/** Routes a channel's pages by the URL's fragment. The pages use plain paths, as on the main chain. */
 import { type ComponentChildren, options } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { LocationProvider } from "preact-iso";

@@ -72,7 +72,7 @@ function NotFoundPage() {
 
 export function Pages() {
   const me = useMe();
-  // N-504: a channel has no public pages.
+  // A channel has no public pages.
   if (isInChannel() && me === undefined) return <LoadedPage load={loadSignInPage} />;
   return (
     <Router>

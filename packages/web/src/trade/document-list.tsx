@@ -1,4 +1,4 @@
-/** N-276: the documents of an order or an RFQ. A short text is shown as text, and any other file is saved. */
+/** The documents of an order or an RFQ. A short text is shown as text, and any other file is saved. */
 import {
   extensionOf,
   fetchFile,

@@ -38,7 +38,7 @@ const PAGES: Readonly<Partial<Record<InboxAction, string>>> = {
   "proposal.memberVote": "/governance/ID",
 };
 
-/** N-277: the page on which an item can be resolved. Undefined if only the CLI can resolve it. */
+/** The page on which an item can be resolved. Undefined if only the CLI can resolve it. */
 export async function inboxLink(
   client: WorkflowClient,
   { action, record }: InboxItem,

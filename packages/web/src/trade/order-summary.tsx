@@ -1,4 +1,4 @@
-/** N-275: the price breakdown beside the order form, which follows the user's input. */
+/** The price breakdown beside the order form, which follows the user's input. */
 import {
   balances,
   describeTerms,

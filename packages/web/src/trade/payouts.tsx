@@ -1,4 +1,4 @@
-/** N-221: who receives what from an order. */
+/** Who receives what from an order. */
 import type { OrderPayout } from "@touchmark/client";
 import type { ComponentChildren } from "preact";
 import { ParticipantName } from "../records/links.tsx";

@@ -1,4 +1,4 @@
-/** N-223: a message with files, which only the buyer, the maker and the arbiters can read. */
+/** A message with files, which only the buyer, the maker and the arbiters can read. */
 import { type Id, PARTY_DOCUMENTS_MAX, type Statement } from "@touchmark/client";
 import { TextArea } from "../ui/fields.tsx";
 import type { Bind } from "../ui/use-form.ts";

@@ -1,5 +1,5 @@
 /**
- * N-624: turns table cells into CSV values. A cell may read names and currencies from the node, so it is rendered
+ * Turns table cells into CSV values. A cell may read names and currencies from the node, so it is rendered
  * outside the page and read when its loads have ended. An element can replace its text with `data-csv`.
  */
 import { shortIdText } from "@touchmark/client";

@@ -1,4 +1,4 @@
-/** N-624: the "Download CSV" action of every table and list. */
+/** The "Download CSV" action of every table and list. */
 import { csvLines, eachPage, type PageReader } from "@touchmark/client";
 import { Download } from "lucide-preact";
 import { Button } from "./button.tsx";

@@ -66,7 +66,7 @@ export function SignInNotice({ to }: { readonly to: string }) {
   );
 }
 
-/** N-295: a node in members mode denies many reads, which is a result and not an error. */
+/** A node in members mode denies many reads, which is a result and not an error. */
 export function LoadFailure(props: ErrorProps) {
   const signIn = (
     <ButtonLink variant="primary" href={signInLink()}>

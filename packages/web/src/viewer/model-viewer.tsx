@@ -28,7 +28,7 @@ const CONTROLS = [
   { label: "Zoom out", icon: ZoomOut, apply: (it: ModelScene) => it.zoom(1 / ZOOM_FACTOR) },
 ];
 
-/** N-270: an interactive view of an STL or 3MF file. It fills the width of its parent, at a ratio of 4:3. */
+/** An interactive view of an STL or 3MF file. It fills the width of its parent, at a ratio of 4:3. */
 export function ModelViewer({ name, source, label }: ModelViewerProps) {
   const load = useLoad(async () => {
     const [mesh, { showModel: show }] = await Promise.all([readMesh(name, source), import("./scene.ts")]);

@@ -1,4 +1,4 @@
-/** N-99: fills a devnet's catalogue with designs and makers' offers, once in its life. */
+/** Fills a devnet's catalogue with designs and makers' offers, once in its life. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import {

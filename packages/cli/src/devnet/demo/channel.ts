@@ -1,4 +1,4 @@
-/** N-511: a manufacturer and two suppliers trade in a private channel, and disclose one finished unit. */
+/** A manufacturer and two suppliers trade in a private channel, and disclose one finished unit. */
 import { randomBytes } from "node:crypto";
 import {
   Amount,

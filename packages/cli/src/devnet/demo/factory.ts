@@ -1,4 +1,4 @@
-/** N-368: three unattended makers compete for an assembly. The winner buys its parts from the other two. */
+/** Three unattended makers compete for an assembly. The winner buys its parts from the other two. */
 import {
   Agent,
   type AgentEvent,

@@ -21,7 +21,7 @@ const PRICE = 16_197;
 const STARTING_BALANCE = Amount.of(30_000);
 
 /**
- * N-99: the manufacturing demo. It follows an order from design to delivery, then checks the payouts and
+ * The manufacturing demo. It follows an order from design to delivery, then checks the payouts and
  * verifies one unit's digital thread. Returns that unit.
  */
 export async function runManufacturingDemo(demo: Demo): Promise<Id<"unit">> {

@@ -1,5 +1,5 @@
 /**
- * N-96: the payments demo. It sends concurrent payments through all nodes, then checks that every node has the
+ * The payments demo. It sends concurrent payments through all nodes, then checks that every node has the
  * same order, state root and balances.
  */
 import { setTimeout as sleep } from "node:timers/promises";
@@ -144,7 +144,7 @@ async function compareNodes(demo: Demo, height: Height): Promise<void> {
   out.note(`  ${roots.join()}`);
 }
 
-/** N-77: the stages that a transaction passes through in a node, each with a description for the table. */
+/** The stages that a transaction passes through in a node, each with a description for the table. */
 const STAGES = {
   arrive: "timestamp it",
   verify: "verify its signature",

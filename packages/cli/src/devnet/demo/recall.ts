@@ -1,4 +1,4 @@
-/** N-318: the recall demo. A supplier recalls one lot after splits and merges, and remedies the units. */
+/** The recall demo. A supplier recalls one lot after splits and merges, and remedies the units. */
 import {
   Amount,
   acceptLot,

@@ -1,4 +1,4 @@
-/** N-555: one connection to a broker. A message is acknowledged only after it is on disk. */
+/** One connection to a broker. A message is acknowledged only after it is on disk. */
 import { InputError, Nanos } from "@touchmark/client";
 import { connect, type IConnackPacket, type IPublishPacket, type MqttClient } from "mqtt";
 import { errorText } from "../../common/error-text.ts";

@@ -1,4 +1,4 @@
-/** N-556: turns the payload of a message into observations. */
+/** Turns the payload of a message into observations. */
 import type { Nanos } from "@touchmark/client";
 import type { Item, Observation } from "../../common/input.ts";
 import { parseTimestamp, timeFromMs } from "../../common/time.ts";

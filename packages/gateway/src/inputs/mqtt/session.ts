@@ -1,4 +1,4 @@
-/** N-555: what the gateway knows about its session on the broker. It is the input's position. */
+/** What the gateway knows about its session on the broker. It is the input's position. */
 import { createHash } from "node:crypto";
 import { integer, list, text, tuple, type ValueOf } from "@touchmark/client";
 import { fromStored, toStored } from "../../buffer/stored-json.ts";

@@ -1,4 +1,4 @@
-/** N-565: follows an MTConnect agent by its sequence numbers, and reports the observations that it cannot get. */
+/** Follows an MTConnect agent by its sequence numbers, and reports the observations that it cannot get. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { InputContext, Item } from "../../common/input.ts";
 import { now } from "../../common/time.ts";

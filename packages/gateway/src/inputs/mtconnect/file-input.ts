@@ -44,7 +44,7 @@ function readingsOf(
     .flatMap((line, at) => parser.parse(line, `${path}:${firstLine + at}`));
 }
 
-/** N-564: each batch is committed with the place after its last line, so no line is skipped or read twice. */
+/** Each batch is committed with the place after its last line, so no line is skipped or read twice. */
 export async function readLog(options: FileOptions, context: InputContext): Promise<void> {
   const { path, device, deviceName, followMs } = options;
   const { signal } = context;

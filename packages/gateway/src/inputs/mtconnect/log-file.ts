@@ -1,4 +1,4 @@
-/** N-564: reads the lines of a log file that may grow, or be rotated by renaming or by copying and truncating. */
+/** Reads the lines of a log file that may grow, or be rotated by renaming or by copying and truncating. */
 import { createHash } from "node:crypto";
 import { open, readdir, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";

@@ -1,4 +1,4 @@
-/** N-566: turns MTConnect readings into the gateway's items. Its state is saved with the input's position. */
+/** Turns MTConnect readings into the gateway's items. Its state is saved with the input's position. */
 import type { Item, StepDefaults } from "../../common/input.ts";
 import type { ConditionReading, Reading, ValueReading } from "./reading.ts";
 

@@ -1,4 +1,4 @@
-/** N-563: parses the lines that an MTConnect adapter sends (SHDR), such as `TIME|execution|ACTIVE|line|412`. */
+/** Parses the lines that an MTConnect adapter sends (SHDR), such as `TIME|execution|ACTIVE|line|412`. */
 import type { Nanos } from "@touchmark/client";
 import { parseTimestamp } from "../../common/time.ts";
 import type { DataItem, Device } from "./devices.ts";

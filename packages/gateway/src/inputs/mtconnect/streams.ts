@@ -1,4 +1,4 @@
-/** N-565: reads an MTConnectStreams document. It needs no schema, and accepts elements that it does not know. */
+/** Reads an MTConnectStreams document. It needs no schema, and accepts elements that it does not know. */
 import { childAt, descendants, malformedInput, type XmlElement } from "@touchmark/standards";
 import { parseTimestamp } from "../../common/time.ts";
 import type { Device } from "./devices.ts";

@@ -1,5 +1,5 @@
 /**
- * N-576: the operator confirms that the bed is clear by printing a file that only shows a message. This needs no
+ * The operator confirms that the bed is clear by printing a file that only shows a message. This needs no
  * other tool than OctoPrint, and uses its accounts. Deleting the file or losing OctoPrint's data confirms nothing.
  */
 import type { Printer } from "./api.ts";

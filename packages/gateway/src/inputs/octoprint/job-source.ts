@@ -1,4 +1,4 @@
-/** N-574: the machine's jobs and their G-code, from the ledger. */
+/** The machine's jobs and their G-code, from the ledger. */
 import {
   attachments,
   bytesToHex,
@@ -83,7 +83,7 @@ async function fetchGcode(
 
 /** `machineKeys` open files that are restricted to certified machines. */
 export function ledgerJobSource(ledger: Ledger, machineKeys: readonly EncryptionKeyPair[]): JobSource {
-  // N-577: without a spool and a store on disk, a crash leaves neither the file nor its key behind.
+  // Without a spool and a store on disk, a crash leaves neither the file nor its key behind.
   const inMemory = new WorkflowClient({ ...ledger.client.options, store: memoryStore(), spool: undefined });
   return {
     jobs: () => ledger.jobs(),

@@ -88,7 +88,7 @@ export class PrintController {
     this.lastNotice = message;
   }
 
-  /** N-577: this runs after every print and after every restart. */
+  /** This runs after every print and after every restart. */
   private async deleteJobFiles(): Promise<void> {
     for (const { name } of await this.printer.files())
       if (name.startsWith(FILE_PREFIX)) await this.printer.delete(name);
@@ -102,7 +102,7 @@ export class PrintController {
       : { job, prints: 0, failures: 0 };
   }
 
-  /** N-575: a running job that this gateway did not start is never printed, because its count is unknown. */
+  /** A running job that this gateway did not start is never printed, because its count is unknown. */
   private async nextJob(): Promise<MachineJob | undefined> {
     const jobs = (await this.source.jobs()).filter((it) => it.dueBy > now());
     const isDue = (it: MachineJob) => (this.postponed.get(idToText("job", it.id))?.until ?? 0) <= Date.now();
@@ -136,7 +136,7 @@ export class PrintController {
     );
   }
 
-  /** N-574: a file with a wrong digest is reported once, and is never fetched again. */
+  /** A file with a wrong digest is reported once, and is never fetched again. */
   private async fetch(file: GcodeFile): Promise<Blob> {
     try {
       return await this.source.fetch(file);
@@ -174,7 +174,7 @@ export class PrintController {
     this.notice(`started ${title}`);
   }
 
-  /** N-575: the print is on disk before OctoPrint is asked to start it, and that request is never repeated. */
+  /** The print is on disk before OctoPrint is asked to start it, and that request is never repeated. */
   private async startPrint(print: Pick<Print, "job" | "file" | "digest">): Promise<void> {
     await this.printer.delete(CONFIRMATION_FILE);
     await this.printer.select(print.file, { print: false });

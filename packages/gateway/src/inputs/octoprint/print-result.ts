@@ -1,4 +1,4 @@
-/** N-575: works out from OctoPrint's state what became of a print. */
+/** Works out from OctoPrint's state what became of a print. */
 import type { Printer } from "./api.ts";
 import type { Print } from "./state.ts";
 

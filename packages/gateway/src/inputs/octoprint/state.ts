@@ -1,4 +1,4 @@
-/** N-575: what the input remembers across a restart. It is committed together with the events that it causes. */
+/** What the input remembers across a restart. It is committed together with the events that it causes. */
 import {
   boolean,
   digestSchema,

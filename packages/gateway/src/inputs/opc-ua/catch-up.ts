@@ -1,4 +1,4 @@
-/** N-572: fills the time between a variable's last stored value and a live value from the server's history. */
+/** Fills the time between a variable's last stored value and a live value from the server's history. */
 import type { Nanos } from "@touchmark/client";
 import { isAt, type Mark, markOf } from "./position.ts";
 import type { Sample } from "./sample.ts";

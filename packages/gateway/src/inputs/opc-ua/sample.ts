@@ -50,7 +50,7 @@ export function isGood({ value }: { readonly value: number }): boolean {
   return value >>> SEVERITY_SHIFT === 0;
 }
 
-/** N-571: a sample has the source timestamp, or the server's timestamp if there is none. */
+/** A sample has the source timestamp, or the server's timestamp if there is none. */
 export function sampleOf(data: DataValue): Sample {
   return { time: timeOf(data), value: isGood(data.statusCode) ? convert(data.value) : UNAVAILABLE };
 }

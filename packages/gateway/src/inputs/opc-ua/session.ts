@@ -39,7 +39,7 @@ function createClient({ security }: Settings, { certificate, privateKey }: Ident
       getCertificateChain: () => [certificate.raw],
       getPrivateKey: () => key,
     },
-    // N-570: with this option, the library never adopts a certificate that the server presents.
+    // With this option, the library never adopts a certificate that the server presents.
     ...(security && {
       securityMode: MODES[security.mode],
       securityPolicy: SecurityPolicy[security.policy],

@@ -37,7 +37,7 @@ function parseFile<T>(section: ConfigSection, key: string, parse: (bytes: Buffer
   }
 }
 
-/** N-570: a connection is signed and encrypted for a pinned certificate, unless the configuration says otherwise. */
+/** A connection is signed and encrypted for a pinned certificate, unless the configuration says otherwise. */
 function readSecurity(section: ConfigSection): Security | undefined {
   const mode = section.choice("security", SECURITY_MODES) ?? "sign-and-encrypt";
   if (mode === "none") return undefined;

@@ -1,4 +1,4 @@
-/** N-571: a subscription to the configured variables. */
+/** A subscription to the configured variables. */
 import { InputError } from "@touchmark/client";
 import {
   AttributeIds,

@@ -20,26 +20,23 @@ test.each([
   [`${"[".repeat(20_000)}${"]".repeat(20_000)}`, "nested deeper"],
   [JSON.stringify(new Array(1_001).fill(0)), "1001 values"],
   [`"${"x".repeat(70_000)}"`, "70002 bytes"],
-])(
-  "N-556 an invalid payload is rejected as a whole, with its topic and its bytes (%#)",
-  (payload, reason) => {
-    expect(parse(payload)).toEqual([
-      {
-        kind: "malformed",
-        reason: expect.stringMatching(`^mill/load: .*${reason}`),
-        data: Buffer.from(payload),
-      },
-    ]);
-  },
-);
+])("an invalid payload is rejected as a whole, with its topic and its bytes (%#)", (payload, reason) => {
+  expect(parse(payload)).toEqual([
+    {
+      kind: "malformed",
+      reason: expect.stringMatching(`^mill/load: .*${reason}`),
+      data: Buffer.from(payload),
+    },
+  ]);
+});
 
-test("N-556 a single value is named after its topic, and has the time of arrival", () => {
+test("a single value is named after its topic, and has the time of arrival", () => {
   expect(parse("0.7")).toEqual([observed(5, "load", 0.7)]);
   expect(parse(" ON\n", { format: "text", name: "state" })).toEqual([observed(5, "state", "ON")]);
   expect(parse("")).toEqual([]);
 });
 
-test("N-556 the fields of an object are observations at its timestamp", () => {
+test("the fields of an object are observations at its timestamp", () => {
   const time = 1_801_396_800;
   for (const ts of [time, time * 1_000, "2027-01-31T13:00:00+01:00"])
     expect(

@@ -13,7 +13,7 @@ async function connect(bufferSize = 100) {
   return { agent, recorder, read };
 }
 
-test("N-565 the first run starts at the current values, and a restart continues in sequence order", async () => {
+test("the first run starts at the current values, and a restart continues in sequence order", async () => {
   const { agent, read } = await connect();
   agent.add("state", "ACTIVE", "READY");
   expect(await read()).toEqual(["run=READY", "execution=READY"]);
@@ -29,7 +29,7 @@ test("N-565 the first run starts at the current values, and a restart continues 
 });
 
 test.each([false, true])(
-  "N-565 a full buffer is read in pages without a gap (strict agent: %s)",
+  "a full buffer is read in pages without a gap (strict agent: %s)",
   async (isStrict) => {
     const { agent, read } = await connect(4);
     agent.isStrict = isStrict;
@@ -39,7 +39,7 @@ test.each([false, true])(
   },
 );
 
-test("N-565 an overrun is reported as a gap, and an alarm that was raised during it is recovered", async () => {
+test("an overrun is reported as a gap, and an alarm that was raised during it is recovered", async () => {
   const { agent, read } = await connect(3);
   await read();
   agent.add("system", "Fault 7");
@@ -55,7 +55,7 @@ test.each([
   ["is behind the old sequence number", [], false, "restarted (instance 1 is now 2)"],
   ["keeps its instance id", [], true, "sequence went back from 3 to 1"],
 ])(
-  "N-565 a restarted agent that %s is a gap, and is read from its start",
+  "a restarted agent that %s is a gap, and is read from its start",
   async (_, loads, keepsInstanceId, reason) => {
     const { agent, read } = await connect();
     agent.add("load", "1", "2");
@@ -78,20 +78,17 @@ test.each([
     (xml: string) => xml.replace(' sequence="3"', ""),
     /line 4: <Load> has no valid sequence/,
   ],
-])(
-  "N-565 a response that %s is an error, and the next attempt loses nothing",
-  async (_, corrupt, message) => {
-    const { agent, recorder, read } = await connect();
-    await read();
-    agent.add("load", "1", "2");
-    agent.corrupt = corrupt;
-    await expect(recorder.run()).rejects.toThrow(message);
-    agent.corrupt = (xml) => xml;
-    expect(await read()).toEqual(["load=1", "load=2"]);
-  },
-);
+])("a response that %s is an error, and the next attempt loses nothing", async (_, corrupt, message) => {
+  const { agent, recorder, read } = await connect();
+  await read();
+  agent.add("load", "1", "2");
+  agent.corrupt = corrupt;
+  await expect(recorder.run()).rejects.toThrow(message);
+  agent.corrupt = (xml) => xml;
+  expect(await read()).toEqual(["load=1", "load=2"]);
+});
 
-test("N-565 an observation that the agent sends again is dropped, and one with a bad timestamp is set aside", async () => {
+test("an observation that the agent sends again is dropped, and one with a bad timestamp is set aside", async () => {
   const { agent, read } = await connect();
   await read();
   agent.add("load", "1", "2");

@@ -38,11 +38,11 @@ test.each([
     ["* PONG 10", `${T}|@ASSET@|1|Tool|--multiline--A`, "<a/>", "--multiline--A", `${T}|a|1`],
     ["a=1"],
   ],
-])("N-563 a log with %s is read", async (_, lines, expected) => {
+])("a log with %s is read", async (_, lines, expected) => {
   expect((await replay(lines)).texts).toEqual(expected);
 });
 
-test("N-563 a Devices file identifies keys by id, name and source, and gives their form", async () => {
+test("a Devices file identifies keys by id, name and source, and gives their form", async () => {
   const lines = [
     `${T}|e1|ACTIVE|Sload|4|note|12|Door open|amps|2|100|1 2|Mill:load|5|Lathe:load|6`,
     `${T}|c1|BROKEN||||`,
@@ -61,21 +61,18 @@ test.each([
   [`${T}|speed`, '2: the key "speed" has no value'],
   [`${T}||1`, "2: field 2 should be a key, but is empty"],
   [T, "2: the timestamp is not followed by a key and a value"],
-])(
-  "N-563 the malformed line %s is kept with its place, and the other lines are read",
-  async (line, reason) => {
-    const { texts, recorder } = await replay([`${T}|a|1`, line, `${T}|a|2`]);
-    expect(texts).toEqual(["a=1", `malformed: mill.txt:${reason}`, "a=2"]);
-    expect(recorder.items[1]).toMatchObject({ data: line });
-  },
-);
+])("the malformed line %s is kept with its place, and the other lines are read", async (line, reason) => {
+  const { texts, recorder } = await replay([`${T}|a|1`, line, `${T}|a|2`]);
+  expect(texts).toEqual(["a=1", `malformed: mill.txt:${reason}`, "a=2"]);
+  expect(recorder.items[1]).toMatchObject({ data: line });
+});
 
-test("N-563 an asset without its end does not hide the rest of the log", async () => {
+test("an asset without its end does not hide the rest of the log", async () => {
   const { texts } = await replay([`${T}|@ASSET@|1|Tool|--multiline--A`, "<a", `${T}|a|1`]);
   expect(texts).toEqual([expect.stringContaining("mill.txt:3: the asset before this line"), "a=1"]);
 });
 
-test("N-563 a line that is too long is kept in pieces, and later line numbers stay right", async () => {
+test("a line that is too long is kept in pieces, and later line numbers stay right", async () => {
   const long = "x".repeat(LINE_BYTES_MAX + 5);
   const { texts, recorder } = await replay([`${T}|a|1`, long, `${T}|a|2|b`]);
   const tooLong = `malformed: mill.txt:2: the line is longer than ${LINE_BYTES_MAX} bytes`;
@@ -84,7 +81,7 @@ test("N-563 a line that is too long is kept in pieces, and later line numbers st
   expect(pieces.join("")).toBe(`${long}\n`);
 });
 
-test("N-566 NORMAL clears the alarm that it names or all alarms of its item, and UNAVAILABLE clears none", async () => {
+test("NORMAL clears the alarm that it names or all alarms of its item, and UNAVAILABLE clears none", async () => {
   const states = ["FAULT|1", "WARNING|2", "FAULT|3", "NORMAL|2", "UNAVAILABLE|", "NORMAL|"];
   const { texts } = await replay([`${T}|oil|FAULT|1|||`, ...states.map((it) => `${T}|x|${it}|||`)]);
   expect(texts.filter((it) => !it.includes("="))).toEqual([
@@ -93,7 +90,7 @@ test("N-566 NORMAL clears the alarm that it names or all alarms of its item, and
   ]);
 });
 
-test("N-566 READY interrupts the step only if it follows a pause directly", async () => {
+test("READY interrupts the step only if it follows a pause directly", async () => {
   const states = ["ACTIVE", "FEED_HOLD", "ACTIVE", "READY", "ACTIVE", "FEED_HOLD", "READY"];
   const { texts } = await replay(states.map((it) => `${T}|execution|${it}`));
   expect(texts).toEqual(states.map((it) => `execution=${it}`).toSpliced(-1, 0, "interrupted"));
@@ -110,7 +107,7 @@ function follow() {
   return { file, write, readTo };
 }
 
-test("N-564 a followed log is read in whole lines, and a restart continues after the last one", async () => {
+test("a followed log is read in whole lines, and a restart continues after the last one", async () => {
   const { file, write, readTo } = follow();
   const reading = readTo(1);
   writeFileSync(file, `${T}|a|1\n${T}|a|2`);
@@ -129,7 +126,7 @@ test.each([
       writeFileSync(from, "");
     },
   ],
-])("N-564 a log that is rotated twice by %s is read without a gap", async (_, rotate) => {
+])("a log that is rotated twice by %s is read without a gap", async (_, rotate) => {
   const { file, write, readTo } = follow();
   write(0, `${file}.3`);
   write(1);
@@ -143,7 +140,7 @@ test.each([
   expect(await readTo(5)).toEqual(["a=2", "a=3", "a=4", "a=5"]);
 });
 
-test("N-564 a log that is replaced without a rotated copy is reported as a gap", async () => {
+test("a log that is replaced without a rotated copy is reported as a gap", async () => {
   const { file, write, readTo } = follow();
   write(1);
   await readTo(1);
@@ -151,7 +148,7 @@ test("N-564 a log that is replaced without a rotated copy is reported as a gap",
   expect(await readTo(3)).toEqual([expect.stringMatching(/^gap: .* after line 1$/), "a=2", "a=3"]);
 });
 
-test("N-564 replaying a log again reads nothing", async () => {
+test("replaying a log again reads nothing", async () => {
   const { recorder } = await replay([`${T}|a|1`]);
   expect(await recorder.run()).toEqual([]);
 });

@@ -26,7 +26,7 @@ if (hasMachineData())
       [`${NIST}/Mazak01-20170516-20170517.txt`, `${NIST}/Devices.xml`, "Mazak01"],
       [`${NIST}/GFAgie01-20161004-20161005.txt`, `${NIST}/Devices.xml`, "GFAgie01"],
       ["mtconnect-okuma/okuma.txt", "mtconnect-okuma/Devices.xml", "OKUMA"],
-    ])("N-563 every value of %s is read, with and without its Devices file", async (log, devices, device) => {
+    ])("every value of %s is read, with and without its Devices file", async (log, devices, device) => {
       const file = machineData(log);
       const plain = await new Recorder({ file }).run();
       const described = await new Recorder({ file, devices: machineData(devices), device }).run();
@@ -39,7 +39,7 @@ if (hasMachineData())
       expect(described).toContain("execution=ACTIVE");
     });
 
-    test("N-566 the Mazak's fault is raised and cleared", async () => {
+    test("the Mazak's fault is raised and cleared", async () => {
       const texts = await new Recorder({ file: machineData(`${NIST}/Mazak01-20170516-20170517.txt`) }).run();
       expect(texts.filter((it) => it.includes("motion_cond:"))).toEqual([
         "fault motion_cond:732 ACCELERATION DISTANCE EXCEED",
@@ -47,7 +47,7 @@ if (hasMachineData())
       ]);
     });
 
-    test("N-565 the recorded stream gives its 2,002 observations in sequence order, and only once", async () => {
+    test("the recorded stream gives its 2,002 observations in sequence order, and only once", async () => {
       const recorder = new Recorder({ file: machineData(`${NIST}/qdr_input086.xml`) });
       const texts = await recorder.run();
       expect(recorder.items.filter((it) => it.kind === "observation")).toHaveLength(2_002);

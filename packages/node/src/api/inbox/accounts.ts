@@ -1,4 +1,4 @@
-/** N-211: inbox rules for participants, delegations, holds and proposals. */
+/** Inbox rules for participants, delegations, holds and proposals. */
 import type { Id } from "@touchmark/core";
 import {
   ACTION_RULES,

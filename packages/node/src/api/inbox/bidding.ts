@@ -1,4 +1,4 @@
-/** N-211: inbox rules for RFQs and bids. */
+/** Inbox rules for RFQs and bids. */
 import { BIDS_MAX, type Bid, bids, type Rfq, rfqs } from "@touchmark/state";
 import { about, type InboxContext, isMe, type Task, task } from "./rule.ts";
 

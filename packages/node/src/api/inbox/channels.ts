@@ -1,4 +1,4 @@
-/** N-495: inbox rules for channels. */
+/** Inbox rules for channels. */
 import { encode, equalBytes, type Id } from "@touchmark/core";
 import {
   anchorExpiry,

@@ -1,4 +1,4 @@
-/** N-210: collects a participant's inbox. The index suggests records, and the rules read the current state. */
+/** Collects a participant's inbox. The index suggests records, and the rules read the current state. */
 
 import { INBOX_ITEMS_MAX, type Inbox, type InboxItem } from "@touchmark/client";
 import { equalBytes, type Id, type IdKind, idToText, Nanos } from "@touchmark/core";
@@ -59,7 +59,7 @@ import { recallTasks } from "./recalls.ts";
 import { rewardClaimTasks } from "./rewards.ts";
 import { type InboxContext, isMe, type Task } from "./rule.ts";
 
-/** N-214: the newest records that one query examines. */
+/** The newest records that one query examines. */
 const INBOX_CANDIDATES_MAX = 1_000;
 
 const OPEN_ORDER_STATUSES = ORDER_STATUSES.filter((it) => it !== "SETTLED" && it !== "CANCELLED");

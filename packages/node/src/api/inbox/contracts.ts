@@ -1,4 +1,4 @@
-/** N-211: inbox rules for service contracts. */
+/** Inbox rules for service contracts. */
 import { nextContractStep } from "@touchmark/client";
 import { type Contract, contractReadingOf, periodEnd, rightsOfUse } from "@touchmark/state";
 import { type InboxContext, isMe, type Task, task } from "./rule.ts";

@@ -1,4 +1,4 @@
-/** N-211: inbox rules for designs, contests and files. */
+/** Inbox rules for designs, contests and files. */
 import { bytesToKey, type Id } from "@touchmark/core";
 import {
   contests,
@@ -39,7 +39,7 @@ export function* requestTasks(ctx: InboxContext, request: FileRequest): Iterable
 }
 
 /**
- * N-213: a file needs k + f custodians among the current validators, so that k answer while f are faulty. Only
+ * A file needs k + f custodians among the current validators, so that k answer while f are faulty. Only
  * validators count, because nodes relay share requests only to them.
  */
 export function* fileTasks(ctx: InboxContext, file: FileRecord, id: Id<"file">): Iterable<Task> {

@@ -1,4 +1,4 @@
-/** N-341: inbox rules for invoices, receivables and advances. */
+/** Inbox rules for invoices, receivables and advances. */
 import { firstClaim } from "@touchmark/client";
 import {
   type Advance,

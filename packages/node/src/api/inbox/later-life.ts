@@ -1,4 +1,4 @@
-/** N-321: inbox rules for core deposits and warranty claims. */
+/** Inbox rules for core deposits and warranty claims. */
 import type { CoreDeposit, WarrantyClaim } from "@touchmark/state";
 import { type InboxContext, isMe, type Task, task } from "./rule.ts";
 

@@ -1,4 +1,4 @@
-/** N-211: inbox rules for the units that a participant owns, and for the parts inside them. */
+/** Inbox rules for the units that a participant owns, and for the parts inside them. */
 import { type ExaminedUnit, hasUnknownLife, limitsOfUnit } from "../search/maintenance.ts";
 import { type Task, task } from "./rule.ts";
 

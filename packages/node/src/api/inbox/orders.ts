@@ -1,4 +1,4 @@
-/** N-211: inbox rules for orders. */
+/** Inbox rules for orders. */
 import { equalBytes, type Id } from "@touchmark/core";
 import {
   currentArbiter,

@@ -1,4 +1,4 @@
-/** N-211: inbox rules for jobs, units, seals, lots, machines and programmes. */
+/** Inbox rules for jobs, units, seals, lots, machines and programmes. */
 import type { Id } from "@touchmark/core";
 import {
   type Audit,

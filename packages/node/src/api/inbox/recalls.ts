@@ -1,4 +1,4 @@
-/** N-211: inbox rules for the holders of recalled units, and for the issuers of recalls. */
+/** Inbox rules for the holders of recalled units, and for the issuers of recalls. */
 import type { Id } from "@touchmark/core";
 import { recalledParts, recalls, remedies, subjectsOfUnit, units } from "@touchmark/state";
 import { type Sql, textIn } from "../../indexer/database.ts";

@@ -1,4 +1,4 @@
-/** N-211: the inbox rule for reward claims. */
+/** The inbox rule for reward claims. */
 import type { RewardClaim } from "@touchmark/state";
 import { type InboxContext, isMe, type Task, task } from "./rule.ts";
 

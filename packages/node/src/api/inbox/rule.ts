@@ -1,4 +1,4 @@
-/** N-211: an inbox rule is a pure function from one record to the tasks that it gives a participant. */
+/** An inbox rule is a pure function from one record to the tasks that it gives a participant. */
 import type { InboxAction } from "@touchmark/client";
 import { equalBytes, type Id, type IdKind, idToText, type Nanos } from "@touchmark/core";
 import type { Bidder } from "@touchmark/state";

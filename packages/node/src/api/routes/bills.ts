@@ -1,4 +1,4 @@
-/** N-367: bills of materials, the assemblies that use a part, and the sub-orders of an order. */
+/** Bills of materials, the assemblies that use a part, and the sub-orders of an order. */
 import { assembliesResponse, billResponse, subOrdersResponse } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
 import { bills, designVersions, orders, subOrders } from "@touchmark/state";

@@ -1,4 +1,4 @@
-/** N-300: the routes that say when units need service. */
+/** The routes that say when units need service. */
 import { maintenanceResponse } from "@touchmark/client";
 import { publicUnits, units } from "@touchmark/state";
 import { idParameter } from "../parameters.ts";

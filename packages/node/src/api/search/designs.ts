@@ -1,4 +1,4 @@
-/** N-206: text search over the catalogue. Everything that it returns is public. */
+/** Text search over the catalogue. Everything that it returns is public. */
 import type { DesignSort, FoundDesign, Page } from "@touchmark/client";
 import { Amount, type Id } from "@touchmark/core";
 import { tagsIn } from "../../indexer/catalogue.ts";

@@ -17,7 +17,7 @@ interface Source {
   readonly link: { log(level: "warn", message: string, fields: { readonly error: string }): void };
 }
 
-/** N-204: returns the index once it includes the node's final height. Its failures become problems. */
+/** Returns the index once it includes the node's final height. Its failures become problems. */
 export async function currentIndex({ index, finality, link }: Source): Promise<Sql> {
   if (index === undefined) throw new Problem("INDEX_DISABLED");
   const readiness = await index.reach(finality.finalHeight, CATCH_UP_MS);

@@ -1,4 +1,4 @@
-/** N-209: follows a lot through splits and merges to the units that were made from it. */
+/** Follows a lot through splits and merges to the units that were made from it. */
 import { TRACE_LOTS_MAX } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import { type Sql, textIn } from "../../indexer/database.ts";

@@ -1,4 +1,4 @@
-/** N-300, N-301: which units need service, and when the others will. */
+/** Which units need service, and when the others will. */
 import {
   MAINTENANCE_ITEMS_MAX,
   type Maintenance,

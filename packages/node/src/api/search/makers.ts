@@ -1,5 +1,5 @@
 /**
- * N-208: finds makers. The index narrows and orders the candidates. Roles, certificates and reputation depend
+ * Finds makers. The index narrows and orders the candidates. Roles, certificates and reputation depend
  * on the time and on other records, so the current state decides them.
  */
 import { type FoundMachine, type FoundMaker, MAKER_MACHINES_MAX, type Page } from "@touchmark/client";

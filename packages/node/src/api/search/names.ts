@@ -1,4 +1,4 @@
-/** N-207: finds the records that a name or an id prefix refers to. */
+/** Finds the records that a name or an id prefix refers to. */
 import { NAMES_MAX, type NamesResponse } from "@touchmark/client";
 import type { Id } from "@touchmark/core";
 import type { StateView } from "@touchmark/state";

@@ -1,4 +1,4 @@
-/** N-312, N-313: the units that a recall has reached, its completion, and the diversion report. */
+/** The units that a recall has reached, its completion, and the diversion report. */
 import {
   type Diversion,
   LOCATION_SOURCES,

@@ -1,4 +1,4 @@
-/** N-311: finds the operations that would extend a recall. The index suggests them, and the state filters them. */
+/** Finds the operations that would extend a recall. The index suggests them, and the state filters them. */
 import { RECALL_STEPS_MAX, type RecallSteps } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import {

@@ -1,4 +1,4 @@
-/** N-207: finds records by kind, status and party. */
+/** Finds records by kind, status and party. */
 import type { Id, IdKind } from "@touchmark/core";
 import { marks, type Sql, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";

@@ -1,4 +1,4 @@
-/** N-208: matches makers to an RFQ with the checks that the ledger applies to a bid. */
+/** Matches makers to an RFQ with the checks that the ledger applies to a bid. */
 import type { MakerMatch, Page } from "@touchmark/client";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {

@@ -1,4 +1,4 @@
-/** N-290 to N-292: the queries behind a participant's holds, movements and earnings. */
+/** The queries behind a participant's holds, movements and earnings. */
 import {
   EARNING_SOURCES,
   EARNINGS_ROWS_MAX,

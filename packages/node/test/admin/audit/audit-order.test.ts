@@ -187,7 +187,7 @@ test("N-45 the audit fails with CHAIN_NOT_ARCHIVED when heights are not archived
   await expect(runAudit(path, genesis)).rejects.toMatchObject({ code: "CHAIN_NOT_ARCHIVED" });
 });
 
-test("N-45 N-13 a missing home exits with 3 and invalid arguments with 2", async () => {
+test("N-45 a missing home exits with 3 and invalid arguments with 2", async () => {
   expect(await run("audit", "order", "--home", join(temporaryDirectory(), "none"))).toMatchObject({
     code: 3,
     out: "",
