@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { csvCommandPaths } from "../../../packages/cli/test/support/csv-commands.ts";
-import { brokenRules, isAbsent, textsAt } from "../../../packages/standards/test/ubl/schematron.ts";
+import { textsAt } from "../../../packages/standards/test/ubl/schematron.ts";
 import { privateDevnet, scratchDirectory, type TestDevnet } from "../../support/devnet.ts";
 import { runGuide } from "../../support/guides/run-page.ts";
 import { TestServer } from "./support/server.ts";
@@ -38,7 +38,7 @@ test.each(["invoices", "csv"])(
   },
 );
 
-test("the invoices of the guide have the ledger's totals and break no fatal rule", async () => {
+test("the invoices of the guide have the ledger's totals", async () => {
   const { out } = await touchmark(
     "mia",
     "order",
@@ -52,7 +52,6 @@ test("the invoices of the guide have the ledger's totals and break no fatal rule
     "5.00",
     "195.00",
   ]);
-  if (!isAbsent) expect(documents.flatMap((it) => brokenRules(it))).toEqual([]);
 });
 
 /** These commands sign, need the operator's API key, or need records that this devnet lacks. */

@@ -31,7 +31,7 @@ beforeAll(async () => {
   const example = readFileSync(join(ROOT, "examples/integrations/digital-link/integrations.yaml"), "utf8");
   // Mia made the hinge, Ben designed it and Cy owns it.
   for (const name of ["mia", "ben", "cy"]) {
-    servers.set(name, await TestServer.create(devnet, name, example));
+    servers.set(name, await TestServer.create(devnet, name, `history: none\n${example}`));
     await servers.get(name)?.start();
   }
 });
