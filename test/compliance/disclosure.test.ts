@@ -146,7 +146,7 @@ describe("what a disclosure reveals", () => {
       .map((it) => numberOfKey(it.key));
     const names = KEYSPACE_DEFINITIONS.filter((it) => numbers.includes(it.number)).map((it) => it.name);
     expect(names.sort().join(" ")).toBe(
-      "accreditations certificates channelLink ledgerHead participants publicJobs publicSeals publicUnits sealSlots standards versions",
+      "accreditations certificates channelLink ledgerHead participants publicJobs publicSeals publicUnits sealSlots standards",
     );
   });
 

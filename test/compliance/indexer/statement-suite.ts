@@ -160,9 +160,11 @@ export function statementSuite(database: NewDatabase): void {
   });
 
   test("royalties that a contest withheld count as earnings once it is dismissed", async () => {
+    // Backup becomes Cy's affiliate, so that only Arb can be drawn.
     const story = new PlayedStory(
       "bracket-made.story",
-      `+1 s | Cy | design.contest version=d2 bond=1000 reason=digest(mine) | ok
+      `+1 s | Cy | participant.affiliate participant=Cy other=Backup consent={until=@2 d signature=consent(Cy, Backup, @2 d)}
++1 s | Cy | design.contest version=d2 bond=1000 reason=digest(mine) | ok
 +1 s | Moe | order.deliver order=three | ok
 +1 s | Cy | order.confirm order=three | ok; design.royaltiesWithheld amount=699
 +1 s | Arb | design.resolve version=d2 upheld=no reason=digest(no) | ok; design.royaltiesPaid`,
