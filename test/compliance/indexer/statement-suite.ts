@@ -163,7 +163,7 @@ export function statementSuite(database: NewDatabase): void {
     // Backup becomes Cy's affiliate, so that only Arb can be drawn.
     const story = new PlayedStory(
       "bracket-made.story",
-      `+1 s | Cy | participant.affiliate participant=Cy other=Backup consent={until=@2 d signature=consent(Cy, Backup, @2 d)}
+      `+1 s | Cy | participant.affiliate participant=Cy other=Backup consent={until=@2 d signature=consent(Cy, Backup, @2 d)} | ok
 +1 s | Cy | design.contest version=d2 bond=1000 reason=digest(mine) | ok
 +1 s | Moe | order.deliver order=three | ok
 +1 s | Cy | order.confirm order=three | ok; design.royaltiesWithheld amount=699
