@@ -166,7 +166,8 @@ runStoryFile(process.argv[2], lending);`;
     expect(await max.inChannel(`loan show ${mould}`)).toMatch(/RETURNED.*Record verified/s);
     await expect(mia.run("loan list")).rejects.toThrow("unknown command");
 
-    // This process lacks the module.
+    await max.inChannel("pay transfer mia 1 EUR --yes");
+    // This process lacks the module. It still reads the events up to that payment.
     const signer = signerOf(await readKeyFile(join(mia.home, "keys/mia.json"), () => Promise.resolve("")));
     const api = new Api({ url: `http://127.0.0.1:${ports[0] + 2}`, credentials: { signer } });
     const document = await api.unvalidated({ path: "/v1/openapi.json" });
