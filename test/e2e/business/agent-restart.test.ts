@@ -16,8 +16,8 @@ limits: { per-order: 50.00, per-day: 100.00, open-orders: 3 }`;
 
 /** The agent accepts, asks for quotes, runs two jobs of three steps each, assembles and ships. */
 const AGENT_TRANSACTIONS = 10;
-/** The order, the cancellation of the RFQ and the receipt. */
-const TEST_TRANSACTIONS = 3;
+/** The order, the cancellation of the RFQ and the two transactions of the receipt. */
+const TEST_TRANSACTIONS = 4;
 
 test("an agent that is killed after signing each transaction delivers an assembly, and repeats no step", async () => {
   const devnet = await privateDevnet("setup", "public");

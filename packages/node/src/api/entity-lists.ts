@@ -79,8 +79,9 @@ function sourceOf(
     return { links: { of, audiences }, mentions: undefined };
   }
   // N-557: not for public entities, whose private links would show a machine what its owner has ordered.
-  if (viewer.isMachineOf(of)) return { links: everyLink, mentions: undefined };
-  return { links: isPartyTo(chain, viewer, of, parsed.prefix) ? everyLink : undefined, mentions: of };
+  if (viewer.isMachineOf(of) || isPartyTo(chain, viewer, of, parsed.prefix))
+    return { links: everyLink, mentions: undefined };
+  return { links: undefined, mentions: of };
 }
 
 function statusOf(record: unknown): unknown {

@@ -30,9 +30,10 @@ export async function serveCorruptState(network: TestNetwork, at: number): Promi
     followersMax: 8,
     onRejection: () => undefined,
   });
+  const linked = Promise.withResolvers<void>();
   await transport.start({
     frame: () => undefined,
-    peerUp: () => undefined,
+    peerUp: () => linked.resolve(),
     peerDown: () => undefined,
     async request(_from, _name, body) {
       const response = await transport.request(honest, STATE, body, TIMEOUT_MS);
@@ -43,5 +44,6 @@ export async function serveCorruptState(network: TestNetwork, at: number): Promi
     },
   });
   transport.admit([{ key: honest, addresses: [network.p2pAddressOf(0)] }]);
+  await linked.promise;
   return () => transport.close();
 }
