@@ -179,7 +179,7 @@ runStoryFile(process.argv[2], lending);`;
     expect(await (await fetch(`${devnet.url}/v1/openapi.json`)).text()).not.toContain("loan.offer");
     const onDisconnect = (cause: unknown) => expect.unreachable(`${cause}`);
     for await (const { event } of readEvents({ apis: [api], from: "0.0", onDisconnect }))
-      if (event.kind === "pay.posted") break;
+      if (event.kind === "pay.transferred") break;
 
     await Promise.all(stops.map((stop) => stop()));
     await max.inChannel("backup --to backup");
