@@ -1,10 +1,10 @@
 /** Collects the events and the changed records of a group of blocks, and writes their rows. */
 import { bytesToHex, bytesToKey, type Height, idToText, must, toId, toJson } from "@touchmark/core";
-import { type Named, type Receipt, registry, type StateView } from "@touchmark/state";
+import { derived, type Named, type Receipt, registry, type StateView } from "@touchmark/state";
 import { idsIn } from "../execution/block-records.ts";
 import { refreshDesigns } from "./catalogue.ts";
 import { insert, queryEach, type Sql, textIn } from "./database.ts";
-import { INDEXED_ENTITIES, storedId } from "./ids.ts";
+import { indexedEntities, storedId } from "./ids.ts";
 import { isLocatingEvent, locationOf } from "./recall-rows.ts";
 import {
   DETAIL_TABLES,
@@ -19,7 +19,7 @@ import { nameKey } from "./terms.ts";
 
 /** Transfers change no indexed record and can be most of a chain's events, so they are only counted. */
 const COUNTED_ONLY = "pay.transferred";
-const EVENT_FIELDS = new Map(registry.events.map((it) => [it.name, Object.entries(it.fields)]));
+const eventFields = derived(() => new Map(registry.events.map((it) => [it.name, Object.entries(it.fields)])));
 
 /** A record found by a scan has height 0, until an event names it. */
 const KEEP_FIRST_EVENT = `ON CONFLICT (id) DO UPDATE SET
@@ -53,7 +53,7 @@ export class Changes {
   /** Marks a record as changed. The first mention determines its age. */
   mention({ kind, id }: Reference, height = 0, position = 0): void {
     const key = bytesToKey(id);
-    if (INDEXED_ENTITIES.has(kind) && !this.mentions.has(key))
+    if (indexedEntities().has(kind) && !this.mentions.has(key))
       this.mentions.set(key, { kind, id, height, position });
   }
 
@@ -121,7 +121,7 @@ export class Changes {
 
   private addEvent(event: Named, receipt: Receipt, height: Height, position: number): void {
     const data: Record<string, unknown> = {};
-    for (const [name, schema] of must(EVENT_FIELDS.get(event.kind), "the definition of an event")) {
+    for (const [name, schema] of must(eventFields().get(event.kind), "the definition of an event")) {
       if (event[name] !== undefined) data[name] = toJson(schema, event[name]);
       for (const it of idsIn(schema.shape, event[name])) this.mention(it, height, position);
     }

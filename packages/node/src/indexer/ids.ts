@@ -1,12 +1,15 @@
 /** The index stores ids as text, whose prefix is the kind of the record. */
 import { assert, type Id, type IdKind, idFromText, idToText, isRejection } from "@touchmark/core";
-import { ENTITIES, type Entity } from "@touchmark/state";
+import { derived, ENTITIES, type Entity } from "@touchmark/state";
 
 export type IndexedEntity = Entity<Id<IdKind>> & { readonly idKind: IdKind };
 
 /** Every kind of record that has an id, by the prefix of its ids. */
-export const INDEXED_ENTITIES: ReadonlyMap<IdKind, IndexedEntity> = new Map(
-  ENTITIES.filter((it): it is IndexedEntity => it.idKind !== undefined).map((it) => [it.idKind, it]),
+export const indexedEntities: () => ReadonlyMap<IdKind, IndexedEntity> = derived(
+  () =>
+    new Map(
+      ENTITIES.filter((it): it is IndexedEntity => it.idKind !== undefined).map((it) => [it.idKind, it]),
+    ),
 );
 
 export function accountText(id: Id<"acct">): string {

@@ -6,7 +6,7 @@ import { firstKeyOf } from "../storage/level-store.ts";
 import { type MetadataResult, storeMetadata } from "./catalogue.ts";
 import { Changes } from "./changes.ts";
 import { insert, numberIn, type Row, type Sql, textIn } from "./database.ts";
-import { INDEXED_ENTITIES } from "./ids.ts";
+import { indexedEntities } from "./ids.ts";
 import { meterRows } from "./meter-rows.ts";
 import type { NewRow } from "./rows.ts";
 import {
@@ -160,11 +160,11 @@ export class IndexWriter {
     await insert(this.sql, "index_state", [row]);
     this.height = 0;
     this.scanHeight = this.chain.height;
-    this.scan = { kinds: [...INDEXED_ENTITIES.keys()], after: undefined };
+    this.scan = { kinds: [...indexedEntities().keys()], after: undefined };
   }
 
   private async scanPage({ kinds, after }: ScanPosition): Promise<void> {
-    const entity = INDEXED_ENTITIES.get(kinds[0] ?? "");
+    const entity = indexedEntities().get(kinds[0] ?? "");
     if (entity === undefined) {
       await this.sql.query("UPDATE index_state SET scan_height = ?", [this.scanHeight]);
       this.scan = undefined;

@@ -60,7 +60,7 @@ import {
 } from "@touchmark/state";
 import { idsIn } from "../execution/block-records.ts";
 import type { SqlValue } from "./database.ts";
-import { accountText, INDEXED_ENTITIES } from "./ids.ts";
+import { accountText, indexedEntities } from "./ids.ts";
 import { laterLifeRows } from "./later-life-rows.ts";
 import { markRows, unitRecallColumns, unitRecallRows } from "./recall-rows.ts";
 import type { TableName } from "./schema.ts";
@@ -388,7 +388,7 @@ function* partiesIn(shape: Shape, value: unknown): Iterable<readonly [role: stri
 
 /** Undefined if the record does not exist or is not indexed. */
 export function rowsOf(state: StateView, { kind, id }: Reference, text: string): RecordRows | undefined {
-  const entity = must(INDEXED_ENTITIES.get(kind), "an indexed kind");
+  const entity = must(indexedEntities().get(kind), "an indexed kind");
   const record = state.get(entity, toId(kind, id));
   // A hold that another record manages is created and emptied without events of its own.
   const isManagedHold = kind === "hold" && state.get(holds, toId("hold", id))?.owner.kind === "object";

@@ -12,7 +12,7 @@ import {
 } from "@touchmark/client";
 import { Amount, type Id, idToText, must, Nanos } from "@touchmark/core";
 import { BPS, jobs, lots, machines, orders, publicUnits, rfqs, units } from "@touchmark/state";
-import { INDEXED_ENTITIES } from "../../indexer/ids.ts";
+import { indexedEntities } from "../../indexer/ids.ts";
 import { collectInbox } from "../inbox/collect.ts";
 import {
   choiceParameter,
@@ -32,7 +32,7 @@ import { findNames } from "../search/names.ts";
 import { findMatches } from "../search/rfq-matches.ts";
 import type { Service } from "../service.ts";
 
-const KINDS = [...INDEXED_ENTITIES.keys()];
+const KINDS = [...indexedEntities().keys()];
 const TEXT = new RegExp(`^[\\s\\S]{1,${NAME_CHARACTERS_MAX}}$`);
 
 const AFTER = "The `next` value of the previous page.";
@@ -76,7 +76,7 @@ export const SEARCH_ROUTES: readonly Route[] = [
     responses: { 200: json("The matching records.", namesResponse) },
     problems: INDEX_PROBLEMS,
     async handle(service, { query: { kind, q, party }, viewer }) {
-      const entity = must(INDEXED_ENTITIES.get(kind), "an indexed kind");
+      const entity = must(indexedEntities().get(kind), "an indexed kind");
       // Preferring another participant's records would show which records name it.
       const query = { entity, text: q, party: viewer.seesEverything ? party : undefined };
       return reply(
