@@ -37,9 +37,9 @@ async function call(method: string, path: string, headers: Record<string, string
   return { status: response.status, ...JSON.parse((await response.text()) || "{}"), http: response.status };
 }
 
-test("the example receiver gets the organisation's payments, and none between other participants", async () => {
+test("the example receiver gets the organisation's payments, but no other event and no payment between others", async () => {
   const url = `http://127.0.0.1:${receiverPort}/`;
-  const { secret, http } = await call("POST", "/webhooks", erp, { url, events: ["pay.*"] });
+  const { secret, http } = await call("POST", "/webhooks", erp, { url, events: ["pay.*"], from: "0.0" });
   expect(http).toBe(201);
   const env = { ...process.env, WEBHOOK_SECRET: secret };
   const receiver = spawn(process.execPath, [join(EXAMPLE, "receiver.ts"), `${receiverPort}`], { env });
@@ -60,6 +60,8 @@ test("the example receiver gets the organisation's payments, and none between ot
     });
   await eventually(() => expect(output).toContain('"amount":222'));
   expect(output).not.toContain('"amount":111');
+  // The webhook starts at the first block, so the organisation's registration is among the events to leave out.
+  expect(output).not.toMatch(/^\S+ \{"type":"(?!pay\.)/m);
 });
 
 test("a route needs a key with its scope, and a key sees only its own webhooks", async () => {
