@@ -211,6 +211,7 @@ test("a channel is not planned with duplicate or unreachable members, or with in
   const acme = await of("acme");
   const refusals: readonly (readonly [Partial<ChannelPlan>, string])[] = [
     [{ requests: [acme, await of("acme", "other.example")] }, "the same account"],
+    [{ requests: [acme, { ...(await of("bolt")), node: acme.node }] }, "the same node key"],
     [{ requests: [acme, await of("bolt", "acme.example")] }, "the same address"],
     [{ requests: [acme, await of("bolt", "localhost")] }, "cannot reach the loopback address of bolt"],
     [{ requests: [acme, await of("arbiter")] }, "not independent of the member arbiter"],

@@ -35,6 +35,7 @@ export class Intake {
 
   commit({ items, position }: Batch): void {
     this.withRules((runs, context) => {
+      for (const run of runs) run.preview?.(items);
       for (const item of items)
         if (item.kind === "malformed") context.reject(item);
         else for (const run of runs) run.apply(item);

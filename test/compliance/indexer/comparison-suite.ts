@@ -32,6 +32,8 @@ export function comparisonSuite(database: NewDatabase): void {
       /^table earnings .* has the unexpected row [^ ]*$/,
     ],
     ["DELETE FROM parties WHERE role = 'buyer'", /^table parties \([^)]*\) lacks the row/],
+    ["UPDATE index_state SET height = height + 1000", /its position does not match the ledger/],
+    ["UPDATE index_state SET state_root = '00'", /its position does not match the ledger/],
   ])("the comparison reports the result of: %s", async (statement, expected) => {
     const settings = await indexWith(story().chain(), [statement]);
     expect(await differenceIn(settings, story().chain())).toMatch(expected);

@@ -27,6 +27,7 @@ test("verify finds changed earnings in a node's search index, and rebuilds the i
   expect(await verify()).toMatchObject({ code: 1, out: expect.stringMatching(advice) });
   expect(earnings()).not.toEqual(correct);
 
+  withIndex((it) => it.exec("UPDATE index_state SET chain_id = 'other'"));
   expect(await verify("--rebuild-index")).toMatchObject({
     code: 0,
     out: expect.stringContaining("has been rebuilt"),

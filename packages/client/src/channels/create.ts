@@ -91,6 +91,11 @@ function requireDistinct(requests: readonly ChannelRequest[]): void {
   requireUnique("account", once, (it) => bytesToKey(it.account));
   requireUnique("legal entity", once, (it) => it.node && bytesToKey(it.participant.legalDigest));
   requireUnique(
+    "node key",
+    "Each member needs its own home directory. Set TOUCHMARK_HOME, and make the request again.",
+    (it) => it.node && bytesToKey(it.node.key),
+  );
+  requireUnique(
     "address",
     "One of them must make its request with another --port-base.",
     (it) => it.node?.address,

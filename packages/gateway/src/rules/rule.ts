@@ -18,6 +18,8 @@ export interface RuleContext {
 
 /** The rule's work within one transaction. */
 export interface RuleRun {
+  /** Receives a batch before its items are applied. */
+  preview?(items: readonly Item[]): void;
   apply(item: Exclude<Item, Malformed>): void;
   /** Queues the events that have waited for their interval, or with `isEnd` everything that is still open. */
   flush?(isEnd: boolean): void;

@@ -93,6 +93,8 @@ class StepRun implements RuleRun {
   private job: string | undefined;
   private parameters: ParameterList;
   private faultedAt: Nanos | undefined;
+  /** The times of the faults in the current batch. A fault can be listed after an end with the same time. */
+  private faultTimes: ReadonlySet<Nanos> = new Set();
   private hasLateItems = false;
 
   constructor(settings: StepSettings, context: RuleContext) {
@@ -105,6 +107,11 @@ class StepRun implements RuleRun {
     this.job = state?.job;
     this.parameters = state?.parameters ?? [];
     this.faultedAt = state?.faultedAt;
+  }
+
+  preview(items: readonly Item[]): void {
+    const faults = items.flatMap((it) => (it.kind === "condition" && it.level === "fault" ? it.time : []));
+    this.faultTimes = new Set(faults);
   }
 
   apply(item: Exclude<Item, { readonly kind: "malformed" }>): void {
@@ -146,7 +153,7 @@ class StepRun implements RuleRun {
       this.start({ kind: "step-start", time });
     this.collect({ time, name, value });
     if (isState && isOneOf(value, completed))
-      this.end(time, this.open?.isFaulted ? "interrupted" : "completed");
+      this.end(time, this.open?.isFaulted || this.faultTimes.has(time) ? "interrupted" : "completed");
     else if (isState && isOneOf(value, interrupted)) this.end(time, "interrupted");
   }
 

@@ -7,9 +7,9 @@ import { homePaths, readGenesis } from "../config/home.ts";
 import { type Content, ContentMismatch, verified, wholeOf } from "../files/content.ts";
 import { fileSettingsOf, openFileStore } from "../files/file-settings.ts";
 import type { FileStore } from "../files/file-store.ts";
-import { compareIndex } from "../indexer/compare.ts";
+import { compareIndex, UNUSABLE } from "../indexer/compare.ts";
 import type { Sql } from "../indexer/database.ts";
-import { type IndexedChain, IndexWriter } from "../indexer/index-writer.ts";
+import { ForeignIndexError, type IndexedChain, IndexWriter } from "../indexer/index-writer.ts";
 import {
   dialectOf,
   type IndexSettings,
@@ -29,7 +29,7 @@ export interface VerifyIndexOptions {
 }
 
 export type IndexSummary =
-  | { readonly status: "absent" | "matches" }
+  | { readonly status: "absent" | "matches" | "unusable" }
   | { readonly status: "differs" | "rebuilt"; readonly detail: string };
 
 export async function verifyIndex({ home, env, rebuild }: VerifyIndexOptions): Promise<IndexSummary> {
@@ -44,7 +44,7 @@ export async function verifyIndex({ home, env, rebuild }: VerifyIndexOptions): P
   try {
     const detail = await differenceOf(settings, chain, readFile);
     if (detail === undefined) return { status: "matches" };
-    if (!rebuild) return { status: "differs", detail };
+    if (!rebuild) return detail === UNUSABLE ? { status: "unusable" } : { status: "differs", detail };
     await rebuildIndex(settings, chain);
     return { status: "rebuilt", detail };
   } catch (cause) {
@@ -79,6 +79,9 @@ async function differenceOf(settings: IndexSettings, chain: IndexedChain, readFi
     return await compareIndex({ chain, chainId, readFile, ...databases }).finally(() => stored.close());
   } catch (error) {
     if (error instanceof StatementError || isSqliteCorruption(error)) return `the database reports: ${error}`;
+    // A PostgreSQL database may really belong to another node, so it is never rebuilt for this reason.
+    if (error instanceof ForeignIndexError && dialectOf(settings) === "sqlite")
+      return "it names another chain";
     throw error;
   } finally {
     await expected.close();
@@ -121,6 +124,8 @@ export function formatIndexSummary(summary: IndexSummary): string {
       return "verify: this node has no search index";
     case "matches":
       return "verify: the search index matches the ledger";
+    case "unusable":
+      return `verify: the search index was not compared: ${UNUSABLE}. The node rebuilds it when it starts.`;
     case "differs":
       return `verify: the search index differs from the ledger: ${summary.detail}\nThe ledger is intact. To rebuild the index, run this command again with --rebuild-index.`;
     case "rebuilt":

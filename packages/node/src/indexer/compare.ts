@@ -27,6 +27,9 @@ export interface IndexComparison {
   readonly readFile: ReadFile;
 }
 
+/** The result for an index that a node discards. A crash, a rollback or a restore can leave one behind. */
+export const UNUSABLE = "it is incomplete, or its position does not match the ledger";
+
 const PAGE_ROWS = 5_000;
 /** These columns only order lists. They depend on when a node indexed a record, so two correct indexes can differ. */
 const ORDER_COLUMNS = ["records.first_height", "records.first_position", "designs.number"];
@@ -46,7 +49,9 @@ export async function compareIndex(comparison: IndexComparison): Promise<string 
   // The stored index may lag behind the chain. It catches up in a transaction that is never committed.
   await stored.query("BEGIN");
   try {
-    await (await IndexWriter.open(withoutCommits(stored), chain, chainId)).catchUp();
+    const resumed = await IndexWriter.open(withoutCommits(stored), chain, chainId);
+    if (resumed.committed === undefined) return UNUSABLE;
+    await resumed.catchUp();
     const writer = await IndexWriter.open(expected, chain, chainId);
     const wrongMetadata = await copyMetadata(stored, expected, readFile);
     if (wrongMetadata !== undefined) return wrongMetadata;

@@ -48,6 +48,8 @@ interface ScanPosition {
   readonly after: Uint8Array | undefined;
 }
 
+export class ForeignIndexError extends Error {}
+
 export class IndexWriter {
   /** The height that queries see. Undefined until the scan is complete. */
   committed: number | undefined;
@@ -124,7 +126,7 @@ export class IndexWriter {
     const { sql } = this;
     const [stored] = (await hasSchema(sql)) ? await sql.query("SELECT * FROM index_state") : [];
     if (stored !== undefined && textIn(stored, "chain_id") !== this.chainId)
-      throw new Error(
+      throw new ForeignIndexError(
         `the database holds the index of chain ${textIn(stored, "chain_id")}, and this node runs ${this.chainId}; use another database`,
       );
     if (stored === undefined || numberIn(stored, "schema_version") !== SCHEMA_VERSION) {
@@ -143,7 +145,7 @@ export class IndexWriter {
     const root = this.stateRootAt(numberIn(stored, "height"));
     return (
       stored["scan_height"] !== null &&
-      numberIn(stored, "state_height") <= this.chain.height &&
+      Math.max(numberIn(stored, "height"), numberIn(stored, "state_height")) <= this.chain.height &&
       (root === undefined || root === textIn(stored, "state_root"))
     );
   }

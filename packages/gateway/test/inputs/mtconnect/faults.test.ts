@@ -28,14 +28,15 @@ test.each([
     "interrupted",
     [`1 ${START}`, `2 ${FAULT}`, `3 ${NORMAL}`, `3 ${END}`],
   ],
+  ["has its fault listed after its end", "interrupted", [`1 ${START}`, `2 ${END}`, `2 ${FAULT}`]],
   ["has only a warning", "completed", [`1 ${START}`, `1 ${WARNING}`, `2 ${END}`]],
   ["runs despite an earlier fault", "completed", [`0 ${FAULT}`, `1 ${START}`, `2 ${END}`]],
 ])("a cycle that %s is %s, and the next cycle completes", async (_, outcome, lines) => {
   const file = join(temporaryDirectory(), "mill.txt");
   const log = [...lines, `8 ${START}`, `9 ${END}`];
   writeFileSync(file, log.map((it) => it.replace(/^(\d) (.*)/, "2027-01-31T12:00:0$1Z|$2\n")).join(""));
-  const { feed, events } = await openIntake(MTCONNECT_STEPS);
-  feed(...(await readLog(file)));
+  const { intake, events } = await openIntake(MTCONNECT_STEPS);
+  intake.commit({ items: await readLog(file) });
   expect(events().flatMap((it) => (it.kind === "step" ? it.outcome : []))).toEqual([outcome, "completed"]);
 });
 
