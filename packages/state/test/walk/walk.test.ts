@@ -4,7 +4,7 @@ import { type Coverage, timesOf } from "../support/transition-table.ts";
 import { Summary, uncoveredTransitions, violationLines } from "./report.ts";
 import { type WalkResult, walk } from "./walk.ts";
 
-const SEEDS = Array.from({ length: sampleSize({ quick: 3, full: 15 }) }, (_, i) => i + 1);
+const SEEDS = Array.from({ length: sampleSize({ quick: 3, full: 24 }) }, (_, i) => i + 1);
 const OPS = 2_000;
 
 const summary = new Summary();

@@ -63,7 +63,8 @@ export class SegmentWriter {
     if (tail.number > head.segment)
       await changeFile(disk, walFilePath(path, "segment", tail.number - 1), () => undefined);
     await changeFile(disk, tail.file, (file) => file.write(new Uint8Array(tail.tornBytes), tail.end));
-    // This also syncs the WAL's directory.
+    // Otherwise a power loss could keep the next segment and lose the first one.
+    await disk.syncDirectory(path);
     await createSegment(options, tail.number + 1);
     await disk.syncDirectory(dirname(path));
     return new SegmentWriter(options, recovery);
