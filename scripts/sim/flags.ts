@@ -69,3 +69,9 @@ export function nameFlag(
     `Unknown value "${name}" for --${flag}. Did you mean ${closestMatch(name, known.keys())}?`,
   );
 }
+
+export function textFlag(flags: Flags, flag: string): string | undefined {
+  const text = flags.get(flag);
+  if (text === true) throw new UsageError(`--${flag} requires a value.`);
+  return text;
+}

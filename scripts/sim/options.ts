@@ -1,33 +1,43 @@
+import { must } from "@touchmark/core";
 import {
   ADVERSARIES,
   DEFAULT_PROTOCOL,
   PLANTED_FAULTS,
   PROTOCOLS,
-  type RunListener,
-  type RunOptions,
+  type SearchOptions,
 } from "@touchmark/simulator";
-import { integerFlag, nameFlag, parseFlags, UsageError } from "./flags.ts";
+import { integerFlag, nameFlag, parseFlags, textFlag, UsageError } from "./flags.ts";
+
+export const SEED_MAX = 2 ** 48;
+export const SEEDS_MAX = 100_000_000;
+export const SECONDS_MAX = 30 * 86_400;
+const VALIDATORS_MAX = 31;
+const WINDOW_MAX = 16;
+const JOBS_MAX = 256;
+const SECONDS = 120;
 
 export const HELP = `Usage: pnpm sim [flags]
+       pnpm sim mutate [flags]
        pnpm sim fairness [flags]
        pnpm sim explore [case ...] [--planted-fault NAME]
 
-Simulates one cluster per seed and checks its safety, fairness and liveness. The seed and the flags determine
-the whole run, so --replay with the same flags reproduces it exactly.
+Runs random scenarios, and checks the safety, fairness and liveness of each. It stops at the first violation,
+and writes a short scenario file that reproduces it.
 
-  --seeds N             number of seeds (default 300)
+  --seconds N           stop after this time (default ${SECONDS}, or no limit with --seeds)
+  --seeds N             stop after this many runs
   --from N              first seed (default 1)
-  --validators N        use only this cluster size, 1 to 31
+  --validators N        use only this cluster size, 1 to ${VALIDATORS_MAX}
   --window N            number of heights that may be open at once (P-2)
   --adversary NAME      use this adversary in every run
-  --planted-fault NAME  run replicas with this bug and stop at the first violation;
-                        without --seeds or --from, its scenario runs first
+  --planted-fault NAME  run replicas with this bug
   --protocol NAME       ${[...PROTOCOLS.keys()].join(" or ")} (default ${DEFAULT_PROTOCOL})
-  --no-epochs           never change the validator set
-  --replay SEED         run a single seed
+  --no-epochs           never change the epoch or the validator set
+  --out FILE            where to write a failing scenario (default out/sim/failure-SEED.scenario)
+  --seed N              print and run the scenario that this seed generates
   --scenario FILE       run a scenario file
-  --trace               with --replay or --scenario: print every event
-  --timeline FILE       with --replay or --scenario: write the run as an HTML page
+  --trace               with --seed or --scenario: print every event
+  --timeline FILE       with --seed or --scenario: write the run as an HTML page
   --jobs N              number of worker threads (default: one per core)
   --json                print a JSON object instead of the table
   --help                show this help
@@ -36,19 +46,16 @@ Adversaries: ${[...ADVERSARIES.keys()].join(", ")}
 
 Planted faults: ${[...PLANTED_FAULTS.keys()].join(", ")}
 
-Exits with 1 on a violation, or if 100 or more unrestricted seeds never exercised some fault or adversary.
-Exits with 2 on a usage error.
+Exits with 1 on a violation, and with 2 on a usage error.
 `;
 
 /** The run settings, in a form that can be cloned to worker threads. */
-export interface RunSpec {
+export interface RunSpec extends Pick<SearchOptions, "adversary" | "validators" | "window" | "epochs"> {
   readonly protocol: string;
-  readonly plantedFault: string | undefined;
-  readonly adversary: string | undefined;
-  readonly validators: number | undefined;
-  readonly window: number | undefined;
-  readonly epochs: boolean;
+  readonly plantedFault?: string | undefined;
 }
+
+export const DEFAULT_SPEC: RunSpec = { protocol: DEFAULT_PROTOCOL };
 
 export interface Options {
   readonly help: boolean;
@@ -56,16 +63,17 @@ export interface Options {
   readonly trace: boolean;
   readonly timeline: string | undefined;
   readonly scenario: string | undefined;
-  readonly replay: number | undefined;
+  readonly out: string | undefined;
+  readonly seed: number | undefined;
   readonly from: number;
   readonly seeds: number;
-  /** Whether --seeds or --from was given. */
-  readonly hasSeedRange: boolean;
+  readonly seconds: number;
   readonly jobs: number | undefined;
   readonly spec: RunSpec;
 }
 
 const VALUE_FLAGS = [
+  "seconds",
   "seeds",
   "from",
   "validators",
@@ -73,44 +81,37 @@ const VALUE_FLAGS = [
   "adversary",
   "planted-fault",
   "protocol",
-  "replay",
+  "out",
+  "seed",
   "timeline",
   "scenario",
   "jobs",
 ] as const;
 const SWITCHES = ["trace", "json", "help", "no-epochs"] as const;
 
-const SEED_MAX = Number.MAX_SAFE_INTEGER;
-const SEEDS_MAX = 100_000_000;
-const VALIDATORS_MAX = 31;
-const WINDOW_MAX = 16;
-const JOBS_MAX = 256;
-const SEEDS = 300;
-
 export function parseOptions(args: readonly string[]): Options {
   const flags = parseFlags(args, VALUE_FLAGS, SWITCHES);
-  const replay = integerFlag(flags, "replay", 0, SEED_MAX);
-  const timeline = flags.get("timeline");
-  const scenario = flags.get("scenario");
-  if (timeline === true || scenario === true)
-    throw new UsageError("--timeline and --scenario require a file name.");
-  const trace = flags.has("trace");
-  if (replay === undefined && scenario === undefined && (trace || timeline !== undefined)) {
-    throw new UsageError("--trace and --timeline require --replay or --scenario.");
-  }
-  if (replay !== undefined && scenario !== undefined) {
-    throw new UsageError("--replay and --scenario cannot be combined.");
-  }
+  const seed = integerFlag(flags, "seed", 0, SEED_MAX);
+  const [timeline, scenario, trace] = [
+    textFlag(flags, "timeline"),
+    textFlag(flags, "scenario"),
+    flags.has("trace"),
+  ];
+  if (seed === undefined && scenario === undefined && (trace || timeline !== undefined))
+    throw new UsageError("--trace and --timeline require --seed or --scenario.");
+  if (seed !== undefined && scenario !== undefined)
+    throw new UsageError("--seed and --scenario cannot be combined.");
   return {
     help: flags.has("help"),
     json: flags.has("json"),
     trace,
     timeline,
     scenario,
-    replay,
+    out: textFlag(flags, "out"),
+    seed,
     from: integerFlag(flags, "from", 0, SEED_MAX) ?? 1,
-    seeds: integerFlag(flags, "seeds", 1, SEEDS_MAX) ?? SEEDS,
-    hasSeedRange: flags.has("seeds") || flags.has("from"),
+    seeds: integerFlag(flags, "seeds", 1, SEEDS_MAX) ?? SEEDS_MAX,
+    seconds: integerFlag(flags, "seconds", 1, SECONDS_MAX) ?? (flags.has("seeds") ? SECONDS_MAX : SECONDS),
     jobs: integerFlag(flags, "jobs", 1, JOBS_MAX),
     spec: {
       protocol: nameFlag(flags, "protocol", PROTOCOLS) ?? DEFAULT_PROTOCOL,
@@ -124,19 +125,7 @@ export function parseOptions(args: readonly string[]): Options {
 }
 
 /** Resolves the names in a spec. Workers receive names because functions cannot be cloned. */
-export function toRunOptions(spec: RunSpec, listeners: readonly RunListener[] = []): RunOptions {
-  const protocol = PROTOCOLS.get(spec.protocol);
-  if (protocol === undefined) throw new Error(`Unknown protocol "${spec.protocol}".`);
-  const { adversary, validators, window, epochs } = spec;
-  return {
-    protocol,
-    plan: {
-      epochs,
-      ...(adversary === undefined ? {} : { adversary }),
-      ...(validators === undefined ? {} : { validators }),
-      ...(window === undefined ? {} : { window }),
-    },
-    plantedFault: spec.plantedFault === undefined ? undefined : PLANTED_FAULTS.get(spec.plantedFault),
-    listeners,
-  };
+export function toSearchOptions(spec: RunSpec): SearchOptions {
+  const protocol = must(PROTOCOLS.get(spec.protocol), "a known protocol");
+  return { ...spec, protocol, plantedFault: PLANTED_FAULTS.get(spec.plantedFault ?? "") };
 }

@@ -1,85 +1,63 @@
-import { ADVERSARIES, type RunCounts, type RunResult, type RunViolation } from "@touchmark/simulator";
+import {
+  ADVERSARIES,
+  addCounts,
+  NO_COUNTS,
+  RARE_STATES,
+  type RandomRun,
+  type RunViolation,
+} from "@touchmark/simulator";
 
-/** The combined result of all runs of one invocation. */
-export interface Summary {
-  readonly seeds: number;
-  readonly counts: RunCounts;
-  readonly violations: readonly { readonly seed: number; readonly violation: RunViolation }[];
-  readonly seconds: number;
+/** The totals of the runs of one search. */
+export class Summary {
+  runs = 0;
+  private counts = NO_COUNTS;
+  /** The number of runs that reached each protocol state. */
+  private readonly states = new Map<string, number>();
+  private readonly startedAt = performance.now();
+
+  add({ counts, states }: RandomRun): void {
+    this.runs += 1;
+    this.counts = addCounts(this.counts, counts);
+    for (const name of states.keys()) this.states.set(name, (this.states.get(name) ?? 0) + 1);
+  }
+
+  get progress(): string {
+    return `${this.runs} runs, ${this.runsPerMinute} per minute, ${this.states.size} protocol states`;
+  }
+
+  private get runsPerMinute(): number {
+    return Math.round((60_000 * this.runs) / (performance.now() - this.startedAt));
+  }
+
+  get json() {
+    const { heights, transactions, viewChanges, crashes, partitions, attacks } = this.counts;
+    const { runs, runsPerMinute, states } = this;
+    return {
+      ...{ runs, runsPerMinute, heights, transactions, viewChanges, crashes, partitions },
+      protocolStates: states.size,
+      rareStates: Object.fromEntries(RARE_STATES.map((name) => [name, states.get(name) ?? 0])),
+      attacks: Object.fromEntries([...ADVERSARIES.keys()].map((name) => [name, attacks.get(name) ?? 0])),
+    };
+  }
+
+  get table(): string {
+    const { rareStates, attacks, ...totals } = this.json;
+    const rows = (values: Readonly<Record<string, number>>) =>
+      Object.entries(values).map(([name, value]) => {
+        const label = name.replace(/[A-Z]/g, (it) => ` ${it.toLowerCase()}`);
+        return `  ${label.padEnd(42)}${String(value).padStart(9)}`;
+      });
+    return [
+      "Totals",
+      ...rows(totals),
+      "Runs that reached a rare state",
+      ...rows(rareStates),
+      "Attacks",
+      ...rows(attacks),
+    ].join("\n");
+  }
 }
 
-const NANOS_PER_HOUR = 3.6e12;
-const NANOS_PER_SECOND = 1e9;
-/** This many unrestricted seeds must exercise every fault and adversary. */
-export const FULL_COVERAGE_SEEDS = 100;
-
-function perMinute(amount: number, seconds: number): number {
-  return (amount * 60) / Math.max(seconds, 1e-9);
-}
-
-function rowsOf({ seeds, counts, violations, seconds }: Summary): readonly (readonly [string, string])[] {
-  const faults = counts.crashes + counts.partitions;
-  return [
-    ["seeds", String(seeds)],
-    ["violations", String(violations.length)],
-    ["heights", String(counts.heights)],
-    ["heights per seed", (counts.heights / Math.max(1, seeds)).toFixed(1)],
-    ["transactions", String(counts.transactions)],
-    ["view changes", String(counts.viewChanges)],
-    ["crashes", String(counts.crashes)],
-    ["partitions", String(counts.partitions)],
-    ["views per fault", (counts.viewChanges / Math.max(1, faults)).toFixed(2)],
-    ...[...ADVERSARIES.keys()].map(
-      (name) => [`attacks: ${name}`, String(counts.attacks.get(name) ?? 0)] as const,
-    ),
-    ["virtual seconds per seed", (counts.virtualTime / NANOS_PER_SECOND / Math.max(1, seeds)).toFixed(1)],
-    ["virtual hours per real minute", perMinute(counts.virtualTime / NANOS_PER_HOUR, seconds).toFixed(2)],
-    ["events per second", (counts.entries / Math.max(seconds, 1e-9)).toFixed(0)],
-    ["seeds per minute", perMinute(seeds, seconds).toFixed(0)],
-  ];
-}
-
-export function summaryTable(summary: Summary): string {
-  const rows = rowsOf(summary);
-  const width = Math.max(...rows.map(([name]) => name.length));
-  return rows.map(([name, value]) => `${name.padEnd(width)}  ${value.padStart(12)}`).join("\n");
-}
-
-export function summaryJson(summary: Summary): string {
-  const { counts, seeds, seconds, violations } = summary;
-  const attacks = Object.fromEntries(
-    [...ADVERSARIES.keys()].map((name) => [name, counts.attacks.get(name) ?? 0]),
-  );
-  return JSON.stringify({
-    seeds,
-    seconds,
-    ...counts,
-    attacks,
-    seedsPerMinute: perMinute(seeds, seconds),
-    virtualHoursPerRealMinute: perMinute(counts.virtualTime / NANOS_PER_HOUR, seconds),
-    violations: violations.map(({ seed, violation }) => ({ seed, ...violation })),
-  });
-}
-
-/** The faults and attacks that no run exercised. */
-export function unexercised({ counts }: Summary): readonly string[] {
-  const all = new Map<string, number>([
-    ["heights", counts.heights],
-    ["transactions", counts.transactions],
-    ["view changes", counts.viewChanges],
-    ["crashes", counts.crashes],
-    ["partitions", counts.partitions],
-    ...[...ADVERSARIES.keys()].map((name) => [`attacks by ${name}`, counts.attacks.get(name) ?? 0] as const),
-  ]);
-  return [...all].filter(([, count]) => count === 0).map(([name]) => name);
-}
-
-export function violationLines({ seed, violations }: RunResult): readonly string[] {
-  const [first] = violations;
-  if (first === undefined) return [];
-  const details = violations.map(({ property, detail, cause }) => {
-    const stack = cause instanceof Error ? `\n${cause.stack}` : "";
-    return `  ${property}: ${detail}${stack}`;
-  });
-  return [`violation: ${first.property} seed ${seed}`, ...details];
+export function violationText({ property, detail, cause }: RunViolation): string {
+  return `violation: ${property}: ${detail}${cause instanceof Error ? `\n${cause.stack}` : ""}`;
 }

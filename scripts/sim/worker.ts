@@ -1,16 +1,15 @@
+/** Runs one worker's share of a search, and posts every run to the parent thread. */
 import { parentPort, workerData } from "node:worker_threads";
-import { type RunResult, runSeed } from "@touchmark/simulator";
-import { type RunSpec, toRunOptions } from "./options.ts";
+import { applyMutant } from "./mutant.ts";
+import type { WorkerTask } from "./search.ts";
 
-/** Runs each chunk of seeds from the parent thread and posts the results back. */
-function serve(spec: RunSpec): void {
-  const options = toRunOptions(spec);
-  parentPort?.on("message", (seeds: readonly number[]) => {
-    const results: RunResult[] = seeds.map((seed) => runSeed(seed, options));
-    parentPort?.postMessage(results);
-  });
-}
+const { spec, mutant, from, end, step, seconds }: WorkerTask = workerData;
+// A mutant takes effect only in modules that are loaded after it.
+if (mutant !== undefined) applyMutant(mutant);
+const { Search } = await import("@touchmark/simulator");
+const { toSearchOptions } = await import("./options.ts");
 
-// Only scripts/sim/pool.ts starts this worker, and it always passes a RunSpec.
-const workerSpec: RunSpec = workerData;
-serve(workerSpec);
+const search = new Search(toSearchOptions(spec));
+const until = performance.now() + 1_000 * seconds;
+for (let seed = from; seed < end && performance.now() < until; seed += step)
+  parentPort?.postMessage(search.next(seed));

@@ -1,6 +1,5 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import { expect } from "vitest";
 
 const SIM = join(import.meta.dirname, "../../scripts/sim.ts");
 
@@ -9,16 +8,8 @@ export function sim(...args: readonly string[]): { status: number | null; stdout
   return { status, stdout, stderr };
 }
 
-/** With 100 seeds or more, the command also fails if some fault or adversary never occurred. */
-export function expectSeedsPass(count: number): void {
-  const run = sim("--seeds", String(count), "--json");
-  // On a slow host, stderr also contains progress lines.
-  expect(run.stderr).not.toContain("violation");
-  expect(run.status).toBe(0);
-  const { seeds, violations, heights, crashes, partitions } = JSON.parse(run.stdout);
-  expect(violations).toEqual([]);
-  expect(seeds).toBe(count);
-  expect(heights).toBeGreaterThan(count * 30);
-  expect(crashes).toBeGreaterThan(count / 3);
-  expect(partitions).toBeGreaterThan(count / 3);
+/** Runs `pnpm sim mutate` with one change, and returns its output. */
+export function mutateOne(file: string, original: string, replacement: string, seconds: number): string {
+  const change = ["--files", file, "--replace", original, "--with", replacement];
+  return sim("mutate", ...change, "--seconds", `${seconds}`, "--no-tests").stdout;
 }

@@ -1,24 +1,48 @@
+import { join } from "node:path";
 import { expect, test } from "vitest";
-import { expectSeedsPass, sim } from "./run-sim.ts";
+import { scratchDirectory } from "../support/devnet.ts";
+import { mutateOne, sim } from "./run-sim.ts";
 
-test("6 seeds violate no property", () => expectSeedsPass(6));
+test("a search without a violation reports its totals", () => {
+  const { status, stdout } = sim("--seeds", "6", "--jobs", "2", "--json");
+  expect(JSON.parse(stdout)).toMatchObject({
+    runs: 6,
+    rareStates: { "snapshot adopted": expect.any(Number) },
+  });
+  expect(status).toBe(0);
+});
 
-test("a planted fault is reported with a property and a seed, and replaying that seed reproduces it", () => {
-  const run = sim("--planted-fault", "median-timestamp", "--seeds", "200");
+test("a planted fault is reported with a scenario file, which fails only with that fault", () => {
+  const [path, fault] = [
+    join(scratchDirectory(), "found.scenario"),
+    ["--planted-fault", "short-vote-quorum"],
+  ];
+  const run = sim(...fault, "--seeds", "200", "--jobs", "1", "--out", path);
   expect(run.status).toBe(1);
-  const found = /^violation: (?<property>[a-z-]+) seed (?<seed>\d+)$/m.exec(run.stderr);
-  const { property = "", seed = "" } = found?.groups ?? {};
-  expect(property).not.toBe("");
-  const again = sim("--planted-fault", "median-timestamp", "--replay", seed);
-  expect(again.status).toBe(1);
-  expect(again.stderr).toContain(`violation: ${property} seed ${seed}\n`);
+  expect(run.stderr).toContain(`pnpm sim --scenario ${path} ${fault.join(" ")}`);
+  expect(sim("--scenario", path, ...fault)).toMatchObject({
+    status: 1,
+    stderr: expect.stringMatching(/^violation: /),
+  });
+  expect(sim("--scenario", path).status).toBe(0);
+});
+
+test("sim mutate finds a replica that forgets its view change, and reports a harmless change as a survivor", () => {
+  const bug = mutateOne("replica/restore.ts", "viewActive = false", "viewActive = true", 500);
+  expect(bug).toMatch(/^found .*restore\.ts:\d+/);
+  expect(mutateOne("replica/restore.ts", "lanes.version++", "lanes.version += 1", 1)).toMatch(/^survived/);
+  expect(sim("mutate", "--list", "--count", "3").stdout).toMatch(/^(?:\S+\.ts:\d+ .* => .*\n){3}$/);
 });
 
 test("an invalid argument exits with a usage error that suggests a fix", () => {
   const wrong: readonly (readonly [args: readonly string[], message: string])[] = [
     [["--sedes", "3"], "Did you mean --seeds?"],
     [["--validators", "32"], "--validators must be an integer from 1 to 31"],
-    [["--trace"], "require --replay"],
+    [["--trace"], "require --seed"],
+    [
+      ["mutate", "--files", "lanes/lane.ts", "--replace", "this", "--with", "that"],
+      "must occur exactly once",
+    ],
     [["fairness", "--validators", "3"], '--validators must be an integer from 4 to 31, got "3".'],
   ];
   for (const [args, message] of wrong) {

@@ -1,4 +1,20 @@
-import { test } from "vitest";
-import { expectSeedsPass } from "./run-sim.ts";
+import { expect, test } from "vitest";
+import { mutateOne, sim } from "./run-sim.ts";
 
-test("150 seeds violate no property and exercise every fault and adversary", () => expectSeedsPass(150));
+test("1,000 runs violate no property, and reach every rare state and adversary", () => {
+  const { status, stdout, stderr } = sim("--seeds", "1000", "--jobs", "2", "--json");
+  expect(status, stderr).toBe(0);
+  const { rareStates, attacks } = JSON.parse(stdout);
+  expect(Object.entries({ ...rareStates, ...attacks }).filter(([, count]) => count === 0)).toEqual([]);
+});
+
+test.each([
+  [
+    "agreement/voting.ts",
+    "!equalBytes(chosen, proposal.digest)",
+    "!equalBytes(open.digest, proposal.digest)",
+  ],
+  ["replica/restore.ts", "preparedIn = message.view", "preparedIn ??= message.view"],
+])("random search finds a bug in %s: %s", (file, original, replacement) => {
+  expect(mutateOne(file, original, replacement, 1_800)).toContain("found 1 of 1");
+});

@@ -15,7 +15,6 @@ export {
 } from "./fairness/fairness.ts";
 export type { OrderedPair } from "./fairness/pairs.ts";
 export { type Fault, type Plan, type QuietPlanOptions, quietPlan, type Submission } from "./plan/plan.ts";
-export { type PlanOptions, randomPlan } from "./plan/random-plan.ts";
 export {
   FORGET_AT_EXPIRY,
   type HostBehaviour,
@@ -38,12 +37,14 @@ export {
   type RunResult,
   type RunViolation,
   runPlan,
-  runSeed,
 } from "./run/run.ts";
 export { parseScenario } from "./scenario/parse.ts";
 export { runScenario } from "./scenario/run.ts";
 export type { Scenario } from "./scenario/scenario.ts";
 export { ScenarioError } from "./scenario/tokens.ts";
+export { RARE_STATES } from "./search/protocol-states.ts";
+export { type RandomRun, runSeed, Search, type SearchOptions } from "./search/search.ts";
+export { shrink } from "./search/shrink.ts";
 export type { Adversary, AdversaryContext, CreateAdversary } from "./world/adversary.ts";
 export { NO_HOST, type RunEvent, type RunListener } from "./world/events.ts";
 export type { CreateReplica, Host } from "./world/host.ts";

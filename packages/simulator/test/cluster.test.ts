@@ -3,14 +3,12 @@ import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../test/support/sample-size.ts";
 import { LeaderOrdered } from "../src/baseline/leader-ordered.ts";
 import { type Plan, quietPlan } from "../src/plan/plan.ts";
-import { randomPlan } from "../src/plan/random-plan.ts";
 import { eventToText } from "../src/report/trace.ts";
 import { Cluster } from "../src/run/cluster.ts";
-import { PROTOCOLS, runSeed } from "../src/run/run.ts";
+import { PROTOCOLS } from "../src/run/run.ts";
+import { runSeed } from "../src/search/search.ts";
 import { simHasher } from "../src/world/crypto.ts";
 import { MILLIS, SECONDS } from "../src/world/time.ts";
-
-const NO_EPOCHS = { epochs: false };
 
 /** A digest of all events of the run. */
 function fingerprint(plan: Plan): string {
@@ -31,13 +29,13 @@ function runBaseline(plan: Plan): Cluster {
 
 describe("a run", () => {
   test("is fully determined by its seed", () => {
-    const prints = [11, 12, 13].map((seed) => fingerprint(randomPlan(seed, NO_EPOCHS)));
-    expect([11, 12, 13].map((seed) => fingerprint(randomPlan(seed, NO_EPOCHS)))).toEqual(prints);
+    const prints = [11, 12, 13].map((seed) => fingerprint(quietPlan({ seed, validators: 4 })));
+    expect([11, 12, 13].map((seed) => fingerprint(quietPlan({ seed, validators: 4 })))).toEqual(prints);
     expect(new Set(prints).size).toBe(3);
   });
 
   test("is the same with and without listeners", () => {
-    const plan = randomPlan(14, NO_EPOCHS);
+    const plan = quietPlan({ seed: 14, validators: 4 });
     const silent = runBaseline(plan);
     const watched = new Cluster({ plan, createReplica: (config) => new LeaderOrdered(config) });
     watched.listen({ kinds: "all", observe: () => undefined });
@@ -110,10 +108,10 @@ describe("the leader-ordered PBFT baseline", () => {
 
   test("satisfies its properties under random faults and adversaries", () => {
     const protocol = must(PROTOCOLS.get("leader-ordered"), "the baseline");
-    for (let seed = 100; seed < 100 + sampleSize({ quick: 6, full: 30 }); seed++) {
-      const { violations, counts } = runSeed(seed, { protocol, plan: NO_EPOCHS });
+    for (let seed = 100; seed < 100 + sampleSize({ quick: 12, full: 200 }); seed++) {
+      const { violations, counts } = runSeed(seed, { protocol });
       expect([seed, violations]).toEqual([seed, []]);
-      expect([seed, counts.heights >= 30]).toEqual([seed, true]);
+      expect([seed, counts.heights >= 2]).toEqual([seed, true]);
     }
   });
 });

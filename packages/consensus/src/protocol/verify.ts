@@ -216,6 +216,9 @@ class SignatureCollector {
   }
 
   private viewChange(message: ViewChange): Failure {
+    // P-4: a later epoch's certificate would void the new view's choice, but replicas could not adopt it.
+    if (message.finality !== undefined && message.finality.epoch > message.epoch)
+      return reject("CERTIFICATE_MISMATCH", { height: message.finality.height });
     const invalidFinality = message.finality && this.finality(message.finality);
     if (invalidFinality !== undefined) return invalidFinality;
     for (const prepared of message.prepared) {

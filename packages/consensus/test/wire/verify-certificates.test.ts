@@ -1,4 +1,5 @@
 import * as core from "@touchmark/core";
+import { nativeVerifier } from "@touchmark/core/native";
 import { describe, expect, test } from "vitest";
 import * as consensus from "../../src/index.ts";
 import {
@@ -163,6 +164,17 @@ const changeWith = (carried: readonly consensus.Prepared[]): consensus.Message =
 });
 
 describe("VIEW-CHANGE", () => {
+  test("P-4 a finality certificate of a later epoch is rejected, even if it is valid", () => {
+    const epoch = core.Epoch.of(EPOCH + 1);
+    const digest = consensus.finalDigest(CHAIN, { ...finality(), epoch });
+    const later = { ...finality(), epoch, signers: signersOf(digest, [0, 1, 3]) };
+    const committeeOf = (it: core.Epoch) => new consensus.Committee(it, COMMITTEE.keys);
+    const verifier = new consensus.MessageVerifier(CHAIN, committeeOf, nativeVerifier);
+    expect(core.isRejection(verifier.verify({ kind: "finality", finality: later }))).toBe(false);
+    const message = { kind: "viewChange", ...viewChange(1, 2, { finality: later }) } as const;
+    expect(verifier.verify(message)).toMatchObject({ code: "CERTIFICATE_MISMATCH" });
+  });
+
   test("P-4 may carry only certificates of lower views", () => {
     const parent = finality().digest;
     expect(code(changeWith([prepared(11, parent, 1)]))).toBe("verified");

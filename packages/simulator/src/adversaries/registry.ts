@@ -1,5 +1,6 @@
 import type { CreateAdversary } from "../world/adversary.ts";
 import { createBogusTips } from "./bogus-tips.ts";
+import { createCorruptedMessages } from "./corrupted-messages.ts";
 import { createEquivocatingLane } from "./equivocating-lane.ts";
 import { createEquivocatingLeader } from "./equivocating-leader.ts";
 import { createJunkTxids, createReplayedTransactions } from "./false-sightings.ts";
@@ -17,16 +18,15 @@ import {
   createWithheldBodies,
 } from "./withholding.ts";
 
-/** Two hosts that run the same validator key. `randomPlan` adds the second host. */
+/** Two hosts that run the same validator key. */
 export const TWINS = "twins";
 
-/** `randomPlan` usually lowers the lane capacity for this adversary, so that one run can fill a lane. */
+/** Random runs usually lower the lane capacity for this adversary, so that one run can fill a lane. */
 export const LANE_POISON = "lane-poison";
 
-/**
- * All adversaries by name. `randomPlan` picks adversaries by their index in this list, so reordering the list
- * changes which adversaries a given seed produces.
- */
+export const CORRUPTED_MESSAGES = "corrupted-messages";
+
+/** All adversaries by name. The order of this list affects which adversaries a seed produces. */
 export const ADVERSARIES: ReadonlyMap<string, CreateAdversary> = new Map<string, CreateAdversary>([
   ["silent", createSilent],
   ["slow", createSlow],
@@ -46,4 +46,5 @@ export const ADVERSARIES: ReadonlyMap<string, CreateAdversary> = new Map<string,
   ["lying-clocks", createLyingClocks],
   [LANE_POISON, createLanePoison],
   ["bogus-tips", createBogusTips],
+  [CORRUPTED_MESSAGES, createCorruptedMessages],
 ]);

@@ -1,32 +1,18 @@
-import { batchDigest, cutDigest, type Effect, type Message, type ValidatorKey } from "@touchmark/consensus";
+import { batchDigest, cutDigest, type Message } from "@touchmark/consensus";
 import { bytesToKey, equalBytes } from "@touchmark/core";
-import { type Adversary, type AdversaryContext, isOutgoing, toEach, toSelf } from "../world/adversary.ts";
+import { type Adversary, type AdversaryContext, isOutgoing } from "../world/adversary.ts";
 
 /**
- * Twins are two hosts that run correct replicas under the same key, which makes that key equivocate. In half
- * of the runs each twin sends to only part of the peers.
+ * Twins are two hosts that run correct replicas under the same key, which makes that key equivocate. The
+ * network decides which peers each twin reaches, so this adversary only reports the equivocations.
  */
 export function createTwins(context: AdversaryContext): Adversary {
-  return { intercept: (_input, effects) => effects.flatMap((effect) => route(context, effect)) };
-}
-
-function route(context: AdversaryContext, effect: Effect): readonly Effect[] {
-  if (!isOutgoing(effect)) return [effect];
-  const { message } = effect;
-  compareWithTwin(context, message);
-  if (!isSplit(context)) return [effect];
-  const recipients = context.peers().filter((key) => sendsTo(context, key));
-  if (effect.kind === "send") return sendsTo(context, effect.to) ? [effect] : [];
-  return [...toEach(recipients, message), toSelf(context, message)];
-}
-
-/** Whether each twin sends to only part of the peers. Derived from the key, so both agree. */
-function isSplit(context: AdversaryContext): boolean {
-  return (context.key[0] ?? 0) % 2 === 0;
-}
-
-function sendsTo(context: AdversaryContext, peer: ValidatorKey): boolean {
-  return equalBytes(peer, context.key) || (peer[0] ?? 0) % 2 === context.twinIndex % 2;
+  return {
+    intercept(_input, effects) {
+      for (const effect of effects) if (isOutgoing(effect)) compareWithTwin(context, effect.message);
+      return effects;
+    },
+  };
 }
 
 /**

@@ -7,6 +7,7 @@ import { deterministicOrder } from "./deterministic-order.ts";
 import { EvidenceIsReported } from "./evidence.ts";
 import { inclusion } from "./inclusion.ts";
 import { laneIntegrity } from "./lane-integrity.ts";
+import { MessageValidity } from "./message-validity.ts";
 import { NoDoubleSign } from "./no-double-sign.ts";
 import { orderingLinearizability, orderingLinearizabilityArrivals } from "./ordering-linearizability.ts";
 import { Progress } from "./progress.ts";
@@ -21,6 +22,7 @@ import {
 } from "./property.ts";
 import { RunLog } from "./run-log.ts";
 import { validity } from "./validity.ts";
+import { Voting } from "./voting.ts";
 
 /**
  * The test oracle: checks the properties of a run from its events.
@@ -30,7 +32,8 @@ import { validity } from "./validity.ts";
  * types from the consensus package.
  *
  * It trusts events recorded by the simulator and messages sent by correct hosts. It uses a replica's own
- * events only to exempt the replica from an obligation, or to confirm that evidence was reported.
+ * events only to exempt the replica from an obligation, to confirm that evidence was reported, and to learn
+ * which NEW-VIEW the replica accepted.
  */
 export class Checker {
   readonly kinds: ReadonlySet<RunEventKind>;
@@ -73,6 +76,8 @@ function createProperties(log: RunLog): readonly Property[] {
   const properties: readonly Property[] = [
     new Agreement(log),
     new NoDoubleSign(log),
+    new MessageValidity(log),
+    new Voting(log),
     laneIntegrity(log),
     orderingLinearizability(log),
     orderingLinearizabilityArrivals(log),

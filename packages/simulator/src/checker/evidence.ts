@@ -74,7 +74,7 @@ export class EvidenceIsReported implements Property {
       // Y-1: adopting a snapshot resets the replica, like a restart.
       this.stopped(event);
       this.received.delete(event.host);
-    } else if (event.kind === "received" && event.message.kind === "batch")
+    } else if (event.kind === "received" && event.rejection === undefined && event.message.kind === "batch")
       this.batch(event, event.message.batch);
     else if (event.kind === "sent" && event.message.kind === "evidence")
       this.report(event, event.message.first);

@@ -1,30 +1,14 @@
-import type { Cut, Message, MessageOf, ViewChange } from "@touchmark/consensus";
-import { bytesToKey, concatBytes, type Digest, type Epoch, u64ToBytes } from "@touchmark/core";
+import type { Message } from "@touchmark/consensus";
 import type { RunEvent, RunEventKind } from "../world/events.ts";
-import { digestOfCut } from "./batches.ts";
 import { nameOfKey, nameOfLane } from "./helpers.ts";
 import type { Property, PropertyName, RunEventOf } from "./property.ts";
-import type { HostIncarnation, RunLog } from "./run-log.ts";
-
-/** What a message signs. A correct validator signs at most one `value` per `slot`. */
-interface Signed {
-  /** The message kind together with its epoch, view and height. */
-  readonly slot: string;
-  readonly value: string;
-  readonly epoch: number;
-  /** The signer, as a validator index or as the leader of a view. */
-  readonly signer: { readonly index: number } | { readonly leaderOf: number };
-}
-
-interface FirstSignature {
-  readonly value: string;
-  readonly order: number;
-}
+import type { RunLog } from "./run-log.ts";
+import { signerOf } from "./validator-sets.ts";
 
 interface Suspect {
   readonly key: string;
-  readonly signed: Signed;
-  readonly reason: string;
+  readonly message: Message;
+  readonly detail: string;
 }
 
 /**
@@ -41,9 +25,9 @@ export class NoDoubleSign implements Property {
   readonly kinds: readonly RunEventKind[] = ["sent"];
   private readonly log: RunLog;
   private last: RunEventOf<"sent"> | undefined;
-  private readonly slots = new Map<string, Map<string, FirstSignature>>();
+  /** The first value that each key sent for each slot. */
+  private readonly values = new Map<string, string>();
   private readonly suspects: Suspect[] = [];
-  private readonly cuts = new WeakMap<Cut, Digest>();
 
   constructor(log: RunLog) {
     this.log = log;
@@ -55,77 +39,27 @@ export class NoDoubleSign implements Property {
     // A broadcast produces consecutive events with the same message object.
     if (message === this.last?.message && event.host === this.last.host) return;
     this.last = event;
-    const host = this.log.hosts.correct(event.host);
-    if (host === undefined) return;
-    const signed = this.signedOf(message);
-    if (signed !== undefined) this.record(host, signed);
-  }
-
-  private record(host: HostIncarnation, signed: Signed): void {
-    const { key } = host;
-    const slots = this.slots.get(key) ?? new Map<string, FirstSignature>();
-    this.slots.set(key, slots);
-    const first = slots.get(signed.slot);
+    const key = this.log.hosts.correct(event.host)?.key;
+    const statement = message.kind === "pong" ? undefined : this.log.statements.of(message);
+    if (key === undefined || statement === undefined) return;
+    const { slot, value } = statement;
+    // A validator's index can change between epochs, but it signs one FINAL per height under any index.
+    const name = `${key} ${slot} ${"validator" in message && message.kind !== "final" ? message.validator : ""}`;
+    const first = this.values.get(name);
     if (first === undefined) {
-      slots.set(signed.slot, { value: signed.value, order: this.log.order });
-      const wipedAt = this.log.hosts.wipedAt(key);
-      if (wipedAt !== undefined) this.suspects.push({ key, signed, reason: "signed after its WAL was lost" });
-    } else if (first.value !== signed.value) {
-      this.suspects.push({ key, signed, reason: "signed in two different versions" });
-    }
-  }
-
-  private signedOf(message: Message): Signed | undefined {
-    switch (message.kind) {
-      case "prepare":
-      case "commit":
-        return voteOf(message, message.validator, bytesToKey(message.digest));
-      case "preprepare": {
-        const { epoch, view, cut } = message;
-        const slot = `preprepare of view ${view}, height ${cut.height}, epoch ${epoch}`;
-        return { slot, value: bytesToKey(this.digestOf(epoch, cut)), epoch, signer: { leaderOf: view } };
-      }
-      case "final":
-        return finalOf(message);
-      case "viewChange": {
-        const { epoch, view, validator } = message;
-        const slot = `viewChange to view ${view}, epoch ${epoch}, as ${validator}`;
-        return { slot, value: bytesToKey(viewChangeValue(message)), epoch, signer: { index: validator } };
-      }
-      case "newView": {
-        const { epoch, view } = message;
-        const slot = `newView of view ${view}, epoch ${epoch}`;
-        return { slot, value: newViewValue(message), epoch, signer: { leaderOf: view } };
-      }
-      case "complaint": {
-        const { epoch, view, validator } = message;
-        const slot = `complaint of view ${view}, epoch ${epoch}, as ${validator}`;
-        return { slot, value: "", epoch, signer: { index: validator } };
-      }
-      default:
-        return undefined;
-    }
-  }
-
-  private digestOf(epoch: Epoch, cut: Cut): Digest {
-    const known = this.cuts.get(cut) ?? digestOfCut(this.log.setup.chain, epoch, cut);
-    this.cuts.set(cut, known);
-    return known;
+      this.values.set(name, value);
+      if (this.log.hosts.wipedAt(key) !== undefined)
+        this.suspects.push({ key, message, detail: `${slot} signed after its WAL was lost` });
+    } else if (first !== value)
+      this.suspects.push({ key, message, detail: `${slot} signed in two different versions` });
   }
 
   finish(): readonly string[] {
+    // The signer is known only at the end, when every epoch's validator indexes are.
     const messages = this.suspects
-      .filter((it) => this.isBySigner(it))
-      .map(({ key, signed, reason }) => `validator ${nameOfKey(key)}: ${signed.slot} ${reason}`);
+      .filter(({ key, message }) => (signerOf(this.log.sets, message) ?? key) === key)
+      .map(({ key, detail }) => `validator ${nameOfKey(key)}: ${detail}`);
     return [...messages, ...this.batchesAfterWipe()];
-  }
-
-  /** Whether the sender is the signer. Checked at the end, when every epoch's validator indexes are known. */
-  private isBySigner({ key, signed }: Suspect): boolean {
-    const set = this.log.sets.of(signed.epoch);
-    if (set === undefined) return true;
-    const { signer } = signed;
-    return set.keys["index" in signer ? signer.index : signer.leaderOf % set.n] === key;
   }
 
   private batchesAfterWipe(): readonly string[] {
@@ -136,42 +70,4 @@ export class NoDoubleSign implements Property {
       return late.map((it) => `${nameOfLane(lane)}: batch ${it.batch.seq} signed after its WAL was lost`);
     });
   }
-}
-
-function voteOf(vote: MessageOf<"prepare" | "commit">, validator: number, value: string): Signed {
-  const { kind, epoch, view, height } = vote;
-  const slot = `${kind} of view ${view}, height ${height}, epoch ${epoch}, as ${validator}`;
-  return { slot, value, epoch, signer: { index: validator } };
-}
-
-/** A validator signs one FINAL per height, regardless of epoch. */
-function finalOf(message: MessageOf<"final">): Signed {
-  const { epoch, height, digest, blockHash, stateRoot, nextValidatorsHash, liveHash, validator } = message;
-  const live = liveHash === undefined ? Uint8Array.of(0) : concatBytes(Uint8Array.of(1), liveHash);
-  const fields = concatBytes(number(epoch), digest, blockHash, stateRoot, nextValidatorsHash, live);
-  return {
-    slot: `final of height ${height}`,
-    value: bytesToKey(fields),
-    epoch,
-    signer: { index: validator },
-  };
-}
-
-function number(value: number): Uint8Array {
-  return u64ToBytes(BigInt(value));
-}
-
-/** A VIEW-CHANGE's signature covers the contents of its certificates, but not who signed them. */
-function viewChangeValue({ finality, prepared }: Pick<ViewChange, "finality" | "prepared">): Uint8Array {
-  const base = finality === undefined ? [] : [number(finality.height), finality.digest];
-  const certificates = prepared.map(({ certificate: { height, digest, view } }) =>
-    concatBytes(number(height), digest, number(view)),
-  );
-  return concatBytes(Uint8Array.of(base.length), ...base, ...certificates);
-}
-
-function newViewValue({ viewChanges, chosen }: MessageOf<"newView">): string {
-  const changes = viewChanges.map((it) => concatBytes(number(it.validator), viewChangeValue(it)));
-  const reproposed = chosen.map((it) => concatBytes(number(it.height), it.digest));
-  return [...changes, ...reproposed].map(bytesToKey).join("|");
 }

@@ -1,5 +1,5 @@
 import type { Params } from "@touchmark/consensus";
-import { bytesToKey, Duration, MILLISECOND } from "@touchmark/core";
+import { bytesToKey, Duration, MILLISECOND, SECOND } from "@touchmark/core";
 import type { RunEvent, RunEventKind } from "../world/events.ts";
 import { earliest, latest, nameOfTransaction } from "./helpers.ts";
 import { findMissedSightings } from "./missed-sightings.ts";
@@ -25,6 +25,8 @@ export class Progress implements Property {
   /** How many view changes each correct host started between healing and the first new height. */
   private readonly viewChangeCounts = new Map<number, number>();
   private readonly requestedViews = new Map<number, Set<string>>();
+  /** The highest view of each epoch that a correct host requested before healing. */
+  private readonly viewsAtHealing = new Map<number, number>();
   private readonly heights = new Map<string, number>();
   private heightAtHealing = 0;
   private hasResumed = false;
@@ -48,12 +50,15 @@ export class Progress implements Property {
 
   private viewChange({ host, message }: RunEventOf<"sent">, isHealed: boolean): void {
     if (message.kind !== "viewChange" || this.log.hosts.correct(host) === undefined) return;
-    const view = `${message.epoch} ${message.view}`;
+    const { epoch, view } = message;
+    // Following others into a view that they requested before healing is no failure.
+    if (view <= (this.viewsAtHealing.get(epoch) ?? 0)) return;
+    if (!isHealed) this.viewsAtHealing.set(epoch, view);
     const requestedViews = this.requestedViews.get(host) ?? new Set<string>();
     this.requestedViews.set(host, requestedViews);
     // Count each view once, although its VIEW-CHANGE is resent every second (P-6).
-    if (requestedViews.has(view)) return;
-    requestedViews.add(view);
+    if (requestedViews.has(`${epoch} ${view}`)) return;
+    requestedViews.add(`${epoch} ${view}`);
     if (isHealed) this.viewChangeCounts.set(host, (this.viewChangeCounts.get(host) ?? 0) + 1);
   }
 
@@ -146,7 +151,7 @@ const RESENDS = 5n;
  * - `views` is f + 2: the view in progress, one per faulty leader, and the one that succeeds.
  * - `within` is the sum of 10 s to recover, the timeouts of those views (P-5), twice the clock error, and the
  *   time for which a Byzantine leader can hold back a transaction (1.25 times the inclusion delay of V-2).
- * - `lag` is five resend intervals (P-6).
+ * - `lag` is five resend intervals (P-6), and at least 5 s.
  */
 export function defaultProgress(setup: RunSetup, outage?: Duration): ProgressBound {
   const { params, genesis, clockErrorMax } = setup;
@@ -154,7 +159,11 @@ export function defaultProgress(setup: RunSetup, outage?: Duration): ProgressBou
   const outageLength = outage ?? params.viewTimeoutMax;
   const delay = inclusionDelayAfter(params, views, outageLength);
   const within = SETTLING + sumOfTimers(params, views, outageLength) + (5n * delay) / 4n + 2n * clockErrorMax;
-  return { views, within: Duration.of(within), lag: Duration.of(RESENDS * params.resendInterval) };
+  return {
+    views,
+    within: Duration.of(within),
+    lag: Duration.of(RESENDS * latest(params.resendInterval, SECOND)),
+  };
 }
 
 function sumOfTimers({ viewTimeout, viewTimeoutMax }: Params, views: number, outage: bigint): bigint {

@@ -6,6 +6,8 @@ import type { RunEvent, RunEventKind } from "../world/events.ts";
 export const PROPERTY_NAMES = [
   "agreement",
   "no-double-sign",
+  "message-validity",
+  "voting",
   "lane-integrity",
   "ordering-linearizability",
   "ordering-linearizability-arrivals",

@@ -3,6 +3,7 @@ import { bytesToKey } from "@touchmark/core";
 import type { RunEvent, RunEventKind } from "../world/events.ts";
 import { Batches } from "./batches.ts";
 import type { RunEventOf, RunSetup } from "./property.ts";
+import { Statements } from "./statements.ts";
 import { correctTimestamps, type TimestampOf } from "./timestamps.ts";
 import { Transactions } from "./transactions.ts";
 import { ValidatorSets } from "./validator-sets.ts";
@@ -174,6 +175,7 @@ export class RunLog {
   readonly hosts = new HostTable();
   readonly transactions = new Transactions();
   readonly batches: Batches;
+  readonly statements: Statements;
   readonly deliveries = new Deliveries();
   /** The number of events observed so far. Orders events that share a time. */
   order = 0;
@@ -184,6 +186,7 @@ export class RunLog {
   constructor(setup: RunSetup) {
     this.setup = setup;
     this.batches = new Batches(setup.chain);
+    this.statements = new Statements(setup.chain);
   }
 
   /** Cached until the next event, so it is normally computed once at the end of the run. */

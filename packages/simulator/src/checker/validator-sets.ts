@@ -1,4 +1,4 @@
-import type { ValidatorKey } from "@touchmark/consensus";
+import type { Message, ValidatorKey } from "@touchmark/consensus";
 import { bytesToKey } from "@touchmark/core";
 import type { RunSetup } from "./property.ts";
 import type { Deliveries } from "./run-log.ts";
@@ -13,6 +13,7 @@ export interface ValidatorSet {
   readonly counting: readonly string[];
   readonly n: number;
   readonly f: number;
+  readonly quorum: number;
   /** The actual number of Byzantine validators in this set. */
   readonly byzantine: number;
 }
@@ -28,13 +29,15 @@ function toSet(
   const counting = mapKeys.filter((key) => !suspendedKeys.has(key));
   const correct = new Set(mapKeys.filter((key) => correctKeys.has(key)));
   const n = keys.length;
+  const f = Math.floor((n - 1) / 3);
   return {
     epoch,
     keys: mapKeys,
     correct,
     counting,
     n,
-    f: Math.floor((n - 1) / 3),
+    f,
+    quorum: Math.floor((n + f) / 2) + 1,
     byzantine: n - correct.size,
   };
 }
@@ -48,6 +51,7 @@ export class ValidatorSets {
   readonly all: readonly ValidatorSet[];
   /** The set of the last delivered height. */
   readonly newest: ValidatorSet;
+  readonly correctKeys: ReadonlySet<string>;
 
   constructor({ genesis, validators }: RunSetup, deliveries: Deliveries) {
     const correctKeys = new Set(validators.filter((it) => it.correct).map((it) => bytesToKey(it.key)));
@@ -59,6 +63,7 @@ export class ValidatorSets {
       keys = executed?.nextValidators ?? keys;
       sets.push(toSet(sets.length, keys, executed?.suspended ?? [], correctKeys));
     }
+    this.correctKeys = correctKeys;
     this.all = sets;
     this.newest = sets.at(-2) ?? first;
   }
@@ -67,6 +72,13 @@ export class ValidatorSets {
   of(epoch: number): ValidatorSet | undefined {
     return this.all[epoch];
   }
+}
+
+/** The key that a message claims as its signer: the validator that it names, or the leader of its view. */
+export function signerOf(sets: ValidatorSets, message: Message): string | undefined {
+  const set = "epoch" in message ? sets.of(message.epoch) : undefined;
+  if ("validator" in message) return set?.keys[message.validator];
+  return "view" in message ? set?.keys[message.view % set.n] : undefined;
 }
 
 /** The last height of each epoch. For the current epoch, the last delivered height. */

@@ -1,7 +1,7 @@
 /** Plans (run descriptions) for the fairness comparison. A *pair* is two nearly simultaneous transactions. */
 import { Prng } from "@touchmark/core";
 import { type Plan, quietPlan, type Submission } from "../plan/plan.ts";
-import { maxFaulty } from "../plan/random-set-changes.ts";
+import { maxFaulty } from "../search/set-changes.ts";
 import { MILLIS, SECONDS, type SimTime } from "../world/time.ts";
 
 /** The one-way message delay of all fairness runs. */

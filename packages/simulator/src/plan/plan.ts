@@ -14,7 +14,6 @@ export type Fault = { readonly at: SimTime } & (
   /** Disconnects links in one direction. */
   | { readonly kind: "disconnect"; readonly from: readonly number[]; readonly to: readonly number[] }
   | { readonly kind: "reconnect"; readonly from: readonly number[]; readonly to: readonly number[] }
-  | { readonly kind: "slowLinks"; readonly host: number; readonly factor: number }
   | { readonly kind: "slowDisk"; readonly host: number; readonly factor: number }
   | { readonly kind: "slowExecution"; readonly host: number; readonly factor: number }
   | { readonly kind: "bias"; readonly bias: Bias }
@@ -41,8 +40,6 @@ export function networkFaultToText(fault: Fault): string | undefined {
     case "disconnect":
     case "reconnect":
       return `${fault.kind} ${hostList(fault.from)}>${hostList(fault.to)}`;
-    case "slowLinks":
-      return `links of ${fault.host} x${fault.factor}`;
     case "bias":
     case "unbias":
       return `${fault.kind} ${biasToText(fault.bias)}`;
@@ -64,10 +61,17 @@ export interface Submission {
   readonly isInvalid: boolean;
 }
 
-/**
- * Describes a run as plain data: hosts, links, faults and workload. It can be generated or written by hand.
- */
-export interface Plan {
+/** When a run's faults are repaired, and what the cluster must achieve afterwards. */
+export interface Ending {
+  /** No faults are active after this time, but adversaries continue. */
+  readonly healedAt: SimTime;
+  readonly deadline: SimTime;
+  /** Every correct validator with an intact WAL must finalize this height before the run ends. */
+  readonly targetHeight: number;
+}
+
+/** Describes a run as plain data: hosts, links, faults and workload. */
+export interface Plan extends Ending {
   readonly seed: number;
   readonly params: Params;
   /** The size of the initial validator set. */
@@ -79,11 +83,6 @@ export interface Plan {
   readonly setChanges: readonly PlannedSetChange[];
   readonly faults: readonly Fault[];
   readonly submissions: readonly Submission[];
-  /** No faults are active after this time, but adversaries continue. */
-  readonly healedAt: SimTime;
-  readonly deadline: SimTime;
-  /** Every correct validator with an intact WAL must finalize this height before the run ends. */
-  readonly targetHeight: number;
   /** Whether messages are encoded and decoded in transit. */
   readonly encodes: boolean;
 }

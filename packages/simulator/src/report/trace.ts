@@ -106,10 +106,12 @@ function detailToText(event: RunEvent): string {
       return `submitted ${shortName(event.txid)} valid until ${timeToText(event.validUntil)}`;
     case "arrived":
       return `arrived ${shortName(event.txid)} at local time ${timeToText(event.clock)}`;
+    case "signed":
+      return `signed ${messageToText(event.message)}`;
     case "sent":
       return `> ${event.to} ${messageToText(event.message)}`;
     case "received":
-      return `< ${event.from} ${messageToText(event.message)}`;
+      return `< ${event.from} ${messageToText(event.message)}${event.rejection === undefined ? "" : `: ${event.rejection}`}`;
     case "delivered": {
       const { height, epoch, digest, horizon, transactions } = event.block;
       const order = transactions.map((it) => `${shortName(it.txid)}@${timeToText(it.time)}`).join(" ");

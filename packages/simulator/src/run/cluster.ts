@@ -5,7 +5,7 @@
  */
 import { assert, must, type Prng } from "@touchmark/core";
 import { ADVERSARIES } from "../adversaries/registry.ts";
-import { type Fault, networkFaultToText, type Plan, type Submission } from "../plan/plan.ts";
+import { type Ending, type Fault, networkFaultToText, type Plan, type Submission } from "../plan/plan.ts";
 import { CORRECT_HOST, type PlantedFault } from "../planted-faults/planted-faults.ts";
 import type { CreateAdversary } from "../world/adversary.ts";
 import { NO_HOST, type RunListener } from "../world/events.ts";
@@ -18,7 +18,7 @@ import { type Failure, World } from "../world/world.ts";
 export interface ClusterSetup {
   readonly plan: Plan;
   readonly createReplica: CreateReplica;
-  readonly plantedFault?: PlantedFault;
+  readonly plantedFault?: PlantedFault | undefined;
   /** Resolves the adversary names in the plan. Defaults to `ADVERSARIES`. */
   readonly adversaries?: ReadonlyMap<string, CreateAdversary>;
 }
@@ -37,6 +37,8 @@ const FILLER_MAX = 8;
 const HEIGHTS_TO_JOIN = 5;
 /** The run stops waiting for a Byzantine joiner at this multiple of the target height. */
 const HEIGHTS_FOR_BYZANTINE = 2;
+/** Otherwise a run with short epochs would never end if one host were stuck. */
+const EXTENDED_EPOCHS_MAX = 32;
 /** A run that exceeds this many scheduler entries is reported as a livelock. */
 const ENTRIES_MAX = 2_000_000;
 
@@ -50,10 +52,13 @@ export class Cluster {
   private readonly outstanding = new Map<string, SimTransaction>();
   /** The run must get past this height, so that progress made before healing does not count. */
   private heightAtHealing = 0;
+  private ending: Ending;
+  private lastSubmissionAt: SimTime = 0;
 
   constructor(setup: ClusterSetup) {
     const { plan, plantedFault } = setup;
     this.plan = plan;
+    this.ending = plan;
     const quorum = plantedFault?.hostBehaviour?.quorum ?? CORRECT_HOST.quorum;
     this.world = new World({ ...plan, hosts: plan.hosts.length, quorum });
     this.prng = this.world.prng.fork("cluster");
@@ -87,25 +92,27 @@ export class Cluster {
 
   /** Runs until the given time, or until `done` returns true. */
   run(until: SimTime, done?: () => boolean): void {
-    this.world.scheduler.run(until, done);
+    this.world.scheduler.run(until, () => this.isRunaway || done?.() === true);
   }
 
   /** Runs until all expected work has finished or the deadline has passed. */
-  runToEnd(deadline: SimTime = this.plan.deadline): void {
-    const { healedAt } = this.plan;
+  runToEnd(ending: Ending = this.plan): void {
+    this.ending = ending;
+    const { healedAt, deadline } = ending;
     const healing = Math.min(healedAt, deadline);
     while (this.now < healing && !this.isRunaway) {
       if (this.plan.joiners > 0) this.declareReady();
-      this.run(Math.min(this.now + READY_INTERVAL, healing), () => this.isRunaway);
+      this.run(Math.min(this.now + READY_INTERVAL, healing));
     }
     this.heightAtHealing = this.newestState.height;
     let { epoch } = this.newestState;
+    const lastExtendedEpoch = epoch + EXTENDED_EPOCHS_MAX;
     let until = deadline;
     while (this.now < until && !this.isFinished && !this.isRunaway) {
       if (this.needsMoreHeights && this.pending.length < FILLER_MAX) this.submitFiller();
       this.declareReady();
-      this.run(Math.min(this.now + FILLER_INTERVAL, until), () => this.isRunaway);
-      if (this.newestState.epoch === epoch) continue;
+      this.run(Math.min(this.now + FILLER_INTERVAL, until));
+      if (this.newestState.epoch === epoch || epoch > lastExtendedEpoch) continue;
       // P-5: views restart at 0 in each epoch, so the first f leaders may be faulty again. Extend the
       // deadline.
       ({ epoch } = this.newestState);
@@ -125,7 +132,7 @@ export class Cluster {
 
   /** Whether more heights are needed, either to reach the target or for a joiner to enter. */
   private get needsMoreHeights(): boolean {
-    const { targetHeight } = this.plan;
+    const { targetHeight } = this.ending;
     if (this.lowestFinal < targetHeight || this.isStalled) return true;
     const { height, ready } = this.newestState;
     // E-1: once a joiner is ready, keep going until it enters the validator set, `window` heights later.
@@ -137,9 +144,8 @@ export class Cluster {
    * because that transaction may still lead to a block.
    */
   private get isStalled(): boolean {
-    const { targetHeight, submissions } = this.plan;
-    if (this.now < (submissions.at(-1)?.at ?? 0)) return false;
-    return targetHeight > 0 && this.newestState.height <= this.heightAtHealing;
+    if (this.now < this.lastSubmissionAt) return false;
+    return this.ending.targetHeight > 0 && this.newestState.height <= this.heightAtHealing;
   }
 
   private checkEnd(deadline: SimTime): void {
@@ -160,25 +166,25 @@ export class Cluster {
    * Reports a failure if the run reached its deadline below its target height although a quorum could vote.
    */
   private checkHeights(deadline: SimTime): void {
-    const { running, plan } = this;
+    const { running, ending } = this;
     const { length } = this.newestState.validators;
     const canVote = running.length >= length - Math.floor((length - 1) / 3);
-    const isPastDeadline = this.now >= deadline && deadline > plan.healedAt;
+    const isPastDeadline = this.now >= deadline && deadline > ending.healedAt;
     if (!isPastDeadline || !canVote) return;
     const fail = (host: number, detail: string): void => {
       this.world.failures.push({ host, property: "progress", detail });
     };
     if (this.isStalled) fail(NO_HOST, `no height above ${this.heightAtHealing} was delivered after healing`);
-    const behind = running.find((it) => it.finalHeight < plan.targetHeight);
+    const behind = running.find((it) => it.finalHeight < ending.targetHeight);
     if (behind === undefined) return;
-    fail(behind.number, `final height is ${behind.finalHeight}, expected at least ${plan.targetHeight}`);
+    fail(behind.number, `final height is ${behind.finalHeight}, expected at least ${ending.targetHeight}`);
   }
 
   private get isRunaway(): boolean {
     return this.world.scheduler.count > ENTRIES_MAX;
   }
 
-  private get newestState(): ModelState {
+  get newestState(): ModelState {
     const states = this.hosts.map((it) => it.executor.newest);
     return states.reduce((a, b) => (b.height > a.height ? b : a));
   }
@@ -197,7 +203,7 @@ export class Cluster {
       const host = this.hosts[number];
       // S-3: a joiner that lost its WAL never signs again. A Byzantine joiner may never enter.
       const isLost = host?.hasLostWal === true;
-      const isAwaited = host?.isCorrect === true || height < HEIGHTS_FOR_BYZANTINE * this.plan.targetHeight;
+      const isAwaited = host?.isCorrect === true || height < HEIGHTS_FOR_BYZANTINE * this.ending.targetHeight;
       return isLost || !isAwaited || validators.includes(this.world.keyAt(number));
     });
   }
@@ -211,9 +217,8 @@ export class Cluster {
   }
 
   private get isFinished(): boolean {
-    const { plan } = this;
-    const last = plan.submissions.at(-1)?.at ?? 0;
-    if (this.now < last || this.lowestFinal < plan.targetHeight || this.isStalled) return false;
+    if (this.now < this.lastSubmissionAt || this.isStalled) return false;
+    if (this.lowestFinal < this.ending.targetHeight) return false;
     if (!this.hasEveryJoiner) return false;
     const { reliable, pending } = this;
     if (pending.length > 0) return false;
@@ -228,8 +233,15 @@ export class Cluster {
       scheduler.at(0, () => host.start(isJoiner ? "joiner" : "genesis"));
     }
     for (const fault of this.plan.faults) scheduler.at(fault.at, () => this.apply(fault));
-    for (const submission of this.plan.submissions)
-      scheduler.at(submission.at, () => this.submit(submission));
+    for (const submission of this.plan.submissions) this.scheduleSubmission(submission);
+  }
+
+  scheduleSubmission(submission: Submission, onSubmitted?: (transaction: SimTransaction) => void): void {
+    this.lastSubmissionAt = Math.max(this.lastSubmissionAt, submission.at);
+    this.world.scheduler.at(submission.at, () => {
+      const transaction = this.submit(submission);
+      onSubmitted?.(transaction);
+    });
   }
 
   submit(submission: Submission, detail?: number): SimTransaction {
@@ -297,9 +309,6 @@ export class Cluster {
         break;
       case "reconnect":
         network.reconnect(fault.from, fault.to);
-        break;
-      case "slowLinks":
-        network.slow(fault.host, fault.factor);
         break;
       case "slowDisk":
         this.hostAt(fault.host).disk.slow(fault.factor);

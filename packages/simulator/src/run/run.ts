@@ -5,11 +5,10 @@ import { LeaderOrdered } from "../baseline/leader-ordered.ts";
 import { Checker } from "../checker/checker.ts";
 import { defaultProgress } from "../checker/progress.ts";
 import { PROPERTY_NAMES, type PropertyName, type RunSetup } from "../checker/property.ts";
-import type { Plan } from "../plan/plan.ts";
-import { type PlanOptions, randomPlan } from "../plan/random-plan.ts";
+import type { Ending, Plan } from "../plan/plan.ts";
 import type { PlantedFault } from "../planted-faults/planted-faults.ts";
 import type { CreateAdversary } from "../world/adversary.ts";
-import type { RunListener } from "../world/events.ts";
+import type { RunEvent, RunListener } from "../world/events.ts";
 import type { CreateReplica } from "../world/host.ts";
 import { SECONDS, type SimTime, toDuration, toNanos, toSimTime } from "../world/time.ts";
 import { Cluster } from "./cluster.ts";
@@ -33,15 +32,14 @@ const BASELINE_PROPERTIES: readonly PropertyName[] = [
 
 export const DEFAULT_PROTOCOL = "touchmark";
 
+export const TOUCHMARK: Protocol = {
+  createReplica: (config, rules) => new Replica(config, rules),
+  properties: PROPERTY_NAMES,
+  hasEpochs: true,
+};
+
 export const PROTOCOLS: ReadonlyMap<string, Protocol> = new Map<string, Protocol>([
-  [
-    DEFAULT_PROTOCOL,
-    {
-      createReplica: (config, rules) => new Replica(config, rules),
-      properties: PROPERTY_NAMES,
-      hasEpochs: true,
-    },
-  ],
+  [DEFAULT_PROTOCOL, TOUCHMARK],
   [
     "leader-ordered",
     {
@@ -54,7 +52,6 @@ export const PROTOCOLS: ReadonlyMap<string, Protocol> = new Map<string, Protocol
 
 export interface RunOptions {
   readonly protocol: Protocol;
-  readonly plan: PlanOptions;
   readonly plantedFault?: PlantedFault | undefined;
   readonly listeners?: readonly RunListener[];
   /** Resolves the adversary names in the plan. Defaults to `ADVERSARIES`. */
@@ -92,9 +89,7 @@ function largestClockError(plan: Plan, until: SimTime): SimTime {
   return Math.max(0, ...errors);
 }
 
-/** Derives the checker's configuration from a cluster. */
-export function checkerSetupOf(cluster: Cluster): RunSetup {
-  const { plan, world, hosts } = cluster;
+function checkerSetupOf({ world, hosts }: Cluster, plan: Plan): RunSetup {
   const validators = world.keys.map((key) => ({
     key,
     correct: hosts.filter((it) => it.key === key).every((it) => it.isCorrect),
@@ -113,7 +108,7 @@ export function checkerSetupOf(cluster: Cluster): RunSetup {
 }
 
 /** The failures that the simulator observed directly, as violations. */
-export function failuresOf(cluster: Cluster): readonly RunViolation[] {
+function failuresOf(cluster: Cluster): readonly RunViolation[] {
   return cluster.failures.map(({ host, property, detail, cause }) => ({
     property,
     detail: `host ${host}: ${detail}`,
@@ -121,28 +116,46 @@ export function failuresOf(cluster: Cluster): readonly RunViolation[] {
   }));
 }
 
-/** Runs a plan to completion and checks the protocol's properties. */
-export function runPlan(plan: Plan, options: Omit<RunOptions, "plan">): RunResult {
-  const { protocol, plantedFault, adversaries = ADVERSARIES } = options;
-  const common = { plan, createReplica: protocol.createReplica, adversaries };
-  const cluster = new Cluster(plantedFault === undefined ? common : { ...common, plantedFault });
-  const setup = checkerSetupOf(cluster);
-  // Omit `delayMax`: without lanes, validators need not see a transaction within a fixed time of each other.
-  const { delayMax: _, ...laneless } = setup;
-  const hasLanes = protocol.properties.includes("lane-integrity");
-  const checker = new Checker(hasLanes ? setup : laneless, protocol.properties);
-  const counter = new RunCounter();
-  for (const listener of [checker, counter, ...(options.listeners ?? [])]) cluster.listen(listener);
-  const within = toSimTime(setup.progress?.within ?? Duration.of(0n));
-  cluster.runToEnd(Math.max(plan.deadline, plan.healedAt + within + AFTER_BOUND));
-  const violations = checker.finish({ at: toNanos(cluster.now) });
-  const counts = counter.counts(cluster.now, cluster.world.scheduler.count);
-  return { seed: plan.seed, violations: [...failuresOf(cluster), ...violations], counts };
+/** Checks a cluster's run. `plan` is the cluster's plan with the faults and the ending that the run really had. */
+export class RunCheck implements RunListener {
+  readonly kinds: RunListener["kinds"];
+  /** The ending of the plan, extended so that the checker sees a missed deadline. */
+  readonly ending: Ending;
+  private readonly cluster: Cluster;
+  private readonly checker: Checker;
+
+  constructor(cluster: Cluster, plan: Plan, properties: readonly PropertyName[]) {
+    const setup = checkerSetupOf(cluster, plan);
+    // Omit `delayMax`: without lanes, validators need not see a transaction within a fixed time of each other.
+    const { delayMax: _, ...laneless } = setup;
+    this.cluster = cluster;
+    this.checker = new Checker(properties.includes("lane-integrity") ? setup : laneless, properties);
+    this.kinds = this.checker.kinds;
+    const within = toSimTime(setup.progress?.within ?? Duration.of(0n));
+    this.ending = { ...plan, deadline: Math.max(plan.deadline, plan.healedAt + within + AFTER_BOUND) };
+  }
+
+  observe(event: RunEvent): void {
+    this.checker.observe(event);
+  }
+
+  finish(): readonly RunViolation[] {
+    const violations = this.checker.finish({ at: toNanos(this.cluster.now) });
+    const failures = failuresOf(this.cluster);
+    // A missed target height is a symptom, so any violation that may explain it comes first.
+    const isSymptom = ({ property }: RunViolation) => property === "progress";
+    return [...failures.filter((it) => !isSymptom(it)), ...violations, ...failures.filter(isSymptom)];
+  }
 }
 
-/** Runs the random plan of a seed. The same seed and options always give the same run. */
-export function runSeed(seed: number, options: RunOptions): RunResult {
-  const { protocol } = options;
-  const plan = randomPlan(seed, { ...options.plan, epochs: options.plan.epochs && protocol.hasEpochs });
-  return runPlan(plan, options);
+/** Runs a plan to completion and checks the protocol's properties. */
+export function runPlan(plan: Plan, options: RunOptions): RunResult {
+  const { protocol, plantedFault, adversaries = ADVERSARIES } = options;
+  const cluster = new Cluster({ plan, createReplica: protocol.createReplica, adversaries, plantedFault });
+  const check = new RunCheck(cluster, plan, protocol.properties);
+  const counter = new RunCounter();
+  for (const listener of [check, counter, ...(options.listeners ?? [])]) cluster.listen(listener);
+  cluster.runToEnd(check.ending);
+  const counts = counter.counts(cluster.now, cluster.world.scheduler.count);
+  return { seed: plan.seed, violations: check.finish(), counts };
 }

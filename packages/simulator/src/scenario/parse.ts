@@ -6,28 +6,20 @@ import {
   VALIDATORS_MAX,
   WINDOW_FORMAT_MAX,
 } from "@touchmark/consensus";
-import { Duration } from "@touchmark/core";
+import { AssertionFailed, Duration } from "@touchmark/core";
+import { ADVERSARIES, TWINS } from "../adversaries/registry.ts";
 import { PROPERTY_NAMES } from "../checker/property.ts";
 import { PLANTED_FAULTS } from "../planted-faults/planted-faults.ts";
 import { MICROS, MILLIS } from "../world/time.ts";
 import type { PlannedSetChange } from "../world/world.ts";
-import {
-  type Expectation,
-  type ExpectedFailure,
-  type ExpectedNumber,
-  type Scenario,
-  type Step,
-  TRAFFIC,
-  type TrafficFilter,
-  type TrafficRule,
-  type ViolationName,
-} from "./scenario.ts";
+import { parseStep } from "./parse-step.ts";
+import type { ExpectedFailure, Range, Scenario, Step, ViolationName } from "./scenario.ts";
 import { ScenarioError, Tokens } from "./tokens.ts";
 
-const LINKS = 5 * MILLIS;
-const EXECUTION = 100 * MICROS;
-/** The default WAL sync time in nanoseconds. A negligible time keeps traces easy to follow. */
-const DISK = 1;
+const LINKS: Range = { min: 5 * MILLIS, max: 5 * MILLIS };
+const EXECUTION: Range = { min: 100 * MICROS, max: 100 * MICROS };
+/** The default time of a WAL sync or a verification. A negligible time keeps traces easy to follow. */
+const INSTANT: Range = { min: 1, max: 1 };
 const REPEATS_MAX = 100;
 const VIOLATION_NAMES: readonly ViolationName[] = [...PROPERTY_NAMES, "halt", "expectation"];
 
@@ -36,7 +28,7 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 class ScenarioParser {
   readonly scenario: Mutable<Omit<Scenario, "validators">> & { validators: number | undefined };
   private readonly params = new Map<string, bigint | number>();
-  private readonly byzantine = new Set<number>();
+  private readonly byzantine = new Map<number, string | undefined>();
   private readonly twins: number[] = [];
   private readonly setChanges: PlannedSetChange[] = [];
   private readonly expectedFailures: ExpectedFailure[] = [];
@@ -52,7 +44,13 @@ class ScenarioParser {
       window: undefined,
       links: LINKS,
       execution: EXECUTION,
-      disk: DISK,
+      disk: INSTANT,
+      verification: INSTANT,
+      jitter: 0,
+      clockOffsetMax: 0,
+      reorders: false,
+      duplicates: false,
+      encodes: false,
       joiners: 0,
       params,
       byzantine,
@@ -70,43 +68,69 @@ class ScenarioParser {
   }
 
   read(tokens: Tokens): void {
-    if (this.parseSetting(tokens)) {
+    if (this.steps.at(-1)?.kind === "recovery")
+      throw tokens.error('"expect recovery" must be the last statement');
+    if (this.parseSetting(tokens) || this.parseTiming(tokens) || this.parseMembership(tokens)) {
       if (this.steps.length > 0) throw tokens.error("cluster settings must come before the first step");
     } else if (tokens.accept("repeat")) this.beginRepeat(tokens);
     else if (tokens.accept("end")) this.endRepeat(tokens);
-    else this.steps.push(this.step(tokens));
+    else this.steps.push(parseStep(tokens, this.maxHostNumber(tokens)));
     tokens.end();
   }
 
-  private step(tokens: Tokens): Step {
-    const { line, text } = tokens;
-    const maxHost = this.maxHostNumber(tokens);
-    if (!tokens.accept("expect")) return { line, text, ...parseStep(tokens, maxHost) };
-    const expectation = parseExpectation(tokens, maxHost);
-    const within = tokens.accept("within") ? tokens.duration() : 0;
-    return { line, text, kind: "expect", expectation, within };
-  }
-
-  /** Parses a cluster setting. Returns false if the statement is not one. */
+  /** This method and the next two return false if the statement is not one of their settings. */
   private parseSetting(tokens: Tokens): boolean {
     const { scenario } = this;
-    if (tokens.accept("validators")) scenario.validators = tokens.number("a validator count", VALIDATORS_MAX);
-    else if (tokens.accept("window")) scenario.window = tokens.number("a window size", WINDOW_FORMAT_MAX);
-    else if (tokens.accept("seed")) scenario.seed = tokens.number("a seed");
-    else if (tokens.accept("links")) scenario.links = tokens.duration();
-    else if (tokens.accept("execution takes")) scenario.execution = tokens.duration();
-    else if (tokens.accept("disk takes")) scenario.disk = tokens.duration();
+    if (tokens.accept("validators")) {
+      scenario.validators = tokens.number("a validator count", VALIDATORS_MAX);
+      if (scenario.validators === 0) throw tokens.error("a cluster needs at least one validator");
+    } else if (tokens.accept("window")) scenario.window = tokens.number("a window size", WINDOW_FORMAT_MAX);
+    else if (tokens.accept("seed")) scenario.seed = tokens.number("a seed", Number.MAX_SAFE_INTEGER);
+    else if (tokens.accept("reorder messages")) scenario.reorders = true;
+    else if (tokens.accept("duplicate messages")) scenario.duplicates = true;
+    else if (tokens.accept("encode messages")) scenario.encodes = true;
     else if (tokens.accept("set")) {
       const { name, value } = parseParam(tokens);
       this.params.set(name, value);
-    } else if (tokens.accept("byzantine")) {
-      for (const it of tokens.numbers("a host number", this.maxHostNumber(tokens))) this.byzantine.add(it);
-    } else if (tokens.accept("twin of"))
-      this.twins.push(tokens.number("a validator index", this.maxHostNumber(tokens)));
-    else if (tokens.accept("joins at height")) this.join(tokens);
-    else if (tokens.accept("fails with")) this.expectedFailures.push(parseExpectedFailure(tokens));
+    } else if (tokens.accept("fails with")) this.expectedFailures.push(parseExpectedFailure(tokens));
     else return false;
     return true;
+  }
+
+  private parseTiming(tokens: Tokens): boolean {
+    const { scenario } = this;
+    if (tokens.accept("links")) scenario.links = tokens.range();
+    else if (tokens.accept("jitter")) scenario.jitter = tokens.duration();
+    else if (tokens.accept("execution takes")) scenario.execution = tokens.range();
+    else if (tokens.accept("disk takes")) scenario.disk = tokens.range();
+    else if (tokens.accept("verification takes")) scenario.verification = tokens.range();
+    else if (tokens.accept("clocks are off by")) scenario.clockOffsetMax = tokens.duration();
+    else return false;
+    return true;
+  }
+
+  private parseMembership(tokens: Tokens): boolean {
+    const host = () => tokens.number("a host number", this.maxHostNumber(tokens));
+    const change = { joiner: undefined, leaver: undefined, suspends: false };
+    if (tokens.accept("byzantine")) {
+      const hosts = tokens.numbers("a host number", this.maxHostNumber(tokens));
+      const adversary = tokens.accept("running") ? parseAdversary(tokens) : undefined;
+      for (const it of hosts) this.byzantine.set(it, adversary);
+    } else if (tokens.accept("twin of")) this.twins.push(this.keyNumber(tokens, host()));
+    else if (tokens.accept("joins at height")) this.join(tokens);
+    else if (tokens.accept("remove")) {
+      const leaver = this.keyNumber(tokens, host());
+      tokens.expect("at height");
+      this.setChanges.push({ ...change, leaver, height: tokens.number("a height") });
+    } else if (tokens.accept("suspension at height"))
+      this.setChanges.push({ ...change, suspends: true, height: tokens.number("a height") });
+    else return false;
+    return true;
+  }
+
+  private keyNumber(tokens: Tokens, host: number): number {
+    if (host > this.maxHostNumber(tokens) - this.twins.length) throw tokens.error(`host ${host} is a twin`);
+    return host;
   }
 
   private join(tokens: Tokens): void {
@@ -140,8 +164,21 @@ class ScenarioParser {
     const { validators } = scenario;
     if (validators === undefined) throw new ScenarioError(1, 'missing "validators N" statement');
     if (repeat !== undefined) throw new ScenarioError(repeat.line, '"repeat" without "end"');
+    try {
+      paramsOf({ ...scenario, validators });
+    } catch (thrown) {
+      throw thrown instanceof AssertionFailed ? new ScenarioError(1, thrown.message) : thrown;
+    }
     return { ...scenario, validators };
   }
+}
+
+function parseAdversary(tokens: Tokens): string {
+  const names = [...ADVERSARIES.keys()].filter((it) => it !== TWINS);
+  const name = tokens.word("an adversary name");
+  if (!names.includes(name))
+    throw tokens.error(`unknown adversary "${name}", expected one of ${names.join(", ")}`);
+  return name;
 }
 
 function parseExpectedFailure(tokens: Tokens): ExpectedFailure {
@@ -155,172 +192,24 @@ function parseExpectedFailure(tokens: Tokens): ExpectedFailure {
   return { plantedFault, violation };
 }
 
+/** The statements of a scenario's text, without comments. */
+export function statementsOf(text: string): readonly Tokens[] {
+  return text.split("\n").flatMap((line, i) => {
+    const [code = ""] = line.split("#");
+    return code.split(",").flatMap((it) => (it.trim() === "" ? [] : new Tokens(i + 1, it.trim())));
+  });
+}
+
 /** Syntax errors are returned, not thrown. */
 export function parseScenario(text: string): Scenario | ScenarioError {
   const parser = new ScenarioParser();
   try {
-    text.split("\n").forEach((line, i) => {
-      const [code = ""] = line.split("#");
-      for (const statement of code.split(",")) {
-        const trimmed = statement.trim();
-        if (trimmed !== "") parser.read(new Tokens(i + 1, trimmed));
-      }
-    });
+    for (const tokens of statementsOf(text)) parser.read(tokens);
     return parser.end();
   } catch (thrown) {
     if (thrown instanceof ScenarioError) return thrown;
     throw thrown;
   }
-}
-
-/** A step without its source location. */
-type BareStep = Step extends infer One ? (One extends Step ? Omit<One, "line" | "text"> : never) : never;
-
-const MATCH_ALL: TrafficFilter = {
-  kinds: undefined,
-  from: undefined,
-  to: undefined,
-  height: undefined,
-  view: undefined,
-};
-const COUNT_MAX = 10_000;
-const FACTOR_MAX = 1_000_000;
-
-/** Parses any step except `expect`. */
-function parseStep(tokens: Tokens, maxHost: number): BareStep {
-  if (tokens.hasNumber) return parseHostAction(tokens, maxHost);
-  if (tokens.accept("run")) return { kind: "run", length: tokens.duration() };
-  if (tokens.accept("submit")) return parseSubmit(tokens, maxHost);
-  if (tokens.accept("heal")) return { kind: "heal" };
-  if (tokens.accept("release")) {
-    return { kind: "release", filter: tokens.next === undefined ? undefined : parseFilter(tokens, maxHost) };
-  }
-  for (const kind of ["crash", "restart"] as const) {
-    if (tokens.accept(kind)) return { kind, hosts: tokens.numbers("a host number", maxHost) };
-  }
-  if (tokens.accept("slow execution")) {
-    const factor = tokens.number("a slowdown factor", FACTOR_MAX);
-    tokens.expect("times at");
-    return { kind: "execution", hosts: tokens.numbers("a host number", maxHost), factor };
-  }
-  if (tokens.accept("clock of")) return parseClock(tokens, maxHost);
-  return { kind: "traffic", rule: parseTraffic(tokens, maxHost) };
-}
-
-/** Parses a statement that starts with a host number. */
-function parseHostAction(tokens: Tokens, maxHost: number): BareStep {
-  const host = tokens.number("a host number", maxHost);
-  if (tokens.accept("declares ready to")) {
-    return { kind: "ready", host, to: tokens.numbers("a host number", maxHost) };
-  }
-  tokens.expect("proposes in view");
-  const view = tokens.number("a view");
-  tokens.expect("the cut of height");
-  const height = tokens.number("a height");
-  tokens.expect("of view");
-  const ofView = tokens.number("a view");
-  tokens.expect("to");
-  return { kind: "propose", host, view, height, ofView, to: tokens.numbers("a host number", maxHost) };
-}
-
-function parseSubmit(tokens: Tokens, maxHost: number): BareStep {
-  const count = tokens.hasNumber ? tokens.number("a transaction count", COUNT_MAX) : 1;
-  const names = parseNames(tokens);
-  tokens.expect("to");
-  const to = tokens.numbers("a host number", maxHost);
-  const every = tokens.accept("every") ? tokens.duration() : 0;
-  const validFor = tokens.accept("valid") ? tokens.duration() : undefined;
-  return { kind: "submit", names, count, to, every, validFor };
-}
-
-function parseClock(tokens: Tokens, maxHost: number): BareStep {
-  const host = tokens.number("a host number", maxHost);
-  const isForward = tokens.accept("forward");
-  if (!isForward) tokens.expect("back");
-  const by = tokens.duration();
-  return { kind: "clock", host, by: isForward ? by : -by };
-}
-
-function parseTraffic(tokens: Tokens, maxHost: number): TrafficRule {
-  for (const action of ["drop", "pass", "hold"] as const) {
-    if (tokens.accept(action)) return { action, filter: parseFilter(tokens, maxHost) };
-  }
-  if (tokens.accept("delay")) {
-    const filter = parseFilter(tokens, maxHost);
-    tokens.expect("by");
-    return { action: { delay: tokens.duration() }, filter };
-  }
-  for (const [name, action] of [
-    ["disconnect", "drop"],
-    ["reconnect", "pass"],
-  ] as const) {
-    if (tokens.accept(name)) return { action, filter: parseLinks(tokens, maxHost) };
-  }
-  throw tokens.error("unknown statement");
-}
-
-/** Parses `HOSTS -> HOSTS`, which matches one direction only. */
-function parseLinks(tokens: Tokens, maxHost: number): TrafficFilter {
-  const from = new Set(tokens.numbers("a host number", maxHost));
-  tokens.expect("->");
-  const to = new Set(tokens.numbers("a host number", maxHost));
-  return { ...MATCH_ALL, from, to };
-}
-
-function parseFilter(tokens: Tokens, maxHost: number): TrafficFilter {
-  const kinds = new Set<string>();
-  const isAll = tokens.accept("everything");
-  while (!isAll && tokens.next !== undefined && TRAFFIC.includes(tokens.next))
-    kinds.add(tokens.word("a message kind"));
-  if (!isAll && kinds.size === 0)
-    throw tokens.error(`unknown message kind "${tokens.next ?? ""}", expected one of ${TRAFFIC.join(", ")}`);
-  const height = tokens.accept("of height") ? tokens.number("a height") : undefined;
-  const view = tokens.accept("of view") ? tokens.number("a view") : undefined;
-  const from = tokens.accept("from") ? new Set(tokens.numbers("a host number", maxHost)) : undefined;
-  const to = tokens.accept("to") ? new Set(tokens.numbers("a host number", maxHost)) : undefined;
-  return { kinds: isAll ? undefined : kinds, from, to, height, view };
-}
-
-/** Keywords that end a list of transaction names. */
-const AFTER_NAMES: readonly string[] = ["at", "within", "to", "every", "valid"];
-
-function parseNames(tokens: Tokens): readonly string[] {
-  const names = [tokens.word("a transaction name")];
-  while (tokens.next !== undefined && !AFTER_NAMES.includes(tokens.next))
-    names.push(tokens.word("a transaction name"));
-  for (const name of names) {
-    if (!/^[A-Z]\w*$/.test(name))
-      throw tokens.error(`transaction name "${name}" must start with a capital letter`);
-  }
-  return names;
-}
-
-function parseExpectedNumber(tokens: Tokens, label: string): ExpectedNumber {
-  return { number: tokens.number(label), orMore: tokens.accept("or more") };
-}
-
-function parseAt(tokens: Tokens, maxHost: number): readonly number[] | undefined {
-  return tokens.accept("at") ? tokens.numbers("a host number", maxHost) : undefined;
-}
-
-/** Parses the text between `expect` and `within`. */
-function parseExpectation(tokens: Tokens, maxHost: number): Expectation {
-  for (const label of ["no fork", "no view change", "no complaint"] as const) {
-    if (tokens.accept(label)) return { of: label, at: parseAt(tokens, maxHost) };
-  }
-  for (const label of ["height", "final", "view", "epoch"] as const) {
-    if (tokens.accept(label))
-      return { of: label, expected: parseExpectedNumber(tokens, label), at: parseAt(tokens, maxHost) };
-  }
-  for (const label of ["delivered", "undelivered", "order"] as const) {
-    if (tokens.accept(label)) return { of: label, names: parseNames(tokens), at: parseAt(tokens, maxHost) };
-  }
-  tokens.expect("evidence against");
-  return {
-    of: "evidence",
-    against: tokens.number("a validator index", maxHost),
-    at: parseAt(tokens, maxHost),
-  };
 }
 
 /** Parses the name of a consensus parameter and its value, which is a duration or a number. */

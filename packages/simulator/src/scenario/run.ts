@@ -1,222 +1,293 @@
-import {
-  type Cut,
-  cutDigest,
-  type Effect,
-  type Input,
-  type ValidatorKey,
-  voteDigest,
-} from "@touchmark/consensus";
-import { assert, must, View } from "@touchmark/core";
-import { Checker } from "../checker/checker.ts";
-import { type Plan, quietPlan } from "../plan/plan.ts";
-import type { PlantedFault } from "../planted-faults/planted-faults.ts";
+import { cutDigest, type Message, voteDigest } from "@touchmark/consensus";
+import { must, Prng, View } from "@touchmark/core";
+import { ADVERSARIES, TWINS } from "../adversaries/registry.ts";
+import { type Fault, type Plan, quietPlan, type Submission } from "../plan/plan.ts";
 import { Cluster } from "../run/cluster.ts";
-import { checkerSetupOf, DEFAULT_PROTOCOL, failuresOf, PROTOCOLS, type RunViolation } from "../run/run.ts";
-import {
-  type Adversary,
-  type AdversaryContext,
-  type CreateAdversary,
-  toEach,
-  toSelf,
-} from "../world/adversary.ts";
-import type { RunListener } from "../world/events.ts";
-import type { HostTraits } from "../world/host.ts";
-import { type SimTime, toDuration, toNanos, toSimTime } from "../world/time.ts";
+import { RunCounter } from "../run/counts.ts";
+import { RunCheck, type RunOptions, type RunResult, type RunViolation, TOUCHMARK } from "../run/run.ts";
+import { type AdversaryContext, type CreateAdversary, toEach, toSelf } from "../world/adversary.ts";
+import { NO_HOST, type RunEvent } from "../world/events.ts";
+import type { Host, HostTraits } from "../world/host.ts";
+import type { Packet } from "../world/network.ts";
+import { MICROS, SECONDS, type SimTime, toSimTime } from "../world/time.ts";
 import type { SimTransaction } from "../world/transactions.ts";
 import { findMismatch, ScenarioObserver } from "./expectations.ts";
 import { paramsOf } from "./parse.ts";
-import type { Scenario, Step } from "./scenario.ts";
-import { ScriptedGate } from "./traffic-rules.ts";
+import type { Range, Scenario, Step } from "./scenario.ts";
+import { matches, ScriptedGate } from "./traffic-rules.ts";
 
-/** The adversary name under which a scripted host is registered with the cluster. */
-function scriptedAdversaryName(host: number): string {
-  return `scenario ${host}`;
+/** The adversary of a Byzantine host that follows the protocol, except where the scenario scripts it. */
+const SCRIPTED = "scripted";
+const DRIFT_PPM_MAX = 80;
+const READY_BYTES = 200;
+const DUPLICATION = 0.02;
+const TIME_PER_TRANSACTION = 20 * MICROS;
+const RECOVERY_TIME_MIN = 60 * SECONDS;
+
+function speedOf({ min, max }: Range): { readonly min: SimTime; readonly spread: SimTime } {
+  return { min, spread: max - min };
 }
 
-/** Builds a scenario's plan: identical hosts and links, with no jitter. */
-function planOfScenario(scenario: Scenario): Plan {
-  const { seed, validators, joiners, twins, links, execution, disk, setChanges } = scenario;
+function planOf(scenario: Scenario): Plan {
+  const { seed, validators, joiners, twins, links, execution, verification, clockOffsetMax } = scenario;
+  const prng = new Prng(seed).fork("scenario");
   const quiet = quietPlan({ seed, validators, params: paramsOf(scenario), transactions: 0 });
   const keys = [...Array.from({ length: validators + joiners }, (_, key) => key), ...twins];
+  const driftMax = clockOffsetMax === 0 ? 0 : DRIFT_PPM_MAX;
   const hosts = keys.map((key, host): HostTraits => {
-    const isByzantine = scenario.byzantine.has(host) || twins.includes(key);
+    const byzantine = twins.includes(key) ? TWINS : scenario.byzantine.has(host) ? SCRIPTED : undefined;
     return {
       key,
       twinIndex: host < validators + joiners ? 0 : 1,
-      adversary: isByzantine ? scriptedAdversaryName(host) : undefined,
-      clock: { offset: 0, driftPpm: 0 },
-      disk: { min: disk, spread: 0 },
-      execution: { min: execution, spread: 0, perTransaction: 0 },
-      bodyTiming: { checkMin: 1, checkSpread: 0 },
+      adversary: scenario.byzantine.get(host) ?? byzantine,
+      clock: {
+        offset: prng.between(-clockOffsetMax, clockOffsetMax),
+        driftPpm: prng.between(-driftMax, driftMax),
+      },
+      disk: speedOf(scenario.disk),
+      execution: {
+        ...speedOf(execution),
+        perTransaction: execution.max > execution.min ? TIME_PER_TRANSACTION : 0,
+      },
+      bodyTiming: { checkMin: verification.min, checkSpread: verification.max - verification.min },
     };
   });
-  const minDelay = hosts.map(() => hosts.map(() => links));
+  const minDelay = hosts.map(() => hosts.map(() => prng.between(links.min, links.max)));
+  const { jitter: spread, reorders, setChanges, encodes } = scenario;
+  const duplication = scenario.duplicates ? DUPLICATION : 0;
   return {
     ...quiet,
     joiners,
     hosts,
-    links: { minDelay, spread: 0, loss: 0, duplication: 0, reorders: false },
+    links: { minDelay, spread, loss: 0, duplication, reorders },
     setChanges,
+    encodes,
   };
 }
 
-/** A Byzantine host that follows the protocol, and also sends the proposals that the scenario scripts. */
-class ScriptedAdversary implements Adversary {
-  private readonly world: AdversaryContext;
+/** A message at one stage of its way. A message that is only signed has no recipient yet. */
+export type MessagePacket = Packet & { readonly message: Message };
 
-  constructor(world: AdversaryContext) {
-    this.world = world;
-  }
-
-  intercept(_input: Input, effects: readonly Effect[]): readonly Effect[] {
-    return effects;
-  }
-
-  /** Proposes as the leader of `view`. Omits the parent's certificate, which the host may not have. */
-  propose(view: View, cut: Cut, to: readonly ValidatorKey[]): void {
-    const { world } = this;
-    const { epoch } = world.committee();
-    const at = { epoch, view, height: cut.height, digest: cutDigest(world.chain, epoch, cut) };
-    const signature = world.signer.sign(voteDigest(world.chain, "preprepare", at));
-    const message = {
-      kind: "preprepare" as const,
-      epoch,
-      view,
-      cut,
-      parentCertificate: undefined,
-      signature,
-    };
-    world.reportAttack(`sent a scripted proposal for height ${cut.height} of view ${view}`);
-    world.later(0, [...toEach(to, message), toSelf(world, message)]);
-  }
+function packetOf(event: RunEvent): MessagePacket | undefined {
+  if (event.kind !== "signed" && event.kind !== "sent" && event.kind !== "received") return undefined;
+  const { host, message } = event;
+  const from = event.kind === "received" ? event.from : host;
+  return { from, to: event.kind === "sent" ? event.to : host, traffic: message.kind, message };
 }
-
-export interface ScenarioOptions {
-  readonly plantedFault?: PlantedFault | undefined;
-  readonly listeners?: readonly RunListener[];
-}
-
-const BYTES = 200;
 
 type StepOf<Kind extends Step["kind"]> = Extract<Step, { readonly kind: Kind }>;
 
-class ScenarioRun {
+/** Executes the steps of a scenario one at a time, and checks the whole run at the end. */
+export class ScenarioRun {
   readonly cluster: Cluster;
-  readonly observer = new ScenarioObserver();
+  /** The message that ended the latest `wait` step. Undefined if its time ran out. */
+  awaited: MessagePacket | undefined;
+  private readonly options: RunOptions;
+  private readonly observer = new ScenarioObserver();
+  private readonly counter = new RunCounter();
   private readonly gate: ScriptedGate;
-  private readonly scriptedAdversaries = new Map<number, ScriptedAdversary>();
+  private readonly contexts = new Map<string, AdversaryContext>();
   private readonly transactions = new Map<string, SimTransaction[]>();
+  /** The checker needs to know when the faults end, so it sees the events only after the last step. */
+  private readonly events: RunEvent[] = [];
+  private readonly clockJumps: Extract<Fault, { readonly kind: "clockJump" }>[] = [];
+  private readonly unmet: RunViolation[] = [];
+  private waiting: StepOf<"wait"> | undefined;
+  private check: RunCheck | undefined;
 
-  constructor(scenario: Scenario, { plantedFault }: ScenarioOptions) {
-    const plan = planOfScenario(scenario);
-    const { createReplica } = must(PROTOCOLS.get(DEFAULT_PROTOCOL), "the default protocol");
-    const adversaries = new Map(
-      plan.hosts.map((_, host) => [scriptedAdversaryName(host), this.adversaryFactory(host)] as const),
-    );
-    const setup = { plan, createReplica, adversaries };
-    this.cluster = new Cluster(plantedFault === undefined ? setup : { ...setup, plantedFault });
-    const { scheduler, network } = this.cluster.world;
-    this.gate = new ScriptedGate(scheduler, network);
-    this.cluster.listen(this.observer);
+  /** Ignores the scenario's steps. */
+  constructor(scenario: Scenario, options: RunOptions) {
+    const { protocol, plantedFault } = options;
+    const scripted: CreateAdversary = () => ({ intercept: (_input, effects) => effects });
+    const all = [...ADVERSARIES, [SCRIPTED, scripted] as const, ...(options.adversaries ?? [])];
+    const adversaries = new Map(all.map(([name, create]) => [name, this.withContext(create)]));
+    this.options = options;
+    this.cluster = new Cluster({
+      plan: planOf(scenario),
+      createReplica: protocol.createReplica,
+      adversaries,
+      plantedFault,
+    });
+    const { scheduler, network, prng } = this.cluster.world;
+    this.gate = new ScriptedGate(scheduler, network, prng.fork("gate"));
+    const recorder = { kinds: "all", observe: (event: RunEvent) => this.record(event) } as const;
+    for (const it of [recorder, this.observer, this.counter, ...(options.listeners ?? [])])
+      this.cluster.listen(it);
+    // Start the hosts before the first step.
+    this.cluster.run(0);
   }
 
-  private adversaryFactory(host: number): CreateAdversary {
-    return (world) => {
-      const adversary = new ScriptedAdversary(world);
-      this.scriptedAdversaries.set(host, adversary);
-      return adversary;
+  private withContext(create: CreateAdversary): CreateAdversary {
+    return (context) => {
+      this.contexts.set(`${this.cluster.world.keys.indexOf(context.key)} ${context.twinIndex}`, context);
+      return create(context);
     };
   }
 
-  /** Executes a step. Returns the mismatch if the step is an unmet expectation. */
-  execute(step: Step): string | undefined {
+  private record(event: RunEvent): void {
+    if (this.check === undefined) this.events.push(event);
+    else this.check.observe(event);
+    if (event.kind !== this.waiting?.stage || this.awaited !== undefined) return;
+    const packet = packetOf(event);
+    if (packet !== undefined && matches(this.waiting.filter, packet)) this.awaited = packet;
+  }
+
+  /** Returns false if the step is an unmet expectation. */
+  execute(step: Step): boolean {
+    const { cluster } = this;
+    const at = cluster.now;
     switch (step.kind) {
       case "run":
-        this.run(step.length);
+        cluster.run(at + step.length);
+        break;
+      case "wait":
+        [this.waiting, this.awaited] = [step, undefined];
+        cluster.run(at + step.within, () => this.awaited !== undefined);
+        this.waiting = undefined;
         break;
       case "submit":
         this.submit(step);
         break;
       case "ready":
-        this.cluster.submit(this.submissionTo(step.to, undefined, "joiner"), step.host);
+        cluster.submit({ ...this.submission(step.to), sender: "joiner" }, step.host);
         break;
       case "traffic":
         this.gate.add(step.rule);
+        this.report(step.rule.action === "pass" ? "heal" : "partition", step);
         break;
       case "release":
         this.gate.release(step.filter);
         break;
       case "heal":
         this.gate.heal();
+        this.report("heal", step);
         break;
       case "crash":
       case "restart":
-        this.cluster.apply({ kind: step.kind, hosts: step.hosts, at: this.cluster.now });
+        cluster.apply({ kind: step.kind, hosts: step.hosts, at });
         break;
-      case "execution":
-        for (const number of step.hosts) this.host(number).executor.slow(step.factor);
+      case "wipe":
+        cluster.apply({ ...step, at });
+        break;
+      case "slowExecution":
+      case "slowDisk":
+        for (const host of step.hosts) cluster.apply({ kind: step.kind, host, factor: step.factor, at });
         break;
       case "clock":
-        this.host(step.host).jumpClock(step.by);
+        this.jumpClock(step.host, step.by);
         break;
       case "propose":
-        this.propose(step);
-        break;
+        return this.require(step, this.propose(step));
       case "expect":
-        return this.expect(step);
+        return this.require(step, this.expect(step));
+      case "recovery":
+        this.recover(step.heights);
+        break;
     }
-    return undefined;
+    return true;
   }
 
-  private run(length: SimTime, done?: () => boolean): void {
-    this.cluster.run(this.cluster.now + length, done);
+  finish(): RunResult {
+    const { cluster } = this;
+    // Without `expect recovery` the faults may never end, so the scenario states its own deadlines.
+    const check = this.check ?? this.startCheck(cluster.plan, (it) => it !== "progress");
+    const counts = this.counter.counts(cluster.now, cluster.world.scheduler.count);
+    return { seed: cluster.plan.seed, violations: [...this.unmet, ...check.finish()], counts };
   }
 
-  private host(number: number): Cluster["hosts"][number] {
+  private startCheck(plan: Plan, isChecked: (property: string) => boolean = () => true): RunCheck {
+    const properties = this.options.protocol.properties.filter(isChecked);
+    const check = new RunCheck(this.cluster, { ...plan, faults: this.clockJumps }, properties);
+    for (const event of this.events.splice(0)) check.observe(event);
+    this.check = check;
+    return check;
+  }
+
+  private recover(heights: number): void {
+    const { cluster } = this;
+    const { plan, now } = cluster;
+    for (const [host, jumps] of Map.groupBy([...this.clockJumps], (it) => it.host)) {
+      const by = jumps.reduce((sum, it) => sum - it.by, 0);
+      if (by !== 0) this.jumpClock(host, by);
+    }
+    this.gate.heal();
+    cluster.apply({ kind: "heal", at: now });
+    // P-5: f consecutive faulty leaders may each use up the maximum view timeout.
+    const leadersMax = Math.ceil((plan.validators + plan.joiners) / 3);
+    const deadline = now + Math.max(RECOVERY_TIME_MIN, leadersMax * toSimTime(plan.params.viewTimeoutMax));
+    const targetHeight = cluster.newestState.height + heights;
+    cluster.runToEnd(this.startCheck({ ...plan, healedAt: now, deadline, targetHeight }).ending);
+  }
+
+  private jumpClock(host: number, by: number): void {
+    const jump = { kind: "clockJump", host, by, at: this.cluster.now } as const;
+    this.clockJumps.push(jump);
+    this.cluster.apply(jump);
+  }
+
+  private report(change: "partition" | "heal", { text }: Step): void {
+    const { events } = this.cluster.world;
+    events.emit({ at: events.at, host: NO_HOST, kind: "network", change, description: text });
+  }
+
+  private require({ line, text }: Step, mismatch: string | undefined): boolean {
+    if (mismatch !== undefined)
+      this.unmet.push({ property: "expectation", detail: `line ${line}: ${text}: ${mismatch}` });
+    return mismatch === undefined;
+  }
+
+  private host(number: number): Host {
     return must(this.cluster.hosts[number], "a host with this number");
   }
 
-  private submissionTo(
-    to: readonly number[],
-    validFor: SimTime | undefined,
-    sender: "known" | "joiner",
-  ): Parameters<Cluster["submit"]>[0] {
-    const { params } = this.cluster.plan;
-    const longest = Math.floor(toSimTime(params.ttl) / 2);
-    return {
-      at: this.cluster.now,
-      to,
-      validFor: validFor ?? longest,
-      bytes: BYTES,
-      sender,
-      isInvalid: false,
-    };
+  private submission(to: readonly number[]): Submission {
+    const { now: at, plan } = this.cluster;
+    const validFor = Math.floor(toSimTime(plan.params.ttl) / 2);
+    return { at, to, validFor, bytes: READY_BYTES, sender: "known", isInvalid: false };
   }
 
-  private submit({ names, count, to, every, validFor }: StepOf<"submit">): void {
-    const { scheduler } = this.cluster.world;
-    let index = 0;
-    for (let i = 0; i < count; i++) {
-      for (const name of names) {
-        const group = this.transactions.get(name) ?? [];
-        this.transactions.set(name, group);
-        const submit = () => group.push(this.cluster.submit(this.submissionTo(to, validFor, "known")));
-        // If `every` is 0, all transactions are submitted before the next step. Otherwise the submissions
-        // continue while later steps run.
-        if (every === 0) submit();
-        else scheduler.after(index * every, submit);
-        index += 1;
-      }
+  private submit({ names, count, to, every, validFor, bytes, sender, isInvalid }: StepOf<"submit">): void {
+    const standard = this.submission(to);
+    const first = { ...standard, validFor: validFor ?? standard.validFor, bytes, sender, isInvalid };
+    for (let index = 0; index < count * names.length; index++) {
+      const name = names[index % names.length] ?? "";
+      const group = this.transactions.get(name) ?? [];
+      this.transactions.set(name, group);
+      // If `every` is 0, all transactions are submitted before the next step. Otherwise the submissions
+      // continue while later steps run.
+      if (every === 0) group.push(this.cluster.submit(first));
+      else
+        this.cluster.scheduleSubmission({ ...first, at: first.at + index * every }, (it) => group.push(it));
     }
   }
 
-  private propose({ host, view, height, ofView, to }: StepOf<"propose">): void {
-    const adversary = this.scriptedAdversaries.get(host);
+  /** Proposes as the leader of `view`. Omits the parent's certificate, which the host may not have. */
+  private propose({ host, view, height, ofView, to }: StepOf<"propose">): string | undefined {
+    const { key, twinIndex } = must(this.cluster.plan.hosts[host], "a host with this number");
+    const context = this.contexts.get(`${key} ${twinIndex}`);
     const cut = this.observer.cutOf(height, ofView);
-    assert(adversary !== undefined, `host ${host} must be declared "byzantine" to send a scripted proposal`);
-    assert(cut !== undefined, `no cut was proposed at height ${height} of view ${ofView}`);
+    if (context === undefined) return `host ${host} must be declared "byzantine" to send a scripted proposal`;
+    if (cut === undefined) return "no such cut was proposed";
+    const { epoch } = context.committee();
+    const at = {
+      epoch,
+      view: View.of(view),
+      height: cut.height,
+      digest: cutDigest(context.chain, epoch, cut),
+    };
+    const signature = context.signer.sign(voteDigest(context.chain, "preprepare", at));
+    const message = {
+      kind: "preprepare",
+      epoch,
+      view: at.view,
+      cut,
+      parentCertificate: undefined,
+      signature,
+    } as const;
     const keys = to.map((number) => this.host(number).key);
-    adversary.propose(View.of(view), cut, keys);
+    context.reportAttack(`sent a scripted proposal for height ${cut.height} of view ${view}`);
+    context.later(0, [...toEach(keys, message), toSelf(context, message)]);
+    return undefined;
   }
 
   private expect({ expectation, within }: StepOf<"expect">): string | undefined {
@@ -233,29 +304,14 @@ class ScenarioRun {
       ({ version } = this.observer);
       return mismatch === undefined;
     };
-    if (within > 0) this.run(within, isMet);
+    if (within > 0) this.cluster.run(this.cluster.now + within, isMet);
     return mismatch;
   }
 }
 
-/** Runs a scenario with the checker attached. Stops at the first unmet expectation. */
-export function runScenario(scenario: Scenario, options: ScenarioOptions = {}): readonly RunViolation[] {
-  const run = new ScenarioRun(scenario, options);
-  const { cluster } = run;
-  const { progress: _, ...setup } = checkerSetupOf(cluster);
-  const jumps = scenario.steps.map((it) => (it.kind === "clock" ? Math.abs(it.by) : 0));
-  const clockErrorMax = toDuration(jumps.reduce((a, b) => a + b, 0));
-  // The scenario states its own deadlines, so the checker's liveness property is disabled.
-  const checker = new Checker({ ...setup, healedAt: undefined, clockErrorMax });
-  for (const listener of [checker, ...(options.listeners ?? [])]) cluster.listen(listener);
-  const violations: RunViolation[] = [];
-  // Start the hosts before the first step.
-  cluster.run(0);
-  for (const step of scenario.steps) {
-    const mismatch = run.execute(step);
-    if (mismatch === undefined) continue;
-    violations.push({ property: "expectation", detail: `line ${step.line}: ${step.text}: ${mismatch}` });
-    break;
-  }
-  return [...violations, ...failuresOf(cluster), ...checker.finish({ at: toNanos(cluster.now) })];
+/** Runs a scenario and checks the protocol's properties. Stops at the first unmet expectation. */
+export function runScenario(scenario: Scenario, options: Partial<RunOptions> = {}): readonly RunViolation[] {
+  const run = new ScenarioRun(scenario, { protocol: TOUCHMARK, ...options });
+  for (const step of scenario.steps) if (!run.execute(step)) break;
+  return run.finish().violations;
 }

@@ -1,6 +1,7 @@
 import type { Message } from "@touchmark/consensus";
 import type { PropertyName } from "../checker/property.ts";
 import type { SimTime } from "../world/time.ts";
+import type { SenderKind } from "../world/transactions.ts";
 import type { PlannedSetChange } from "../world/world.ts";
 
 /** Selects packets. An undefined field matches everything. */
@@ -16,6 +17,8 @@ export interface TrafficFilter {
 export interface TrafficRule {
   readonly filter: TrafficFilter;
   readonly action: "drop" | "pass" | "hold" | { readonly delay: SimTime };
+  /** The probability that the rule applies to a packet that it matches. */
+  readonly share: number;
 }
 
 /** An exact value, or a minimum if `orMore` is set. */
@@ -32,6 +35,16 @@ export type Expectation = { readonly at: readonly number[] | undefined } & (
   | { readonly of: "no fork" | "no view change" | "no complaint" }
 );
 
+/** How far a message has come. */
+export const STAGES = ["signed", "sent", "received"] as const;
+export type Stage = (typeof STAGES)[number];
+
+/** The bounds of a duration that is drawn at random. */
+export interface Range {
+  readonly min: SimTime;
+  readonly max: SimTime;
+}
+
 export type Step = { readonly line: number; readonly text: string } & (
   | { readonly kind: "run"; readonly length: SimTime }
   | {
@@ -41,13 +54,28 @@ export type Step = { readonly line: number; readonly text: string } & (
       readonly to: readonly number[];
       readonly every: SimTime;
       readonly validFor: SimTime | undefined;
+      readonly bytes: number;
+      readonly sender: SenderKind;
+      readonly isInvalid: boolean;
+    }
+  | {
+      readonly kind: "wait";
+      readonly filter: TrafficFilter;
+      readonly stage: Stage;
+      readonly within: SimTime;
     }
   | { readonly kind: "ready"; readonly host: number; readonly to: readonly number[] }
   | { readonly kind: "traffic"; readonly rule: TrafficRule }
   | { readonly kind: "release"; readonly filter: TrafficFilter | undefined }
   | { readonly kind: "heal" }
   | { readonly kind: "crash" | "restart"; readonly hosts: readonly number[] }
-  | { readonly kind: "execution"; readonly hosts: readonly number[]; readonly factor: number }
+  | {
+      readonly kind: "slowExecution" | "slowDisk";
+      readonly hosts: readonly number[];
+      readonly factor: number;
+    }
+  | { readonly kind: "wipe"; readonly host: number; readonly keptRecords: number }
+  | { readonly kind: "recovery"; readonly heights: number }
   | { readonly kind: "clock"; readonly host: number; readonly by: number }
   | {
       readonly kind: "propose";
@@ -73,12 +101,20 @@ export interface Scenario {
   readonly validators: number;
   readonly seed: number;
   readonly window: number | undefined;
-  readonly links: SimTime;
-  readonly execution: SimTime;
-  readonly disk: SimTime;
+  /** Each direction of each link draws its delay once. */
+  readonly links: Range;
+  readonly jitter: SimTime;
+  readonly reorders: boolean;
+  readonly duplicates: boolean;
+  readonly encodes: boolean;
+  readonly execution: Range;
+  readonly disk: Range;
+  readonly verification: Range;
+  readonly clockOffsetMax: SimTime;
   /** Parameter overrides by name. Durations are in nanoseconds. */
   readonly params: ReadonlyMap<string, bigint | number>;
-  readonly byzantine: ReadonlySet<number>;
+  /** The Byzantine hosts, each with the name of its adversary if it has one. */
+  readonly byzantine: ReadonlyMap<number, string | undefined>;
   /** The keys that get a second host. These hosts are numbered last, in this order. */
   readonly twins: readonly number[];
   readonly joiners: number;

@@ -1,4 +1,5 @@
 import { MICROS, MILLIS, SECONDS, type SimTime } from "../world/time.ts";
+import type { Range } from "./scenario.ts";
 
 /** A syntax error in a scenario. */
 export class ScenarioError extends Error {
@@ -18,7 +19,7 @@ const UNITS: ReadonlyMap<string, number> = new Map([
   ["min", 60 * SECONDS],
 ]);
 
-const NUMBER_MAX = 1_000_000;
+const NUMBER_MAX = 100_000_000;
 
 /** The tokens of one statement, consumed from left to right. */
 export class Tokens {
@@ -86,6 +87,14 @@ export class Tokens {
     const factor = UNITS.get(unit);
     if (factor === undefined) throw this.error(`unknown time unit "${unit}", expected ns, us, ms, s or min`);
     return amount * factor;
+  }
+
+  /** Consumes `DURATION` or `DURATION to DURATION`. */
+  range(): Range {
+    const min = this.duration();
+    const max = this.accept("to") ? this.duration() : min;
+    if (max < min) throw this.error("the shorter duration must come first");
+    return { min, max };
   }
 
   end(): void {

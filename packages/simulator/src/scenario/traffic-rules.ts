@@ -1,4 +1,5 @@
 import type { Message } from "@touchmark/consensus";
+import type { Prng } from "@touchmark/core";
 import type { Network, Packet } from "../world/network.ts";
 import type { Scheduler } from "../world/time.ts";
 import type { TrafficFilter, TrafficRule } from "./scenario.ts";
@@ -14,7 +15,7 @@ function viewOf(message: Message | undefined): number | undefined {
   return message !== undefined && "view" in message ? message.view : undefined;
 }
 
-function matches({ kinds, from, to, height, view }: TrafficFilter, packet: Packet): boolean {
+export function matches({ kinds, from, to, height, view }: TrafficFilter, packet: Packet): boolean {
   return (
     kinds?.has(packet.traffic) !== false &&
     from?.has(packet.from) !== false &&
@@ -27,10 +28,12 @@ function matches({ kinds, from, to, height, view }: TrafficFilter, packet: Packe
 /** Applies a scenario's traffic rules to the network and stores held packets. */
 export class ScriptedGate {
   private readonly scheduler: Scheduler;
+  private readonly prng: Prng;
   private rules: readonly TrafficRule[] = [];
   private held: { readonly packet: Packet; readonly forward: () => void }[] = [];
 
-  constructor(scheduler: Scheduler, network: Network) {
+  constructor(scheduler: Scheduler, network: Network, prng: Prng) {
+    this.prng = prng;
     this.scheduler = scheduler;
     network.gate = (packet, forward) => this.decide(packet, forward);
   }
@@ -40,7 +43,9 @@ export class ScriptedGate {
   }
 
   private decide(packet: Packet, forward: () => void): void {
-    const action = this.rules.findLast(({ filter }) => matches(filter, packet))?.action ?? "pass";
+    const applies = ({ filter, share }: TrafficRule) =>
+      matches(filter, packet) && (share === 1 || this.prng.chance(share));
+    const action = this.rules.findLast(applies)?.action ?? "pass";
     if (action === "pass") forward();
     else if (action === "hold") this.held.push({ packet, forward });
     else if (action !== "drop") this.scheduler.after(action.delay, forward);

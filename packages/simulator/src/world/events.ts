@@ -36,8 +36,16 @@ export type RunEvent = {
   | { readonly kind: "arrived"; readonly txid: Txid; readonly clock: Nanos }
   /** The host's clock jumped. `clock` is its reading before the jump. */
   | { readonly kind: "clockSet"; readonly clock: Nanos }
+  /** The replica has just signed this message. The host sends it once the WAL is durable. */
+  | { readonly kind: "signed"; readonly message: Message }
   | { readonly kind: "sent"; readonly message: Message; readonly to: number }
-  | { readonly kind: "received"; readonly message: Message; readonly from: number }
+  | {
+      readonly kind: "received";
+      readonly message: Message;
+      readonly from: number;
+      /** M-2: why the host did not pass the message to its replica. */
+      readonly rejection: string | undefined;
+    }
   | { readonly kind: "delivered"; readonly block: Block }
   /** Y-1: the host adopted a snapshot and continues after this height. */
   | { readonly kind: "adopted"; readonly height: number }

@@ -40,7 +40,7 @@ export class Executor {
   /** The highest height whose state is known to be durable. A crash never rolls back below it. */
   private durableHeight = 0;
   private queue: Task[] = [];
-  /** Incremented to cancel the work in progress. */
+  /** Incremented to cancel the callbacks of `whenDurable`. */
   private incarnation = 0;
   private factor = 1;
 
@@ -65,7 +65,10 @@ export class Executor {
   }
 
   slow(factor: number): void {
+    const isFaster = factor < this.factor;
     this.factor = factor;
+    // Otherwise the block in progress would keep the host slow long after the fault has ended.
+    if (isFaster) this.startNext();
   }
 
   deliver(block: Block): void {
@@ -120,9 +123,9 @@ export class Executor {
   private startNext(): void {
     const [task] = this.queue;
     if (task === undefined) return;
-    const { incarnation } = this;
     this.scheduler.after(Math.ceil(this.timeFor(task) * this.factor), () => {
-      if (incarnation !== this.incarnation) return;
+      // The task was cancelled, or it was started again and has finished.
+      if (this.queue[0] !== task) return;
       this.queue.shift();
       this.startNext();
       if (task.kind === "block") this.execute(task.block);

@@ -1,5 +1,6 @@
 import {
   type Committee,
+  type DigestSigner,
   type Effect,
   type FinalityCertificate,
   type Input,
@@ -15,7 +16,7 @@ import {
 } from "@touchmark/consensus";
 import { assertNever, Epoch, equalBytes, isRejection, type Nanos, type Prng } from "@touchmark/core";
 import { CORRECT_HOST, type HostBehaviour, type PlantedFault } from "../planted-faults/planted-faults.ts";
-import type { Adversary, AdversaryContext, CreateAdversary } from "./adversary.ts";
+import { type Adversary, type AdversaryContext, type CreateAdversary, isOutgoing } from "./adversary.ts";
 import { type BodyOrigin, BodyStore, type BodyStorePorts, type BodyTiming } from "./body-store.ts";
 import { Disk, type DiskSpeed, WalTruncator } from "./disk.ts";
 import { type ExecutionSpeed, Executor } from "./executor.ts";
@@ -79,6 +80,8 @@ export class Host implements Endpoint {
   private incarnation = 0;
   /** S-3: a host that has lost its WAL never signs again. */
   private lostWal = false;
+  /** The signatures that the replica has made and not yet used in a message. */
+  private readonly freshSignatures = new WeakSet<Uint8Array>();
   private delivered = 0;
   private final = 0;
 
@@ -146,7 +149,7 @@ export class Host implements Endpoint {
     const { height: stateHeight, executed } = this.executor.newest;
     const recovered = { records, stateHeight, admission: executed.admission, observeOnly: this.lostWal };
     this.bodies.restore(startingPoint(recovered).records, stateHeight);
-    const own = { chain, params, genesis, signer: this.world.signerOf(this.key) };
+    const own = { chain, params, genesis, signer: this.recordingSigner() };
     const config: ReplicaConfig = this.setup.traits.archives === true ? { ...own, archives: true } : own;
     this.replica = this.setup.createReplica(config, this.setup.plantedFault?.rules ?? RULES);
     this.adversary = this.setup.createAdversary?.(this.adversaryContext());
@@ -185,11 +188,19 @@ export class Host implements Endpoint {
   receive(from: Endpoint, message: Message): void {
     if (!this.isUp) return;
     const { events, verification } = this.world;
-    if (events.wants("received")) {
-      events.emit({ at: events.at, host: this.number, kind: "received", message, from: from.number });
-    }
     const verified =
       from === this ? ownMessage(message) : verification.verifyCached(message, this.committees.known);
+    if (events.wants("received")) {
+      const rejection = isRejection(verified) ? verified.code : undefined;
+      events.emit({
+        at: events.at,
+        host: this.number,
+        kind: "received",
+        message,
+        from: from.number,
+        rejection,
+      });
+    }
     if (!isRejection(verified))
       this.step({ kind: "message", now: this.time, from: from.key, message: verified });
   }
@@ -220,8 +231,25 @@ export class Host implements Endpoint {
     }
   }
 
+  private recordingSigner(): DigestSigner {
+    const signer = this.world.signerOf(this.key);
+    const sign: DigestSigner["sign"] = (digest) => {
+      const signature = signer.sign(digest);
+      this.freshSignatures.add(signature);
+      return signature;
+    };
+    return { ...signer, sign };
+  }
+
+  private reportSignature(message: Message): void {
+    const { events } = this.world;
+    if ("signature" in message && this.freshSignatures.delete(message.signature))
+      events.emit({ at: events.at, host: this.number, kind: "signed", message });
+  }
+
   private perform(effect: Effect): void {
     const { disk } = this;
+    if (isOutgoing(effect)) this.reportSignature(effect.message);
     switch (effect.kind) {
       case "persist":
         disk.append(effect.record);

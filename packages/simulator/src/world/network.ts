@@ -49,7 +49,6 @@ export class Network {
   private readonly partitionCounts: Int32Array;
   /** For each link, the arrival time of the last message. */
   private readonly lastArrival: Float64Array;
-  private readonly slowness: Float64Array;
   private biases: readonly Bias[] = [];
   private isHealed = false;
   /** Set by scenarios only. */
@@ -62,7 +61,6 @@ export class Network {
     this.hosts = hosts;
     this.partitionCounts = new Int32Array(hosts * hosts);
     this.lastArrival = new Float64Array(hosts * hosts);
-    this.slowness = new Float64Array(hosts).fill(1);
   }
 
   /** Disconnects links in one direction. Overlapping partitions are reference-counted. */
@@ -78,11 +76,6 @@ export class Network {
     return (this.partitionCounts[this.link(from, to)] ?? 0) > 0;
   }
 
-  /** Multiplies the delay of all messages to and from a host. */
-  slow(host: number, factor: number): void {
-    this.slowness[host] = factor;
-  }
-
   bias(bias: Bias): void {
     this.biases = [...this.biases, bias];
   }
@@ -94,7 +87,6 @@ export class Network {
   /** Heals the network permanently: every later message arrives exactly once, with normal delay. */
   heal(): void {
     this.partitionCounts.fill(0);
-    this.slowness.fill(1);
     this.biases = [];
     // New messages must not queue behind those still in flight on formerly slow links.
     this.lastArrival.fill(0);
@@ -125,7 +117,7 @@ export class Network {
     traffic: Traffic,
   ): { readonly loss: number; readonly factor: number } {
     let loss = this.isHealed ? 0 : this.quality.loss;
-    let factor = (this.slowness[from] ?? 1) * (this.slowness[to] ?? 1);
+    let factor = 1;
     for (const bias of this.biases) {
       const matches =
         bias.traffic?.has(traffic) !== false && bias.from?.has(from) !== false && bias.to?.has(to) !== false;

@@ -249,7 +249,7 @@ export class RunBuilder {
   }
 
   receive(host: number, message: Message, at = this.endTime): this {
-    return this.push(at, host, { kind: "received", message, from: 0 });
+    return this.push(at, host, { kind: "received", message, from: 0, rejection: undefined });
   }
 
   /** Records an arrival for each sighting, then broadcasts the batch. */

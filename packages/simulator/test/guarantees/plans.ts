@@ -1,7 +1,9 @@
 import { must } from "@touchmark/core";
 import { TWINS } from "../../src/adversaries/registry.ts";
 import { type Fault, type Plan, quietPlan, type Submission } from "../../src/plan/plan.ts";
+import { PLANTED_FAULTS } from "../../src/planted-faults/planted-faults.ts";
 import { PROTOCOLS, type RunOptions, type RunResult, runPlan } from "../../src/run/run.ts";
+import { type RandomRun, Search } from "../../src/search/search.ts";
 import { SECONDS, type SimTime } from "../../src/world/time.ts";
 
 export const touchmark = must(PROTOCOLS.get("touchmark"), "the default protocol");
@@ -73,8 +75,20 @@ export function byzantinePlan(options: ByzantinePlanOptions): Plan {
 }
 
 /** Runs the plan with the Touchmark protocol and the checker. */
-export function runChecked(plan: Plan, options: Omit<RunOptions, "plan" | "protocol"> = {}): RunResult {
+export function runChecked(plan: Plan, options: Omit<RunOptions, "protocol"> = {}): RunResult {
   return runPlan(plan, { protocol: touchmark, ...options });
+}
+
+const SEARCH_RUNS_MAX = 5_000;
+
+/** Searches until a run with this planted fault fails. */
+export function firstFailure(name: string): RandomRun {
+  const search = new Search({ protocol: touchmark, plantedFault: must(PLANTED_FAULTS.get(name), name) });
+  for (let seed = 1; seed <= SEARCH_RUNS_MAX; seed++) {
+    const run = search.next(seed);
+    if (run.violations.length > 0) return run;
+  }
+  throw new Error(`${SEARCH_RUNS_MAX} runs did not expose ${name}`);
 }
 
 export function inSeconds(time: SimTime): number {

@@ -1,38 +1,32 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { PLANTED_FAULTS } from "../../src/planted-faults/planted-faults.ts";
-import { runSeed } from "../../src/run/run.ts";
-import { touchmark } from "./plans.ts";
+import { parseScenario } from "../../src/scenario/parse.ts";
+import { runScenario } from "../../src/scenario/run.ts";
+import { ScenarioError } from "../../src/scenario/tokens.ts";
+import { firstFailure } from "./plans.ts";
 
-interface Detection {
-  readonly plantedFault: string;
-  readonly seed: number;
-  /** One of the properties that it violates with this seed. */
-  readonly property: string;
-}
-
-/**
- * Faults that random runs detect quickly. If plans change, find a new seed with `pnpm sim --planted-fault
- * NAME`.
- */
-const BY_SEED: readonly Detection[] = [
-  { plantedFault: "median-timestamp", seed: 2, property: "ordering-linearizability" },
-  { plantedFault: "short-horizon-quorum", seed: 2, property: "inclusion" },
-  { plantedFault: "short-vote-quorum", seed: 29, property: "agreement" },
-  { plantedFault: "vote-before-persist", seed: 1, property: "lane-integrity" },
-  { plantedFault: "checkpoint-drops-records", seed: 13, property: "lane-integrity" },
-  { plantedFault: "timestamp-after-verify", seed: 2, property: "ordering-linearizability-arrivals" },
-  { plantedFault: "time-before-timer", seed: 3, property: "bounded-time" },
-];
+/** Faults that random search detects within seconds, each with one of the properties that it then violates. */
+const BY_SEARCH = [
+  ["median-timestamp", "bounded-time"],
+  ["short-horizon-quorum", "deterministic-order"],
+  ["short-vote-quorum", "message-validity"],
+  ["any-view-parent", "voting"],
+  ["unchained-votes", "voting"],
+  ["vote-before-persist", "voting"],
+  ["certificates-not-persisted", "voting"],
+  ["checkpoint-drops-records", "lane-integrity"],
+  ["timestamp-after-verify", "ordering-linearizability-arrivals"],
+  ["time-before-timer", "bounded-time"],
+  ["no-deduplication", "at-most-once"],
+] as const;
 
 /** Violates no checker property. The randomized order test in the consensus package detects it. */
 const BY_ORDER_TEST = "forget-at-expiry";
 
 const SCENARIOS = join(import.meta.dirname, "../scenarios");
 const SPEC = join(import.meta.dirname, "../../../../docs/spec/agreement.md");
-const PLAN = { epochs: true };
 
 /** The faults that a scenario declares with `fails with`. scenario-files.test.ts runs those scenarios. */
 function byScenario(): readonly string[] {
@@ -42,18 +36,18 @@ function byScenario(): readonly string[] {
   });
 }
 
-test.each(BY_SEED)(
-  "the checker detects $plantedFault with seed $seed, and the same seed passes without it",
-  (found) => {
-    const plantedFault = must(PLANTED_FAULTS.get(found.plantedFault), "a planted fault");
-    const faultyRun = runSeed(found.seed, { protocol: touchmark, plan: PLAN, plantedFault });
-    expect(faultyRun.violations.map((it) => it.property)).toContain(found.property);
-    expect(runSeed(found.seed, { protocol: touchmark, plan: PLAN }).violations).toEqual([]);
+test.each(BY_SEARCH)(
+  "random search detects %s by %s, and the same scenario passes without it",
+  (name, property) => {
+    const { violations, lines } = firstFailure(name);
+    expect(violations.map((it) => it.property)).toContain(property);
+    const scenario = parseScenario(lines.join("\n"));
+    expect(scenario instanceof ScenarioError ? scenario : runScenario(scenario)).toEqual([]);
   },
 );
 
-test("every planted fault is detected by a recorded seed or a scenario, and is listed in the specification", () => {
-  const found = new Set([BY_ORDER_TEST, ...BY_SEED.map((it) => it.plantedFault), ...byScenario()]);
+test("every planted fault is detected by random search or a scenario, and is listed in the specification", () => {
+  const found = new Set([BY_ORDER_TEST, ...BY_SEARCH.map(([name]) => name), ...byScenario()]);
   expect([...PLANTED_FAULTS.keys()].filter((plantedFault) => !found.has(plantedFault))).toEqual([]);
   const spec = readFileSync(SPEC, "utf8");
   expect([...PLANTED_FAULTS.keys()].filter((plantedFault) => !spec.includes(`\`${plantedFault}\``))).toEqual(

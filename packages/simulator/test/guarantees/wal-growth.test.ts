@@ -3,8 +3,8 @@ import { encode, must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import type { Fault, Plan } from "../../src/plan/plan.ts";
-import { randomPlan } from "../../src/plan/random-plan.ts";
 import { Cluster } from "../../src/run/cluster.ts";
+import { runSeed } from "../../src/search/search.ts";
 import type { RunEvent } from "../../src/world/events.ts";
 import { MILLIS, SECONDS } from "../../src/world/time.ts";
 import { adversaries, FLOOD } from "./lane-flood.ts";
@@ -69,10 +69,9 @@ test("S-8 a host that restarts or adopts a snapshot during a flood agrees on lat
 test.each(range(sampleSize({ quick: 1, full: 50 })))(
   "S-8 seed %i stays safe and live with a flooding lane and random faults",
   (seed) => {
-    const plan = randomPlan(seed, { epochs: true, adversary: FLOOD, validators: 4 });
-    // The shortest retention, so that hosts that fall behind need the snapshots of early checkpoints.
-    const retainedHeights = Math.max(2 * plan.params.window, plan.params.snapshotEvery);
-    const params = { ...plan.params, snapshotBytes: 32 * 1_024, retainedHeights };
-    expect(runChecked({ ...plan, params }, { adversaries }).violations).toEqual([]);
+    // A short retention, so that hosts that fall behind need the snapshots of early checkpoints.
+    const settings = `set snapshotBytes ${SNAPSHOT_BYTES}, set snapshotEvery 8, set retainedHeights 8`;
+    const options = { protocol: touchmark, adversaries, adversary: FLOOD, validators: 4, settings };
+    expect(runSeed(seed, options).violations).toEqual([]);
   },
 );

@@ -63,7 +63,6 @@ describe("Network", () => {
     const network = create({ loss: 0.5, duplication: 0.5 });
     network.disconnect([0], [1]);
     network.bias({ traffic: undefined, from: undefined, to: undefined, factor: 50, loss: 0.9 });
-    network.slow(1, 10);
     network.heal();
     network.reconnect([0], [1]);
     for (let i = 0; i < 50; i++) send(network, 0, 1, `${i}`);

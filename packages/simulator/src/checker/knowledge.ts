@@ -1,0 +1,111 @@
+import type { FinalityCertificate, Message, PrepareCertificate, ViewChange } from "@touchmark/consensus";
+import { bytesToKey } from "@touchmark/core";
+import type { RunLog } from "./run-log.ts";
+import { textOf, type VotePosition, voteStatement } from "./statements.ts";
+
+/**
+ * The proposals and certificates that one host has received, or could assemble from the votes it has received.
+ * Nothing is forgotten, so this is at least what its replica knows.
+ */
+export class Knowledge {
+  private readonly log: RunLog;
+  private readonly voters = new Map<string, Set<number>>();
+  /** The statements of proposals and of prepare certificates. */
+  private readonly statements = new Set<string>();
+  /** The views with a prepare certificate, by height. */
+  private readonly certifiedViews = new Map<number, Set<number>>();
+  private readonly committed = new Set<string>();
+  private readonly final = new Set<string>();
+  private highestFinal = 0;
+
+  constructor(log: RunLog) {
+    this.log = log;
+    this.final.add(bytesToKey(log.setup.genesis.digest));
+  }
+
+  hasProposal(at: VotePosition, digest: string): boolean {
+    return this.statements.has(textOf(voteStatement("preprepare", at, digest)));
+  }
+
+  isPrepared(at: VotePosition, digest: string): boolean {
+    return this.statements.has(textOf(voteStatement("prepare", at, digest)));
+  }
+
+  isPreparedAfter({ height, view }: VotePosition): boolean {
+    return [...(this.certifiedViews.get(height) ?? [])].some((it) => it > view);
+  }
+
+  isFinal(digest: string): boolean {
+    return this.final.has(digest);
+  }
+
+  /** Y-1: a finality certificate also decides all lower heights. */
+  isDecided(height: number, digest: string): boolean {
+    return height <= this.highestFinal || this.committed.has(digest);
+  }
+
+  /** The message must have passed verification. */
+  learn(message: Message): void {
+    switch (message.kind) {
+      case "preprepare":
+        this.statements.add(this.textOf(message));
+        if (message.parentCertificate !== undefined) this.addPrepared(message.parentCertificate);
+        break;
+      case "prepare":
+        if (this.completesQuorum(message)) this.addPrepared(message);
+        break;
+      case "commit":
+        if (this.completesQuorum(message)) this.committed.add(bytesToKey(message.digest));
+        break;
+      case "final":
+        if (this.completesQuorum(message)) this.addFinal(message);
+        break;
+      case "committed":
+        this.committed.add(bytesToKey(message.digest));
+        break;
+      case "finality":
+      case "block":
+      case "snapshot":
+        this.addFinal(message.finality);
+        break;
+      case "viewChange":
+        this.addViewChange(message);
+        break;
+      case "newView":
+        for (const it of message.viewChanges) this.addViewChange(it);
+        break;
+      default:
+        break;
+    }
+  }
+
+  private textOf(message: Message): string {
+    const statement = this.log.statements.of(message);
+    return statement === undefined ? "" : textOf(statement);
+  }
+
+  private completesQuorum(vote: Message & { readonly epoch: number; readonly validator: number }): boolean {
+    const text = this.textOf(vote);
+    const voters = this.voters.get(text) ?? new Set();
+    this.voters.set(text, voters.add(vote.validator));
+    return voters.size === this.log.sets.of(vote.epoch)?.quorum;
+  }
+
+  private addPrepared(it: Omit<PrepareCertificate, "signers">): void {
+    this.statements.add(textOf(voteStatement("prepare", it, bytesToKey(it.digest))));
+    this.certifiedViews.set(
+      it.height,
+      (this.certifiedViews.get(it.height) ?? new Set<number>()).add(it.view),
+    );
+  }
+
+  private addFinal({ height, digest }: Omit<FinalityCertificate, "signers">): void {
+    this.final.add(bytesToKey(digest));
+    this.highestFinal = Math.max(this.highestFinal, height);
+  }
+
+  private addViewChange({ finality, prepared }: ViewChange): void {
+    if (finality !== undefined) this.addFinal(finality);
+    for (const it of prepared) this.addPrepared(it.certificate);
+  }
+}

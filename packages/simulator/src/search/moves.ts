@@ -1,0 +1,369 @@
+/**
+ * The moves of a random scenario. A move yields statements, and each is executed before the move continues. A
+ * move can therefore wait for a protocol event, and then attack the host at which it happened.
+ */
+import type { Prng } from "@touchmark/core";
+import type { ScenarioRun } from "../scenario/run.ts";
+import type { Host } from "../world/host.ts";
+import { MILLIS, toSimTime } from "../world/time.ts";
+import type { ProtocolStates } from "./protocol-states.ts";
+import { staysWithinFaultBound } from "./set-changes.ts";
+
+type Statements = Generator<string>;
+
+/** Losing every message of a group stops a height at one phase. */
+const PHASES = [
+  "preprepare",
+  "prepare",
+  "prepare preprepare",
+  "commit committed final finality block",
+  "commit committed final finality block",
+  "final finality block",
+];
+const OTHER_TRAFFIC = [
+  "viewChange",
+  "newView",
+  "viewChange newView",
+  "batch",
+  "batch block",
+  "body",
+  "body getBody",
+  "offer getBatches",
+  "cut preprepare",
+  "finality committed",
+  "everything",
+];
+/** A host signs a COMMIT when it has a prepare certificate, and a FINAL when it has a commit certificate. */
+const SIGNED = ["preprepare", "prepare", "prepare", "commit", "commit", "commit", "final"];
+const PAUSES_MS = [1, 5, 20, 60, 200, 600, 1_100, 2_500];
+
+/** The moves that a run can make, and the state of the run that they choose their targets from. */
+export class Moves {
+  private readonly prng: Prng;
+  private readonly run: ScenarioRun;
+  private readonly states: ProtocolStates;
+
+  constructor(prng: Prng, run: ScenarioRun, states: ProtocolStates) {
+    this.prng = prng;
+    this.run = run;
+    this.states = states;
+  }
+
+  /** Each move, repeated by its weight. */
+  all(isLong: boolean): readonly (() => Statements)[] {
+    const weights: readonly (readonly [number, () => Statements])[] = [
+      [2, () => this.load()],
+      [1, () => this.pause()],
+      [3, () => this.repair()],
+      [3, () => this.disturbTraffic()],
+      [2, () => this.partition()],
+      [3, () => this.cutLinkAfterSigning()],
+      [3, () => this.crashAfterSigning(this.prng.pick(SIGNED))],
+      [5, () => this.changeView()],
+      [this.twins.length > 0 ? 8 : 1, () => this.partitionEachView()],
+      [2, () => this.fillWindow()],
+      [this.params.epochHeights < 100 ? 4 : 0, () => this.changeViewAtEpochEnd()],
+      [2, () => this.crash(this.some(this.correct))],
+      [1, () => this.leaveBehind()],
+      [1, () => this.slowDown()],
+      [1, () => this.oddTransactions()],
+      [this.prng.chance(0.3) ? 1 : 0, () => this.jumpClock()],
+      [this.prng.chance(0.3) ? 1 : 0, () => this.loseDisk()],
+      [isLong ? 1 : 0, () => this.outage()],
+      [isLong ? 1 : 0, () => this.flood()],
+      [this.run.cluster.plan.joiners > 0 ? 4 : 0, () => this.declareReady()],
+    ];
+    return weights.flatMap(([weight, move]) => Array.from({ length: weight }, () => move));
+  }
+
+  private get params() {
+    return this.run.cluster.plan.params;
+  }
+
+  private hostsWhere(test: (host: Host) => boolean): readonly number[] {
+    return this.run.cluster.hosts.filter(test).map((it) => it.number);
+  }
+
+  private get hosts(): readonly number[] {
+    return this.hostsWhere(() => true);
+  }
+
+  /** Only correct hosts crash, since Byzantine hosts already count as faulty. */
+  private get correct(): readonly number[] {
+    return this.hostsWhere((it) => it.isCorrect);
+  }
+
+  private get twins(): readonly number[] {
+    return this.run.cluster.plan.hosts.flatMap((it, host) => (it.twinIndex === 1 ? host : []));
+  }
+
+  private others(hosts: readonly number[]): readonly number[] {
+    const others = this.hosts.filter((it) => !hosts.includes(it));
+    return others.length > 0 ? others : hosts;
+  }
+
+  /** One host, all but one, all, or any number of them. Quorum bugs hide at the first three sizes. */
+  private some(hosts: readonly number[] = this.hosts): readonly number[] {
+    const size = this.prng.pick([1, hosts.length - 1, hosts.length, this.prng.between(1, hosts.length)]);
+    return this.prng
+      .shuffle(hosts)
+      .slice(0, Math.max(1, size))
+      .sort((a, b) => a - b);
+  }
+
+  private *pause(): Statements {
+    yield `run ${this.prng.pick(PAUSES_MS)} ms`;
+  }
+
+  /** Gives the cluster work for about this many heights. */
+  *load(count = this.prng.between(1, 4), everyMs = this.prng.pick([1, 15, 40, 80])): Statements {
+    const running = this.hostsWhere((it) => it.isUp);
+    const to =
+      running.length === 0 ? [0] : this.prng.chance(0.6) ? [this.prng.pick(running)] : this.some(running);
+    yield count === 1
+      ? `submit A to ${to.join(" ")}`
+      : `submit ${count} A to ${to.join(" ")} every ${everyMs} ms`;
+  }
+
+  private *repair(): Statements {
+    const down = this.hostsWhere((it) => !it.isUp);
+    if (down.length > 0) yield `restart ${down.join(" ")}`;
+    yield this.prng.pick(["heal", "heal", "heal", "release"]);
+    yield* this.pause();
+  }
+
+  private *disturbTraffic(): Statements {
+    const { prng } = this;
+    const kinds = prng.pick(prng.chance(0.5) ? PHASES : OTHER_TRAFFIC);
+    const from = prng.chance(0.5) ? ` from ${this.some().join(" ")}` : "";
+    const filter = `${kinds}${from} to ${this.some().join(" ")}`;
+    const share = prng.pick([2, 10, 50]);
+    const delay = prng.pick([10, 50, 300, 1_200]);
+    yield prng.pick([
+      `drop ${filter}`,
+      `hold ${filter}`,
+      `drop ${share} % of ${filter}`,
+      `delay ${filter} by ${delay} ms`,
+    ]);
+    yield* this.load();
+    yield* this.pause();
+  }
+
+  private *isolate(
+    hosts: readonly number[],
+    kinds = "everything",
+    isMutual = this.prng.chance(0.7),
+  ): Statements {
+    const [inside, outside] = [hosts.join(" "), this.others(hosts).join(" ")];
+    const action = this.prng.pick(["drop", "drop", "hold"]);
+    const links = this.prng.shuffle([`from ${inside} to ${outside}`, `from ${outside} to ${inside}`]);
+    for (const link of links.slice(0, isMutual ? 2 : 1)) yield `${action} ${kinds} ${link}`;
+  }
+
+  private *partition(): Statements {
+    yield* this.isolate(this.some());
+    yield* this.load();
+    yield* this.pause();
+  }
+
+  /** Returns the host that signed, or undefined if none did in time. */
+  private *awaitSignature(kind: string, within = "1500 ms"): Generator<string, number | undefined> {
+    const from = this.prng.chance(0.5) ? this.correct : this.some(this.correct);
+    yield `wait until ${kind} from ${from.join(" ")} is signed within ${within}`;
+    return this.run.awaited?.from;
+  }
+
+  private *cutLinkAfterSigning(): Statements {
+    yield* this.load();
+    const host = yield* this.awaitSignature(this.prng.pick(SIGNED));
+    if (host === undefined) return;
+    // The other hosts are still waiting for the votes that gave this host its certificate.
+    if (this.prng.chance(0.5)) yield `drop ${this.prng.pick(PHASES)} to ${this.others([host]).join(" ")}`;
+    yield* this.isolate([host]);
+    yield* this.pause();
+  }
+
+  private *crash(hosts: readonly number[]): Statements {
+    yield `crash ${hosts.join(" ")}`;
+    if (this.prng.chance(0.4)) yield* this.pause();
+    // The host then votes while it is still executing the blocks in its WAL.
+    if (this.prng.chance(0.25))
+      yield `slow execution ${this.prng.pick([50, 500, 2_000])} times at ${hosts.join(" ")}`;
+    if (this.prng.chance(0.9)) yield `restart ${hosts.join(" ")}`;
+    yield* this.pause();
+  }
+
+  /** Crashes a host before its message is durable, after it is durable but never arrives, or after it is sent. */
+  private *crashAfterSigning(kind: string, within?: string): Statements {
+    yield* this.load(1);
+    const host = yield* this.awaitSignature(kind, within);
+    if (host === undefined) return;
+    const isLost = this.prng.chance(0.4);
+    if (isLost) yield `drop ${kind} from ${host}`;
+    if (isLost || this.prng.chance(0.7)) yield `wait until ${kind} from ${host} is sent within 100 ms`;
+    if (isLost) yield `run 1 ns, pass ${kind} from ${host}`;
+    yield* this.crash(this.prng.chance(0.7) ? [host] : this.correct);
+  }
+
+  /** Stops the current view at one phase for some hosts, and interferes with the view change that follows. */
+  private *changeView(): Statements {
+    const { prng } = this;
+    const { view } = this.states;
+    const phase = prng.pick(PHASES.slice(0, -1));
+    const to = prng.chance(0.3) ? this.hosts : this.others([prng.pick(this.hosts)]);
+    yield `drop ${phase} of view ${view} to ${to.join(" ")}`;
+    yield* this.load();
+    const next = `of view ${view + 1}`;
+    const late = prng.pick([
+      `viewChange ${next} from`,
+      `newView ${next} to`,
+      `prepare ${next} to`,
+      `commit ${next} to`,
+    ]);
+    if (prng.chance(0.7)) yield `${prng.pick(["drop", "hold"])} ${late} ${this.some().join(" ")}`;
+    const event = prng.pick(["viewChange", "viewChange", "newView", "prepare", "commit"]);
+    if (prng.chance(0.5)) {
+      yield `wait until viewChange is signed within 9 s`;
+      yield* this.crashAfterSigning(event, "2 s");
+    } else yield `wait until ${event} ${next} is signed within 9 s`;
+  }
+
+  /**
+   * The Twins method: each view gets its own partition, which usually separates two twins. Leaders take turns,
+   * so a view is skipped to choose another leader.
+   */
+  private *partitionEachView(): Statements {
+    const { prng } = this;
+    const { plan } = this.run.cluster;
+    const first = this.states.view;
+    const views = prng.between(1, 3);
+    for (let view = first; view < first + views; view++) {
+      const isInside = this.hosts.map(() => prng.chance(0.5));
+      for (const twin of this.twins)
+        isInside[twin] = isInside[plan.hosts[twin]?.key ?? 0] === prng.chance(0.1);
+      const inside = this.hosts.filter((it) => isInside[it]);
+      if (prng.chance(0.2) || inside.length === 0) yield `drop preprepare newView of view ${view}`;
+      else yield* this.isolate(inside, `preprepare prepare commit newView of view ${view}`, true);
+      if (prng.chance(0.6))
+        yield `drop ${prng.pick(["prepare", "commit committed"])} of view ${view} to ${this.some().join(" ")}`;
+    }
+    for (let view = first; view < first + views; view++) {
+      yield* this.load();
+      yield `wait until newView of view ${view + 1} is signed within ${prng.pick([2, 5])} s`;
+    }
+  }
+
+  /** P-2: lets every height of the window reach one phase, while none becomes final. */
+  private *fillWindow(): Statements {
+    const { window } = this.params;
+    yield `${this.prng.pick(["drop", "hold"])} ${this.prng.pick(PHASES.slice(3))} to ${this.some().join(" ")}`;
+    yield* this.load(window + 1, 60);
+    yield `run ${60 * (window + 2)} ms`;
+  }
+
+  /** E-1: some hosts learn that the epoch has ended while the others are trying to change its view. */
+  private *changeViewAtEpochEnd(): Statements {
+    const { epochHeights } = this.params;
+    const { height } = this.run.cluster.newestState;
+    const last = Math.max(height + 1, this.states.epochStart + epochHeights);
+    const hosts = this.some();
+    yield `hold commit committed final finality block of height ${last} to ${hosts.join(" ")}`;
+    yield `hold viewChange from ${this.some().join(" ")}`;
+    yield* this.load(last - height + 1, 60);
+    yield "wait until viewChange is sent within 4 s";
+    if (this.prng.chance(0.3)) yield* this.crash(this.some(this.correct));
+    yield `release final finality to ${this.some(hosts).join(" ")}`;
+    yield* this.pause();
+  }
+
+  /** Y-1: one host misses so many heights that it needs blocks or a snapshot. */
+  private *leaveBehind(): Statements {
+    const host = this.prng.pick(this.correct);
+    const count = this.prng.between(3, 12);
+    if (this.prng.chance(0.5)) yield `crash ${host}`;
+    else yield* this.isolate([host], "everything", true);
+    yield* this.load(count, 150);
+    yield `run ${150 * count} ms`;
+    yield* this.repair();
+  }
+
+  private *slowDown(): Statements {
+    const part = this.prng.pick(["disk", "execution"]);
+    yield `slow ${part} ${this.prng.pick([1, 3, 10, 40])} times at ${this.some().join(" ")}`;
+    yield* this.load();
+  }
+
+  /** Transactions that expire soon, that some lanes refuse, or that arrive in a burst. */
+  private *oddTransactions(): Statements {
+    const { prng } = this;
+    const minValidityMs = toSimTime(this.params.minValidity) / MILLIS;
+    const ttlMs = toSimTime(this.params.ttl) / MILLIS;
+    const validity = prng.pick([
+      prng.between(1, 400),
+      minValidityMs + prng.between(1, 500),
+      ttlMs - prng.between(0, 300),
+    ]);
+    const oddity = prng.pick([
+      `valid ${validity} ms`,
+      `valid ${validity} ms`,
+      `size ${prng.between(100, this.params.transactionBytesMax)}`,
+      "from a late sender",
+      "from an unknown sender",
+      "with a bad signature",
+    ]);
+    const count = prng.between(1, Math.min(20, 3 * this.params.blockTransactionsMax));
+    yield `submit ${count} A to ${this.some().join(" ")} every ${prng.pick([1, 100, 5_000])} us ${oddity}`;
+  }
+
+  private *jumpClock(): Statements {
+    const { prng } = this;
+    const host = prng.pick(this.correct);
+    const by = prng.between(1, prng.pick([20, 400, 2_000]));
+    const [first, second] = prng.shuffle(["forward", "back"]);
+    yield `clock of ${host} ${first} ${by} ms`;
+    yield* this.load();
+    yield* this.pause();
+    yield `clock of ${host} ${second} ${by} ms`;
+  }
+
+  /** S-3: a host without its WAL never signs again, so it counts as faulty. */
+  private *loseDisk(): Statements {
+    const { plan } = this.run.cluster;
+    const host = this.prng.pick(this.correct);
+    const faulty = [host, ...this.hostsWhere((it) => !it.isCorrect || it.hasLostWal)];
+    if (!staysWithinFaultBound(plan.setChanges, plan.validators, new Set(faulty))) return;
+    yield `crash ${host}, wipe ${host}${this.prng.chance(0.6) ? "" : ` keeping ${this.prng.below(200)}`}`;
+    yield `restart ${host}`;
+  }
+
+  private *outage(): Statements {
+    if (this.prng.chance(0.5)) yield `crash ${this.some(this.correct).join(" ")}`;
+    else yield* this.isolate(this.some());
+    yield* this.load();
+    yield `run ${this.prng.between(5, 50)} s`;
+    yield* this.repair();
+  }
+
+  /** S-2, S-6: enough transactions to fill a lane or a queue. They expire at once, or are barely valid. */
+  private *flood(): Statements {
+    const { prng, params } = this;
+    const canFillLane = params.liveMax <= 2_048;
+    // With small blocks or batches, a flood of valid transactions would only test queueing.
+    const hasRoom = params.blockTransactionsMax >= 1_000 && params.batchSightingsMax >= 256;
+    if (!canFillLane && !hasRoom) return;
+    const minValidityMs = toSimTime(params.minValidity) / MILLIS;
+    const validity = canFillLane
+      ? prng.pick([0, minValidityMs]) + prng.between(1, 5)
+      : minValidityMs + prng.pick([2, 10, 30, 250]);
+    const count = prng.between(300, canFillLane ? 900 : Math.floor(6_000 / this.hosts.length));
+    const every = canFillLane ? 1_000 : prng.pick([20, 50, 100]);
+    yield `submit ${count} A to ${prng.pick(this.hosts)} every ${every} us valid ${validity} ms size 100`;
+    yield* this.pause();
+  }
+
+  private *declareReady(): Statements {
+    yield* this.load(8, 500);
+    yield "run 4 s";
+    yield `${this.run.cluster.plan.validators} declares ready to ${this.some(this.correct).join(" ")}`;
+  }
+}

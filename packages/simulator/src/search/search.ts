@@ -1,0 +1,119 @@
+import { must, Prng } from "@touchmark/core";
+import type { RunOptions, RunResult } from "../run/run.ts";
+import { paramsOf, parseScenario, statementsOf } from "../scenario/parse.ts";
+import { parseStep } from "../scenario/parse-step.ts";
+import { ScenarioRun } from "../scenario/run.ts";
+import { ScenarioError } from "../scenario/tokens.ts";
+import { Moves } from "./moves.ts";
+import { ProtocolStates } from "./protocol-states.ts";
+import { drawSettings, type Restrictions } from "./settings.ts";
+
+export type SearchOptions = RunOptions & Restrictions;
+
+export interface RandomRun extends RunResult {
+  /** The lines of a scenario that repeats the run. */
+  readonly lines: readonly string[];
+  /** Each protocol state that the run reached, with the number of lines that lead to it. */
+  readonly states: ReadonlyMap<string, number>;
+}
+
+/** A long run costs as much as about ten short ones. It reaches joiners, full lanes and long outages. */
+const LONG_SHARE = 0.04;
+const LONG_RUN_HEIGHTS = 20;
+const SHORT_RUN_HEIGHTS = 2;
+/** The share of runs that continue an earlier run from a rare state. */
+const CONTINUED_SHARE = 0.5;
+/** Longer beginnings are too expensive to repeat. */
+const BEGINNING_LINES_MAX = 45;
+const BEGINNING_ENTRIES_MAX = 15_000;
+/** A continued run starts from the rarest of this many states, drawn at random. */
+const CANDIDATES = 8;
+
+/** Runs the first lines of a scenario, makes random moves, and then expects the cluster to recover. */
+function continueRun(
+  prng: Prng,
+  beginning: readonly string[],
+  isLong: boolean,
+  options: SearchOptions,
+): RandomRun {
+  const scenario = parseScenario(beginning.join("\n"));
+  if (scenario instanceof ScenarioError) throw scenario;
+  const observer = new ProtocolStates(paramsOf(scenario).window);
+  const run = new ScenarioRun(scenario, { ...options, listeners: [observer, ...(options.listeners ?? [])] });
+  for (const step of scenario.steps) run.execute(step);
+  const lines = [...beginning];
+  const states = new Map<string, number>();
+  const play = (move: Iterable<string>): void => {
+    for (const line of move) {
+      lines.push(line);
+      for (const tokens of statementsOf(line)) run.execute(parseStep(tokens, run.cluster.hosts.length - 1));
+      const isCheap = !isLong && run.cluster.world.scheduler.count < BEGINNING_ENTRIES_MAX;
+      if (states.size === observer.reached.size) continue;
+      for (const it of observer.reached)
+        if (!states.has(it)) states.set(it, isCheap ? lines.length : Number.POSITIVE_INFINITY);
+    }
+  };
+  const moves = new Moves(prng, run, observer);
+  // Leaving out some kinds of move makes the others follow each other more often.
+  const all = moves.all(isLong);
+  const omitted = new Set(all.filter(() => prng.chance(0.1)));
+  const kept = all.filter((it) => !omitted.has(it));
+  if (isLong) play(moves.load(45, prng.pick([50, 150, 300])));
+  else if (scenario.steps.length === 0 && prng.chance(0.5)) play([...moves.load(), "run 200 ms"]);
+  const count = prng.between(1, isLong ? 10 : scenario.steps.length > 0 ? 3 : 6);
+  for (let move = 0; move < count; move++) play(prng.pick(kept.length > 0 ? kept : all)());
+  play([`expect recovery with ${isLong ? LONG_RUN_HEIGHTS : SHORT_RUN_HEIGHTS} more heights`]);
+  return { ...run.finish(), lines, states };
+}
+
+/** Generates a scenario from a seed and runs it. The same seed and options always give the same run. */
+export function runSeed(seed: number, options: SearchOptions): RandomRun {
+  const prng = new Prng(seed);
+  const isLong = prng.chance(LONG_SHARE);
+  const restrictions = { ...options, epochs: options.epochs !== false && options.protocol.hasEpochs };
+  return continueRun(prng, [...drawSettings(prng, seed, isLong, restrictions)], isLong, options);
+}
+
+interface KnownState {
+  runs: number;
+  /** The first lines of the latest run that reached the state cheaply. */
+  beginning: readonly string[] | undefined;
+}
+
+/** Runs random scenarios, and favours those that reach protocol states that few others have reached. */
+export class Search {
+  private readonly options: SearchOptions;
+  private readonly known = new Map<string, KnownState>();
+  private readonly continuable: KnownState[] = [];
+
+  constructor(options: SearchOptions) {
+    this.options = options;
+  }
+
+  /** The run depends on the seed and on the earlier runs, so only its `lines` reproduce it. */
+  next(seed: number): RandomRun {
+    const prng = new Prng(seed).fork("search");
+    const beginning =
+      this.continuable.length > 0 && prng.chance(CONTINUED_SHARE) ? this.rareBeginning(prng) : undefined;
+    const run =
+      beginning === undefined
+        ? runSeed(seed, this.options)
+        : continueRun(prng, beginning, false, this.options);
+    for (const [name, lines] of run.states) {
+      const state = this.known.get(name) ?? { runs: 0, beginning: undefined };
+      this.known.set(name, state);
+      state.runs += 1;
+      // The last line is the recovery, which nothing can follow.
+      if (lines > Math.min(BEGINNING_LINES_MAX, run.lines.length - 1) || run.violations.length > 0) continue;
+      if (lines >= (state.beginning?.length ?? Number.POSITIVE_INFINITY) && beginning !== undefined) continue;
+      if (state.beginning === undefined) this.continuable.push(state);
+      state.beginning = run.lines.slice(0, lines);
+    }
+    return { ...run, seed };
+  }
+
+  private rareBeginning(prng: Prng): readonly string[] {
+    const candidates = Array.from({ length: CANDIDATES }, () => prng.pick(this.continuable));
+    return must(candidates.reduce((a, b) => (b.runs < a.runs ? b : a)).beginning, "a beginning");
+  }
+}

@@ -1,0 +1,116 @@
+/** Draws the settings of a random scenario: its hosts, adversaries, timing and protocol parameters. */
+import { defaultParams } from "@touchmark/consensus";
+import type { Prng } from "@touchmark/core";
+import { ADVERSARIES, CORRUPTED_MESSAGES, LANE_POISON, TWINS } from "../adversaries/registry.ts";
+import { drawSetChanges, maxFaulty } from "./set-changes.ts";
+
+/** Limits on random scenarios. The seed determines everything else. */
+export interface Restrictions {
+  readonly validators?: number | undefined;
+  /** Use only this adversary, in every run. */
+  readonly adversary?: string | undefined;
+  /** P-2: how many heights may be in agreement at once. */
+  readonly window?: number | undefined;
+  /** Whether some runs change the epoch and the validator set. True by default. */
+  readonly epochs?: boolean | undefined;
+  /** Settings in the scenario language that replace the drawn ones, such as `set ttl 30 s`. */
+  readonly settings?: string | undefined;
+}
+
+/** Cluster sizes, with repeats for the likelier ones. Four is the smallest that tolerates a fault. */
+const SHORT_RUN_SIZES = [...Array.from({ length: 28 }, () => 4), 1, 2, 3, 5, 5, 7];
+const LONG_RUN_SIZES = [1, 2, 3, 4, 4, 4, 4, 4, 4, 4, 4, 4, 4, 4, 4, 5, 5, 7, 7, 10];
+/** Link delays, from a single rack to intercontinental. */
+const DISTANCES = [
+  "100 us to 1 ms",
+  "1 ms to 10 ms",
+  "1 ms to 10 ms",
+  "5 ms",
+  "8 ms to 80 ms",
+  "100 us to 80 ms",
+];
+
+function range(count: number): readonly number[] {
+  return Array.from({ length: count }, (_, index) => index);
+}
+
+/** The Byzantine validators, each with its adversary. */
+function drawAdversaries(
+  prng: Prng,
+  validators: number,
+  only: string | undefined,
+): ReadonlyMap<number, string> {
+  const f = maxFaulty(validators);
+  const count = f === 0 || (only === undefined && prng.chance(0.25)) ? 0 : prng.between(1, f);
+  // Favour the first leaders, because an adversary can do most damage as leader.
+  const keys = prng.shuffle(range(prng.chance(0.6) ? Math.min(validators, f + 1) : validators));
+  // These two can produce any behaviour that the others script, so they get as many runs as all others.
+  const draw = () => prng.pick(prng.chance(0.5) ? [TWINS, CORRUPTED_MESSAGES] : [...ADVERSARIES.keys()]);
+  return new Map(keys.slice(0, count).map((key) => [key, only ?? draw()]));
+}
+
+function* drawTiming(prng: Prng, isLong: boolean): Generator<string> {
+  yield `links ${prng.pick(DISTANCES.slice(0, isLong || prng.chance(0.2) ? undefined : 4))}`;
+  if (prng.chance(0.7)) yield `jitter ${prng.pick(isLong ? [1, 10, 40, 200] : [1, 4, 10, 40])} ms`;
+  if (prng.chance(0.6)) yield "reorder messages";
+  if (prng.chance(0.2)) yield "duplicate messages";
+  if (prng.chance(0.03)) yield "encode messages";
+  yield `disk takes ${prng.pick(["50 us to 1 ms", "200 us to 5 ms", "1 ms", "4 ms to 40 ms"])}`;
+  yield `execution takes ${prng.pick(["50 us to 150 us", "500 us to 1500 us", "1 ms", "30 ms to 90 ms"])}`;
+  yield `verification takes 100 us to ${prng.pick([1, 3, 20, 110])} ms`;
+  if (prng.chance(0.8)) yield `clocks are off by ${prng.pick([1, 20, 20, 200])} ms`;
+}
+
+/** Lowers some limits to values that a short run can reach. */
+function* drawLimits(prng: Prng, window: number, hasShortLanes: boolean): Generator<string> {
+  const share = prng.pick([0, 0.2, 0.4, 0.6]);
+  const maybe = (name: string, min: number, max: number, unit = ""): readonly string[] =>
+    prng.chance(share) ? [`set ${name} ${prng.between(min, max)} ${unit}`.trim()] : [];
+  yield* maybe("idleInterval", 1, 5, "s");
+  if (prng.chance(0.7)) yield `set batchInterval ${prng.between(15, 40)} ms`;
+  yield* maybe("blockTransactionsMax", 2, 16);
+  yield* maybe("laneAheadBatches", 8, 64);
+  yield* maybe("backoffDecayHeights", 5, 20);
+  yield* maybe("snapshotBytes", 4_096, 32_768);
+  if (prng.chance(0.5)) yield `set resendInterval ${prng.pick([100, 250, 500])} ms`;
+  if (prng.chance(share)) yield "set batchingRateMin 0, set batchingRateMax 8";
+  if (prng.chance(0.4)) {
+    const every = prng.between(2, 12);
+    yield `set snapshotEvery ${every}`;
+    // Y-1: if hosts keep few blocks, one that lags needs a snapshot.
+    if (prng.chance(0.5)) yield `set retainedHeights ${Math.max(2 * window, every)}`;
+  }
+  // S-6: an adversary must be able to fill a lane within one run.
+  if (hasShortLanes)
+    yield `set batchSightingsMax ${prng.between(8, 24)}, set liveMax ${prng.between(96, 400)}`;
+  else yield* [...maybe("batchSightingsMax", 2, 16), ...maybe("liveMax", 1_024, 2_048)];
+}
+
+export function* drawSettings(
+  prng: Prng,
+  seed: number,
+  isLong: boolean,
+  limits: Restrictions,
+): Generator<string> {
+  const size = prng.pick(isLong ? LONG_RUN_SIZES : SHORT_RUN_SIZES);
+  const validators = limits.validators ?? (limits.adversary === undefined ? size : Math.max(size, 4));
+  const window = limits.window ?? prng.pick([1, 2, 2, 3, defaultParams(validators).window]);
+  const adversaries = drawAdversaries(prng, validators, limits.adversary);
+  const hasEpochs = limits.epochs !== false && prng.chance(isLong ? 0.5 : 0.25);
+  const hasJoiner = hasEpochs && isLong && validators >= 4;
+  yield `validators ${validators}, window ${window}, seed ${seed}`;
+  if (hasEpochs) {
+    yield `set epochHeights ${window + prng.between(1, isLong ? 16 : 4)}`;
+    if (validators >= 4) yield* drawSetChanges(prng, { validators, adversaries, hasJoiner });
+  }
+  for (const [key, name] of adversaries)
+    yield name === TWINS ? `twin of ${key}` : `byzantine ${key} running ${name}`;
+  yield* drawTiming(prng, isLong);
+  // Heartbeats are most of a run's messages.
+  if (prng.chance(0.9)) yield "set heartbeatsBeforeBackoff 2, set spareHeartbeatInterval 400 ms";
+  yield* drawLimits(prng, window, [...adversaries.values()].includes(LANE_POISON) && prng.chance(0.7));
+  // E-2: a joiner waits for one TTL. O-2: expiry and replay protection matter only after one.
+  if (hasJoiner || prng.chance(0.15)) yield "set inclusionDelayMax 2 s, set minValidity 500 ms, set ttl 3 s";
+  else if (prng.chance(0.2)) yield `set ttl ${prng.between(20, 60)} s`;
+  if (limits.settings !== undefined) yield limits.settings;
+}

@@ -1,0 +1,65 @@
+import { availableParallelism } from "node:os";
+import { Worker } from "node:worker_threads";
+import type { RandomRun } from "@touchmark/simulator";
+import type { Mutant } from "./mutant.ts";
+import type { RunSpec } from "./options.ts";
+
+/** Runs allocate many short-lived objects. With the default young generation, GC takes a sixth of the time. */
+const resourceLimits = { maxYoungGenerationSizeMb: 32, maxOldGenerationSizeMb: 2_048 };
+/** No run takes this long, unless a replica loops forever. */
+const SILENCE_MAX_MS = 120_000;
+
+export interface SearchRequest {
+  readonly spec: RunSpec;
+  readonly mutant?: Mutant;
+  readonly from: number;
+  readonly seeds: number;
+  readonly seconds: number;
+  readonly jobs: number | undefined;
+}
+
+/** One worker's share of a search: the seeds from `from` up to `end`, in steps of `step`. */
+export interface WorkerTask extends Pick<SearchRequest, "spec" | "mutant" | "from" | "seconds"> {
+  readonly end: number;
+  readonly step: number;
+}
+
+/** A replica looped forever, ran out of memory or could not be loaded. */
+export class WorkerFailure extends Error {}
+
+/** Searches on worker threads until the seeds or the time are used up. Returns the first run that fails. */
+export async function search(
+  { seeds, jobs, ...request }: SearchRequest,
+  onRun: (run: RandomRun) => void,
+): Promise<RandomRun | undefined> {
+  const step = Math.min(jobs ?? availableParallelism(), seeds);
+  const workers = Array.from({ length: step }, (_, index) => {
+    const workerData: WorkerTask = {
+      ...request,
+      from: request.from + index,
+      end: request.from + seeds,
+      step,
+    };
+    return new Worker(new URL("./worker.ts", import.meta.url), { workerData, resourceLimits });
+  });
+  const { promise, resolve, reject } = Promise.withResolvers<RandomRun | undefined>();
+  let running = workers.length;
+  for (const worker of workers) {
+    const silence = setTimeout(() => reject(new WorkerFailure("A run does not end.")), SILENCE_MAX_MS);
+    worker.on("message", (run: RandomRun) => {
+      silence.refresh();
+      onRun(run);
+      if (run.violations.length > 0) resolve(run);
+    });
+    worker.on("error", (cause) => reject(new WorkerFailure(`A worker failed: ${cause}`, { cause })));
+    worker.on("exit", () => {
+      clearTimeout(silence);
+      if (--running === 0) resolve(undefined);
+    });
+  }
+  try {
+    return await promise;
+  } finally {
+    await Promise.all(workers.map((it) => it.removeAllListeners("message").terminate()));
+  }
+}
