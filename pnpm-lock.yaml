@@ -11,6 +11,9 @@ importers:
       '@biomejs/biome':
         specifier: 2.6.8
         version: 2.6.8
+      '@touchmark/consensus':
+        specifier: workspace:*
+        version: link:packages/consensus
       '@touchmark/core':
         specifier: workspace:*
         version: link:packages/core
@@ -102,6 +105,15 @@ importers:
       '@types/sodium-native':
         specifier: 2.3.9
         version: 2.3.9
+
+  examples/consensus-fork:
+    dependencies:
+      '@touchmark/consensus':
+        specifier: workspace:*
+        version: link:../../packages/consensus
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../../packages/core
 
   examples/custom-module:
     devDependencies:

@@ -1,3 +1,4 @@
+import { resolve } from "node:path";
 import { assert, must, Prng } from "@touchmark/core";
 import { assertNativeCrypto } from "@touchmark/core/native";
 import { comparison } from "./compare.ts";
@@ -50,6 +51,8 @@ async function runBench(bench: Bench, options: Options): Promise<readonly Figure
 
 async function runAll(options: Options): Promise<number> {
   const { benches, isWanted, isTiny, seed, plan, repeats: runsOfOnce, minutes, rate } = options;
+  // Every node that a benchmark starts inherits this variable.
+  if (options.protocol !== undefined) process.env["TOUCHMARK_CONSENSUS_PROTOCOL"] = resolve(options.protocol);
   const kinds = benches.flatMap((bench) => bench.kinds).filter((kind) => isWanted(kind.bench));
   const info: RunInfo = {
     ...hostInfo(),

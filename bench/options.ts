@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { closestMatch } from "@touchmark/core";
 import type { Bench } from "./figure.ts";
@@ -26,6 +27,7 @@ Flags:
   --quick         only the headline figures of net: throughput, latency and memory
   --only PATTERN  only figures whose name contains PATTERN; * matches anything
   --html FILE     also write an HTML page with plots
+  --protocol FILE run the nodes of net, fairness and soak with this consensus fork
   --json          print one JSON line per figure instead of a table
   --seed N        seed for the inputs (default: 1)
   --runs N        runs per median (default: 5; 1 for net, fairness, soak and search)
@@ -42,6 +44,8 @@ export interface Options {
   readonly json: boolean;
   /** The path of the HTML report. */
   readonly html: string | undefined;
+  /** The path of a consensus fork. */
+  readonly protocol: string | undefined;
   readonly seed: number;
   readonly plan: Plan;
   /** The number of runs for benchmarks that measure once. */
@@ -59,7 +63,19 @@ export interface UsageProblem {
   readonly problem: string;
 }
 
-const FLAGS = ["quick", "only", "html", "json", "seed", "runs", "minutes", "rate", "tiny", "help"] as const;
+const FLAGS = [
+  "quick",
+  "only",
+  "html",
+  "protocol",
+  "json",
+  "seed",
+  "runs",
+  "minutes",
+  "rate",
+  "tiny",
+  "help",
+] as const;
 const SWITCHES: ReadonlySet<string> = new Set(["quick", "json", "tiny", "help"]);
 const MINIMUMS: Readonly<Record<string, number>> = { runs: 1, minutes: 1, rate: 1 };
 const RUNS_MAX = 999;
@@ -134,6 +150,7 @@ function parse(args: readonly string[], suites: Suites): Options {
       quick: { type: "boolean" },
       only: { type: "string" },
       html: { type: "string" },
+      protocol: { type: "string" },
       json: { type: "boolean" },
       seed: { type: "string" },
       runs: { type: "string" },
@@ -156,13 +173,16 @@ function parse(args: readonly string[], suites: Suites): Options {
   const plan = isTiny ? TINY : FULL;
   const all = pickBenches(suites, positionals);
   const benches = values.quick === true ? quickOf(all) : all;
-  const { only, html } = values;
+  const { only, html, protocol } = values;
+  if (protocol !== undefined && (typeof protocol !== "string" || !existsSync(protocol)))
+    throw new UsageError("--protocol requires an existing file that exports createReplica.");
   if (only !== undefined && typeof only !== "string") throw new UsageError("--only requires a pattern.");
   if (html !== undefined && (typeof html !== "string" || html === ""))
     throw new UsageError("--html requires a file name.");
   return {
     help: values.help === true,
     html,
+    protocol,
     json: values.json === true,
     seed: toInteger("seed", values.seed, 1, Number.MAX_SAFE_INTEGER),
     plan: { ...plan, runs: toInteger("runs", values.runs, plan.runs, RUNS_MAX) },

@@ -1,7 +1,13 @@
 /** `pnpm sim`: the command line of the consensus simulator. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { DEFAULT_PROTOCOL, type RandomRun, type RunViolation, shrink } from "@touchmark/simulator";
+import {
+  DEFAULT_PROTOCOL,
+  type RandomRun,
+  type RunViolation,
+  type SearchOptions,
+  shrink,
+} from "@touchmark/simulator";
 import { exploreCases } from "./sim/explore.ts";
 import { fairness } from "./sim/fairness.ts";
 import { EXIT_OK, EXIT_USAGE, EXIT_VIOLATION, UsageError } from "./sim/flags.ts";
@@ -15,9 +21,14 @@ const PROGRESS_EVERY_MS = process.stderr.isTTY ? 500 : 60_000;
 const CLEAR_LINE = process.stderr.isTTY ? "\r\u001b[K" : "";
 
 /** Writes a short scenario that reproduces the violation, and returns its path. */
-function saveFailure({ seed, lines }: RandomRun, first: RunViolation, { spec, out }: Options): string {
+function saveFailure(
+  { seed, lines }: RandomRun,
+  first: RunViolation,
+  { spec, out }: Options,
+  run: SearchOptions,
+): string {
   console.error(`${violationText(first)}\nShrinking the scenario...`);
-  const { statements, violation } = shrink(lines, first, toSearchOptions(spec));
+  const { statements, violation } = shrink(lines, first, run);
   const text = `# ${violation.property}: ${violation.detail.replaceAll("\n", " ")}\n${statements.join("\n")}\n`;
   const path = out ?? `out/sim/failure-${seed}.scenario`;
   mkdirSync(dirname(path), { recursive: true });
@@ -30,14 +41,14 @@ function saveFailure({ seed, lines }: RandomRun, first: RunViolation, { spec, ou
   return path;
 }
 
-async function runSearch(options: Options): Promise<number> {
+async function runSearch(options: Options, run: SearchOptions): Promise<number> {
   const { spec, from, seeds, seconds, jobs } = options;
   const summary = new Summary();
   const progress = setInterval(
     () => process.stderr.write(`${CLEAR_LINE}${summary.progress}${CLEAR_LINE === "" ? "\n" : ""}`),
     PROGRESS_EVERY_MS,
   );
-  const failed = await search({ spec, from, seeds, seconds, jobs }, (run) => summary.add(run)).finally(() => {
+  const failed = await search({ spec, from, seeds, seconds, jobs }, (it) => summary.add(it)).finally(() => {
     clearInterval(progress);
     process.stderr.write(CLEAR_LINE);
   });
@@ -45,7 +56,7 @@ async function runSearch(options: Options): Promise<number> {
   const [violation] = failed?.violations ?? [];
   if (!options.json)
     console.log(violation === undefined ? `${summary.table}\nNo violation found.` : summary.progress);
-  const scenario = failed && violation && saveFailure(failed, violation, options);
+  const scenario = failed && violation && saveFailure(failed, violation, options, run);
   if (options.json) console.log(JSON.stringify({ ...json, violation: violation?.property, scenario }));
   return failed === undefined ? EXIT_OK : EXIT_VIOLATION;
 }
@@ -59,9 +70,10 @@ async function main(args: readonly string[]): Promise<number> {
     console.log(HELP);
     return EXIT_OK;
   }
-  if (options.scenario !== undefined) return runScenarioFile(options.scenario, options);
-  if (options.seed !== undefined) return runSeedScenario(options.seed, options);
-  return await runSearch(options);
+  const run = await toSearchOptions(options.spec);
+  if (options.scenario !== undefined) return runScenarioFile(options.scenario, options, run);
+  if (options.seed !== undefined) return runSeedScenario(options.seed, options, run);
+  return await runSearch(options, run);
 }
 
 try {

@@ -1,4 +1,3 @@
-import { must } from "@touchmark/core";
 import {
   ADVERSARIES,
   DEFAULT_PROTOCOL,
@@ -7,6 +6,7 @@ import {
   type SearchOptions,
 } from "@touchmark/simulator";
 import { integerFlag, nameFlag, parseFlags, textFlag, UsageError } from "./flags.ts";
+import { loadProtocol } from "./protocol.ts";
 
 export const SEED_MAX = 2 ** 48;
 export const SEEDS_MAX = 100_000_000;
@@ -31,7 +31,7 @@ and writes a short scenario file that reproduces it.
   --window N            number of heights that may be open at once (P-2)
   --adversary NAME      use this adversary in every run
   --planted-fault NAME  run replicas with this bug
-  --protocol NAME       ${[...PROTOCOLS.keys()].join(" or ")} (default ${DEFAULT_PROTOCOL})
+  --protocol NAME|FILE  ${[...PROTOCOLS.keys()].join(", ")}, or a fork's file (default ${DEFAULT_PROTOCOL})
   --no-epochs           never change the epoch or the validator set
   --out FILE            where to write a failing scenario (default out/sim/failure-SEED.scenario)
   --seed N              print and run the scenario that this seed generates
@@ -114,7 +114,7 @@ export function parseOptions(args: readonly string[]): Options {
     seconds: integerFlag(flags, "seconds", 1, SECONDS_MAX) ?? (flags.has("seeds") ? SECONDS_MAX : SECONDS),
     jobs: integerFlag(flags, "jobs", 1, JOBS_MAX),
     spec: {
-      protocol: nameFlag(flags, "protocol", PROTOCOLS) ?? DEFAULT_PROTOCOL,
+      protocol: textFlag(flags, "protocol") ?? DEFAULT_PROTOCOL,
       plantedFault: nameFlag(flags, "planted-fault", PLANTED_FAULTS),
       adversary: nameFlag(flags, "adversary", ADVERSARIES),
       validators: integerFlag(flags, "validators", 1, VALIDATORS_MAX),
@@ -125,7 +125,7 @@ export function parseOptions(args: readonly string[]): Options {
 }
 
 /** Resolves the names in a spec. Workers receive names because functions cannot be cloned. */
-export function toSearchOptions(spec: RunSpec): SearchOptions {
-  const protocol = must(PROTOCOLS.get(spec.protocol), "a known protocol");
+export async function toSearchOptions(spec: RunSpec): Promise<SearchOptions> {
+  const protocol = await loadProtocol(spec.protocol);
   return { ...spec, protocol, plantedFault: PLANTED_FAULTS.get(spec.plantedFault ?? "") };
 }

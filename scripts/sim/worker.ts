@@ -9,7 +9,7 @@ if (mutant !== undefined) applyMutant(mutant);
 const { Search } = await import("@touchmark/simulator");
 const { toSearchOptions } = await import("./options.ts");
 
-const search = new Search(toSearchOptions(spec));
+const search = new Search(await toSearchOptions(spec));
 const until = performance.now() + 1_000 * seconds;
 for (let seed = from; seed < end && performance.now() < until; seed += step)
   parentPort?.postMessage(search.next(seed));

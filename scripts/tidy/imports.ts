@@ -39,7 +39,7 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   ["cli", ["client", "client/native", "standards", "integrations", "gateway"]],
   ["web", ["client", "standards"]],
   // An example stands for a package outside this repository.
-  ["examples", ["state"]],
+  ["examples", ["core", "consensus", "state"]],
   ["bench", ALL_ENTRIES],
   ["test", ALL_ENTRIES],
   // The simulator has no IO, so its command line lives in scripts/sim.ts. The reference needs state and node.
@@ -199,11 +199,13 @@ function checkPackageImport(tree: Tree, from: Importer, specifier: string): stri
   return `${from.name} must not import ${target}: it may import ${allowed}`;
 }
 
-/** These files load bundles, whose location depends on the sources, custom modules, or a guide's examples. */
+/** These files load bundles, whose location depends on the sources, custom modules, consensus forks, or a guide's examples. */
 const LOADERS = [
   "scripts/bundle-cache.ts",
   "packages/client/native/module-loader.ts",
   "packages/node/src/runtime/modules-worker.ts",
+  "packages/node/src/consensus/protocol-file.ts",
+  "scripts/sim/protocol.ts",
   "test/e2e/business/sdk.test.ts",
 ];
 const RELATIVE = /^\.{1,2}(?:\/|$)/;

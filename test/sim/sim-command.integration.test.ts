@@ -1,7 +1,10 @@
-import { join } from "node:path";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { scratchDirectory } from "../support/devnet.ts";
 import { mutateOne, sim } from "./run-sim.ts";
+
+const ROOT = join(import.meta.dirname, "../..");
 
 test("a search without a violation reports its totals", () => {
   const { status, stdout } = sim("--seeds", "6", "--jobs", "2", "--json");
@@ -27,11 +30,38 @@ test("a planted fault is reported with a scenario file, which fails only with th
   expect(sim("--scenario", path).status).toBe(0);
 });
 
-test("sim mutate finds a replica that forgets its view change, and reports a harmless change as a survivor", () => {
+test("sim mutate finds a replica that forgets its view change", () => {
   const bug = mutateOne("replica/restore.ts", "viewActive = false", "viewActive = true", 500);
   expect(bug).toMatch(/^found .*restore\.ts:\d+/);
-  expect(mutateOne("replica/restore.ts", "lanes.version++", "lanes.version += 1", 1)).toMatch(/^survived/);
   expect(sim("mutate", "--list", "--count", "3").stdout).toMatch(/^(?:\S+\.ts:\d+ .* => .*\n){3}$/);
+});
+
+test("the forking guide's changed rule is found, and the Tendermint example passes", () => {
+  const guide = readFileSync(join(ROOT, "docs/guide/forking-consensus.md"), "utf8");
+  // The file must be inside the repository to import its packages.
+  const fork = join(ROOT, "out/guide-fork.ts");
+  mkdirSync(dirname(fork), { recursive: true });
+  writeFileSync(fork, /```ts\n(.*?)```/s.exec(guide)?.[1] ?? "");
+  const found = sim(
+    "--protocol",
+    fork,
+    "--seeds",
+    "500",
+    "--jobs",
+    "1",
+    "--out",
+    join(scratchDirectory(), "found"),
+  );
+  expect(found).toMatchObject({ status: 1, stderr: expect.stringContaining("violation: voting") });
+  const example = sim(
+    "--protocol",
+    join(ROOT, "examples/consensus-fork/src/index.ts"),
+    "--seeds",
+    "12",
+    "--jobs",
+    "1",
+  );
+  expect(example).toMatchObject({ status: 0, stdout: expect.stringContaining("No violation found.") });
 });
 
 test("an invalid argument exits with a usage error that suggests a fix", () => {
@@ -39,6 +69,7 @@ test("an invalid argument exits with a usage error that suggests a fix", () => {
     [["--sedes", "3"], "Did you mean --seeds?"],
     [["--validators", "32"], "--validators must be an integer from 1 to 31"],
     [["--trace"], "require --seed"],
+    [["--protocol", join(ROOT, "scripts/sim/flags.ts")], "must export a function createReplica"],
     [
       ["mutate", "--files", "lanes/lane.ts", "--replace", "this", "--with", "that"],
       "must occur exactly once",

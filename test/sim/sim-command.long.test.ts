@@ -18,3 +18,7 @@ test.each([
 ])("random search finds a bug in %s: %s", (file, original, replacement) => {
   expect(mutateOne(file, original, replacement, 1_800)).toContain("found 1 of 1");
 });
+
+test("a harmless change is reported as a survivor", () => {
+  expect(mutateOne("replica/restore.ts", "lanes.version++", "lanes.version += 1", 5)).toMatch(/^survived/);
+});

@@ -3,6 +3,7 @@
  * directories.
  */
 export { ADVERSARIES } from "./adversaries/registry.ts";
+export { PROPERTY_NAMES } from "./checker/property.ts";
 export { BRIEF_CASES, CASES } from "./explore/cases.ts";
 export { type Exploration, explore } from "./explore/explore.ts";
 export { executedOf } from "./explore/instant-host.ts";
@@ -37,6 +38,7 @@ export {
   type RunResult,
   type RunViolation,
   runPlan,
+  TOUCHMARK,
 } from "./run/run.ts";
 export { parseScenario } from "./scenario/parse.ts";
 export { runScenario } from "./scenario/run.ts";

@@ -1,11 +1,11 @@
-import { bytesToHex, must, utf8ToBytes } from "@touchmark/core";
+import { bytesToHex, Epoch, Height, must, utf8ToBytes, View } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../test/support/sample-size.ts";
 import { LeaderOrdered } from "../src/baseline/leader-ordered.ts";
 import { type Plan, quietPlan } from "../src/plan/plan.ts";
 import { eventToText } from "../src/report/trace.ts";
 import { Cluster } from "../src/run/cluster.ts";
-import { PROTOCOLS } from "../src/run/run.ts";
+import { PROTOCOLS, TOUCHMARK } from "../src/run/run.ts";
 import { runSeed } from "../src/search/search.ts";
 import { simHasher } from "../src/world/crypto.ts";
 import { MILLIS, SECONDS } from "../src/world/time.ts";
@@ -114,4 +114,24 @@ describe("the leader-ordered PBFT baseline", () => {
       expect([seed, counts.heights >= 2]).toEqual([seed, true]);
     }
   });
+});
+
+test("M-3 a replica halts on the WAL of a consensus fork", () => {
+  const cluster = new Cluster({
+    plan: quietPlan({ seed: 1, validators: 1 }),
+    createReplica: TOUCHMARK.createReplica,
+  });
+  const position = { epoch: Epoch.of(0), view: View.of(0), height: Height.of(1) };
+  const message = {
+    kind: "custom",
+    name: "prevote",
+    ...position,
+    body: new Uint8Array(),
+    signers: [],
+  } as const;
+  cluster.hosts[0]?.disk.append({ kind: "custom", message });
+  cluster.run(SECONDS);
+  expect(cluster.failures).toMatchObject([
+    { property: "halt", detail: expect.stringContaining("another consensus protocol") },
+  ]);
 });

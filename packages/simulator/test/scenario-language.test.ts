@@ -28,7 +28,7 @@ fails with unchained-votes by halt
 drop prepare commit of height 1 from 0 to 2 3
 run 20 ms`);
     expect(scenario.validators).toBe(4);
-    expect([...scenario.byzantine]).toEqual([1]);
+    expect([...scenario.byzantine.keys()]).toEqual([1]);
     expect(scenario.expectedFailures).toEqual([{ plantedFault: "unchained-votes", violation: "halt" }]);
     const params = paramsOf(scenario);
     expect([params.window, params.laneAheadBatches, params.viewTimeout]).toEqual([2, 8, 2_000_000_000n]);
@@ -53,6 +53,11 @@ run 20 ms`);
   test.each([
     ["run 1 s", 1, "the first statement must be"],
     ["", 1, 'missing "validators N"'],
+    ["validators 4\nexpect recovery\nrun 1 s", 3, "must be the last statement"],
+    ["validators 4\nbyzantine 0 running fast", 2, 'unknown adversary "fast"'],
+    ["validators 4\nwait until commit", 2, 'expected "is signed"'],
+    ["validators 4\nlinks 5 ms to 1 ms", 2, "the shorter duration must come first"],
+    ["validators 4\nset ttl 1 s", 1, "ttl must exceed"],
     ["validators 4\nfly", 2, "unknown statement"],
     ["validators 4\nrun 5", 2, "expected a time unit"],
     ["validators 4\nrun 5 ms fast", 2, 'unexpected "fast"'],

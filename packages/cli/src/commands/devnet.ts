@@ -1,4 +1,5 @@
-import { join } from "node:path";
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { type Id, idToText, shortId, systemTimer } from "@touchmark/client";
 import { type Command, Option } from "commander";
 import { toCliError, usageError } from "../common/errors.ts";
@@ -40,6 +41,7 @@ interface DevnetOptions {
   readonly access?: Access;
   readonly demo?: true | readonly string[];
   readonly exit?: boolean;
+  readonly protocol?: string;
 }
 
 /** Runs a local network. */
@@ -59,6 +61,7 @@ export function addDevnetCommand(
       ),
     )
     .option("--demo [names...]", `Run the manufacturing demo, or those named: ${DEMO_NAMES}`)
+    .option("--protocol <file>", "Run a consensus fork: a file that exports createReplica")
     .option("--exit", "Stop after startup and any demo")
     .action(async (options: DevnetOptions, command: Command) => {
       const session = sessionOf(command);
@@ -70,10 +73,10 @@ export function addDevnetCommand(
     .description("Run a follower of the devnet until interrupted. Pass --port-base to choose its ports")
     .action(async (_: object, command: Command) => {
       const session = sessionOf(command);
-      const { portBase } = command.optsWithGlobals<DevnetOptions>();
+      const { portBase, protocol } = command.optsWithGlobals<DevnetOptions>();
       const running = existingDevnet(devnetDirectory(session, command));
       const home = openFollower(session.io, running, parsePortBase(portBase));
-      setExit(await runNodeBinary(session.io, ["start", "--home", home]));
+      setExit(await runNodeBinary(withProtocol(session.io, protocol), ["start", "--home", home]));
     });
   withExample(follow, "devnet follow");
   addFund(devnet, sessionOf);
@@ -113,6 +116,14 @@ function parsePortBase(text: string | undefined): number | undefined {
   return text === undefined ? undefined : parseInteger("--port-base", text, PORT_BASE_MIN, PORT_BASE_MAX);
 }
 
+/** The nodes read the path of a consensus fork from their environment. */
+function withProtocol(io: Session["io"], file: string | undefined): Session["io"] {
+  if (file === undefined) return io;
+  if (!existsSync(file))
+    throw usageError(`no such file: ${file}`, "Pass --protocol a file that exports createReplica.");
+  return { ...io, env: { ...io.env, TOUCHMARK_CONSENSUS_PROTOCOL: resolve(file) } };
+}
+
 function checkDemoNames(demo: DevnetOptions["demo"]): void {
   const unknown = demo === true ? undefined : demo?.find((name) => !Object.hasOwn(DEMOS, name));
   if (unknown !== undefined)
@@ -122,10 +133,11 @@ function checkDemoNames(demo: DevnetOptions["demo"]): void {
 async function runDevnet(
   session: Session,
   directory: string,
-  { validators, portBase, access, demo, exit }: DevnetOptions,
+  { validators, portBase, access, demo, exit, protocol }: DevnetOptions,
 ) {
   const { io, out } = session;
   checkDemoNames(demo);
+  const nodeIo = withProtocol(io, protocol);
   const devnet = await openDevnet(io, {
     directory,
     access,
@@ -135,7 +147,7 @@ async function runDevnet(
   });
   out.note(`Starting a local network of ${devnet.validators} validators.`);
   out.note(`  Chain id:   ${devnet.chainId}`, `  Directory:  ${directory}`);
-  const nodes = new NodeProcesses(io, devnet);
+  const nodes = new NodeProcesses(nodeIo, devnet);
   const actors = new Actors(devnet, AbortSignal.any([io.interrupted, nodes.failed]));
   const channel = new DevnetChannel(io, actors);
   const failed = AbortSignal.any([nodes.failed, channel.failed]);

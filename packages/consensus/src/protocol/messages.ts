@@ -13,6 +13,7 @@ import {
   type Schema,
   Seq,
   SIGNATURE_BYTES,
+  text,
   tuple,
   type ValueOf,
   View,
@@ -203,6 +204,20 @@ const vote = {
   signature,
 };
 
+const CUSTOM_NAME_BYTES_MAX = 32;
+const CUSTOM_BODY_BYTES_MAX = 512 * 1024;
+
+const customFields = {
+  name: text(1, CUSTOM_NAME_BYTES_MAX),
+  epoch: Epoch.schema,
+  view: View.schema,
+  height: Height.schema,
+  body: binary(0, CUSTOM_BODY_BYTES_MAX),
+};
+/** M-3: the fields that the signers of a `custom` message sign. */
+export const customBody = tuple(customFields);
+export type CustomBody = ValueOf<typeof customBody>;
+
 export const message = variant({
   batch: [1, { batch: laneBatch }],
   preprepare: [
@@ -270,6 +285,8 @@ export const message = variant({
   chunk: [22, { height: Height.schema, index: integer(0, CHUNK_INDEX_MAX), entries: chunk }],
   /** P-6: a quorum of COMMIT signatures, for a validator that missed the votes. The spec calls it a CC. */
   committed: [23, votesFields],
+  /** M-3: a message of a protocol fork, with any number of signers. Touchmark's own replica ignores it. */
+  custom: [24, { ...customFields, signers: list(signer, 0, VALIDATORS_MAX) }],
 });
 export type Message = ValueOf<typeof message>;
 export type MessageOf<Kind extends Message["kind"]> = Extract<Message, { readonly kind: Kind }>;

@@ -18,8 +18,10 @@ import {
 import {
   type Chosen,
   type Chunk,
+  type CustomBody,
   type Cut,
   chunk as chunkSchema,
+  customBody,
   cut as cutSchema,
   type FinalBody,
   type FinalityCertificate,
@@ -133,6 +135,10 @@ export function newViewDigest(
 
 export function complaintDigest(chain: Chain, epoch: Epoch, view: View): Digest {
   return digestOf(chain, "complaint", epoch, u64(view));
+}
+
+export function customDigest(chain: Chain, body: CustomBody): Digest {
+  return digestOf(chain, "custom", body.epoch, encode(customBody, body));
 }
 
 export function pongDigest(chain: Chain, pong: { epoch: Epoch; nonce: Nanos; time: Nanos }): Digest {

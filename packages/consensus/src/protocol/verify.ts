@@ -24,6 +24,7 @@ import {
   batchDigest,
   type Chain,
   complaintDigest,
+  customDigest,
   cutDigest,
   finalDigest,
   manifestDigest,
@@ -118,6 +119,8 @@ class SignatureCollector {
         return this.snapshot(message);
       case "pong":
         return this.byValidator(message, pongDigest(this.chain, message));
+      case "custom":
+        return this.custom(message);
       case "offer":
       case "getBatches":
       case "getCut":
@@ -186,6 +189,17 @@ class SignatureCollector {
 
   private signersOf(committee: Committee, signers: readonly Signer[], digest: Digest): Failure {
     if (signers.length < committee.quorum) return reject("SHORT_QUORUM", { got: signers.length });
+    return this.distinctSigners(committee, signers, digest);
+  }
+
+  /** M-3: the fork decides how many signers a message needs. */
+  private custom(message: MessageOf<"custom">): Failure {
+    const committee = this.committeeOf(message.epoch);
+    if (committee === undefined) return reject("UNKNOWN_EPOCH", { epoch: message.epoch });
+    return this.distinctSigners(committee, message.signers, customDigest(this.chain, message));
+  }
+
+  private distinctSigners(committee: Committee, signers: readonly Signer[], digest: Digest): Failure {
     let last = -1;
     for (const { validator, signature } of signers) {
       if (validator <= last) return reject("SIGNERS_NOT_ASCENDING", { validator });

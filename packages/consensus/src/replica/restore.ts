@@ -154,6 +154,10 @@ export class WalRecovery {
     switch (record.kind) {
       case "body":
         return true;
+      case "custom":
+        if (!state.halted) state.out.halt("The WAL was written by another consensus protocol.");
+        state.halted = true;
+        return true;
       case "batch":
         return this.applyBatch(record.batch);
       case "evidence":

@@ -88,6 +88,7 @@ const entryKinds = {
   finality: [6, { finality: finalityCertificate }],
   sent: [7, { message: messageOfKind((it): it is SignedOnce => SIGNED_ONCE.has(it.kind)) }],
   acceptedView: [8, { newView: messageOfKind((it): it is MessageOf<"newView"> => it.kind === "newView") }],
+  custom: [10, { message: messageOfKind((it): it is MessageOf<"custom"> => it.kind === "custom") }],
 } as const;
 const storedRecord = variant({
   ...entryKinds,

@@ -26,7 +26,9 @@ export type WalEntry =
   | { readonly kind: "finality"; readonly finality: FinalityCertificate }
   /** A message signed by this replica, which it may have to resend byte for byte. */
   | { readonly kind: "sent"; readonly message: SignedOnce }
-  | { readonly kind: "acceptedView"; readonly newView: MessageOf<"newView"> };
+  | { readonly kind: "acceptedView"; readonly newView: MessageOf<"newView"> }
+  /** M-3: only a protocol fork writes this record. */
+  | { readonly kind: "custom"; readonly message: MessageOf<"custom"> };
 
 /** Messages that a correct validator signs at most once per view and height. */
 export type SignedOnce = MessageOf<"preprepare" | "prepare" | "commit" | "final" | "viewChange" | "newView">;
@@ -90,7 +92,7 @@ export interface JournalPoint {
   readonly lanes: readonly { readonly key: ValidatorKey; readonly tip: Tip; readonly dead: boolean }[];
 }
 
-type JournalEntry = Exclude<WalEntry, { readonly kind: "body" }>;
+type JournalEntry = Exclude<WalEntry, { readonly kind: "body" | "custom" }>;
 
 /** The journal is compacted when it exceeds twice its last compacted size by this many records. */
 const GROWTH_MAX = 256;
@@ -110,7 +112,8 @@ export class Journal {
 
   /** Adds a record that is being persisted, or that was read during recovery. */
   append(record: WalRecord): void {
-    if (record.kind !== "checkpoint" && record.kind !== "body") this.records.push(record);
+    if (record.kind !== "checkpoint" && record.kind !== "body" && record.kind !== "custom")
+      this.records.push(record);
   }
 
   /**

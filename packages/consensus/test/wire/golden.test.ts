@@ -18,7 +18,7 @@ const hexes = (values: Readonly<Record<string, Uint8Array>>): Readonly<Record<st
 describe("golden vectors", () => {
   test("W-1 the encoding of every message kind matches its vector", () => {
     const kinds = new Set(Object.values(SAMPLES).map((it) => it.kind));
-    expect(kinds.size).toBe(23);
+    expect(kinds.size).toBe(24);
     const encodings = Object.entries(SAMPLES).map(
       ([name, it]) => [name, core.encode(consensus.message, it)] as const,
     );

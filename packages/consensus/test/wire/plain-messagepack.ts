@@ -16,6 +16,7 @@ export function readPlain(bytes: Uint8Array): unknown {
     const marker = readUint(1);
     if (marker < 0x80) return `${marker}`;
     if (marker >= 0x90 && marker < 0xa0) return list(marker - 0x90);
+    if (marker >= 0xa0 && marker < 0xc0) return take(marker - 0xa0).toString();
     if (marker === 0xc0) return null;
     if (marker === 0xc2 || marker === 0xc3) return marker === 0xc3;
     if (marker >= 0xc4 && marker <= 0xc6) return take(readUint(2 ** (marker - 0xc4))).toString("hex");

@@ -29,6 +29,7 @@ const KINDS = [
   "getChunks",
   "chunk",
   "committed",
+  "custom",
 ] as const;
 
 export class RandomMessages {
@@ -207,6 +208,10 @@ export class RandomMessages {
         return { kind, height, indexes: this.some(1, 16, () => this.prng.below(60_000)) };
       case "chunk":
         return { kind, height, index: this.prng.below(60_000), entries: this.chunk() };
+      case "custom": {
+        const { digest: body, ...rest } = this.certificate();
+        return { kind, name: "prevote", body, ...rest };
+      }
       case "committed":
         return { kind, ...this.certificate() };
     }

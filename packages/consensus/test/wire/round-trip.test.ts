@@ -9,7 +9,7 @@ import { SAMPLES } from "./signed-world.ts";
 const KIND_NUMBERS = [
   "batch preprepare prepare commit final viewChange newView complaint evidence",
   "offer getBatches getCut cut getBlock block finality ping pong",
-  "getSnapshot snapshot getChunks chunk committed",
+  "getSnapshot snapshot getChunks chunk committed custom",
 ]
   .join(" ")
   .split(" ");

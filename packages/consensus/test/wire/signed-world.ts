@@ -75,6 +75,11 @@ export function committed(by: readonly number[] = [0, 1, 3]): consensus.MessageO
   return { kind: "committed", ...point, signers };
 }
 
+export function custom(by: readonly number[] = [0, 3]): consensus.MessageOf<"custom"> {
+  const body = { name: "prevote", epoch: EPOCH, view: view(1), height: height(12), body: Uint8Array.of(7) };
+  return { kind: "custom", ...body, signers: signersOf(consensus.customDigest(CHAIN, body), by) };
+}
+
 export function vote(kind: "prepare" | "commit", by = 2): consensus.Vote {
   const point = { epoch: EPOCH, view: view(1), height: height(12), digest: cutDigestOf(cutAt(12)) };
   const signature = signerAt(by).sign(consensus.voteDigest(CHAIN, kind, point));
@@ -250,4 +255,5 @@ export const SAMPLES: Readonly<Record<string, consensus.Message>> = {
   getChunks: { kind: "getChunks", height: height(10), indexes: [0, 5] },
   chunk: { kind: "chunk", height: height(10), index: 5, entries: CHUNK },
   committed: committed(),
+  custom: custom(),
 };

@@ -10,6 +10,7 @@ import {
   certificate,
   chainOfPrepared,
   committed,
+  custom,
   cutAt,
   cutDigestOf,
   digestOf,
@@ -48,6 +49,18 @@ describe("individual signatures", () => {
       expect(code({ ...vote(kind), validator: indexAt(1) })).toBe("BAD_SIGNATURE");
       expect(code({ ...vote(kind), signature: vote(kind, 1).signature })).toBe("BAD_SIGNATURE");
     }
+  });
+
+  test("M-3 a custom message may have any number of signers, and each signs all its fields", () => {
+    for (const by of [[], [2], [0, 1, 2, 3]]) expect(code(custom(by))).toBe("verified");
+    expect(code(custom([1, 1]))).toBe("SIGNERS_NOT_ASCENDING");
+    for (const change of [
+      { name: "precommit" },
+      { view: view(2) },
+      { height: height(13) },
+      { body: Uint8Array.of(8) },
+    ])
+      expect(code({ ...custom(), ...change })).toBe("BAD_SIGNATURE");
   });
 
   test("P-5 PRE-PREPARE and NEW-VIEW must be signed by the view's leader", () => {

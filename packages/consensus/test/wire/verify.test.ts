@@ -96,6 +96,8 @@ describe("tampering", () => {
       const changed = core.validate(consensus.message, value);
       // A block may come with any subset of its batches, because each is checked by digest.
       if (core.isRejection(changed) || (message.kind === "block" && path.startsWith(".batches "))) continue;
+      // M-3: fewer signers are valid too.
+      if (message.kind === "custom" && path === ".signers shorter") continue;
       count++;
       if (verifyCode(changed) === "verified") throw new Error(`changing ${path} was not detected`);
     }

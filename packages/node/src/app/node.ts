@@ -23,6 +23,7 @@ import { splitList } from "../config/config.ts";
 import type { OpenedHome } from "../config/home.ts";
 import type { ConsensusLoop, LoopStart, ReplicaFactory } from "../consensus/loop.ts";
 import type { LoopListener } from "../consensus/ports.ts";
+import { loadProtocol } from "../consensus/protocol-file.ts";
 import { ExecutorThread } from "../execution/executor-thread.ts";
 import { FinalHeights } from "../execution/final-heights.ts";
 import { pruningOf } from "../execution/pruner.ts";
@@ -182,8 +183,9 @@ export class TouchmarkNode {
   }
 
   private async startServices(home: OpenedHome, holder: KeyHolder, options: StartOptions): Promise<void> {
-    const { previous, createReplica } = options;
+    const { previous } = options;
     const { paths, config } = home;
+    const createReplica = options.createReplica ?? (await loadProtocol(config["consensus.protocol"]));
     const { executor, resources, key } = this;
     const { signer, hasher } = holder;
     const chain = { chainId: executor.chainId, hasher };

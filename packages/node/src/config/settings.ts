@@ -155,6 +155,13 @@ export const SETTINGS = {
     description: "Address to listen on for metrics and health checks",
   },
   "metrics.port": { kind: "port", offset: 3, description: "Port for metrics and health checks" },
+  "consensus.protocol": {
+    kind: "text",
+    pattern: /^.{0,4096}$/,
+    expected: "a path",
+    defaultValue: "",
+    description: "A file that replaces the consensus protocol, for research. Every node needs the same one",
+  },
   "signer.socket": {
     kind: "text",
     pattern: /^.{0,107}$/,

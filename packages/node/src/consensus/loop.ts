@@ -368,6 +368,7 @@ export function isCostlyToVerify(message: Message): boolean {
     case "preprepare":
       return (message.parentCertificate?.signers.length ?? 0) >= SIGNATURES_MAX;
     case "committed":
+    case "custom":
       return message.signers.length > SIGNATURES_MAX;
     case "finality":
       return message.finality.signers.length > SIGNATURES_MAX;

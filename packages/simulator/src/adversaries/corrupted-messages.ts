@@ -2,6 +2,7 @@ import {
   batchDigest,
   type Chain,
   complaintDigest,
+  customDigest,
   cutDigest,
   type Effect,
   finalDigest,
@@ -104,8 +105,9 @@ class Corrupter {
 
   attack(message: Message): readonly Effect[] {
     const { prng } = this.context;
-    const count = (this.counts.get(message.kind) ?? 0) + 1;
-    this.counts.set(message.kind, count);
+    const kind = message.kind === "custom" ? message.name : message.kind;
+    const count = (this.counts.get(kind) ?? 0) + 1;
+    this.counts.set(kind, count);
     const effects: Effect[] = [];
     for (let share = ATTEMPTS_PER_KIND / count; prng.chance(share); share--) {
       const kept = [message, ...(this.remembered.get(message.kind) ?? [])].slice(0, REMEMBERED_PER_KIND);
@@ -154,6 +156,11 @@ class Corrupter {
         batch: { ...message.batch, signature: signer.sign(batchDigest(chain, message.batch)) },
       };
     const own = this.context.committee().indexOf(key);
+    if (message.kind === "custom" && own !== undefined)
+      return {
+        ...message,
+        signers: [{ validator: own, signature: signer.sign(customDigest(chain, message)) }],
+      };
     const body =
       message.kind === "newView"
         ? {

@@ -32,6 +32,10 @@ function statement(
       const slot = `${message.kind} ${message.epoch}/${message.view}/${message.height}`;
       return { slot, value: bytesToKey(message.digest) };
     }
+    case "custom": {
+      const slot = `${message.name} ${message.view}/${message.height} ${message.signers.map((it) => it.validator)}`;
+      return message.signers.length === 1 ? { slot, value: bytesToKey(message.body) } : undefined;
+    }
     case "batch":
       return { slot: `batch ${message.batch.seq}`, value: bytesToKey(batchDigest(chain, message.batch)) };
     default:

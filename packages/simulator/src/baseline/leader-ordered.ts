@@ -105,6 +105,8 @@ export class LeaderOrdered implements StateMachine<Input, Effect> {
   }
 
   private receive(from: PeerKey, message: Verified): void {
+    // The host also accepts signatures for the next epoch, which would make a certificate invalid.
+    if ("epoch" in message && message.epoch !== EPOCH) return;
     switch (message.kind) {
       case "batch":
         this.onBatch(from, message.batch);

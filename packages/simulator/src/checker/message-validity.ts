@@ -80,7 +80,7 @@ export class MessageValidity implements Property {
   }
 
   private signature(message: Message): Defect {
-    const statement = this.log.statements.of(message);
+    const statement = message.kind === "custom" ? undefined : this.log.statements.of(message);
     if (statement === undefined || !("epoch" in message) || !this.knowsSetOf(message.epoch)) return undefined;
     return unless(this.isGenuine(signerOf(this.log.sets, message), statement), "a forged signature");
   }

@@ -22,11 +22,13 @@ interface Suspect {
  */
 export class NoDoubleSign implements Property {
   readonly name: PropertyName = "no-double-sign";
-  readonly kinds: readonly RunEventKind[] = ["sent"];
+  readonly kinds: readonly RunEventKind[] = ["signed", "sent"];
   private readonly log: RunLog;
   private last: RunEventOf<"sent"> | undefined;
   /** The first value that each key sent for each slot. */
   private readonly values = new Map<string, string>();
+  /** M-3: a fork may merge signatures, so its messages count only in the form in which they were signed. */
+  private readonly signedCustom = new WeakSet<Message>();
   private readonly suspects: Suspect[] = [];
 
   constructor(log: RunLog) {
@@ -34,6 +36,7 @@ export class NoDoubleSign implements Property {
   }
 
   observe(event: RunEvent): void {
+    if (event.kind === "signed" && event.message.kind === "custom") this.signedCustom.add(event.message);
     if (event.kind !== "sent") return;
     const { message } = event;
     // A broadcast produces consecutive events with the same message object.
@@ -42,6 +45,7 @@ export class NoDoubleSign implements Property {
     const key = this.log.hosts.correct(event.host)?.key;
     const statement = message.kind === "pong" ? undefined : this.log.statements.of(message);
     if (key === undefined || statement === undefined) return;
+    if (message.kind === "custom" && !this.signedCustom.has(message)) return;
     const { slot, value } = statement;
     // A validator's index can change between epochs, but it signs one FINAL per height under any index.
     const name = `${key} ${slot} ${"validator" in message && message.kind !== "final" ? message.validator : ""}`;

@@ -100,6 +100,10 @@ export class Statements {
         return newViewStatement(message);
       case "complaint":
         return { slot: `complaint of view ${message.view}, epoch ${message.epoch}`, value: "" };
+      case "custom": {
+        const { name, epoch, view, height, body } = message;
+        return { slot: `${name} of view ${view}, height ${height}, epoch ${epoch}`, value: bytesToKey(body) };
+      }
       case "pong":
         return { slot: `pong ${message.nonce} ${message.time}, epoch ${message.epoch}`, value: "" };
       default:

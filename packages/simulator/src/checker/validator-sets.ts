@@ -76,6 +76,7 @@ export class ValidatorSets {
 
 /** The key that a message claims as its signer: the validator that it names, or the leader of its view. */
 export function signerOf(sets: ValidatorSets, message: Message): string | undefined {
+  if (message.kind === "custom") return undefined;
   const set = "epoch" in message ? sets.of(message.epoch) : undefined;
   if ("validator" in message) return set?.keys[message.validator];
   return "view" in message ? set?.keys[message.view % set.n] : undefined;

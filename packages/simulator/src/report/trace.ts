@@ -75,6 +75,10 @@ export function messageToText(message: Message): string {
       return `chunk h${message.height} ${message.index} with ${message.entries.length} entries`;
     case "committed":
       return `committed v${message.view} h${message.height} ${shortName(message.digest)}`;
+    case "custom": {
+      const signers = message.signers.map((it) => it.validator).join(",");
+      return `${message.name} v${message.view} h${message.height} ${shortName(message.body) || "-"} by [${signers}]`;
+    }
     case "ping":
       return "ping";
     case "pong":

@@ -20,6 +20,10 @@ export interface Protocol {
   readonly properties: readonly PropertyName[];
   /** Whether it supports validator set changes. */
   readonly hasEpochs: boolean;
+  /** Whether a host can catch up after its peers have deleted old blocks. True by default. */
+  readonly hasSnapshots?: boolean;
+  /** For each name of a `custom` message, the PBFT message that has the same role. Both match the same filters. */
+  readonly messageRoles?: Readonly<Record<string, string>>;
 }
 
 /** Leader-ordered PBFT guarantees safety and liveness, but not a fair order. */

@@ -163,7 +163,7 @@ function parseLinks(tokens: Tokens, maxHost: number): TrafficFilter {
 function parseFilter(tokens: Tokens, maxHost: number): TrafficFilter {
   const kinds = new Set<string>();
   const isAll = tokens.accept("everything");
-  while (!isAll && tokens.next !== undefined && TRAFFIC.includes(tokens.next))
+  while (!isAll && tokens.next !== undefined && TRAFFIC.includes(tokens.next.replace(/^custom:.+/, "custom")))
     kinds.add(tokens.word("a message kind"));
   if (!isAll && kinds.size === 0)
     throw tokens.error(`unknown message kind "${tokens.next ?? ""}", expected one of ${TRAFFIC.join(", ")}`);

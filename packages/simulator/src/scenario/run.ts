@@ -109,7 +109,7 @@ export class ScenarioRun {
       plantedFault,
     });
     const { scheduler, network, prng } = this.cluster.world;
-    this.gate = new ScriptedGate(scheduler, network, prng.fork("gate"));
+    this.gate = new ScriptedGate(scheduler, network, prng.fork("gate"), protocol.messageRoles);
     const recorder = { kinds: "all", observe: (event: RunEvent) => this.record(event) } as const;
     for (const it of [recorder, this.observer, this.counter, ...(options.listeners ?? [])])
       this.cluster.listen(it);
@@ -129,7 +129,8 @@ export class ScenarioRun {
     else this.check.observe(event);
     if (event.kind !== this.waiting?.stage || this.awaited !== undefined) return;
     const packet = packetOf(event);
-    if (packet !== undefined && matches(this.waiting.filter, packet)) this.awaited = packet;
+    if (packet !== undefined && matches(this.waiting.filter, packet, this.options.protocol.messageRoles))
+      this.awaited = packet;
   }
 
   /** Returns false if the step is an unmet expectation. */

@@ -148,6 +148,7 @@ const MESSAGES: Readonly<Record<Message["kind"], true>> = {
   getChunks: true,
   chunk: true,
   committed: true,
+  custom: true,
 };
 
 /** The kinds that traffic rules accept: all consensus messages, plus transaction body traffic. */

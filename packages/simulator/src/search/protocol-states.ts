@@ -57,7 +57,7 @@ export class ProtocolStates implements RunListener {
     "replicaEvent",
   ]);
   readonly reached = new Set<string>();
-  /** The highest view that a correct host has entered in the newest epoch. */
+  /** The view that a correct host entered most recently in the newest epoch. */
   view = 0;
   /** The last height before the newest epoch. */
   epochStart = 0;
@@ -132,7 +132,7 @@ export class ProtocolStates implements RunListener {
     if (replicaEvent.kind === "rejectedCut") return `rejected ${replicaEvent.reason.split(" lane")[0]}`;
     if (replicaEvent.kind !== "newView") return undefined;
     [host.view, host.isChangingView, host.hasRestarted] = [replicaEvent.view, false, false];
-    if (host.epoch === this.epoch) this.view = Math.max(this.view, host.view);
+    if (host.epoch === this.epoch) this.view = host.view;
     return "entered view";
   }
 
@@ -166,6 +166,6 @@ export class ProtocolStates implements RunListener {
       default:
         break;
     }
-    return message.kind;
+    return message.kind === "custom" ? message.name : message.kind;
   }
 }

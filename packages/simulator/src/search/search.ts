@@ -70,7 +70,11 @@ function continueRun(
 export function runSeed(seed: number, options: SearchOptions): RandomRun {
   const prng = new Prng(seed);
   const isLong = prng.chance(LONG_SHARE);
-  const restrictions = { ...options, epochs: options.epochs !== false && options.protocol.hasEpochs };
+  const restrictions = {
+    ...options,
+    prunes: options.protocol.hasSnapshots,
+    epochs: options.epochs !== false && options.protocol.hasEpochs,
+  };
   return continueRun(prng, [...drawSettings(prng, seed, isLong, restrictions)], isLong, options);
 }
 

@@ -13,6 +13,8 @@ export interface Restrictions {
   readonly window?: number | undefined;
   /** Whether some runs change the epoch and the validator set. True by default. */
   readonly epochs?: boolean | undefined;
+  /** Whether hosts delete old blocks in some runs. True by default. */
+  readonly prunes?: boolean | undefined;
   /** Settings in the scenario language that replace the drawn ones, such as `set ttl 30 s`. */
   readonly settings?: string | undefined;
 }
@@ -62,7 +64,7 @@ function* drawTiming(prng: Prng, isLong: boolean): Generator<string> {
 }
 
 /** Lowers some limits to values that a short run can reach. */
-function* drawLimits(prng: Prng, window: number, hasShortLanes: boolean): Generator<string> {
+function* drawLimits(prng: Prng, window: number, hasShortLanes: boolean, prunes: boolean): Generator<string> {
   const share = prng.pick([0, 0.2, 0.4, 0.6]);
   const maybe = (name: string, min: number, max: number, unit = ""): readonly string[] =>
     prng.chance(share) ? [`set ${name} ${prng.between(min, max)} ${unit}`.trim()] : [];
@@ -78,7 +80,7 @@ function* drawLimits(prng: Prng, window: number, hasShortLanes: boolean): Genera
     const every = prng.between(2, 12);
     yield `set snapshotEvery ${every}`;
     // Y-1: if hosts keep few blocks, one that lags needs a snapshot.
-    if (prng.chance(0.5)) yield `set retainedHeights ${Math.max(2 * window, every)}`;
+    if (prng.chance(0.5) && prunes) yield `set retainedHeights ${Math.max(2 * window, every)}`;
   }
   // S-6: an adversary must be able to fill a lane within one run.
   if (hasShortLanes)
@@ -108,7 +110,12 @@ export function* drawSettings(
   yield* drawTiming(prng, isLong);
   // Heartbeats are most of a run's messages.
   if (prng.chance(0.9)) yield "set heartbeatsBeforeBackoff 2, set spareHeartbeatInterval 400 ms";
-  yield* drawLimits(prng, window, [...adversaries.values()].includes(LANE_POISON) && prng.chance(0.7));
+  yield* drawLimits(
+    prng,
+    window,
+    [...adversaries.values()].includes(LANE_POISON) && prng.chance(0.7),
+    limits.prunes !== false,
+  );
   // E-2: a joiner waits for one TTL. O-2: expiry and replay protection matter only after one.
   if (hasJoiner || prng.chance(0.15)) yield "set inclusionDelayMax 2 s, set minValidity 500 ms, set ttl 3 s";
   else if (prng.chance(0.2)) yield `set ttl ${prng.between(20, 60)} s`;

@@ -243,7 +243,8 @@ export class Host implements Endpoint {
 
   private reportSignature(message: Message): void {
     const { events } = this.world;
-    if ("signature" in message && this.freshSignatures.delete(message.signature))
+    const signed = message.kind === "custom" ? message.signers : "signature" in message ? [message] : [];
+    if (signed.some((it) => this.freshSignatures.delete(it.signature)))
       events.emit({ at: events.at, host: this.number, kind: "signed", message });
   }
 

@@ -36,7 +36,13 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { Checker } from "../../src/checker/checker.ts";
-import type { ProgressBound, PropertyName, RunSetup, Violation } from "../../src/checker/property.ts";
+import {
+  PROPERTY_NAMES,
+  type ProgressBound,
+  type PropertyName,
+  type RunSetup,
+  type Violation,
+} from "../../src/checker/property.ts";
 import type { RunEvent } from "../../src/world/events.ts";
 
 const START = 1_000_000_000_000n;
@@ -372,7 +378,8 @@ export class RunBuilder {
     return { validator: host as ValidatorIndex, signature: new Uint8Array(64) };
   }
 
-  checker(names?: readonly PropertyName[]): Checker {
+  /** These runs deliver blocks without any votes, so `voting` is checked only on request. */
+  checker(names: readonly PropertyName[] = PROPERTY_NAMES.filter((it) => it !== "voting")): Checker {
     return new Checker(this.setup, names);
   }
 

@@ -26,6 +26,7 @@ const ROUNDS = 3;
 const MINTED = Amount.of(100_000);
 const EXECUTION_TIMEOUT_MS = 300_000;
 const POLL_INTERVAL_MS = 50;
+const TIMESTAMP_POLLS_MAX = 40;
 
 interface Payment {
   readonly txid: Txid;
@@ -105,11 +106,13 @@ async function describePayment({ apis, actors }: Demo, { txid, node, label, ms }
 async function waitForExecution(api: Api, txid: Txid, signal: AbortSignal) {
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(EXECUTION_TIMEOUT_MS)]);
   let cause: unknown;
+  let polls = 0;
   while (!deadline.aborted) {
     try {
       const response = await api.transaction(txid);
-      // A node stores the validators' timestamps shortly after the block, so wait for those too.
-      if (response.status !== "received" && response.timestamps.length > 0) return response;
+      // A node stores the validators' timestamps shortly after the block. A consensus fork may have none.
+      const isExecuted = response.status !== "received";
+      if (isExecuted && (response.timestamps.length > 0 || ++polls > TIMESTAMP_POLLS_MAX)) return response;
     } catch (error) {
       const isUnknown = error instanceof ApiError && error.code === "TRANSACTION_NOT_FOUND";
       if (!isUnknown && !(error instanceof ClientError && error.code === "NODE_TIMEOUT")) throw error;
