@@ -178,9 +178,9 @@ export class ScenarioRun {
         this.jumpClock(step.host, step.by);
         break;
       case "propose":
-        return this.require(step, this.propose(step));
+        return this.isMet(step, this.propose(step));
       case "expect":
-        return this.require(step, this.expect(step));
+        return this.isMet(step, this.expect(step));
       case "recovery":
         this.recover(step.heights);
         break;
@@ -231,7 +231,7 @@ export class ScenarioRun {
     events.emit({ at: events.at, host: NO_HOST, kind: "network", change, description: text });
   }
 
-  private require({ line, text }: Step, mismatch: string | undefined): boolean {
+  private isMet({ line, text }: Step, mismatch: string | undefined): boolean {
     if (mismatch !== undefined)
       this.unmet.push({ property: "expectation", detail: `line ${line}: ${text}: ${mismatch}` });
     return mismatch === undefined;

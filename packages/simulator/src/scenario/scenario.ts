@@ -37,7 +37,7 @@ export type Expectation = { readonly at: readonly number[] | undefined } & (
 
 /** How far a message has come. */
 export const STAGES = ["signed", "sent", "received"] as const;
-export type Stage = (typeof STAGES)[number];
+type Stage = (typeof STAGES)[number];
 
 /** The bounds of a duration that is drawn at random. */
 export interface Range {
