@@ -8,8 +8,8 @@ import {
   type SearchOptions,
   shrink,
 } from "@touchmark/simulator";
+import { compare } from "./sim/compare.ts";
 import { exploreCases } from "./sim/explore.ts";
-import { fairness } from "./sim/fairness.ts";
 import { EXIT_OK, EXIT_USAGE, EXIT_VIOLATION, UsageError } from "./sim/flags.ts";
 import { mutate } from "./sim/mutate.ts";
 import { HELP, type Options, parseOptions, toSearchOptions } from "./sim/options.ts";
@@ -63,7 +63,7 @@ async function runSearch(options: Options, run: SearchOptions): Promise<number> 
 
 async function main(args: readonly string[]): Promise<number> {
   if (args[0] === "mutate") return await mutate(args.slice(1));
-  if (args[0] === "fairness") return fairness(args.slice(1));
+  if (args[0] === "compare") return await compare(args.slice(1));
   if (args[0] === "explore") return exploreCases(args.slice(1));
   const options = parseOptions(args);
   if (options.help) {

@@ -1,6 +1,6 @@
 import type { Api, SignedTransaction } from "@touchmark/client";
 import { must } from "@touchmark/core";
-import { measureFairness } from "@touchmark/simulator";
+import { measureProtocol, PROTOCOLS } from "@touchmark/simulator";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
 import { until } from "../until.ts";
 import { Load, NODES } from "./load.ts";
@@ -90,16 +90,19 @@ async function measureReal({ inputs, isTiny, repeats: runsOfOnce }: Context): Pr
  * transaction first.
  */
 function measureByzantineLeader({ isTiny, prng }: Context): Measured {
-  const plan = {
-    seed: prng.below(SEEDS),
-    runs: isTiny ? 1 : 20,
-    validators: 4,
-    pairsPerRun: 40,
-    transactions: 100,
-  };
-  const [value = 0, baseline = 0] = ["touchmark", "leader-ordered"].map((protocol) => {
-    const { pairs, flipped, overlapping, overlappingFlipped } = measureFairness(protocol, plan).byzantine;
-    return (PERCENT * (flipped - overlappingFlipped)) / Math.max(1, pairs - overlapping);
+  const first = prng.below(SEEDS);
+  const [value = 0, baseline = 0] = ["touchmark", "leader-ordered"].map((name) => {
+    let [swapped, separate] = [0, 0];
+    for (let seed = first; seed < first + (isTiny ? 1 : 20); seed++) {
+      const it = measureProtocol(must(PROTOCOLS.get(name), name), "Byzantine", {
+        seed,
+        validators: 4,
+        pairs: 40,
+      });
+      swapped += it.flipped - it.overlappingFlipped;
+      separate += it.pairs - it.overlapping;
+    }
+    return (PERCENT * swapped) / Math.max(1, separate);
   });
   return { value, baseline };
 }

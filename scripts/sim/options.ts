@@ -18,7 +18,7 @@ const SECONDS = 120;
 
 export const HELP = `Usage: pnpm sim [flags]
        pnpm sim mutate [flags]
-       pnpm sim fairness [flags]
+       pnpm sim compare [flags]
        pnpm sim explore [case ...] [--planted-fault NAME]
 
 Runs random scenarios, and checks the safety, fairness and liveness of each. It stops at the first violation,

@@ -1,5 +1,5 @@
 import { equalBytes, Height, HOUR, must, Nanos } from "@touchmark/core";
-import { type OrderedPair, orderPairsUnderAttack, RUN_EPOCH } from "@touchmark/simulator";
+import { type OrderedPair, orderPairsUnderAttack, PROTOCOLS, RUN_EPOCH } from "@touchmark/simulator";
 import { registry } from "@touchmark/state";
 import { expect } from "vitest";
 import { idIn } from "../../packages/state/test/modules/certification/world.ts";
@@ -65,7 +65,11 @@ export function countBids(protocol: string, validators: number, seeds: number): 
   const auction = new Auction();
   const counts = { seenFirst: { pairs: 0, overtaken: 0 }, concurrent: { pairs: 0, overtaken: 0 } };
   for (let seed = 1; seed <= seeds; seed++) {
-    const pairs = orderPairsUnderAttack(protocol, { seed, validators, pairs: PAIRS_PER_SEED });
+    const pairs = orderPairsUnderAttack(must(PROTOCOLS.get(protocol), protocol), {
+      seed,
+      validators,
+      pairs: PAIRS_PER_SEED,
+    });
     expect(pairs.length, `pairs ordered with seed ${seed}`).toBe(PAIRS_PER_SEED);
     for (const pair of pairs) {
       const tally = pair.isFirstForAll ? counts.seenFirst : counts.concurrent;

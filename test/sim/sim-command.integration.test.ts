@@ -74,7 +74,7 @@ test("an invalid argument exits with a usage error that suggests a fix", () => {
       ["mutate", "--files", "lanes/lane.ts", "--replace", "this", "--with", "that"],
       "must occur exactly once",
     ],
-    [["fairness", "--validators", "3"], '--validators must be an integer from 4 to 31, got "3".'],
+    [["compare", "--validators", "3"], '--validators must be an integer from 4 to 31, got "3".'],
   ];
   for (const [args, message] of wrong) {
     const { status, stdout, stderr } = sim(...args);
@@ -84,20 +84,17 @@ test("an invalid argument exits with a usage error that suggests a fix", () => {
   }
 });
 
-test("sim fairness --json prints one object per protocol", () => {
-  const { status, stdout, stderr } = sim("fairness", "--validators", "4", "--runs", "1", "--json");
-  expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
+test("sim compare measures every protocol on both networks under both leaders, and plots the results", () => {
+  const out = join(scratchDirectory(), "report.html");
+  const { status, stdout } = sim("compare", "--validators", "4", "--pairs", "12", "--json", "--out", out);
+  expect(status).toBe(0);
   const rows = stdout
     .trimEnd()
     .split("\n")
-    .map((line): unknown => JSON.parse(line));
-  expect(rows).toMatchObject([
-    {
-      protocol: "touchmark",
-      validators: 4,
-      byzantine: { timestampViolations: 0, arrivalViolations: 0 },
-      seed: 1,
-    },
-    { protocol: "leader-ordered", validators: 4, honest: { arrivalViolations: 0 }, runs: 1 },
-  ]);
+    .map((line) => JSON.parse(line));
+  expect(rows.map((it) => it.pairs)).toEqual(Array.from({ length: 12 }, () => 12));
+  const unfair = rows.filter((it) => it.unfair > 0).map((it) => it.protocol);
+  expect(new Set(unfair)).toEqual(new Set(["leader-ordered", "tendermint"]));
+  const page = readFileSync(out, "utf8");
+  expect([page.match(/<figure>/g)?.length, page.includes("NaN")]).toEqual([10, false]);
 });

@@ -7,14 +7,10 @@ export { PROPERTY_NAMES } from "./checker/property.ts";
 export { BRIEF_CASES, CASES } from "./explore/cases.ts";
 export { type Exploration, explore } from "./explore/explore.ts";
 export { executedOf } from "./explore/instant-host.ts";
-export {
-  FAIRNESS_PROTOCOLS,
-  type FairnessOptions,
-  type FairnessRow,
-  measureFairness,
-  orderPairsUnderAttack,
-} from "./fairness/fairness.ts";
+export { type Leader, measureProtocol, orderPairsUnderAttack } from "./fairness/fairness.ts";
+export type { Measurement } from "./fairness/measurements.ts";
 export type { OrderedPair } from "./fairness/pairs.ts";
+export { NETWORKS } from "./fairness/plans.ts";
 export { type Fault, type Plan, type QuietPlanOptions, quietPlan, type Submission } from "./plan/plan.ts";
 export {
   FORGET_AT_EXPIRY,

@@ -45,7 +45,12 @@ export class Proposer {
     if (slot === undefined) return;
     const chosen = this.context.views.chosenAt(slot.height);
     if (chosen !== undefined) {
-      const cut = this.context.open.find(chosen)?.cut ?? this.context.delivery.blockAt(slot.height)?.cut;
+      // A later view may have committed another cut, which this view must not propose.
+      const block = this.context.delivery.blockAt(slot.height);
+      const cut =
+        block !== undefined && equalBytes(block.digest, chosen)
+          ? block.cut
+          : this.context.open.find(chosen)?.cut;
       if (cut !== undefined) this.propose(cut, slot.certificate);
       return;
     }

@@ -20,7 +20,7 @@ import {
 } from "@touchmark/consensus";
 import { Ballot, FinalBallot, type Outbox } from "@touchmark/consensus/internal";
 import { bytesToKey, type Digest, Epoch, equalBytes, Height, type Nanos } from "@touchmark/core";
-import { createLeaderBatch, type LeaderChain, type PendingTransaction } from "./chain.ts";
+import { createLeaderBatch, type LeaderChain } from "./chain.ts";
 import type { LeaderViews } from "./view-change.ts";
 
 /** A replica's state for one height that is not final yet. */
@@ -57,16 +57,12 @@ export const EPOCH = Epoch.of(0);
 /** Keeps votes for the current height and the next one, because peers may already be there. */
 const HEIGHTS_RETAINED = 2;
 
-/** The leader's policy: selects and orders pending transactions for the next block. */
-export type Arrange = (pending: readonly PendingTransaction[], now: Nanos) => readonly PendingTransaction[];
-
 export interface LeaderParts {
   readonly config: ReplicaConfig;
   readonly committee: Committee;
   readonly chain: LeaderChain;
   readonly views: LeaderViews;
   readonly out: Outbox;
-  readonly arrange: Arrange;
 }
 
 /**
@@ -178,9 +174,9 @@ export class LeaderAgreement {
 
   /** Builds a new block in the order chosen by the leader. */
   private createCut(): Cut | undefined {
-    const { config, chain, out, arrange } = this.parts;
+    const { config, chain, out } = this.parts;
     if (chain.tip.height !== this.finalHeight) return undefined;
-    const next = arrange(chain.takeNext(), this.now);
+    const next = chain.takeNext();
     if (next.length === 0 && !this.isTimerDue) return undefined;
     const { batch, cut } = createLeaderBatch(config, EPOCH, this.ownKey, chain.tip, next, this.now);
     chain.addBatch(batch);

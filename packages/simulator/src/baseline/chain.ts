@@ -42,7 +42,7 @@ export interface ChainTip {
   readonly lastTime: Nanos;
 }
 
-export interface PendingTransaction {
+interface PendingTransaction {
   readonly metadata: TransactionMetadata;
   readonly arrived: Nanos;
 }

@@ -17,13 +17,13 @@ import {
 } from "@touchmark/consensus";
 import { Outbox } from "@touchmark/consensus/internal";
 import { bytesToKey, type Height, Nanos, View } from "@touchmark/core";
-import { type Arrange, EPOCH, LeaderAgreement } from "./agreement.ts";
+import { EPOCH, LeaderAgreement } from "./agreement.ts";
 import { createRelay, LeaderChain, RELAY, replayWal } from "./chain.ts";
 import { LeaderViews } from "./view-change.ts";
 
 /**
- * Leader-ordered PBFT: the baseline for comparisons, and an example of plugging another protocol into the
- * simulator. The leader orders transactions as it likes, one height at a time. Inputs, effects, messages and
+ * Leader-ordered PBFT: the baseline for comparisons. The leader orders transactions as they
+ * reach it, one height at a time. Inputs, effects, messages and
  * certificates are the same as for `Replica`.
  *
  * It has no lanes, clock checks, epochs or pipelining, and it never frees transaction bodies.
@@ -44,16 +44,13 @@ export class LeaderOrdered implements StateMachine<Input, Effect> {
   private failedViews = 0;
   private lastNewViewSent = -1;
 
-  /** By default the leader orders transactions by arrival. */
-  constructor(config: ReplicaConfig, arrange: Arrange = (waiting) => waiting) {
+  constructor(config: ReplicaConfig) {
     this.config = config;
     this.committee = new Committee(EPOCH, config.genesis.validators);
     this.chain = new LeaderChain(config);
     this.views = new LeaderViews(config, this.committee);
     const { committee, chain, views, out } = this;
-    this.agreement = new LeaderAgreement({ config, committee, chain, views, out, arrange }, () =>
-      this.onProgress(),
-    );
+    this.agreement = new LeaderAgreement({ config, committee, chain, views, out }, () => this.onProgress());
     this.resendAt = config.genesis.time;
   }
 

@@ -1,41 +1,39 @@
 /**
  * Byzantine replicas that try to reverse the order of a *pair*: two transactions submitted shortly after one
- * another, called the first and the second. The *baseline* is ordinary PBFT, whose leader picks the order.
+ * another, called the first and the second.
  */
-import {
-  type Effect,
-  type Input,
-  type LaneBatch,
-  Replica,
-  type ReplicaConfig,
-  type StateMachine,
-  type ValidatorKey,
+import type {
+  CheckedBody,
+  Effect,
+  Input,
+  LaneBatch,
+  ReplicaConfig,
+  StateMachine,
+  ValidatorKey,
 } from "@touchmark/consensus";
-import { bytesToKey, Nanos } from "@touchmark/core";
+import { bytesToKey, MILLISECOND, Nanos } from "@touchmark/core";
 import { type LaneOwner, LaneRewriter } from "../adversaries/lane-rewriter.ts";
-import type { Arrange } from "../baseline/agreement.ts";
-import type { PendingTransaction } from "../baseline/chain.ts";
-import { LeaderOrdered } from "../baseline/leader-ordered.ts";
 import type { Pair, PairTracker } from "./pairs.ts";
-import { MESSAGE_DELAY } from "./plans.ts";
 
-/** How long the baseline leader holds a transaction back. Too short for the others to change view. */
-const BASELINE_HOLD = BigInt(15 * MESSAGE_DELAY);
+type AnyReplica = StateMachine<Input, Effect>;
+
+/** How long a leader holds something back. Touchmark's validators allow a batch 250 ms (V-2). */
+const HOLD = 150n * MILLISECOND;
 
 function isMember(keys: readonly ValidatorKey[], config: ReplicaConfig): boolean {
   const own = bytesToKey(config.signer.publicKey);
   return keys.some((key) => bytesToKey(key) === own);
 }
 
-/** A Touchmark replica for a cluster in which the first f validators, including the leader, collude. */
+/** The attack on a protocol with lanes. The first f validators, including the leader, collude. */
 export function createUnfairReplica(
+  replica: AnyReplica,
   config: ReplicaConfig,
   f: number,
   pairTracker: PairTracker,
 ): StateMachine<Input, Effect> {
   const { validators } = config.genesis;
   const colluders = validators.slice(0, f);
-  const replica = new Replica(config);
   const key = colluders.find((it) => isMember([it], config));
   if (key === undefined) return replica;
   const lane = createUnfairLane({ ...config, key }, pairTracker);
@@ -45,36 +43,35 @@ export function createUnfairReplica(
 }
 
 /**
- * A leader-ordered PBFT replica whose leader waits briefly for the second transaction of a pair and orders it
- * first.
+ * The attack on a protocol whose leader orders by arrival. Each of the first f validators hides the first
+ * transaction of a pair from its replica, until it can present the second one before it.
  */
-export function createReorderingLeader(
+export function createReorderingReplica(
+  replica: AnyReplica,
   config: ReplicaConfig,
+  f: number,
   pairTracker: PairTracker,
-): StateMachine<Input, Effect> {
-  const leads = isMember(config.genesis.validators.slice(0, 1), config);
-  return leads ? new LeaderOrdered(config, arrangeBy(pairTracker)) : new LeaderOrdered(config);
-}
-
-function arrangeBy(pairTracker: PairTracker): Arrange {
-  return (waiting, now) => {
-    const availableKeys = new Set(waiting.map((it) => bytesToKey(it.metadata.txid)));
-    const next = waiting.filter((it) => isReady(pairTracker, it, availableKeys, now));
-    const isSecond = (it: PendingTransaction): boolean => pairTracker.isSecond(bytesToKey(it.metadata.txid));
-    return [...next.filter(isSecond), ...next.filter((it) => !isSecond(it))];
+): AnyReplica {
+  if (!isMember(config.genesis.validators.slice(0, f), config)) return replica;
+  const seconds = new Set<string>();
+  let held: readonly { readonly body: CheckedBody; readonly key: string; readonly until: bigint }[] = [];
+  const step: AnyReplica["step"] = (input) => {
+    const arrived = (input.kind === "checked" ? input.bodies : []).map((body) => ({
+      body,
+      key: bytesToKey(body.transaction?.txid ?? new Uint8Array()),
+      until: input.now + HOLD,
+    }));
+    const favoured = arrived.filter((it) => pairTracker.isSecond(it.key));
+    for (const it of favoured) seconds.add(it.key);
+    const firsts = [...held, ...arrived.filter((it) => !favoured.includes(it))];
+    held = firsts.filter((it) => input.now < it.until && !seconds.has(pairTracker.of(it.key)?.second ?? ""));
+    const bodies = [...favoured, ...firsts.filter((it) => !held.includes(it))].map((it) => it.body);
+    const effects = input.kind === "checked" ? [] : replica.step(input);
+    return bodies.length === 0
+      ? effects
+      : [...effects, ...replica.step({ kind: "checked", now: input.now, bodies })];
   };
-}
-
-function isReady(
-  pairTracker: PairTracker,
-  { metadata, arrived }: PendingTransaction,
-  availableKeys: ReadonlySet<string>,
-  now: Nanos,
-): boolean {
-  const key = bytesToKey(metadata.txid);
-  if (pairTracker.isSecond(key) || now >= arrived + BASELINE_HOLD) return true;
-  const pair = pairTracker.of(key);
-  return pair !== undefined && availableKeys.has(pair.second);
+  return { step };
 }
 
 /**
@@ -92,12 +89,6 @@ function createUnfairLane(owner: LaneOwner, pairTracker: PairTracker): LaneRewri
 }
 
 type BatchInput = Extract<Input, { readonly kind: "message" }> & { readonly message: { kind: "batch" } };
-
-/**
- * How long the leader waits for the lanes to sight both transactions. Validators let it hold a batch back for
- * 25 message delays (`MD`) before they reject its cuts (V-2).
- */
-const HOLD = BigInt(15 * MESSAGE_DELAY);
 
 /** One lane's timestamps for the two transactions of a pair. */
 interface PairTimestamps {

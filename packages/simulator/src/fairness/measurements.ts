@@ -12,32 +12,23 @@ import type { Plan } from "../plan/plan.ts";
 import { Cluster } from "../run/cluster.ts";
 import type { RunEvent, RunListener } from "../world/events.ts";
 import type { CreateReplica } from "../world/host.ts";
-import { toDuration, toNanos } from "../world/time.ts";
+import { MILLIS, toDuration, toNanos } from "../world/time.ts";
 import { type PairTracker, positionsOf } from "./pairs.ts";
 
-export interface PairCounts {
+export interface Measurement {
   readonly pairs: number;
   /** Pairs in which the second transaction was ordered first. */
   readonly flipped: number;
   /** Pairs whose timestamps at correct validators overlap, so that either order is fair. */
   readonly overlapping: number;
   readonly overlappingFlipped: number;
-  /** Violations of fair ordering, judged by lane timestamps. Undefined for a protocol without lanes. */
-  readonly timestampViolations: number | undefined;
   /** Violations of fair ordering, judged by arrival times at correct validators. */
-  readonly arrivalViolations: number;
-}
-
-export function addPairCounts(a: PairCounts, b: PairCounts): PairCounts {
-  const hasTimestamps = a.timestampViolations !== undefined && b.timestampViolations !== undefined;
-  return {
-    pairs: a.pairs + b.pairs,
-    flipped: a.flipped + b.flipped,
-    overlapping: a.overlapping + b.overlapping,
-    overlappingFlipped: a.overlappingFlipped + b.overlappingFlipped,
-    timestampViolations: hasTimestamps ? a.timestampViolations + b.timestampViolations : undefined,
-    arrivalViolations: a.arrivalViolations + b.arrivalViolations,
-  };
+  readonly unfair: number;
+  /** The mean time from submission to finality at the correct validators. */
+  readonly latencyMs: number;
+  /** Per transaction, between all validators, including transaction bodies. */
+  readonly messages: number;
+  readonly bytes: number;
 }
 
 /** When a transaction first reached each correct host. Used as its timestamp if the protocol has no lanes. */
@@ -76,6 +67,7 @@ export interface PairsRun {
 export function recordPairs({ plan, createReplica, pairTracker, byzantine }: PairsRun): {
   readonly log: RunLog;
   readonly cluster: Cluster;
+  readonly costs: Costs;
 } {
   const cluster = new Cluster({ plan, createReplica });
   const { world } = cluster;
@@ -89,21 +81,19 @@ export function recordPairs({ plan, createReplica, pairTracker, byzantine }: Pai
     clockErrorMax: toDuration(0),
   };
   const log = new RunLog(setup);
-  for (const listener of [pairTracker, toLog(log, byzantine)]) cluster.listen(listener);
+  const costs = new Costs(byzantine);
+  for (const listener of [pairTracker, costs, toLog(log, byzantine)]) cluster.listen(listener);
   cluster.runToEnd();
   assertClean(cluster);
-  return { log, cluster };
+  return { log, cluster, costs };
 }
 
-export function runPairs(run: PairsRun): PairCounts {
+export function measurePairs(run: PairsRun): Measurement {
   const { pairTracker, hasLanes } = run;
-  const { log, cluster } = recordPairs(run);
+  const { log, cluster, costs } = recordPairs(run);
   const arrivals = hasLanes ? arrivalTimestamps(log) : firstArrivals(log, cluster);
-  return {
-    ...countPairs(log, pairTracker, hasLanes ? log.timestamps : arrivals),
-    timestampViolations: hasLanes ? findInversions(log, log.timestamps).length : undefined,
-    arrivalViolations: findInversions(log, arrivals).length,
-  };
+  const unfair = findInversions(log, arrivals).length;
+  return { ...countPairs(log, pairTracker, hasLanes ? log.timestamps : arrivals), unfair, ...costs.means };
 }
 
 function countPairs(log: RunLog, pairTracker: PairTracker, timestampOf: TimestampOf) {
@@ -125,64 +115,51 @@ function countPairs(log: RunLog, pairTracker: PairTracker, timestampOf: Timestam
   return counts;
 }
 
-/** Mean nanoseconds from submission to delivery and to finality, over all transactions and hosts. */
-export interface Latency {
-  readonly delivery: number;
-  readonly finality: number;
-}
+/** Adds up the latency and the traffic of a run. */
+class Costs implements RunListener {
+  readonly kinds = new Set<RunEvent["kind"]>(["submitted", "arrived", "sent", "delivered", "final"]);
+  private readonly byzantine: number;
+  private readonly submitted = new Map<string, { readonly at: bigint; readonly bytes: number }>();
+  /** The submission times of each height's transactions. */
+  private readonly heights = new Map<number, readonly bigint[]>();
+  private readonly lengths = new WeakMap<Message, number>();
+  private readonly latencies: number[] = [];
+  private messages = 0;
+  private bytes = 0;
 
-export function measureLatency(plan: Plan, createReplica: CreateReplica): Latency {
-  const cluster = new Cluster({ plan, createReplica });
-  const submittedAt = new Map<string, bigint>();
-  const heights = new Map<number, bigint>();
-  const sums = { delivery: 0n, finality: 0n, deliveries: 0n, finals: 0n };
-  cluster.listen({
-    kinds: new Set(["submitted", "delivered", "final"]),
-    observe: (event) => {
-      if (event.kind === "submitted") submittedAt.set(bytesToKey(event.txid), event.at);
-      else if (event.kind === "delivered") {
-        for (const { txid } of event.block.transactions) {
-          const at = submittedAt.get(bytesToKey(txid)) ?? event.at;
-          heights.set(event.block.height, at);
-          sums.delivery += event.at - at;
-          sums.deliveries += 1n;
-        }
-      } else if (event.kind === "final") {
-        const at = heights.get(event.finality.height);
-        if (at === undefined) return;
-        sums.finality += event.at - at;
-        sums.finals += 1n;
-      }
-    },
-  });
-  cluster.runToEnd();
-  assertClean(cluster);
-  return {
-    delivery: Number(sums.delivery) / Number(sums.deliveries),
-    finality: Number(sums.finality) / Number(sums.finals),
-  };
-}
+  constructor(byzantine: number) {
+    this.byzantine = byzantine;
+  }
 
-/** Total bytes that validators send per transaction: encoded messages plus transaction bodies. */
-export function measureBytes(plan: Plan, createReplica: CreateReplica): number {
-  const cluster = new Cluster({ plan, createReplica });
-  const lengths = new WeakMap<Message, number>();
-  let bytes = 0;
-  const lengthOf = (message: Message): number => {
-    const known = lengths.get(message) ?? encode(messageSchema, message).length;
-    lengths.set(message, known);
-    return known;
-  };
-  const bytesPerBody = plan.submissions[0]?.bytes ?? 0;
-  cluster.listen({
-    kinds: new Set<RunEvent["kind"]>(["sent", "arrived"]),
-    observe: (event) => {
-      if (event.kind === "sent" && event.to !== event.host) bytes += lengthOf(event.message);
-      else if (event.kind === "arrived") bytes += bytesPerBody;
-    },
-  });
-  cluster.runToEnd();
-  assertClean(cluster);
-  // Exclude the client's submission, which is not traffic between validators.
-  return bytes / plan.submissions.length - bytesPerBody;
+  get means(): Pick<Measurement, "latencyMs" | "messages" | "bytes"> {
+    const { latencies, submitted, messages, bytes } = this;
+    const latencyMs = latencies.reduce((a, b) => a + b, 0) / latencies.length / MILLIS;
+    return { latencyMs, messages: messages / submitted.size, bytes: bytes / submitted.size };
+  }
+
+  observe(event: RunEvent): void {
+    if (event.kind === "submitted") {
+      this.submitted.set(bytesToKey(event.txid), event);
+      // The first arrival comes from the client, not from a validator.
+      this.count(-1, event.bytes);
+    } else if (event.kind === "arrived")
+      this.count(1, this.submitted.get(bytesToKey(event.txid))?.bytes ?? 0);
+    else if (event.kind === "sent" && event.to !== event.host) {
+      const length = this.lengths.get(event.message) ?? encode(messageSchema, event.message).length;
+      this.lengths.set(event.message, length);
+      this.count(1, length);
+    } else if (event.kind === "delivered") {
+      const { height, transactions } = event.block;
+      this.heights.set(
+        height,
+        transactions.flatMap(({ txid }) => this.submitted.get(bytesToKey(txid))?.at ?? []),
+      );
+    } else if (event.kind === "final" && event.host >= this.byzantine)
+      for (const at of this.heights.get(event.height) ?? []) this.latencies.push(Number(event.at - at));
+  }
+
+  private count(messages: number, bytes: number): void {
+    this.messages += messages;
+    this.bytes += messages * bytes;
+  }
 }

@@ -51,7 +51,8 @@ export type RunEvent = {
   | { readonly kind: "adopted"; readonly height: number }
   /** E-1: the result of executing a delivered block. */
   | { readonly kind: "executed"; readonly executed: ExecutionResult }
-  | { readonly kind: "final"; readonly finality: FinalityCertificate }
+  /** The certificate may be that of a later height. */
+  | { readonly kind: "final"; readonly height: number; readonly finality: FinalityCertificate }
   | { readonly kind: "replicaEvent"; readonly replicaEvent: ReplicaEvent }
   | { readonly kind: "attack"; readonly adversary: string; readonly description: string }
   | { readonly kind: "network"; readonly change: "partition" | "heal" | "slow"; readonly description: string }

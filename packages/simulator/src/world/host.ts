@@ -354,7 +354,7 @@ export class Host implements Endpoint {
   private finalize({ height, finality }: Extract<Effect, { readonly kind: "final" }>): void {
     const { events } = this.world;
     this.final = Math.max(this.final, height);
-    events.emit({ at: events.at, host: this.number, kind: "final", finality });
+    events.emit({ at: events.at, host: this.number, kind: "final", height, finality });
   }
 
   private observe({ event: replicaEvent }: Extract<Effect, { readonly kind: "observe" }>): void {

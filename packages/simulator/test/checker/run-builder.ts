@@ -357,7 +357,7 @@ export class RunBuilder {
   }
 
   final(host: number, finality: FinalityCertificate): this {
-    return this.push(this.endTime, host, { kind: "final", finality });
+    return this.push(this.endTime, host, { kind: "final", height: finality.height, finality });
   }
 
   vote(kind: Vote["kind"], host: number, value: string, height = 1, view = 0): Message {
