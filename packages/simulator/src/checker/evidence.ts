@@ -103,7 +103,9 @@ export class EvidenceIsReported implements Property {
       const before = batches.get(seq - 1)?.find((it) => equalBytes(it.seen.digest, prev));
       // S-1: a replica discards a batch whose times are not after its predecessor's head.
       if (before !== undefined && !follows(before.seen.batch, seen.batch)) return undefined;
-      const committedAt = this.committedAt(prev);
+      // It also discards a batch whose `prev` names a tip of another lane or sequence number.
+      const isPredecessor = this.log.batches.find(seen.lane, seq - 1, prev) !== undefined;
+      const committedAt = isPredecessor ? this.committedAt(prev) : undefined;
       if (committedAt !== undefined) return latest(at, committedAt);
       if (before === undefined) return undefined;
       seen = before.seen;
