@@ -217,10 +217,12 @@ class Voter {
     return undefined;
   }
 
-  private againstNewView({ epoch, view, height, digest }: Vote): string | undefined {
+  private againstNewView({ kind, epoch, view, height, digest }: Vote): string | undefined {
     if (view === 0) return undefined;
     const choices = this.choices.get(`${epoch}/${view}`);
     if (choices === undefined) return "before it accepted a NEW-VIEW";
+    // A Byzantine leader can send two NEW-VIEWs. A COMMIT follows the certificate, whichever of them it came from.
+    if (kind === "commit") return undefined;
     const isAllowed = ({ base, digests }: Choice) =>
       height > base && (digests[height - base - 1] ?? digest) === digest;
     return choices.some(isAllowed) ? undefined : "against the choice of the NEW-VIEW";
