@@ -46,6 +46,7 @@ export class EvidenceIsReported implements Property {
     "crashed",
     "halted",
     "adopted",
+    "delivered",
     "received",
     "sent",
     "replicaEvent",
@@ -60,6 +61,8 @@ export class EvidenceIsReported implements Property {
   /** When each batch was first delivered as a cut's tip, by digest. Filled up to height `tipsUntil`. */
   private readonly tips = new Map<string, bigint>();
   private tipsUntil = 0;
+  /** The epoch of the last block that each host delivered since it started. */
+  private readonly epochs = new Map<number, number>();
 
   constructor(log: RunLog) {
     this.log = log;
@@ -68,7 +71,10 @@ export class EvidenceIsReported implements Property {
   }
 
   observe(event: RunEvent): void {
-    if (event.kind === "started") this.received.delete(event.host);
+    if (event.kind === "started") {
+      this.received.delete(event.host);
+      this.epochs.delete(event.host);
+    } else if (event.kind === "delivered") this.epochs.set(event.host, event.block.epoch);
     else if (event.kind === "crashed" || event.kind === "halted") this.stopped(event);
     else if (event.kind === "adopted") {
       // Y-1: adopting a snapshot resets the replica, like a restart.
@@ -138,6 +144,8 @@ export class EvidenceIsReported implements Property {
   private batch({ host: number, at }: RunEventOf<"received">, batch: LaneBatch): void {
     const host = this.log.hosts.correct(number);
     if (host === undefined || !host.running || this.log.hosts.wipedAt(host.key) !== undefined) return;
+    // A replica discards a batch that is more than one epoch ahead.
+    if (batch.epoch > (this.epochs.get(number) ?? 0) + 1) return;
     const seen = this.log.batches.add(batch);
     if (!this.byzantine.has(seen.lane)) return;
     const lanes = this.received.get(number) ?? new Map<string, ReceivedLane>();

@@ -50,7 +50,7 @@ function submit(at: SimTime, to: number): Submission {
  */
 export function pairsPlan({ seed, validators, pairs, delays = UNIFORM }: PairsOptions): Plan {
   const prng = new Prng(seed).fork("pairs");
-  const meanDelay = Math.round(delays.flat().reduce((a, b) => a + b) / delays.length ** 2);
+  const meanDelay = Math.round(delays.flat().reduce((a, b) => a + b) / delays.flat().length);
   const byzantine = maxFaulty(validators);
   const correct = Array.from({ length: validators - byzantine }, (_, at) => byzantine + at);
   const submissions = Array.from({ length: pairs }, (_, pair) => {

@@ -57,7 +57,7 @@ export const GENESIS = {
   validators: COMMITTEE.keys,
 };
 
-export const keyOf = (id: number): ValidatorKey => must(KEYS[id], "a key");
+const keyOf = (id: number): ValidatorKey => must(KEYS[id], "a key");
 export const indexOf = (id: number): ValidatorIndex => must(COMMITTEE.indexes[id], "a validator");
 /** A specification's time is a number of milliseconds. */
 export const timeOf = (time: number): Nanos => Nanos.of(RUN_EPOCH + BigInt(time) * MILLISECOND);
