@@ -19,7 +19,7 @@ const ROUNDS_AHEAD_MAX = 4;
 /** Two different messages of one validator are stored per step, because either may complete a quorum. */
 const VERSIONS_MAX = 2;
 
-/** The messages of one height. Votes for the same thing are merged into one message. */
+/** The messages of one height. Equal votes are merged into one message. */
 export class Votes {
   private readonly chain: Chain;
   private readonly committee: Committee;

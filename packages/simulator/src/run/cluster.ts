@@ -12,7 +12,7 @@ import { NO_HOST, type RunListener } from "../world/events.ts";
 import { type CreateReplica, Host } from "../world/host.ts";
 import type { ModelState } from "../world/model-state.ts";
 import { MILLIS, type SimTime, toNanos, toSimTime } from "../world/time.ts";
-import { createSender, type SenderKind, type SimTransaction } from "../world/transactions.ts";
+import { acceptsSender, createSender, type SenderKind, type SimTransaction } from "../world/transactions.ts";
 import { type Failure, World } from "../world/world.ts";
 
 export interface ClusterSetup {
@@ -109,7 +109,7 @@ export class Cluster {
     const lastExtendedEpoch = epoch + EXTENDED_EPOCHS_MAX;
     let until = deadline;
     while (this.now < until && !this.isFinished && !this.isRunaway) {
-      if (this.needsMoreHeights && this.pending.length < FILLER_MAX) this.submitFiller();
+      if (this.needsMoreHeights && this.backlog < FILLER_MAX) this.submitFiller();
       this.declareReady();
       this.run(Math.min(this.now + FILLER_INTERVAL, until));
       if (this.newestState.epoch === epoch || epoch > lastExtendedEpoch) continue;
@@ -128,6 +128,12 @@ export class Cluster {
     return [...this.outstanding.values()].filter(
       (it) => it.metadata.validUntil >= now && reliable.some(({ bodies }) => bodies.expects(it)),
     );
+  }
+
+  /** The number of pending transactions that do not have to wait for a later height. */
+  private get backlog(): number {
+    const { height } = this.newestState;
+    return this.pending.filter((it) => acceptsSender(it.metadata.sender, height)).length;
   }
 
   /** Whether more heights are needed, either to reach the target or for a joiner to enter. */

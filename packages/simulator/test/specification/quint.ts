@@ -11,7 +11,7 @@ interface Simulation {
   readonly seed: number;
   readonly traces: number;
   readonly steps: number;
-  /** A bug to plant: a text of the specification and its replacement. */
+  /** A bug to plant: a string in the specification and its replacement. */
   readonly change?: readonly [string, string];
 }
 
