@@ -36,6 +36,11 @@ test("sim mutate finds a replica that forgets its view change", () => {
   expect(sim("mutate", "--list", "--count", "3").stdout).toMatch(/^(?:\S+\.ts:\d+ .* => .*\n){3}$/);
 });
 
+test("M-2 sim mutate finds a verifier that accepts a certificate with too few signers", () => {
+  const bug = mutateOne("protocol/verify.ts", "signers.length < committee.quorum", "false", 500);
+  expect(bug).toMatch(/^found .*\(message-validity,/);
+});
+
 test("the forking guide's changed rule is found, and the Tendermint example passes", () => {
   const guide = readFileSync(join(ROOT, "docs/guide/forking-consensus.md"), "utf8");
   // The file must be inside the repository to import its packages.

@@ -61,6 +61,7 @@ export class Moves {
       [3, () => this.crashAfterSigning(this.prng.pick(SIGNED))],
       [5, () => this.changeView()],
       [this.twins.length > 0 ? 8 : 1, () => this.partitionEachView()],
+      [2, () => this.supersedeCertificate()],
       [2, () => this.fillWindow()],
       [this.params.epochHeights < 100 ? 4 : 0, () => this.changeViewAtEpochEnd()],
       [2, () => this.crash(this.some(this.correct))],
@@ -251,6 +252,18 @@ export class Moves {
       yield* this.load();
       yield `wait until newView of view ${view + 1} is signed within ${prng.pick([2, 5])} s`;
     }
+  }
+
+  /** P-4: one host alone gets a certificate. The next view certifies another cut, and the view after it sees both. */
+  private *supersedeCertificate(): Statements {
+    const { view } = this.states;
+    const host = this.prng.pick(this.correct);
+    const others = this.others([host]);
+    yield `drop prepare preprepare of view ${view + 1} to ${host}, drop viewChange of view ${view + 1} from ${host}`;
+    yield `drop prepare of view ${view} to ${others.join(" ")}, drop commit committed of view ${view + 1}`;
+    yield `drop viewChange of view ${view + 2} from ${this.prng.pick(others)}`;
+    yield* this.load(3, 200);
+    yield `wait until newView of view ${view + 2} is signed within 15 s`;
   }
 
   /** P-2: lets every height of the window reach one phase, while none becomes final. */

@@ -11,7 +11,7 @@ import { firstFailure } from "./plans.ts";
 const BY_SEARCH = [
   ["median-timestamp", "bounded-time"],
   ["short-horizon-quorum", "deterministic-order"],
-  ["short-vote-quorum", "message-validity"],
+  ["short-vote-quorum", "voting"],
   ["any-view-parent", "voting"],
   ["unchained-votes", "voting"],
   ["vote-before-persist", "voting"],
