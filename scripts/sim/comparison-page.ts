@@ -112,7 +112,7 @@ ${[...grid, ...sizes, axis, ...lines].join("\n")}</svg></figure>`;
 
 export function comparisonPage(rows: readonly Row[]): string {
   const key = (label: string, colour: string | undefined, dashes: string) =>
-    `<span><svg width="28" height="10"><path d="M0 5H28" stroke="${colour}" stroke-width="3" stroke-dasharray="${dashes}"/></svg> ${label}</span>`;
+    `<span><svg width="28" height="10"><path d="M0 5H28" stroke="${colour}" stroke-width="3" stroke-dasharray="${dashes}"/><circle cx="14" cy="5" r="4" stroke="${colour}" fill="${dashes === DASHES.honest ? colour : "#fff"}"/></svg> ${label}</span>`;
   const legend = [
     ...unique(rows.map((it) => it.protocol)).map((it, at) => key(it, COLOURS[at], "none")),
     ...Object.entries(DASHES).map(([leader, dashes]) => key(`${leader} leader`, "#555", dashes)),

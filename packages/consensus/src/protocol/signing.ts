@@ -133,6 +133,29 @@ export function newViewDigest(
   return digestOf(chain, "newview", message.epoch, concatBytes(...numbers, ...changes, ...chosen));
 }
 
+/** The digest that the signature of this message covers. */
+export function messageDigest(
+  chain: Chain,
+  message: MessageOf<VotePhase | "final" | "viewChange" | "newView">,
+): Digest {
+  switch (message.kind) {
+    case "preprepare": {
+      const { epoch, view, cut } = message;
+      const at = { epoch, view, height: cut.height, digest: cutDigest(chain, epoch, cut) };
+      return voteDigest(chain, "preprepare", at);
+    }
+    case "prepare":
+    case "commit":
+      return voteDigest(chain, message.kind, message);
+    case "final":
+      return finalDigest(chain, message);
+    case "viewChange":
+      return viewChangeDigest(chain, message);
+    case "newView":
+      return newViewDigest(chain, message);
+  }
+}
+
 export function complaintDigest(chain: Chain, epoch: Epoch, view: View): Digest {
   return digestOf(chain, "complaint", epoch, u64(view));
 }

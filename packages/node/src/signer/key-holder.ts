@@ -1,15 +1,5 @@
-import {
-  batchDigest,
-  type Chain,
-  cutDigest,
-  finalDigest,
-  newViewDigest,
-  type SignedOnce,
-  viewChangeDigest,
-  voteDigest,
-  type WalEntry,
-} from "@touchmark/consensus";
-import { type Digest, equalBytes, type Hasher, type SecretKey, type Signer } from "@touchmark/core";
+import { batchDigest, type Chain, messageDigest, type WalEntry } from "@touchmark/consensus";
+import { equalBytes, type Hasher, type SecretKey, type Signer } from "@touchmark/core";
 import { nativeHasher, nativeSigner } from "@touchmark/core/native";
 import type { WalPort } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
@@ -56,30 +46,11 @@ export async function openKeyHolder(validatorKey: SecretKey | undefined, socket:
  */
 function signAgain(signer: Signer, chain: Chain, records: readonly WalEntry[]): void {
   for (const record of records) {
-    if (record.kind === "sent") signer.sign(digestOf(chain, record.message));
+    if (record.kind === "sent") signer.sign(messageDigest(chain, record.message));
     // Copy the batch so that its cached digest is not used. The remote signer is sent the bytes that were
     // hashed last, so the batch must really be hashed here.
     else if (record.kind === "batch" && equalBytes(record.batch.lane, signer.publicKey))
       signer.sign(batchDigest(chain, { ...record.batch }));
-  }
-}
-
-function digestOf(chain: Chain, message: SignedOnce): Digest {
-  switch (message.kind) {
-    case "preprepare": {
-      const { epoch, view, cut } = message;
-      const at = { epoch, view, height: cut.height, digest: cutDigest(chain, epoch, cut) };
-      return voteDigest(chain, "preprepare", at);
-    }
-    case "prepare":
-    case "commit":
-      return voteDigest(chain, message.kind, message);
-    case "final":
-      return finalDigest(chain, message);
-    case "viewChange":
-      return viewChangeDigest(chain, message);
-    case "newView":
-      return newViewDigest(chain, message);
   }
 }
 

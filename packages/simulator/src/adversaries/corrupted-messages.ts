@@ -3,15 +3,12 @@ import {
   type Chain,
   complaintDigest,
   customDigest,
-  cutDigest,
   type Effect,
-  finalDigest,
   type Message,
+  messageDigest,
   message as messageSchema,
-  newViewDigest,
   pongDigest,
   viewChangeDigest,
-  voteDigest,
 } from "@touchmark/consensus";
 import { type Digest, fromJson, isRejection, type Json, type Prng, toJson } from "@touchmark/core";
 import { type Adversary, type AdversaryContext, isOutgoing, toEach } from "../world/adversary.ts";
@@ -62,24 +59,13 @@ function changedList(prng: Prng, list: readonly Json[]): Json {
 
 function digestToSign(chain: Chain, message: Message): Digest | undefined {
   switch (message.kind) {
-    case "preprepare": {
-      const { epoch, view, cut } = message;
-      return voteDigest(chain, "preprepare", {
-        epoch,
-        view,
-        height: cut.height,
-        digest: cutDigest(chain, epoch, cut),
-      });
-    }
+    case "preprepare":
     case "prepare":
     case "commit":
-      return voteDigest(chain, message.kind, message);
     case "final":
-      return finalDigest(chain, message);
     case "viewChange":
-      return viewChangeDigest(chain, message);
     case "newView":
-      return newViewDigest(chain, message);
+      return messageDigest(chain, message);
     case "complaint":
       return complaintDigest(chain, message.epoch, message.view);
     case "pong":
