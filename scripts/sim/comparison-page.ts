@@ -62,7 +62,7 @@ export const METRICS: readonly Metric[] = [
   },
 ];
 
-const [WIDTH, HEIGHT, LEFT, RIGHT, TOP, BOTTOM] = [460, 240, 70, 16, 12, 40] as const;
+const [WIDTH, HEIGHT, LEFT, RIGHT, TOP, BOTTOM] = [480, 240, 90, 16, 12, 40] as const;
 const [SIZE_MIN, SIZE_MAX] = [4, 31] as const;
 const COLOURS = ["#0072b2", "#d55e00", "#009e73", "#cc79a7"];
 const DASHES: Readonly<Record<Leader, string>> = { honest: "none", Byzantine: "6 4" };
