@@ -34,6 +34,15 @@ groups:
         for: 10m
         annotations:
           summary: "The clocks of {{ $labels.instance }} and validator {{ $labels.validator }} are {{ $value }} s apart"
+      - alert: TouchmarkClockNotConfirmed
+        expr: touchmark_clock_fault == 1
+        for: 1m
+        annotations:
+          summary: "The validators do not confirm the clock of {{ $labels.instance }}. `touchmark status` names the clock to correct."
+      - alert: TouchmarkLaneInFuture
+        expr: touchmark_future_lanes > 0
+        annotations:
+          summary: "A validator's lane is in the future, and its key must be replaced. See the log of {{ $labels.instance }}."
       - alert: TouchmarkFileStoreFailing
         expr: increase(touchmark_file_store_errors_total[10m]) > 0
         annotations:

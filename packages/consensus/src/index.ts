@@ -1,3 +1,4 @@
+export { ROUND_TRIP_MAX } from "./lanes/peer-clocks.ts";
 export { BUNDLE_MAX } from "./mempool/bundler.ts";
 export { Mempool } from "./mempool/mempool.ts";
 export type * from "./mempool/ports.ts";

@@ -208,22 +208,30 @@ export class TouchmarkNode {
     const transport = this.createTransport(home, chain, signer);
     const allowed = splitList(config["p2p.allow-list"]);
     const committee = () => this.loop?.committees.current;
-    const clockOptions = { now: () => clock.now(), tracking: queryChrony, committee, log: this.log };
-    const clocks = resources.add(new ClockMonitor(clockOptions));
-    this.clocks = clocks;
+    const params = paramsOf(home, options);
+    this.clocks = resources.add(this.createClockMonitor(clock, params));
     resources.add(watchLedgerVersion(executor.reader.view, this.log));
     const telemetry = { log: this.log, metrics: this.metrics, now: Date.now };
-    const bans = previous?.peerManager?.report.bans ?? [];
+    // Bans that a wrong clock has timed could last for years.
+    const bans = previous?.clocks?.fault === undefined ? (previous?.peerManager?.report.bans ?? []) : [];
     const isListed = (peer: ValidatorKey) => this.membership?.isPermitted(peer) === true;
     const peerOptions = { transport, allowed, bans, committee, isListed, ...telemetry };
     const peerManager = resources.add(new PeerManager(peerOptions));
     this.peerManager = peerManager;
-    const params = paramsOf(home, options);
     const archives = config["storage.archive"] ? { archives: true as const } : {};
     const replica: ReplicaConfig = { chain, params, genesis: executor.genesis, signer, ...archives };
     const listener = this.createListener(config);
     const stores = { wal, guardedWal, bodies, executor, outboxPath: paths.outbox };
-    const services = { clock, pool, transport, listener, stages: this.metrics.stages, ...telemetry };
+    const isClockWrong = () => this.clocks?.fault?.isWrong === true;
+    const services = {
+      clock,
+      isClockWrong,
+      pool,
+      transport,
+      listener,
+      stages: this.metrics.stages,
+      ...telemetry,
+    };
     const protocol = createProtocol({ replica, createReplica, key, ...stores, ...services });
     const { loop, mempool, rateLimiter, follower } = protocol;
     this.transport = transport;
@@ -253,6 +261,21 @@ export class TouchmarkNode {
     if (unfinished === undefined)
       void this.startConsensus(members, { records, stateHeight: executor.height, observeOnly: false });
     else executor.adopt(unfinished);
+  }
+
+  private createClockMonitor(clock: NodeClock, params: Params): ClockMonitor {
+    return new ClockMonitor({
+      key: this.key,
+      params,
+      now: () => clock.now(),
+      tracking: queryChrony,
+      committee: () => (this.loop?.isRunning === true ? this.loop.committees.current : undefined),
+      log: this.log,
+      // N-20: timers assume that time never goes back, so a corrected clock needs new services.
+      onFault: () => {
+        if (clock.wasWallClockSet()) this.restart("the system clock was set; continuing with the new time");
+      },
+    });
   }
 
   private async startNetwork(protocol: Protocol, members: Membership, listener: LoopListener): Promise<void> {
@@ -350,7 +373,8 @@ export class TouchmarkNode {
     return {
       event: (event) => {
         metrics.replicaEvent(event);
-        if (event.kind === "clockAhead") this.clocks?.warnAhead(event.by);
+        if (event.kind === "clock") this.clocks?.setConfirmed(event.status === "confirmed");
+        if (event.kind === "laneInFuture") this.clocks?.reportFutureLane(event.lane, event.head);
         if (event.kind === "blockUnavailable" && config["storage.archive"])
           this.log.warn(BLOCK_UNAVAILABLE_WARNING, { height: event.height });
       },
@@ -453,8 +477,10 @@ export class TouchmarkNode {
 
   private renderMetrics(): Promise<string> {
     const { executor, metrics, clocks, follower } = this;
-    if (clocks !== undefined)
-      metrics.updateClocks(clocks.report, (key) => this.loop?.committees.current.indexOf(key));
+    if (clocks !== undefined) {
+      const sample = { ...clocks.report, futureLanes: clocks.futureLaneCount };
+      metrics.updateClocks(sample, (key) => this.loop?.committees.current.indexOf(key));
+    }
     const { first, versions } = executor.reader;
     metrics.updateStatus(this.status(), first);
     metrics.updateVersions(versions);
@@ -484,6 +510,7 @@ export class TouchmarkNode {
       validators: keys.length,
       networkHeight: this.networkHeight,
       halted: this.halted,
+      clockFault: this.clocks?.fault?.message,
     };
   }
 

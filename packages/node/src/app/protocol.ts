@@ -31,6 +31,8 @@ export interface ProtocolOptions
   readonly createReplica: ReplicaFactory | undefined;
   readonly key: PeerKey;
   readonly clock: Clock;
+  /** S-7: whether the validators contradict `clock`. */
+  isClockWrong(): boolean;
   readonly wal: Wal;
   /** The WAL as the replica sees it, with the checks that prevent double-signing. */
   readonly guardedWal: WalPort;
@@ -126,6 +128,8 @@ export function createProtocol(options: ProtocolOptions): Protocol {
   const submit: Protocol["submit"] = (transactions, client) => {
     // N-64: until the replica runs, an accepted transaction would never enter a lane.
     if (!loop.isRunning) return Promise.resolve(transactions.map(() => ({ status: "busy" })));
+    if (options.isClockWrong())
+      return Promise.resolve(transactions.map(() => ({ status: "rejected", code: "NODE_CLOCK_WRONG" })));
     if (loop.committees.hasLane) return mempool.submitHashed(transactions, client);
     return follower.submit(transactions.map((it) => it.bytes));
   };

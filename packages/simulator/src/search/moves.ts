@@ -69,6 +69,7 @@ export class Moves {
       [1, () => this.slowDown()],
       [1, () => this.oddTransactions()],
       [this.prng.chance(0.3) ? 1 : 0, () => this.jumpClock()],
+      [this.prng.chance(0.3) ? 2 : 0, () => this.restartWithWrongClock()],
       [this.prng.chance(0.3) ? 1 : 0, () => this.loseDisk()],
       [isLong ? 1 : 0, () => this.outage()],
       [isLong ? 1 : 0, () => this.flood()],
@@ -337,6 +338,17 @@ export class Moves {
     yield* this.load();
     yield* this.pause();
     yield `clock of ${host} ${second} ${by} ms`;
+  }
+
+  /** S-7: a node also starts its replica again when its clock is corrected (N-20). */
+  private *restartWithWrongClock(): Statements {
+    const host = this.prng.pick(this.correct);
+    const by = this.prng.pick([1, 60, 10_000]);
+    for (const direction of this.prng.shuffle(["forward", "back"])) {
+      yield `crash ${host}, clock of ${host} ${direction} ${by} min, restart ${host}`;
+      yield* this.load();
+      yield* this.pause();
+    }
   }
 
   /** S-3: a host without its WAL never signs again, so it counts as faulty. */

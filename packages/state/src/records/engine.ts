@@ -34,7 +34,11 @@ export const engineManifest = {
       "Transaction is not valid yet",
       "Correct the sender's clock, then sign a new transaction.",
     ],
-    EXPIRED: [4, "Transaction was ordered after `validUntil`", "Sign a new transaction."],
+    EXPIRED: [
+      4,
+      "Transaction was ordered after `validUntil`",
+      "Sign a new transaction. If that one also expires, compare your clock with the chain's time in `touchmark status`.",
+    ],
     VALID_TOO_LONG: [5, "Validity period is too long", "Move `validUntil` closer to `at`."],
     QUOTA: [6, "Sender's quota is used up", "Wait up to 20 seconds and sign a new transaction."],
     UNKNOWN_SENDER: [
