@@ -272,6 +272,7 @@ export * from "./catalogue/metadata.ts";
 export * from "./catalogue/read-model.ts";
 export * from "./catalogue/specification.ts";
 export * from "./catalogue/thumbnail.ts";
+export { confirmRecovery } from "./channels/confirm-recovery.ts";
 export { requestChannelClosure, voteToCloseChannel } from "./channels/closing.ts";
 export * from "./channels/create.ts";
 export * from "./channels/disclose.ts";
@@ -555,3 +556,14 @@ export * from "./workflows/store-file.ts";
 export { caseDocument } from "./workflows/unit-cases.ts";
 export * from "./workflows/units.ts";
 export * from "./workflows/warranties.ts";
+export {
+  memoryTrustStore,
+  type TrustPoint,
+  type TrustState,
+  type TrustStore,
+  trustPoint,
+  trustState,
+  WITNESSES_MAX,
+  type Witnesses,
+  witnesses,
+} from "./light/trust-point.ts";

@@ -98,7 +98,6 @@ export {
 export { ANCHOR_CHANGES_MAX } from "./modules/channels/anchoring.ts";
 export { anchorExpiry } from "./modules/channels/closing.ts";
 export { payoutsByDeposits } from "./modules/channels/payout.ts";
-export { isAfterSetChange } from "./modules/channels/proofs.ts";
 export { ANCHOR_TIMEOUT_MAX, channelJoinDigest, memberAccounts } from "./modules/channels/registration.ts";
 export { priceConflict } from "./modules/contracts/agreement.ts";
 export {

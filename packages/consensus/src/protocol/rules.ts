@@ -126,6 +126,8 @@ export interface AgreementRules {
   isResent(kind: Message["kind"]): boolean;
   /** P-6: whether validators with a missing FINAL vote are sent the commit certificate. */
   readonly sendsCommitCertificates: boolean;
+  /** K-5: whether the commit certificate is durable before FINAL is sent. */
+  readonly persistsCommitCertificates: boolean;
   /** P-6: whether NEW-VIEW is retransmitted and forwarded to peers that are behind. */
   readonly repeatsNewView: boolean;
   /** P-6: whether a peer in a past epoch is sent that epoch's last certificate. */
@@ -153,6 +155,7 @@ const AGREEMENT_RULES: AgreementRules = {
   viewOnClaims: (claim) => claim,
   isResent: () => true,
   sendsCommitCertificates: true,
+  persistsCommitCertificates: true,
   repeatsNewView: true,
   respondsToPastEpochs: true,
   // P-8: a full block indicates overload, unless the leader proposed it late.

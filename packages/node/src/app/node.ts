@@ -206,17 +206,11 @@ export class TouchmarkNode {
     const pool = resources.add(new VerifierPool({ ...chain, threads, activeVersion, onFailure }));
     executor.useVerifiers(pool.executorPorts);
     const transport = this.createTransport(home, chain, signer);
-    const allowed = splitList(config["p2p.allow-list"]);
-    const committee = () => this.loop?.committees.current;
     const params = paramsOf(home, options);
     this.clocks = resources.add(this.createClockMonitor(clock, params));
     resources.add(watchLedgerVersion(executor.reader.view, this.log));
-    const telemetry = { log: this.log, metrics: this.metrics, now: Date.now };
-    // Bans that a wrong clock has timed could last for years.
-    const bans = previous?.clocks?.fault === undefined ? (previous?.peerManager?.report.bans ?? []) : [];
-    const isListed = (peer: ValidatorKey) => this.membership?.isPermitted(peer) === true;
-    const peerOptions = { transport, allowed, bans, committee, isListed, ...telemetry };
-    const peerManager = resources.add(new PeerManager(peerOptions));
+    const telemetry = { log: this.log, metrics: this.metrics };
+    const peerManager = resources.add(this.createPeerManager(home, transport, previous));
     this.peerManager = peerManager;
     const archives = config["storage.archive"] ? { archives: true as const } : {};
     const replica: ReplicaConfig = { chain, params, genesis: executor.genesis, signer, ...archives };
@@ -261,6 +255,20 @@ export class TouchmarkNode {
     if (unfinished === undefined)
       void this.startConsensus(members, { records, stateHeight: executor.height, observeOnly: false });
     else executor.adopt(unfinished);
+  }
+
+  private createPeerManager(home: OpenedHome, transport: Libp2pTransport, previous?: TouchmarkNode): PeerManager {
+    return new PeerManager({
+      transport,
+      allowed: splitList(home.config["p2p.allow-list"]),
+      // Bans that a wrong clock has timed could last for years.
+      bans: previous?.clocks?.fault === undefined ? (previous?.peerManager?.report.bans ?? []) : [],
+      committee: () => this.loop?.committees.current,
+      isListed: (peer) => this.membership?.isPermitted(peer) === true,
+      log: this.log,
+      metrics: this.metrics,
+      now: Date.now,
+    });
   }
 
   private createClockMonitor(clock: NodeClock, params: Params): ClockMonitor {
@@ -439,7 +447,7 @@ export class TouchmarkNode {
       ledger: { chainId: genesis.chainId, secret },
       encryptionKeys,
       files: fileSettingsOf({ paths, config, genesis }, process.env),
-      web: webSettingsOf({ config, genesis }),
+      web: webSettingsOf({ config, genesis, paths }),
       readsPerSecond: config["api.reads-per-second"],
       transactionsPerSecond: config["api.transactions-per-second"],
       tls,

@@ -112,6 +112,13 @@ export class BlockExecutor {
     return { outcome, admissionChanges: changes, writeMs };
   }
 
+  /** K-5: executes the next block, which must be empty, without storing it. The executor can then only be closed. */
+  preview(block: BlockRecord): OutcomeRecord {
+    assert(block.transactions.length === 0, "a recovery block has no transactions");
+    this.store.flush();
+    return outcomeOf(block, this.engine.applyBlock({ ...block, transactions: [] }));
+  }
+
   /** Y-1: returns the outcome of a final height, or undefined if this node does not have its state. */
   adopt({ height, stateRoot }: FinalityCertificate): BlockResult | undefined {
     // The local state may already show that a download would be useless.

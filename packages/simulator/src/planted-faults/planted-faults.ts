@@ -326,6 +326,13 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map<string,
     },
   ],
   [
+    "commits-not-persisted",
+    {
+      description: "K-5: a replica signs FINAL without storing the commit certificate",
+      rules: withAgreement({ persistsCommitCertificates: false }),
+    },
+  ],
+  [
     "unconfirmed-clock",
     {
       description: "S-7: a lane signs before peers have confirmed its clock",

@@ -1,3 +1,4 @@
+import { findLostBlock } from "./recoverable.ts";
 import { cutDigest, type Message, voteDigest } from "@touchmark/consensus";
 import { must, Prng, View } from "@touchmark/core";
 import { ADVERSARIES, TWINS } from "../adversaries/registry.ts";
@@ -297,6 +298,7 @@ export class ScenarioRun {
       observer: this.observer,
       hosts: expectation.at ?? correct,
       keysOf: (name: string) => (this.transactions.get(name) ?? []).map((it) => it.key),
+      lostBlock: () => findLostBlock(this.cluster, this.observer, expectation.at ?? correct),
     };
     let version = -1;
     let mismatch = findMismatch(expectation, observations);

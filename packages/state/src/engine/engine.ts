@@ -45,7 +45,9 @@ import {
   advanceEpoch,
   assignJoinerSlots,
   joinersOf,
+  type KeyChange,
   nextValidatorSet,
+  recoverValidators,
   readValidatorSet,
   suspendedOf,
   suspendsAt,
@@ -63,6 +65,8 @@ export interface BlockInput {
     readonly time: Nanos;
     readonly body: Uint8Array | Transaction;
   }[];
+  /** K-2: present in a recovery block. */
+  readonly keyChanges?: readonly KeyChange[] | undefined;
 }
 
 /** Tells the mempool whether the state accepts transactions from a key. */
@@ -203,6 +207,7 @@ export class Engine {
     }
     if (block.timersUntil > clock) clock = block.timersUntil;
     this.runTimers((due) => due <= block.timersUntil);
+    if (block.keyChanges !== undefined) recoverValidators(this.overlay, block.keyChanges);
     return this.endBlock(block, clock);
   }
 
@@ -294,8 +299,9 @@ export class Engine {
   private consensusStateAt(height: Height): ConsensusState {
     const { overlay } = this;
     this.timers.compact((key) => this.isLive(key));
-    const next = nextValidatorSet(overlay);
-    const { current } = readValidatorSet(overlay);
+    const set = readValidatorSet(overlay);
+    const current = set.retired ?? set.current;
+    const next = set.retired === undefined ? nextValidatorSet(overlay) : set.current;
     const isUnchanged = equalBytes(concatBytes(...next), concatBytes(...current));
     return {
       nextTimerDue: this.timers.peek((key) => this.isLive(key))?.due,

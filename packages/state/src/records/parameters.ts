@@ -64,6 +64,8 @@ export const PARAMETERS = {
   openObjectsMax: count(7, 10_000, [100, 1_000_000]),
   /** L-39: 1 on a test chain, where a waiting period may be as short as FAST_PERIOD_MIN. */
   fastPeriods: count(8, 0, [0, 1], "genesis"),
+  /** N-157: how long a light client trusts a validator set that it has not seen sign a new block. */
+  trustPeriod: duration(19, 30n * DAY, [HOUR, 3_650n * DAY], "genesis"),
   // Identity: 20 to 39.
   rotationObjection: duration(20, 72n * HOUR, [HOUR, 30n * DAY]),
   suspensionTerm: duration(21, 30n * DAY, [DAY, 90n * DAY]),

@@ -15,7 +15,7 @@ import {
   toTxid,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import { type AppliedBlock, Engine } from "../../src/engine/engine.ts";
+import { type AppliedBlock, type BlockInput, Engine } from "../../src/engine/engine.ts";
 import { type GenesisBody, initialStateOf } from "../../src/engine/genesis.ts";
 import type { Chain } from "../../src/engine/module.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
@@ -174,7 +174,7 @@ export class Ledger {
   }
 
   /** Applies one block. The transactions must be in timestamp order. */
-  block(sent: readonly Sent[], timersUntil: Nanos = this.now): AppliedBlock {
+  block(sent: readonly Sent[], timersUntil: Nanos = this.now, keyChanges?: BlockInput["keyChanges"]): AppliedBlock {
     const height = Height.of(this.engine.height + 1);
     const last = sent.at(-1)?.time ?? this.now;
     const until = timersUntil > last ? timersUntil : last;
@@ -183,6 +183,7 @@ export class Ledger {
       epoch: this.epoch,
       blockHash: blockHashOf(height),
       timersUntil: until,
+      keyChanges,
       transactions: sent.map((it) => {
         const body = this.transaction(it);
         return { txid: body.txid, time: it.time, body };

@@ -6,6 +6,7 @@ import {
   depositEvidence,
   joiningEnds,
   rotateValidatorKey,
+  setRecoveryKey,
   submitEvidence,
 } from "./validators.ts";
 
@@ -18,6 +19,7 @@ export const governanceModule = {
     "proposal.memberVote": memberVote,
     "validator.ready": declareValidatorReady,
     "validator.rotate": rotateValidatorKey,
+    "validator.setRecoveryKey": setRecoveryKey,
     "evidence.deposit": depositEvidence,
     "evidence.submit": submitEvidence,
   },

@@ -14,6 +14,7 @@ import {
   View,
 } from "@touchmark/core";
 import type { Receipt } from "../../../src/engine/receipt.ts";
+import { endorsementDigest } from "../../support/certificates.ts";
 import { readValidatorSet, validators } from "../../../src/engine/validators.ts";
 import {
   batchDigest,
@@ -169,4 +170,10 @@ export function doubleVote(
     first: signVote(digestOf("one cut")),
     second: signVote(digestOf("another")),
   };
+}
+
+/** K-1: the operation with which the validator key named `by` registers a recovery key. */
+export function recoveryKeyOp(ledger: Ledger, by: string, recoveryKey: Uint8Array) {
+  const endorsement = signerOf(by).sign(endorsementDigest(ledger.chain.chainId, recoveryKey));
+  return { kind: "validator.setRecoveryKey", recoveryKey, endorsement } as const;
 }

@@ -106,6 +106,7 @@ const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
   "proposal.memberVote",
   "validator.ready",
   "validator.rotate",
+  "validator.setRecoveryKey",
   ...["anchor", "withdraw", "payOut", "receive", "acknowledge", "refund"].map((it) => `channel.${it}`),
   ...["close", "requestClose", "reportFork", "confirmClosure", "settle"].map((it) => `channel.${it}`),
 ]);
