@@ -272,8 +272,8 @@ export * from "./catalogue/metadata.ts";
 export * from "./catalogue/read-model.ts";
 export * from "./catalogue/specification.ts";
 export * from "./catalogue/thumbnail.ts";
-export { confirmRecovery } from "./channels/confirm-recovery.ts";
 export { requestChannelClosure, voteToCloseChannel } from "./channels/closing.ts";
+export { confirmRecovery } from "./channels/confirm-recovery.ts";
 export * from "./channels/create.ts";
 export * from "./channels/disclose.ts";
 export * from "./channels/invitation.ts";
@@ -389,6 +389,17 @@ export * from "./light/passport-source.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./light/proof-file.ts";
 export { isUnrepaired, type UnitRecall } from "./light/recalls.ts";
 export * from "./light/right-of-use.ts";
+export {
+  memoryTrustStore,
+  type TrustPoint,
+  type TrustState,
+  type TrustStore,
+  trustPoint,
+  trustState,
+  WITNESSES_MAX,
+  type Witnesses,
+  witnesses,
+} from "./light/trust-point.ts";
 export * from "./light/trusted-set.ts";
 export * from "./light/unit-label.ts";
 export * from "./light/usage.ts";
@@ -556,14 +567,3 @@ export * from "./workflows/store-file.ts";
 export { caseDocument } from "./workflows/unit-cases.ts";
 export * from "./workflows/units.ts";
 export * from "./workflows/warranties.ts";
-export {
-  memoryTrustStore,
-  type TrustPoint,
-  type TrustState,
-  type TrustStore,
-  trustPoint,
-  trustState,
-  WITNESSES_MAX,
-  type Witnesses,
-  witnesses,
-} from "./light/trust-point.ts";

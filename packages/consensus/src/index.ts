@@ -14,7 +14,7 @@ export { mayBeSighted, RULES, type Rules, type Validity } from "./protocol/rules
 export * from "./protocol/signing.ts";
 export * from "./protocol/snapshot.ts";
 export * from "./protocol/verify.ts";
-export { OfflineReplica, type OfflineHost } from "./recovery/offline-replica.ts";
+export { type OfflineHost, OfflineReplica } from "./recovery/offline-replica.ts";
 export * from "./recovery/votes.ts";
 export { Replica } from "./replica/replica.ts";
 export { Batching } from "./state/batching.ts";

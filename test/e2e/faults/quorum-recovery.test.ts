@@ -7,7 +7,10 @@ import { Cluster, PARTIES } from "../../support/cluster.ts";
 import { FaultCluster } from "./support/fault-cluster.ts";
 import { TEST_PARAMS } from "./support/test-params.ts";
 
-const [SURVIVORS, LOST] = [[0, 1], [2, 3]];
+const [SURVIVORS, LOST] = [
+  [0, 1],
+  [2, 3],
+];
 const PLAIN = "--insecure-plain-keys";
 /** Statements are dated this far back, so that the test need not wait for old transactions to expire. */
 const BACKDATED_MS = 6 * 60_000;
@@ -40,7 +43,16 @@ class Operators {
   }
 
   quorum(node: number, ...flags: readonly string[]) {
-    return this.run(node, "recover", "quorum", "--dir", this.path("shared"), "--key", this.path(`recovery-${node}`), ...flags);
+    return this.run(
+      node,
+      "recover",
+      "quorum",
+      "--dir",
+      this.path("shared"),
+      "--key",
+      this.path(`recovery-${node}`),
+      ...flags,
+    );
   }
 
   async retire(node: number) {
@@ -60,7 +72,10 @@ async function payUntilLoss(cluster: FaultCluster): Promise<readonly SignedTrans
   };
   const clients = LOST.map((node) => pay(node).catch(() => undefined));
   // The chain then has a checkpoint, and blocks after it.
-  await cluster.until("a checkpoint", async () => (await cluster.heightOf(0)) > TEST_PARAMS.snapshotEvery + 2);
+  await cluster.until(
+    "a checkpoint",
+    async () => (await cluster.heightOf(0)) > TEST_PARAMS.snapshotEvery + 2,
+  );
   await Promise.all(cluster.validators.map((it) => cluster.network.kill(it)));
   await Promise.all(clients);
   return final;
@@ -73,12 +88,20 @@ test("K-5 two of four validators lose their disks under load, and the chain cont
   const follower = await cluster.addNode([0]);
   const allowed = ["--p2p-allowed-followers", cluster.keyOf(follower)];
   for (const node of validators) {
-    const { key } = await operators.run(node, "recover", "new-key", "--to", operators.path(`recovery-${node}`), PLAIN);
+    const { key } = await operators.run(
+      node,
+      "recover",
+      "new-key",
+      "--to",
+      operators.path(`recovery-${node}`),
+      PLAIN,
+    );
     cluster.spawn(node, {}, "--recovery-key", key, ...allowed);
   }
   await cluster.startNodes([follower]);
   await cluster.mint();
-  const registered = async () => (await cluster.api(0).validators()).items.filter((it) => it.record.recovery).length;
+  const registered = async () =>
+    (await cluster.api(0).validators()).items.filter((it) => it.record.recovery).length;
   await cluster.until("the recovery keys", async () => (await registered()) === validators.length);
   const trusted = { ...trustGenesis(network.genesis.json), store: memoryTrustStore() };
   await new LightClient(cluster.api(0), trusted).readHead();
@@ -87,26 +110,35 @@ test("K-5 two of four validators lose their disks under load, and the chain cont
   const final = await payUntilLoss(cluster);
 
   const oldDisk = network.addHome();
-  cpSync(network.homeOf(3), network.homeOf(oldDisk), { recursive: true, filter: (it) => !it.endsWith(".sock") });
+  cpSync(network.homeOf(3), network.homeOf(oldDisk), {
+    recursive: true,
+    filter: (it) => !it.endsWith(".sock"),
+  });
   await operators.run(0, "backup", "--to", operators.path("backup"));
   for (const node of LOST) {
     rmSync(network.homeOf(node), { recursive: true });
     await network.initNode(node, { peers: SURVIVORS });
     expect(await operators.quorum(node)).toMatchObject({ status: "import" });
-    expect(await operators.run(node, "recover", "import", "--backup", operators.path("backup"))).toHaveProperty("height");
+    expect(
+      await operators.run(node, "recover", "import", "--backup", operators.path("backup")),
+    ).toHaveProperty("height");
   }
   const keyFile = join(network.homeOf(0), "config", "validator_key.json");
   const oldKey = readFileSync(keyFile, "utf8");
   expect(await operators.quorum(0)).toMatchObject({ status: "retire" });
   expect(readFileSync(keyFile, "utf8")).toBe(oldKey);
   writeFileSync(operators.path("shared/vote-forged.json"), "{}");
-  for (const node of [...LOST, 0]) expect(await operators.retire(node)).toMatchObject({ status: "statements" });
+  for (const node of [...LOST, 0])
+    expect(await operators.retire(node)).toMatchObject({ status: "statements" });
   expect(await operators.retire(1)).toMatchObject({ status: "expiry" });
   const reports = [];
-  for (const node of [...validators, ...validators, ...validators]) reports.push(await operators.quorum(node));
+  for (const node of [...validators, ...validators, ...validators])
+    reports.push(await operators.quorum(node));
   expect(reports.slice(-validators.length).map((it) => it.status)).toEqual(validators.map(() => "complete"));
   expect(reports[0].risks.join()).toContain("2 of 4 operators have kept their WAL");
-  expect(await operators.run(follower, "recover", "quorum", "--dir", operators.path("shared"))).toMatchObject({ status: "complete" });
+  expect(await operators.run(follower, "recover", "quorum", "--dir", operators.path("shared"))).toMatchObject(
+    { status: "complete" },
+  );
 
   await cluster.startNodes(validators, ...allowed);
   await cluster.startNodes([follower]);

@@ -1,4 +1,18 @@
-import { Api, ApiError, bytesToHex, ClientError, hexToBytes, LightClient, Nanos, timeToText, toJson, trustGenesis, trustState, WITNESSES_MAX, type Witnesses } from "@touchmark/client";
+import {
+  Api,
+  ApiError,
+  bytesToHex,
+  ClientError,
+  hexToBytes,
+  LightClient,
+  Nanos,
+  timeToText,
+  toJson,
+  trustGenesis,
+  trustState,
+  WITNESSES_MAX,
+  type Witnesses,
+} from "@touchmark/client";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import type { Command } from "commander";
 import { withCsv } from "../common/csv.ts";
@@ -16,7 +30,8 @@ interface AddFlags {
 
 function witnessesOf({ witness = [], witnessQuorum }: AddFlags): Witnesses | undefined {
   const urls = [...new Set(witness.map((url) => new Api({ url }).url))];
-  if (urls.length > WITNESSES_MAX) throw usageError(`got ${urls.length} witnesses`, `Name at most ${WITNESSES_MAX}.`);
+  if (urls.length > WITNESSES_MAX)
+    throw usageError(`got ${urls.length} witnesses`, `Name at most ${WITNESSES_MAX}.`);
   if (urls.length === 0 && witnessQuorum !== undefined)
     throw usageError("--witness-quorum needs witnesses", "Pass --witness URL for each of them.");
   if (urls.length === 0) return undefined;
@@ -34,12 +49,14 @@ async function trustNetwork(session: Session, text: string | undefined): Promise
   const light = new LightClient(session.api, start, NATIVE_CRYPTO);
   if (text !== undefined) {
     const fingerprint = /^[0-9a-f]{64}$/i.test(text) ? hexToBytes(text.toLowerCase()) : undefined;
-    if (fingerprint === undefined) throw usageError(`invalid fingerprint ${text}`, "A fingerprint has 64 hex digits.");
+    if (fingerprint === undefined)
+      throw usageError(`invalid fingerprint ${text}`, "A fingerprint has 64 hex digits.");
     await light.acceptCheckpoint(fingerprint);
   }
   const failure = await light.readHead().then(
     () => undefined,
-    (error: unknown) => (error instanceof ClientError || error instanceof ApiError ? error : Promise.reject(error)),
+    (error: unknown) =>
+      error instanceof ClientError || error instanceof ApiError ? error : Promise.reject(error),
   );
   const { chainId, epoch, validators, expiry, witnesses, store } = light.trusted;
   const state = store?.load();
@@ -67,7 +84,11 @@ export function addNetworkCommands(program: Command, sessionOf: SessionOf): void
     .command("add <name>")
     .description("Save a network's nodes (--node) and genesis (--trust) under a name")
     .option("--unverified", "Save the network without a genesis, and so believe whatever its nodes report")
-    .option("--witness <url>", "A node that confirms the validators, repeatable. Name one node per organisation", collect)
+    .option(
+      "--witness <url>",
+      "A node that confirms the validators, repeatable. Name one node per organisation",
+      collect,
+    )
     .option("--witness-quorum <count>", "How many witnesses must agree (default: more than half)")
     .action(async (name: string, { unverified, ...flags }: AddFlags, command: Command) => {
       const session = sessionOf(command);
@@ -80,7 +101,11 @@ export function addNetworkCommands(program: Command, sessionOf: SessionOf): void
       const nodes = node.map((url) => new Api({ url }).url);
       const genesis = trust === undefined ? undefined : await readJson(session.io, trust);
       const chainId = genesis === undefined ? undefined : trustGenesis(genesis).chainId;
-      session.networks.put(name, { nodes, genesis: isObject(genesis) ? genesis : undefined, witnesses: witnessesOf(flags) });
+      session.networks.put(name, {
+        nodes,
+        genesis: isObject(genesis) ? genesis : undefined,
+        witnesses: witnessesOf(flags),
+      });
       session.out.record({ name, nodes: nodes.join(" "), chainId });
     });
   withExample(add, "network add mint --node http://10.0.0.1:7702 --trust genesis.json");
@@ -89,7 +114,9 @@ export function addNetworkCommands(program: Command, sessionOf: SessionOf): void
     .command("trust [fingerprint]")
     .description("Show which validators are trusted, or trust those with this fingerprint")
     .addHelpText("after", TRUST_DETAILS)
-    .action((text: string | undefined, _: object, command: Command) => trustNetwork(sessionOf(command), text));
+    .action((text: string | undefined, _: object, command: Command) =>
+      trustNetwork(sessionOf(command), text),
+    );
   withExample(trust, "network trust");
 
   const list = withCsv(network.command("list"))

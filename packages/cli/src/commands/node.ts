@@ -39,7 +39,13 @@ function forward(parent: Command, name: string, sessionOf: SessionOf, setExit: S
         flags.push("--passphrase-file", passphraseFile);
       const code = await runNodeBinary(io, [...words, ...flags, ...args]);
       // The other members' nodes do not know the new key.
-      if (name === "recover" && args[0] === "key" && channel !== undefined && code === EXIT.ok && !args.includes("--help"))
+      if (
+        name === "recover" &&
+        args[0] === "key" &&
+        channel !== undefined &&
+        code === EXIT.ok &&
+        !args.includes("--help")
+      )
         io.err(`Next, send another member the request from: touchmark channel join ${channel}\n`);
       setExit(code);
     });

@@ -1,6 +1,14 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { closestMatch, fromJson, isRejection, type Json, toJson, type Witnesses, witnesses as witnessesSchema } from "@touchmark/client";
+import {
+  closestMatch,
+  fromJson,
+  isRejection,
+  type Json,
+  toJson,
+  type Witnesses,
+  witnesses as witnessesSchema,
+} from "@touchmark/client";
 import { usageError } from "./errors.ts";
 import { writeDurably } from "./files.ts";
 import { checkName } from "./flags.ts";
@@ -45,8 +53,10 @@ export class Networks {
     if (isObject(found)) {
       const { nodes, genesis, home } = found;
       const urls = Array.isArray(nodes) ? nodes.filter((it) => typeof it === "string") : [];
-      const witnesses = found["witnesses"] === undefined ? undefined : fromJson(witnessesSchema, found["witnesses"]);
-      if (isRejection(witnesses)) throw usageError(`the witnesses in ${this.path} are invalid`, "Add the network again.");
+      const witnesses =
+        found["witnesses"] === undefined ? undefined : fromJson(witnessesSchema, found["witnesses"]);
+      if (isRejection(witnesses))
+        throw usageError(`the witnesses in ${this.path} are invalid`, "Add the network again.");
       return {
         witnesses,
         nodes: urls,

@@ -25,8 +25,8 @@ import type { Io } from "./io.ts";
 import { KeyStore } from "./key-store.ts";
 import { type Network, Networks } from "./networks.ts";
 import { Output } from "./output.ts";
-import { fileTrustStore, trustFileOf } from "./trust-store.ts";
 import { ReadAccess } from "./read-access.ts";
+import { fileTrustStore, trustFileOf } from "./trust-store.ts";
 
 export interface GlobalOptions {
   readonly home?: string;
@@ -182,7 +182,9 @@ export class Session {
     const point = trustGenesis(genesis, NATIVE_CRYPTO);
     const saved = this.network?.genesis;
     // The saved witnesses know only the saved chain.
-    const isSaved = saved === genesis || (saved !== undefined && trustGenesis(saved, NATIVE_CRYPTO).chainId === point.chainId);
+    const isSaved =
+      saved === genesis ||
+      (saved !== undefined && trustGenesis(saved, NATIVE_CRYPTO).chainId === point.chainId);
     const witnesses = isSaved ? this.network?.witnesses : undefined;
     return { ...point, witnesses, store: fileTrustStore(trustFileOf(this.home, point.chainId)) };
   }

@@ -13,7 +13,11 @@ export function trustFileOf(home: string, chainId: string): string {
 
 export function fileTrustStore(path: string): TrustStore {
   const damaged = (cause?: unknown) =>
-    usageError(`cannot read ${path}`, "Delete the file, and run `touchmark network trust FINGERPRINT`.", cause);
+    usageError(
+      `cannot read ${path}`,
+      "Delete the file, and run `touchmark network trust FINGERPRINT`.",
+      cause,
+    );
   return {
     load() {
       if (!existsSync(path)) return undefined;

@@ -166,9 +166,18 @@ function addConfirmRecoveryTask(program: Command, sessionOf: SessionOf): void {
     return withTask(session, flags, (main) =>
       withTask(session.on(name), flags, async (channel) => {
         const clients = { main: main.client, channel: channel.client };
-        const { height, isFollowed } = await confirmRecovery(clients, savedChannelId(session, name), fingerprint);
-        const result = isFollowed ? "Transfers resume." : "Transfers resume once more members have confirmed it.";
-        channel.done({ message: `Confirmed the recovery at height ${height}. ${result}`, fields: { isFollowed } });
+        const { height, isFollowed } = await confirmRecovery(
+          clients,
+          savedChannelId(session, name),
+          fingerprint,
+        );
+        const result = isFollowed
+          ? "Transfers resume."
+          : "Transfers resume once more members have confirmed it.";
+        channel.done({
+          message: `Confirmed the recovery at height ${height}. ${result}`,
+          fields: { isFollowed },
+        });
       }),
     );
   });

@@ -1,5 +1,6 @@
 /** The commands that write a unit's label and the static passport. They need no key. */
-import { ClientError, Nanos, timeToText,
+import {
+  ClientError,
   disclosureIdIn,
   disclosures,
   disclosureUrl,
@@ -7,10 +8,12 @@ import { ClientError, Nanos, timeToText,
   LightApi,
   labelOf,
   labelSvg,
+  Nanos,
   NodePassportSource,
   type Product,
   readPassport,
   STATIC_NODES_MAX,
+  timeToText,
 } from "@touchmark/client";
 import type { Command } from "commander";
 import { usageError } from "../common/errors.ts";
@@ -98,7 +101,9 @@ function addPassportPage(noun: Command, sessionOf: SessionOf): void {
     const { trusted } = light;
     if (trusted.witnesses === undefined && trusted.expiry !== undefined) {
       const until = timeToText(Nanos.of(trusted.expiry.confirmedAt + trusted.expiry.period));
-      task.warn(`After ${until}, this page verifies nothing for a new visitor. To avoid that, save the network with --witness, and write the page again.`);
+      task.warn(
+        `After ${until}, this page verifies nothing for a new visitor. To avoid that, save the network with --witness, and write the page again.`,
+      );
     }
     const nodes = readFrom?.map((url) => new LightApi({ url }).url) ?? [task.client.api.url];
     if (nodes.length > STATIC_NODES_MAX)

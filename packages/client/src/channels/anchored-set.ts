@@ -1,11 +1,7 @@
 /** H-5, H-6: checks certificates and set changes as the destination's ledger will, before they cost quota. */
 import type { FinalityCertificate, SetChange } from "@touchmark/consensus";
 import { concatBytes, Epoch, equalBytes } from "@touchmark/core";
-import {
-  ANCHOR_CHANGES_MAX,
-  type CertificateVerifier,
-  type ChannelAnchor,
-} from "@touchmark/state";
+import { ANCHOR_CHANGES_MAX, type CertificateVerifier, type ChannelAnchor } from "@touchmark/state";
 import { certificateVerifier } from "../light/certificate-verifier.ts";
 import type { LightCrypto } from "../light/trusted-set.ts";
 import type { ReadableChain } from "./relay-chain.ts";

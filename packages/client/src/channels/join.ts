@@ -123,7 +123,10 @@ async function requirePinnedMainChain(main: WorkflowClient, genesis: ChannelGene
       "WRONG_CHAIN",
     );
   // The stored set may be newer than the one to check.
-  const start = main.light.trusted.epoch > pinned.epoch ? { ...main.options.trusted, store: undefined } : main.light.trusted;
+  const start =
+    main.light.trusted.epoch > pinned.epoch
+      ? { ...main.options.trusted, store: undefined }
+      : main.light.trusted;
   const light = new LightClient(main.api, start, main.options.crypto);
   if (light.trusted.epoch < pinned.epoch) await light.followSet(pinned.epoch);
   const { epoch, validators } = light.trusted;

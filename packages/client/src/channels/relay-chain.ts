@@ -54,7 +54,6 @@ export interface CertifiedEntry<V> {
   readonly certificate: FinalityCertificate;
 }
 
-
 /**
  * Accepts a state of any age, because the last state of a halted chain still proves its transfers. `since` is an
  * entry that was read before. Without it, a node could show a recent ledger head together with old entries.

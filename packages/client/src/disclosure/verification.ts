@@ -35,7 +35,7 @@ import { PORTABLE_CRYPTO, type Proven } from "../light/light-client.ts";
 import { provenName } from "../light/participant-names.ts";
 import type { PassportSource } from "../light/passport-source.ts";
 import { followSetChanges, offlineError } from "../light/set-changes.ts";
-import { type TrustPoint } from "../light/trust-point.ts";
+import type { TrustPoint } from "../light/trust-point.ts";
 import { type LightCrypto, TrustedSet } from "../light/trusted-set.ts";
 import { type DisclosedContents, readContents } from "./contents.ts";
 import { decodeEntry, ExcerptReader, isUnproven, unproven } from "./excerpts.ts";

@@ -146,7 +146,10 @@ export class LightClient {
   async acceptCheckpoint(fingerprint: Uint8Array): Promise<void> {
     const changes = await fetchSetChanges(this.source, Epoch.max, this.trusted.epoch);
     const { finality: head } = await this.source.proof(HEAD_KEY);
-    const later = changes.map((it) => ({ epoch: Epoch.of(it.finality.epoch + 1), validators: it.validators }));
+    const later = changes.map((it) => ({
+      epoch: Epoch.of(it.finality.epoch + 1),
+      validators: it.validators,
+    }));
     const sets = [this.trusted, ...later];
     const at = sets.findIndex((it) => equalBytes(setFingerprint(this.chain, it.validators), fingerprint));
     const found = sets[at];

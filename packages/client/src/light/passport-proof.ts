@@ -20,21 +20,15 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import {
-  type Attachment,
-  type Keyspace,
-  type LedgerHeader,
-  publicUnits,
-  storeKey,
-} from "@touchmark/state";
+import { type Attachment, type Keyspace, type LedgerHeader, publicUnits, storeKey } from "@touchmark/state";
 import { type ProofResponse, proofResponse, type ThreadEntry, threadEntry } from "../light-schemas.ts";
 import { type AuthenticitySubject, parseSubject, subjectToText } from "./authenticity.ts";
 import { isPublicEvent, type ProvenThread, verifyThread } from "./digital-thread.ts";
 import { HEAD_KEY, LightClient, type LightOptions, PORTABLE_CRYPTO, type Proven } from "./light-client.ts";
 import { readPassport } from "./passport.ts";
 import { NodePassportSource, type PassportApi, type PassportSource } from "./passport-source.ts";
-import { fetchSetChanges } from "./set-changes.ts";
 import { headerOf, unproven, verifyOffline } from "./proof-file.ts";
+import { fetchSetChanges } from "./set-changes.ts";
 import type { TrustPoint } from "./trust-point.ts";
 import type { LightCrypto } from "./trusted-set.ts";
 
@@ -158,7 +152,8 @@ export class PassportProof implements PassportSource {
     if (format !== FORMAT || parsed === undefined) throw unproven(`its format is not ${FORMAT}`);
     if (chainId !== trusted.chainId)
       throw unproven(`it is for chain ${chainId}, expected ${trusted.chainId}`);
-    if (entries.some((it) => it.height > last.height)) throw unproven(`an entry is after height ${last.height}`);
+    if (entries.some((it) => it.height > last.height))
+      throw unproven(`an entry is after height ${last.height}`);
     this.head = verifyOffline(trusted, { changes, head: first, entries: [...entries, last] }, crypto);
     if (durationBetween(this.head.time, headerOf(last).time) > SPAN_MAX)
       throw unproven("its entries are from different times");

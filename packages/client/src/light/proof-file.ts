@@ -3,7 +3,17 @@
  * genesis, so it can be verified offline from any earlier trust point that has not expired.
  */
 import { type SetChange, setChange } from "@touchmark/consensus";
-import { decode, equalBytes, fromJson, isRejection, type Json, list, text, toJson, tuple } from "@touchmark/core";
+import {
+  decode,
+  equalBytes,
+  fromJson,
+  isRejection,
+  type Json,
+  list,
+  text,
+  toJson,
+  tuple,
+} from "@touchmark/core";
 import { type LedgerHeader, ledgerHead } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
 import { type ProofResponse, proofResponse } from "../light-schemas.ts";
@@ -78,7 +88,8 @@ export function verifyOffline(
 ): LedgerHeader {
   const set = new TrustedSet(trusted, crypto);
   for (const entry of [head, ...entries.toSorted((a, b) => a.height - b.height)]) {
-    if (entry.height < head.height) throw unproven(`an entry of height ${entry.height} is before ${head.height}`);
+    if (entry.height < head.height)
+      throw unproven(`an entry of height ${entry.height} is before ${head.height}`);
     const followed = followSetChanges(set, changes, entry.finality.epoch);
     const verified = isRejection(followed) ? followed : set.verifyEntry(entry);
     if (isRejection(verified)) throw offlineError(SUBJECT, verified);

@@ -12,8 +12,8 @@ export interface LightSource {
   proof(key: Uint8Array): Promise<ProofResponse>;
 }
 
-/** Bounds a proof file at a few hundred megabytes. */
-export const FILE_CHANGES_MAX = 10_000;
+/** Keeps the changes of a proof file within the size limit of an encoded value. */
+export const FILE_CHANGES_MAX = 4_096;
 
 /** The unverified changes that lead from the epoch `since` up to the epoch `until`, oldest first. */
 export async function fetchSetChanges(

@@ -137,7 +137,8 @@ export class TrustedSet {
     if (finality.epoch < since) return reject("FINALITY_OLD", { epoch: finality.epoch, since });
     const { height } = finality;
     const known = this.recent.get(height);
-    if (known && equalBytes(encode(finalityCertificate, known), encode(finalityCertificate, finality))) return true;
+    if (known && equalBytes(encode(finalityCertificate, known), encode(finalityCertificate, finality)))
+      return true;
     const committeeOf = (epoch: Epoch) => new Committee(epoch, validators);
     const messages = new MessageVerifier(this.chain, committeeOf, this.crypto.verifier);
     const verified = messages.verify({ kind: "finality", finality });
@@ -189,7 +190,10 @@ export class TrustedSet {
   }
 
   /** N-157: trusts a set that the user has checked, and forgets everything verified before. */
-  adoptCheckpoint({ epoch, validators }: Pick<TrustPoint, "epoch" | "validators">, latest: FinalityCertificate): void {
+  adoptCheckpoint(
+    { epoch, validators }: Pick<TrustPoint, "epoch" | "validators">,
+    latest: FinalityCertificate,
+  ): void {
     this.recent.clear();
     this.state = { epoch, validators, confirmedAt: this.now, latest, conflict: undefined };
     this.start.store?.save(this.state);
@@ -258,7 +262,8 @@ export class TrustedSet {
     if (stored?.latest !== undefined && latest !== undefined) this.compare(stored.latest, latest);
     store.save({
       ...this.state,
-      confirmedAt: stored !== undefined && stored.confirmedAt > confirmedAt ? stored.confirmedAt : confirmedAt,
+      confirmedAt:
+        stored !== undefined && stored.confirmedAt > confirmedAt ? stored.confirmedAt : confirmedAt,
       latest: (stored?.latest?.height ?? 0) > (latest?.height ?? 0) ? stored?.latest : latest,
     });
   }

@@ -35,7 +35,11 @@ const CHANGES = [
 function source(by = FOURTH, signerIndexes?: readonly number[]): LightSource {
   const value = utf8ToBytes("money");
   const entries = [{ key: KEY, value }, headEntry(120, Date.UTC(2027, 0, 31))];
-  const { commitment, head, store } = StateStore.create({ ...CRYPTO, secret: newLedgerSecret() }, new MemoryStore(), entries);
+  const { commitment, head, store } = StateStore.create(
+    { ...CRYPTO, secret: newLedgerSecret() },
+    new MemoryStore(),
+    entries,
+  );
   const height = Height.of(120);
   const finality = certify({
     epoch: 11,

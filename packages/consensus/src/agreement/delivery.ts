@@ -217,7 +217,8 @@ export class Delivery {
     const { committed } = instance;
     const cut = this.blocks.get(instance.height)?.cut;
     if (committed !== undefined && cut !== undefined && state.rules.agreement.persistsCommitCertificates) {
-      if (instance.committedIn !== committed.view) state.out.persist({ kind: "cut", epoch: committed.epoch, cut });
+      if (instance.committedIn !== committed.view)
+        state.out.persist({ kind: "cut", epoch: committed.epoch, cut });
       state.out.persist({ kind: "committed", certificate: committed });
     }
     const signature = state.signer.sign(finalDigest(state.chain, body));

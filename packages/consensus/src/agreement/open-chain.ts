@@ -181,7 +181,12 @@ export class OpenChain {
     return { kind: "invalid", reason };
   }
 
-  private extend(parent: Parent, height: Height, lanes: readonly LaneAdvance[], isRecovery = false): Extension {
+  private extend(
+    parent: Parent,
+    height: Height,
+    lanes: readonly LaneAdvance[],
+    isRecovery = false,
+  ): Extension {
     const { f } = this.state.committee;
     return this.engine.extend(parent.point, { height, parentDigest: parent.digest, f, lanes, isRecovery });
   }

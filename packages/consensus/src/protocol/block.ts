@@ -8,7 +8,13 @@ import {
   type Txid,
 } from "@touchmark/core";
 import { isValidatorSet, type ValidatorKey } from "./committee.ts";
-import { type Cut, type FinalityCertificate, JOINERS_MAX, type KeyChanges, type LaneBatch } from "./messages.ts";
+import {
+  type Cut,
+  type FinalityCertificate,
+  JOINERS_MAX,
+  type KeyChanges,
+  type LaneBatch,
+} from "./messages.ts";
 import { VALIDATORS_MAX } from "./params.ts";
 
 /** O-4: a transaction with its consensus time. */

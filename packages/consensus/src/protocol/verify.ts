@@ -27,12 +27,12 @@ import {
   complaintDigest,
   customDigest,
   cutDigest,
+  endorsementDigest,
   finalDigest,
   manifestDigest,
+  namesNextSet,
   newViewDigest,
   pongDigest,
-  namesNextSet,
-  endorsementDigest,
   recoveryVoteDigest,
   viewChangeDigest,
   voteDigest,
@@ -232,10 +232,12 @@ class SignatureCollector {
     if (certificate.nextValidatorsHash === undefined || recovery.keys.length !== signers.length)
       return reject("CERTIFICATE_MISMATCH", { height });
     const isPinned = this.chain.forks?.some((it) => equalBytes(it, digest)) === true;
-    if (signers.length < committee.quorum && !isPinned) return reject("SHORT_QUORUM", { got: signers.length });
+    if (signers.length < committee.quorum && !isPinned)
+      return reject("SHORT_QUORUM", { got: signers.length });
     const vote = recoveryVoteDigest(this.chain, "precommit", recovery.round, certificate);
     for (const [i, { validator, signature }] of signers.entries()) {
-      if (validator <= (signers[i - 1]?.validator ?? -1)) return reject("SIGNERS_NOT_ASCENDING", { validator });
+      if (validator <= (signers[i - 1]?.validator ?? -1))
+        return reject("SIGNERS_NOT_ASCENDING", { validator });
       if (!committee.isIndex(validator)) return reject("UNKNOWN_VALIDATOR", { index: validator });
       const { key, endorsement } = must(recovery.keys[i], "a key for each signer");
       this.signed(committee.keyOf(validator), endorsementDigest(this.chain, key), endorsement);

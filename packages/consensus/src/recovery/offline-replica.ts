@@ -51,13 +51,17 @@ export class OfflineReplica {
     this.messages = new MessageVerifier(config.chain, () => this.committee, host.verifier);
     this.pending = start.records.filter((it) => it.kind === "committed" || it.kind === "finality");
     this.records = start.records.filter(
-      (it) =>
-        it.kind === "body" || it.kind === "cut" || (it.kind === "batch" && this.isValid(it)),
+      (it) => it.kind === "body" || it.kind === "cut" || (it.kind === "batch" && this.isValid(it)),
     );
     this.replica = new Incarnation(config, RULES, { ...start, records: [...this.records] }, 0);
     const { state } = this.replica;
     this.certifiedHeight = state.delivered.height;
-    const recovered = { records: [], stateHeight: state.finalHeight, admission: NO_ADMISSION, observeOnly: true };
+    const recovered = {
+      records: [],
+      stateHeight: state.finalHeight,
+      admission: NO_ADMISSION,
+      observeOnly: true,
+    };
     this.perform(this.replica.step({ kind: "start", now: state.now, recovered }));
     while (this.addCertificates(until)) this.tick();
   }
@@ -78,7 +82,10 @@ export class OfflineReplica {
    */
   recover(recovery: Recovery): { readonly cut: Cut; readonly body: FinalBody } {
     const { state, lanes, open, instances } = this.replica;
-    assert(this.uncertifiedEpochEnd === undefined, "K-2: a recovery block needs a height in the current epoch");
+    assert(
+      this.uncertifiedEpochEnd === undefined,
+      "K-2: a recovery block needs a height in the current epoch",
+    );
     const { digest: parent, horizon } = state.delivered;
     const height = Height.of(this.height + 1);
     const tips = state.roster.map((key) => {
@@ -90,7 +97,14 @@ export class OfflineReplica {
     const instance = instances.at(height);
     // A certificate whose data is lost may have decided another cut.
     instance.finality = undefined;
-    instance.committed = { kind: "committed", epoch: this.committee.epoch, view: View.min, height, digest, signers: [] };
+    instance.committed = {
+      kind: "committed",
+      epoch: this.committee.epoch,
+      view: View.min,
+      height,
+      digest,
+      signers: [],
+    };
     this.tick();
     return { cut, body: must(instance.body, "the result of the recovery block") };
   }
@@ -114,7 +128,10 @@ export class OfflineReplica {
     this.pending = this.pending.filter((it) => signed(it).epoch > epoch);
     for (const record of current) {
       const { height } = signed(record);
-      if (height <= state.finalHeight || !this.isValid(record.kind === "committed" ? record.certificate : record))
+      if (
+        height <= state.finalHeight ||
+        !this.isValid(record.kind === "committed" ? record.certificate : record)
+      )
         continue;
       this.records.push(record);
       if (height > this.certifiedHeight) this.certifiedHeight = height;

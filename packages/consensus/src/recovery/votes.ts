@@ -50,7 +50,10 @@ export interface RecoveryRound {
 }
 
 /** The manifests that the operator should support in this round, best first. If none suits, it proposes its own. */
-export function preferredManifests(voter: RecoveryVoter, { round, quorum, votes }: RecoveryRound): readonly string[] {
+export function preferredManifests(
+  voter: RecoveryVoter,
+  { round, quorum, votes }: RecoveryRound,
+): readonly string[] {
   const certified = recoveryQuorums(votes, "prevote", quorum).filter(
     (it) => it.round <= round && it.round > (voter.lock?.round ?? -1),
   );
@@ -79,7 +82,8 @@ export function castRecoveryVotes(
   const prevotes = earlier === undefined ? isUnlocked : earlier === manifest;
   const own = prevotes ? [{ phase: "prevote" as const, round, manifest, validator }] : [];
   const precommits =
-    certifiedRounds([...votes, ...own]).includes(round) && (lock?.round !== round || lock.manifest === manifest);
+    certifiedRounds([...votes, ...own]).includes(round) &&
+    (lock?.round !== round || lock.manifest === manifest);
   if (!prevotes && !precommits) return { voter, phases: [] };
   return {
     voter: { round, prevote: prevotes ? manifest : earlier, lock: precommits ? { round, manifest } : lock },

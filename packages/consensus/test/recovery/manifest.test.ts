@@ -4,7 +4,8 @@ import { expect, test } from "vitest";
 import * as consensus from "../../src/index.ts";
 import { CHAIN, committeeOf, digestOf, finalBody, indexAt, signerAt, view } from "../wire/signed-world.ts";
 
-const keyOf = (seed: number) => nativeSigner(core.secretKeyFromSeed("ed25519", new Uint8Array(32).fill(seed)));
+const keyOf = (seed: number) =>
+  nativeSigner(core.secretKeyFromSeed("ed25519", new Uint8Array(32).fill(seed)));
 const BODY = { ...finalBody(), nextValidatorsHash: digestOf("next") };
 
 interface Options {
@@ -25,7 +26,10 @@ function manifest(by: readonly number[], options: Options = {}): consensus.Final
 }
 
 function code(finality: consensus.FinalityCertificate, chain = CHAIN): string {
-  const result = new consensus.MessageVerifier(chain, committeeOf, nativeVerifier).verify({ kind: "finality", finality });
+  const result = new consensus.MessageVerifier(chain, committeeOf, nativeVerifier).verify({
+    kind: "finality",
+    finality,
+  });
   return core.isRejection(result) ? result.code : "verified";
 }
 
@@ -35,7 +39,9 @@ test("K-3 a manifest needs precommits of one round from a quorum of distinct rec
   expect(code(manifest([0, 2]))).toBe("SHORT_QUORUM");
   expect(code(manifest([0, 2, 2]))).toBe("SIGNERS_NOT_ASCENDING");
   expect(code(manifest([0, 2, 3], { phase: "prevote" }))).toBe("BAD_SIGNATURE");
-  expect(code({ ...valid, recovery: { keys: valid.recovery?.keys ?? [], round: view(3) } })).toBe("BAD_SIGNATURE");
+  expect(code({ ...valid, recovery: { keys: valid.recovery?.keys ?? [], round: view(3) } })).toBe(
+    "BAD_SIGNATURE",
+  );
   expect(code({ ...valid, recovery: undefined })).toBe("BAD_SIGNATURE");
 });
 
@@ -45,7 +51,9 @@ test("K-1, K-3 recovery keys that only former validators have endorsed cannot si
 
 test("K-3 a manifest must end its epoch, and cannot be replayed on another chain or with another state", () => {
   const valid = manifest([0, 2, 3]);
-  expect(code(manifest([0, 2, 3], { body: { ...BODY, nextValidatorsHash: undefined } }))).toBe("CERTIFICATE_MISMATCH");
+  expect(code(manifest([0, 2, 3], { body: { ...BODY, nextValidatorsHash: undefined } }))).toBe(
+    "CERTIFICATE_MISMATCH",
+  );
   expect(code(valid, { ...CHAIN, chainId: "other-chain" })).toBe("BAD_SIGNATURE");
   expect(code({ ...valid, stateRoot: digestOf("another state") })).toBe("BAD_SIGNATURE");
 });

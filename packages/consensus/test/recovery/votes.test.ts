@@ -38,8 +38,14 @@ function attack(seed: number, forgetsLocks: boolean): Operators {
         operators.votes.push({ phase, round, manifest, validator: BYZANTINE });
   for (let step = 0; step < 36; step++) {
     const [validator, round] = [prng.pick(CORRECT), Math.max(1, Math.floor(step / 12) + prng.between(0, 1))];
-    if (forgetsLocks) operators.voters[validator] = { ...must(operators.voters[validator], "a voter"), lock: undefined };
-    operators.vote(validator, round, prng.pick(["a", "b"]), operators.votes.filter(() => prng.chance(0.85)));
+    if (forgetsLocks)
+      operators.voters[validator] = { ...must(operators.voters[validator], "a voter"), lock: undefined };
+    operators.vote(
+      validator,
+      round,
+      prng.pick(["a", "b"]),
+      operators.votes.filter(() => prng.chance(0.85)),
+    );
   }
   return operators;
 }

@@ -10,12 +10,12 @@ import {
   type LaneAdvance,
   type LaneBatch,
   MessageVerifier,
+  namesNextSet,
   OrderEngine,
   type OrderPoint,
   type Params,
   TransactionTable,
   type ValidatorKey,
-  namesNextSet,
 } from "@touchmark/consensus";
 import {
   bytesToHex,
@@ -334,8 +334,10 @@ class OrderAudit {
     if (finality?.height !== height) return;
     const { chain } = this.start;
     const next = this.roster.nextSet(outcome);
-    const namesSet = next === undefined ? finality.nextValidatorsHash === undefined : namesNextSet(chain, finality, next);
-    if (!namesSet) this.report("the certificate does not name the next validator set, or not at the epoch's end");
+    const namesSet =
+      next === undefined ? finality.nextValidatorsHash === undefined : namesNextSet(chain, finality, next);
+    if (!namesSet)
+      this.report("the certificate does not name the next validator set, or not at the epoch's end");
     const actual = { digest, blockHash: block.blockHash, stateRoot: outcome.stateRoot };
     for (const name of ["digest", "blockHash", "stateRoot"] as const)
       if (!equalBytes(actual[name], finality[name]))

@@ -7,7 +7,14 @@ import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { type AppliedBlock, SINGLETON_KEY } from "@touchmark/state";
 import { outcomeOf } from "../execution/block-executor.ts";
 import { type ChainGenesis, toValidatorKeys } from "../execution/chain-genesis.ts";
-import { type BlockRecord, type OutcomeRecord, outcomeRecord, readRecord, tableKey, tables } from "../execution/tables.ts";
+import {
+  type BlockRecord,
+  type OutcomeRecord,
+  outcomeRecord,
+  readRecord,
+  tableKey,
+  tables,
+} from "../execution/tables.ts";
 import { checkAllFiles } from "../storage/level-files/check-files.ts";
 import { openState } from "../storage/level-store.ts";
 import { readWalRecords } from "../storage/wal/offline-wal.ts";

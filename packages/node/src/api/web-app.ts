@@ -60,7 +60,12 @@ export function webSettingsOf({
   const validators = genesis.validators.filter(isValidatorKey);
   const forks = readForks(paths);
   // N-157: the trust has no expiry, because this node also supplies the code that would enforce it.
-  const trusted = { chainId: genesis.chainId, epoch: Epoch.of(0), validators, ...(forks.length > 0 && { forks }) };
+  const trusted = {
+    chainId: genesis.chainId,
+    epoch: Epoch.of(0),
+    validators,
+    ...(forks.length > 0 && { forks }),
+  };
   const devnetService = config["web.devnet-service"] || undefined;
   const channel = genesis.channel && genesis.name;
   return { config: { trusted, access: config["api.access"], channel, devnetService } };

@@ -257,7 +257,11 @@ export class TouchmarkNode {
     else executor.adopt(unfinished);
   }
 
-  private createPeerManager(home: OpenedHome, transport: Libp2pTransport, previous?: TouchmarkNode): PeerManager {
+  private createPeerManager(
+    home: OpenedHome,
+    transport: Libp2pTransport,
+    previous?: TouchmarkNode,
+  ): PeerManager {
     return new PeerManager({
       transport,
       allowed: splitList(home.config["p2p.allow-list"]),

@@ -240,7 +240,8 @@ interface QuorumFlags extends NewKeyFlags {
 
 async function quorum(run: Invocation, flags: QuorumFlags, { params = {} }: NodeOptions): Promise<void> {
   const { keyPassphraseFile: file } = flags;
-  const passphrase = () => (file === undefined ? run.requirePassphrase() : Promise.resolve(readPassphrase(file)));
+  const passphrase = () =>
+    file === undefined ? run.requirePassphrase() : Promise.resolve(readPassphrase(file));
   const report = await recoverQuorum({
     home: run.home,
     directory: flags.dir,
@@ -259,7 +260,9 @@ function addRecoverCommands(run: Invocation, options: NodeOptions): void {
   const recover = run.program.command("recover").description("recover from lost disks");
   recover
     .command("key")
-    .description("replace one validator's key after its WAL was lost or corrupted; the chain must still be running")
+    .description(
+      "replace one validator's key after its WAL was lost or corrupted; the chain must still be running",
+    )
     .option(...PLAIN_KEYS)
     .action(async (flags: NewKeyFlags) => run.print(await recoverHome(run.home, run.newPassphrase(flags))));
   recover
@@ -271,7 +274,10 @@ function addRecoverCommands(run: Invocation, options: NodeOptions): void {
       await generateKeyFile(flags.to, run.newPassphrase(flags));
       const key = bytesToHex(await readPublicKey(flags.to));
       const next = `Keep the file offline. To register the key, set this in the validator's config.toml and restart it:`;
-      run.print({ file: resolve(flags.to), key }, `Created ${flags.to}. ${next}\n\n[recovery]\nkey = "${key}"`);
+      run.print(
+        { file: resolve(flags.to), key },
+        `Created ${flags.to}. ${next}\n\n[recovery]\nkey = "${key}"`,
+      );
     });
   recover
     .command("import")
@@ -279,20 +285,31 @@ function addRecoverCommands(run: Invocation, options: NodeOptions): void {
     .requiredOption("--backup <dir>", "backup directory")
     .option(...BASE_SNAPSHOT)
     .action(async ({ backup, snapshot }: { readonly backup: string; readonly snapshot?: string }) => {
-      const onProgress = ({ height, to }: VerifyProgress) => run.io.err(`import: height ${height} of ${to}\n`);
+      const onProgress = ({ height, to }: VerifyProgress) =>
+        run.io.err(`import: height ${height} of ${to}\n`);
       const height = await importBackup({ home: run.home, backup, snapshot, onProgress });
-      run.print({ height }, `Imported and verified the blocks up to height ${height}. Next, run \`touchmark recover quorum\`.`);
+      run.print(
+        { height },
+        `Imported and verified the blocks up to height ${height}. Next, run \`touchmark recover quorum\`.`,
+      );
     });
   recover
     .command("quorum")
     .description("restart a chain that has lost its quorum; each run says what to do next")
     .requiredOption("--dir <dir>", "the directory whose files all operators share")
     .option("--key <file>", "your recovery key; omit it on a follower")
-    .option("--key-passphrase-file <file>", "the recovery key's passphrase, if it differs from the validator key's")
+    .option(
+      "--key-passphrase-file <file>",
+      "the recovery key's passphrase, if it differs from the validator key's",
+    )
     .option("--retire-key", "delete the validator key, and create a new one")
     .option("--without-absent", "continue without the operators that have not retired their keys")
     .option("--accept-loss", "continue although a later block is known or claimed")
-    .option("--round <number>", "start this round of voting, after the votes of a round have split", parseRound)
+    .option(
+      "--round <number>",
+      "start this round of voting, after the votes of a round have split",
+      parseRound,
+    )
     .option("--fork", "continue without a quorum of recovery keys; every client must then accept the fork")
     .option(...PLAIN_KEYS)
     .action((flags: QuorumFlags) => quorum(run, flags, options));

@@ -26,13 +26,13 @@ import {
   bytesToHex,
   type Digest,
   encode,
-  hexToBytes,
-  must,
-  toDigest,
   fromJson,
+  hexToBytes,
   isRejection,
+  must,
   type SecretKey,
   secretKeyFromSeed,
+  toDigest,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import {
@@ -204,7 +204,9 @@ export async function generateKeyFile(path: string, passphrase: string | undefin
 
 export function readForks({ forks }: Pick<HomePaths, "forks">): readonly Digest[] {
   const lines = existsSync(forks) ? readFileSync(forks, "utf8").split("\n") : [];
-  return lines.flatMap((it) => (/^[0-9a-f]{64}$/.test(it) ? toDigest(must(hexToBytes(it), "hex digits")) : []));
+  return lines.flatMap((it) =>
+    /^[0-9a-f]{64}$/.test(it) ? toDigest(must(hexToBytes(it), "hex digits")) : [],
+  );
 }
 
 export function toHomeError(error: unknown, at: string): unknown {

@@ -35,7 +35,9 @@ export class CommitteeRegistry {
     this.current = this.register(epoch, validators);
     this.register(Epoch.of(epoch + 1), nextValidators ?? validators);
     // K-2: after a recovery, the next validators have never been joiners.
-    const all = new Map([...validators, ...joiners, ...(nextValidators ?? [])].map((key) => [bytesToKey(key), key]));
+    const all = new Map(
+      [...validators, ...joiners, ...(nextValidators ?? [])].map((key) => [bytesToKey(key), key]),
+    );
     this.setLaneOwners([...all.values()]);
   }
 

@@ -1,5 +1,11 @@
 /** The tables of the chain database, apart from the ledger state, and the records of a block. */
-import { finalityCertificate, keyChanges, LANES_MAX, VALIDATORS_MAX, validatorKey } from "@touchmark/consensus";
+import {
+  finalityCertificate,
+  keyChanges,
+  LANES_MAX,
+  VALIDATORS_MAX,
+  validatorKey,
+} from "@touchmark/consensus";
 import {
   assert,
   binary,

@@ -126,7 +126,8 @@ export class Membership {
     void this.check.passed.then(cancelWarning, cancelWarning);
     const signing = { chainId, hasher, signer, view, clock };
     const encryptionKey = home.encryptionKeys.at(-1)?.publicKey;
-    const recoveryKey = home.config["recovery.key"] === "" ? undefined : hexToBytes(home.config["recovery.key"]);
+    const recoveryKey =
+      home.config["recovery.key"] === "" ? undefined : hexToBytes(home.config["recovery.key"]);
     this.duties = new ValidatorDuties({ ...signing, encryptionKey, recoveryKey, isCaughtUp, submit, log });
   }
 

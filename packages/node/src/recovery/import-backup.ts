@@ -30,7 +30,10 @@ async function verifyCheckpoint(home: string, height: Height): Promise<void> {
     const { finality, digest } = checkpoint;
     const outcome = blocks.outcome(finality.height) ?? readRecord(source, tables.adopted, finality.height);
     const committeeOf = () => outcome && new Committee(outcome.epoch, outcome.validators);
-    const verified = new MessageVerifier(start.chain, committeeOf, nativeVerifier).verify({ kind: "finality", finality });
+    const verified = new MessageVerifier(start.chain, committeeOf, nativeVerifier).verify({
+      kind: "finality",
+      finality,
+    });
     if (isRejection(verified) || finality.liveHash === undefined || !equalBytes(finality.liveHash, digest))
       throw refused("the validators did not sign the backup's checkpoint. Get another backup.");
   } finally {
@@ -60,7 +63,8 @@ export async function importBackup({ home, backup, snapshot, onProgress }: Impor
     for (const name of ["chain", "wal", "files"] as const)
       if (existsSync(from[name])) cpSync(from[name], copy[name], { recursive: true });
     const summary = await verifyChain({ home: copy.home, snapshot, checkSignatures: false }, onProgress);
-    if (summary.difference !== undefined) throw refused(`${formatVerifySummary(summary)}. Get another backup.`, backup);
+    if (summary.difference !== undefined)
+      throw refused(`${formatVerifySummary(summary)}. Get another backup.`, backup);
     await verifyCheckpoint(copy.home, summary.to);
     syncTree(copy.data);
     if (existsSync(paths.chain)) renameSync(paths.data, `${paths.data}.replaced-${Date.now()}`);

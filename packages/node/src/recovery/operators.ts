@@ -1,5 +1,12 @@
 /** K-1, K-2: the validators that take part in a recovery, and the key changes that their statements ask for. */
-import type { Chain, Committee, EndorsedKey, Recovery, ValidatorIndex, ValidatorKey } from "@touchmark/consensus";
+import type {
+  Chain,
+  Committee,
+  EndorsedKey,
+  Recovery,
+  ValidatorIndex,
+  ValidatorKey,
+} from "@touchmark/consensus";
 import { bytesToHex, concatBytes, equalBytes, must } from "@touchmark/core";
 import { nativeIsRegistrableKey } from "@touchmark/core/native";
 import { chainDigest, keys, participants, type StateView, validators } from "@touchmark/state";
@@ -19,19 +26,29 @@ export interface Operator {
 const KEY_DIGITS = 8;
 
 /** Only the recovery keys in the ledger count, so a stolen validator key cannot endorse another. */
-export function operatorsOf(view: StateView, committee: Committee, all: readonly Statement[]): readonly Operator[] {
-  const isUnused = (key: Uint8Array) => view.get(keys, key) === undefined && nativeIsRegistrableKey("ed25519", key);
+export function operatorsOf(
+  view: StateView,
+  committee: Committee,
+  all: readonly Statement[],
+): readonly Operator[] {
+  const isUnused = (key: Uint8Array) =>
+    view.get(keys, key) === undefined && nativeIsRegistrableKey("ed25519", key);
   const usable = all.filter((it) => isUnused(it.nextKey)).sort((a, b) => Number(b.at - a.at));
   return committee.indexes.map((index) => {
     const key = committee.keyOf(index);
     const { participant, recovery } = must(view.get(validators, key), "the record of a validator");
     const name = [view.get(participants, participant)?.name, `(${bytesToHex(key).slice(0, KEY_DIGITS)})`];
-    const statements = usable.filter((it) => recovery !== undefined && equalBytes(it.recoveryKey, recovery.key));
+    const statements = usable.filter(
+      (it) => recovery !== undefined && equalBytes(it.recoveryKey, recovery.key),
+    );
     return { index, key, name: name.join(" ").trim(), recovery, statements };
   });
 }
 
-export function operatorWithKey(operators: readonly Operator[], recoveryKey: Uint8Array): Operator | undefined {
+export function operatorWithKey(
+  operators: readonly Operator[],
+  recoveryKey: Uint8Array,
+): Operator | undefined {
   return operators.find((it) => it.recovery !== undefined && equalBytes(it.recovery.key, recoveryKey));
 }
 
@@ -41,7 +58,8 @@ export type Selection = readonly (Statement | undefined)[];
 /** Each operator's newest statement. A new key that two operators claim counts for neither. */
 export function newestStatements(operators: readonly Operator[]): Selection {
   const newest = operators.map((it) => it.statements[0]);
-  const claims = (key: Uint8Array) => newest.filter((it) => it !== undefined && equalBytes(it.nextKey, key)).length;
+  const claims = (key: Uint8Array) =>
+    newest.filter((it) => it !== undefined && equalBytes(it.nextKey, key)).length;
   return newest.map((it) => (it !== undefined && claims(it.nextKey) === 1 ? it : undefined));
 }
 
@@ -55,7 +73,12 @@ export function statementsIn(operators: readonly Operator[], { changes }: Recove
 }
 
 /** An operator without a statement keeps its key, unless this is a fork (K-6), which removes it. */
-export function recoveryOf(chain: Chain, operators: readonly Operator[], selection: Selection, isFork: boolean): Recovery {
+export function recoveryOf(
+  chain: Chain,
+  operators: readonly Operator[],
+  selection: Selection,
+  isFork: boolean,
+): Recovery {
   const changes = operators
     .map(({ key }, i) => ({ previous: key, next: selection[i]?.nextKey }))
     .filter((it) => isFork || it.next !== undefined);

@@ -10,7 +10,9 @@ export function addRecoveredPeers(configPath: string, changes: KeyChanges): numb
   const { peers } = readOverrides(configPath);
   const added = peers.flatMap(({ key, addresses }) => {
     const next = changes.find((it) => equalBytes(it.previous, key))?.next;
-    return next === undefined || peers.some((it) => equalBytes(it.key, next)) ? [] : [{ key: next, addresses }];
+    return next === undefined || peers.some((it) => equalBytes(it.key, next))
+      ? []
+      : [{ key: next, addresses }];
   });
   appendFileSync(configPath, added.map((it) => `\n${renderPeer(it)}`).join(""));
   syncPath(configPath);

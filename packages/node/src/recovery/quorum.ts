@@ -90,7 +90,9 @@ export async function recoverQuorum(options: QuorumOptions): Promise<RecoveryRep
   const paths = homePaths(options.home);
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: options.home });
   if (readGenesis(paths.genesis).channel !== undefined)
-    throw refused("a channel cannot be recovered. Close it on the main chain with `touchmark channel close --request`.");
+    throw refused(
+      "a channel cannot be recovered. Close it on the main chain with `touchmark channel close --request`.",
+    );
   const config = readConfig({ path: paths.config, flags: {}, env: {} });
   if (options.key !== undefined && config["signer.socket"] !== "")
     throw refused(
@@ -128,7 +130,8 @@ class RecoveryRun {
 
   finish(): RecoveryReport {
     const { invalid } = this.directory;
-    if (invalid.size > 0) this.report.known.push(`These files are invalid, and were ignored: ${[...invalid].join(", ")}.`);
+    if (invalid.size > 0)
+      this.report.known.push(`These files are invalid, and were ignored: ${[...invalid].join(", ")}.`);
     return this.report;
   }
 
@@ -136,10 +139,15 @@ class RecoveryRun {
     const { node, directory, options, report } = this;
     if (options.key === undefined) return this.advanceFollower();
     if (node.height === 0 && !node.hasWal)
-      return report.wait("import", "This home has no blocks. Get a backup from another node, and run `touchmark recover import --backup DIR`.", AGAIN);
+      return report.wait(
+        "import",
+        "This home has no blocks. Get a backup from another node, and run `touchmark recover import --backup DIR`.",
+        AGAIN,
+      );
     const homeKey = await readPublicKey(this.paths.validatorKey);
     const hasStatement = directory.statements.some(
-      (it) => equalBytes(it.nextKey, homeKey) && equalBytes(it.recoveryKey, options.key?.publicKey ?? homeKey),
+      (it) =>
+        equalBytes(it.nextKey, homeKey) && equalBytes(it.recoveryKey, options.key?.publicKey ?? homeKey),
     );
     if (hasStatement && (node.hasManifestFor(homeKey) || node.view.get(validators, homeKey) !== undefined))
       return report.wait("complete", "This node has the manifest. Start it with `touchmark start`.");
@@ -150,12 +158,17 @@ class RecoveryRun {
     this.readOperators();
     const own = operatorWithKey(this.operators, options.key.publicKey);
     if (own === undefined)
-      throw refused(`no validator of epoch ${this.committee.epoch} has registered this recovery key. Check the key file. If this node's data is old, import a newer backup.`);
+      throw refused(
+        `no validator of epoch ${this.committee.epoch} has registered this recovery key. Check the key file. If this node's data is old, import a newer backup.`,
+      );
     const { n, quorum, epoch } = this.committee;
-    report.known.push(`Epoch ${epoch} has ${n} validators, and a recovery needs ${quorum}. You are ${own.name}.`);
+    report.known.push(
+      `Epoch ${epoch} has ${n} validators, and a recovery needs ${quorum}. You are ${own.name}.`,
+    );
     report.known.push(`The highest committed block that this node can execute has height ${replica.height}.`);
     if (!hasStatement && !(await this.retireKey(own, options.key, homeKey, ownHeight))) return undefined;
-    if (replica.uncertifiedEpochEnd !== undefined) return this.certifyEpochEnd(options.key, replica.uncertifiedEpochEnd);
+    if (replica.uncertifiedEpochEnd !== undefined)
+      return this.certifyEpochEnd(options.key, replica.uncertifiedEpochEnd);
     return await this.vote(own, options.key, replica);
   }
 
@@ -176,10 +189,14 @@ class RecoveryRun {
   private get votes(): readonly Vote[] {
     return this.directory.ballots.flatMap((ballot) => {
       const operator = operatorWithKey(this.operators, ballot.recoveryKey);
-      const isCurrent = ballot.cut?.recovery?.changes.every((it) => this.committee.indexOf(it.previous) !== undefined);
+      const isCurrent = ballot.cut?.recovery?.changes.every(
+        (it) => this.committee.indexOf(it.previous) !== undefined,
+      );
       if (operator === undefined || isCurrent === false) return [];
       const { phase, round, body } = ballot;
-      return [{ phase, round, manifest: this.fingerprintOf(body), validator: operator.index, ballot, operator }];
+      return [
+        { phase, round, manifest: this.fingerprintOf(body), validator: operator.index, ballot, operator },
+      ];
     });
   }
 
@@ -188,11 +205,14 @@ class RecoveryRun {
   }
 
   private cutOf(manifest: string): Cut | undefined {
-    return this.votes.find((it) => it.manifest === manifest && it.ballot.cut?.recovery !== undefined)?.ballot.cut;
+    return this.votes.find((it) => it.manifest === manifest && it.ballot.cut?.recovery !== undefined)?.ballot
+      .cut;
   }
 
   private get decided(): Quorum | undefined {
-    return recoveryQuorums(this.votes, "precommit", this.quorum).find((it) => this.cutOf(it.manifest) !== undefined);
+    return recoveryQuorums(this.votes, "precommit", this.quorum).find(
+      (it) => this.cutOf(it.manifest) !== undefined,
+    );
   }
 
   /** A locked operator must stay able to sign its manifest, so it executes no block beyond it. */
@@ -215,22 +235,47 @@ class RecoveryRun {
     if (decided === undefined || changes === undefined) {
       this.directory.addData(node.data);
       report.done.push(`Added this node's data, up to height ${node.height}, to ${this.directory.path}.`);
-      return report.wait("data", "Give the new file to the operators, and wait until they have signed a manifest.", AGAIN);
+      return report.wait(
+        "data",
+        "Give the new file to the operators, and wait until they have signed a manifest.",
+        AGAIN,
+      );
     }
     const height = must(this.cutOf(decided.manifest), "the decided cut").height;
-    if (node.height >= height && node.view.get(validators, must(changes[0], "a change").previous) !== undefined)
-      throw refused(`this node has executed height ${node.height}, but the manifest continues from height ${height - 1}. The recovery omits committed blocks. Tell the operators, and keep this node's data as evidence.`);
+    if (
+      node.height >= height &&
+      node.view.get(validators, must(changes[0], "a change").previous) !== undefined
+    )
+      throw refused(
+        `this node has executed height ${node.height}, but the manifest continues from height ${height - 1}. The recovery omits committed blocks. Tell the operators, and keep this node's data as evidence.`,
+      );
     report.fingerprint = decided.manifest;
-    report.done.push(`Added ${addRecoveredPeers(this.paths.config, changes)} peers with new keys to config.toml.`);
-    return report.wait("complete", "Start the node with `touchmark start`. It verifies the manifest as it catches up.");
+    report.done.push(
+      `Added ${addRecoveredPeers(this.paths.config, changes)} peers with new keys to config.toml.`,
+    );
+    return report.wait(
+      "complete",
+      "Start the node with `touchmark start`. It verifies the manifest as it catches up.",
+    );
   }
 
   /** Returns false if the operator has not consented. */
-  private async retireKey(own: Operator, key: RecoveryKey, homeKey: Uint8Array, height: StoppedNode["height"]) {
+  private async retireKey(
+    own: Operator,
+    key: RecoveryKey,
+    homeKey: Uint8Array,
+    height: StoppedNode["height"],
+  ) {
     const { paths, report, options } = this;
     if (options.retire === undefined) {
-      report.risks.push("The next step deletes this home's validator key. If the chain is still running, do not continue.");
-      report.wait("retire", `Agree with the other operators that more than ${this.committee.f} validators are lost.`, "Then run this command again with --retire-key.");
+      report.risks.push(
+        "The next step deletes this home's validator key. If the chain is still running, do not continue.",
+      );
+      report.wait(
+        "retire",
+        `Agree with the other operators that more than ${this.committee.f} validators are lost.`,
+        "Then run this command again with --retire-key.",
+      );
       return false;
     }
     const passphrase = options.retire();
@@ -245,30 +290,56 @@ class RecoveryRun {
     rmSync(paths.signed, { force: true });
     syncDirectoryOf(paths.validatorKey);
     const [nextKey] = toValidatorKeys([signer.publicKey]);
-    const statement = { recoveryKey: key.publicKey, nextKey: must(nextKey, "the new key"), at: now(), height, hasWal };
+    const statement = {
+      recoveryKey: key.publicKey,
+      nextKey: must(nextKey, "the new key"),
+      at: now(),
+      height,
+      hasWal,
+    };
     this.directory.addStatement(statement, key.signer, signer);
     this.readOperators();
-    report.done.push("Deleted the old validator key, created a new one and signed your statement. Delete every other copy of the old key.");
+    report.done.push(
+      "Deleted the old validator key, created a new one and signed your statement. Delete every other copy of the old key.",
+    );
     return true;
   }
 
   private manifestOf(body: FinalBody, { round, votes }: Quorum): FinalityCertificate {
-    const signers = votes.map(({ operator, ballot }) => ({ validator: operator.index, signature: ballot.signature }));
+    const signers = votes.map(({ operator, ballot }) => ({
+      validator: operator.index,
+      signature: ballot.signature,
+    }));
     const keys = votes.map(({ operator }) => must(operator.recovery, "the recovery key of a voter"));
     return { ...body, signers, recovery: { round: View.of(round), keys } };
   }
 
   /** K-5: the next epoch can start only from a certificate. A lost one would have signed the same result. */
   private certifyEpochEnd(key: RecoveryKey, body: FinalBody): "repeat" | undefined {
-    const vote = { phase: "precommit", round: EPOCH_END_ROUND, body, cut: undefined, recoveryKey: key.publicKey } as const;
+    const vote = {
+      phase: "precommit",
+      round: EPOCH_END_ROUND,
+      body,
+      cut: undefined,
+      recoveryKey: key.publicKey,
+    } as const;
     this.directory.addBallot(vote, key.signer);
     const quorums = recoveryQuorums(this.votes, "precommit", this.committee.quorum);
     const quorum = quorums.find((it) => it.manifest === this.fingerprintOf(body));
     if (quorum === undefined) {
-      this.report.done.push(`Signed the result of height ${body.height}, which ends its epoch and had no certificate.`);
-      return this.report.wait("votes", `Wait until ${this.committee.quorum} operators have signed it.`, AGAIN);
+      this.report.done.push(
+        `Signed the result of height ${body.height}, which ends its epoch and had no certificate.`,
+      );
+      return this.report.wait(
+        "votes",
+        `Wait until ${this.committee.quorum} operators have signed it.`,
+        AGAIN,
+      );
     }
-    this.directory.addData({ records: [{ kind: "finality", finality: this.manifestOf(body, quorum) }], bodies: [] });
+    this.directory.addData({
+      records: [{ kind: "finality", finality: this.manifestOf(body, quorum) }],
+      bodies: [],
+    });
     return "repeat";
   }
 
@@ -294,17 +365,36 @@ class RecoveryRun {
     const statements = selection.filter((it) => it !== undefined);
     const absent = operators.filter((_, i) => selection[i] === undefined).map((it) => it.name);
     const claimed = Math.max(replica.certifiedHeight, this.node.height, ...statements.map((it) => it.height));
-    const remaining = statements.reduce((max, { at }) => (at > max ? at : max), Nanos.min) + this.node.params.ttl - now();
-    report.known.push(`${statements.length} of ${committee.n} operators have retired their keys.${absent.length > 0 ? ` Missing: ${absent.join(", ")}.` : ""}`);
+    const remaining =
+      statements.reduce((max, { at }) => (at > max ? at : max), Nanos.min) + this.node.params.ttl - now();
+    report.known.push(
+      `${statements.length} of ${committee.n} operators have retired their keys.${absent.length > 0 ? ` Missing: ${absent.join(", ")}.` : ""}`,
+    );
     report.risks.push(riskOf(committee, statements.filter((it) => it.hasWal).length, replica.height));
-    if (claimed > replica.height) report.risks.push(`A certificate or a statement names height ${claimed}, but the data after height ${replica.height} is missing.`);
-    if (statements.length < this.quorum) report.wait("statements", `Wait until ${this.quorum} operators have retired their keys.`, AGAIN);
+    if (claimed > replica.height)
+      report.risks.push(
+        `A certificate or a statement names height ${claimed}, but the data after height ${replica.height} is missing.`,
+      );
+    if (statements.length < this.quorum)
+      report.wait("statements", `Wait until ${this.quorum} operators have retired their keys.`, AGAIN);
     else if (absent.length > 0 && isOwnProposal && !options.withoutAbsent && !options.isFork)
-      report.wait("statements", "Wait for the missing operators, because they may hold a later block.", "To continue without them, run this command with --without-absent.");
+      report.wait(
+        "statements",
+        "Wait for the missing operators, because they may hold a later block.",
+        "To continue without them, run this command with --without-absent.",
+      );
     else if (claimed > replica.height && !options.acceptsLoss)
-      report.wait("data", "Import a backup of the node with the highest block, and get its files for the shared directory.", "If nobody has that data, run this command with --accept-loss.");
+      report.wait(
+        "data",
+        "Import a backup of the node with the highest block, and get its files for the shared directory.",
+        "If nobody has that data, run this command with --accept-loss.",
+      );
     else if (remaining > 0n)
-      report.wait("expiry", `Wait ${(remaining + SECOND - 1n) / SECOND} seconds, until every transaction from before the stop has expired.`, AGAIN);
+      report.wait(
+        "expiry",
+        `Wait ${(remaining + SECOND - 1n) / SECOND} seconds, until every transaction from before the stop has expired.`,
+        AGAIN,
+      );
     else return false;
     return true;
   }
@@ -320,7 +410,9 @@ class RecoveryRun {
     const selection = supported ?? newestStatements(this.operators);
     if (this.mustWait(selection, replica, supported === undefined)) return undefined;
     if (this.node.height > replica.height)
-      throw refused(`this node has executed a block that the manifest would omit. Run \`touchmark rollback --to ${replica.height}\` first.`);
+      throw refused(
+        `this node has executed a block that the manifest would omit. Run \`touchmark rollback --to ${replica.height}\` first.`,
+      );
     const { cut, body } = this.node.preview(replica, this.recoveryOf(selection));
     const manifest = this.fingerprintOf(body);
     report.fingerprint = manifest;
@@ -329,8 +421,12 @@ class RecoveryRun {
       const cast = castRecoveryVotes(voter, own.index, manifest, { round, quorum, votes });
       key.save(own.key, cast.voter);
       for (const phase of cast.phases)
-        this.directory.addBallot({ phase, round: View.of(round), body, cut, recoveryKey: key.publicKey }, key.signer);
-      if (cast.phases.length > 0) report.done.push(`Signed the ${cast.phases.join(" and the ")} for the manifest in round ${round}.`);
+        this.directory.addBallot(
+          { phase, round: View.of(round), body, cut, recoveryKey: key.publicKey },
+          key.signer,
+        );
+      if (cast.phases.length > 0)
+        report.done.push(`Signed the ${cast.phases.join(" and the ")} for the manifest in round ${round}.`);
     }
     const complete = recoveryQuorums(this.votes, "precommit", quorum).find((it) => it.manifest === manifest);
     if (complete === undefined) return this.reportVotes(manifest, round);
@@ -348,23 +444,39 @@ class RecoveryRun {
   private mismatch({ manifest }: Quorum, replica: OfflineReplica): NodeError {
     const from = must(this.cutOf(manifest), "the decided cut").height - 1;
     if (from < replica.height)
-      return refused(`the signed manifest continues from height ${from}, but height ${replica.height} is committed. Tell the other operators. To give up the later blocks, run \`touchmark rollback --to ${from}\`, and then this command with --accept-loss.`);
-    return refused(`this node cannot reproduce the signed manifest after height ${from}. Get every file of the shared directory, or import a newer backup.`);
+      return refused(
+        `the signed manifest continues from height ${from}, but height ${replica.height} is committed. Tell the other operators. To give up the later blocks, run \`touchmark rollback --to ${from}\`, and then this command with --accept-loss.`,
+      );
+    return refused(
+      `this node cannot reproduce the signed manifest after height ${from}. Get every file of the shared directory, or import a newer backup.`,
+    );
   }
 
   private reportVotes(manifest: string, round: number): undefined {
     const { report, quorum } = this;
     const inRound = this.votes.filter((it) => it.round === round);
-    const voters = (test: (vote: Vote) => boolean) => new Set(inRound.filter(test).map((it) => it.validator)).size;
+    const voters = (test: (vote: Vote) => boolean) =>
+      new Set(inRound.filter(test).map((it) => it.validator)).size;
     const [prevotes, precommits] = (["prevote", "precommit"] as const).map((phase) =>
       voters((it) => it.phase === phase && it.manifest === manifest),
     );
-    report.known.push(`In round ${round}, this manifest has ${prevotes} of ${quorum} prevotes and ${precommits} of ${quorum} precommits.`);
+    report.known.push(
+      `In round ${round}, this manifest has ${prevotes} of ${quorum} prevotes and ${precommits} of ${quorum} precommits.`,
+    );
     const split = `Some operators voted for another manifest. If the round cannot finish, merge your directories, and all run this command with --round ${round + 1}.`;
-    return report.wait("votes", "Share the new files, and wait until the other operators have run this command.", AGAIN, ...(voters((it) => it.manifest !== manifest) > 0 ? [split] : []));
+    return report.wait(
+      "votes",
+      "Share the new files, and wait until the other operators have run this command.",
+      AGAIN,
+      ...(voters((it) => it.manifest !== manifest) > 0 ? [split] : []),
+    );
   }
 
-  private async install(replica: OfflineReplica, cut: Cut, manifest: FinalityCertificate): Promise<undefined> {
+  private async install(
+    replica: OfflineReplica,
+    cut: Cut,
+    manifest: FinalityCertificate,
+  ): Promise<undefined> {
     const { report, paths, committee, node } = this;
     const { changes } = must(cut.recovery, "the recovery of the manifest's cut");
     addRecoveredPeers(paths.config, changes);
@@ -372,10 +484,16 @@ class RecoveryRun {
       appendFileSync(paths.forks, `${this.fingerprintOf(manifest)}\n`);
       const keys = changes.flatMap((it) => it.next ?? []).sort(compareBytes);
       const command = `touchmark network trust ${bytesToHex(setFingerprint(node.start.chain, keys))}`;
-      report.risks.push(`This is a fork. Every client refuses it until its user runs \`${command}\`. Channels cannot follow it.`);
+      report.risks.push(
+        `This is a fork. Every client refuses it until its user runs \`${command}\`. Channels cannot follow it.`,
+      );
     }
     await node.install(replica, cut, manifest);
     report.done.push(`Installed the manifest, which ${manifest.signers.length} operators have signed.`);
-    return report.wait("complete", "Share the new files, and start the node with `touchmark start`.", "Send the manifest's fingerprint to the members of every channel, and to the issuers.");
+    return report.wait(
+      "complete",
+      "Share the new files, and start the node with `touchmark start`.",
+      "Send the manifest's fingerprint to the members of every channel, and to the issuers.",
+    );
   }
 }

@@ -78,6 +78,9 @@ export class RecoveryKey {
     } catch {
       // Reported below.
     }
-    throw refused("the record of this key's votes is damaged, so the key must not vote. Restore the file.", this.votesPath);
+    throw refused(
+      "the record of this key's votes is damaged, so the key must not vote. Restore the file.",
+      this.votesPath,
+    );
   }
 }

@@ -19,7 +19,8 @@ export class RecoveryReport {
   }
 
   toText(): string {
-    const manifest = this.fingerprint === undefined ? [] : [`The manifest's fingerprint is ${this.fingerprint}.`];
+    const manifest =
+      this.fingerprint === undefined ? [] : [`The manifest's fingerprint is ${this.fingerprint}.`];
     const sections = [
       ["What is known", [...this.known, ...manifest]],
       ["What could be lost", this.risks],
@@ -37,7 +38,8 @@ export class RecoveryReport {
 export function riskOf({ n, quorum, f }: Committee, survivors: number, height: number): string {
   const votersMin = survivors - (n - quorum);
   const kept = `${survivors} of ${n} operators have kept their WAL.`;
-  if (votersMin > f) return `${kept} No block after height ${height} can be final, even if ${f} of them lied.`;
+  if (votersMin > f)
+    return `${kept} No block after height ${height} can be final, even if ${f} of them lied.`;
   if (votersMin > 0)
     return `${kept} No block after height ${height} can be final, provided that they are honest and have shared their data.`;
   return `${kept} The lost validators could have finalized blocks after height ${height} by themselves. Ask every follower for its data.`;

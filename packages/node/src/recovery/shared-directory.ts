@@ -103,7 +103,9 @@ export class SharedDirectory {
   get statements(): readonly Statement[] {
     return this.readJson("statement", statement, (it) => {
       const digest = statementDigest(this.chain, it);
-      return isSigned(it.recoveryKey, digest, it.signature) && isSigned(it.nextKey, digest, it.nextKeySignature);
+      return (
+        isSigned(it.recoveryKey, digest, it.signature) && isSigned(it.nextKey, digest, it.nextKeySignature)
+      );
     });
   }
 
@@ -121,7 +123,8 @@ export class SharedDirectory {
     const files = this.read("data", (bytes) => {
       const [packedRecords, packedBodies] = (unpackList(bytes) ?? []).map(unpackList);
       const decoded = packedRecords && this.codec.decode(packedRecords, () => undefined);
-      if (packedRecords === undefined || packedBodies === undefined || decoded === undefined) return undefined;
+      if (packedRecords === undefined || packedBodies === undefined || decoded === undefined)
+        return undefined;
       return isRejection(decoded) ? undefined : { packedRecords, decoded, packedBodies };
     });
     for (const { packedRecords, decoded, packedBodies } of files) {

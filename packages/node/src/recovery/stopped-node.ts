@@ -13,7 +13,14 @@ import {
 } from "@touchmark/consensus";
 import { bytesToKey, equalBytes, Height, isRejection, must, Nanos, secretKeyFromSeed } from "@touchmark/core";
 import { nativeSigner, nativeVerifier } from "@touchmark/core/native";
-import { decodeTransaction, envelopeSchema, registry, type StateView, toMetadata, viewOf } from "@touchmark/state";
+import {
+  decodeTransaction,
+  envelopeSchema,
+  registry,
+  type StateView,
+  toMetadata,
+  viewOf,
+} from "@touchmark/state";
 import { readHomeGenesis } from "../admin/databases.ts";
 import { type HomePaths, readGenesis } from "../config/home.ts";
 import { BlockExecutor } from "../execution/block-executor.ts";
@@ -83,7 +90,8 @@ export class StoppedNode {
   /** Whether the WAL has a manifest that makes this key a validator key. */
   hasManifestFor(key: Uint8Array): boolean {
     const isNamed = (it: WalEntry) =>
-      it.kind === "cut" && it.cut.recovery?.changes.some(({ next }) => next !== undefined && equalBytes(next, key));
+      it.kind === "cut" &&
+      it.cut.recovery?.changes.some(({ next }) => next !== undefined && equalBytes(next, key));
     const last = this.entries.findLast((it) => it.kind === "cut");
     return last !== undefined && isNamed(last) === true;
   }
@@ -93,7 +101,11 @@ export class StoppedNode {
     const { store } = this.executor;
     const records = this.entries.filter((it) => SHARED_KINDS.has(it.kind));
     const bodies = [...this.wal.bodies.values()];
-    for (let height = this.height; height > (this.checkpoint?.finality.height ?? 0); height = Height.of(height - 1)) {
+    for (
+      let height = this.height;
+      height > (this.checkpoint?.finality.height ?? 0);
+      height = Height.of(height - 1)
+    ) {
       const archived = store.block(height);
       if (archived === undefined || height < store.first) continue;
       const { cut, finality, batches } = archived;
@@ -150,7 +162,9 @@ export class StoppedNode {
     const isBefore = (it: WalEntry) =>
       it.kind === "finality" ? it.finality.height < cut.height : it.kind !== "committed";
     const records = [
-      ...(checkpoint === undefined ? [] : [{ kind: "checkpoint", checkpoint: { ...checkpoint, retained: [] } } as const]),
+      ...(checkpoint === undefined
+        ? []
+        : [{ kind: "checkpoint", checkpoint: { ...checkpoint, retained: [] } } as const]),
       ...replica.records.filter(isBefore),
       { kind: "cut", epoch: manifest.epoch, cut } as const,
       { kind: "finality", finality: manifest } as const,

@@ -17,7 +17,9 @@ export function replayDisks(
   });
   const checkpoints = disks.flatMap((it) => it.checkpoint ?? []);
   const [checkpoint] = checkpoints.sort((a, b) => b.finality.height - a.finality.height);
-  let state = checkpoint ? must(ledger.stateOf(checkpoint.finality.stateRoot), "a final state") : ledger.genesis;
+  let state = checkpoint
+    ? must(ledger.stateOf(checkpoint.finality.stateRoot), "a final state")
+    : ledger.genesis;
   const blocks = new Map<number, string>();
   const config = { chain, params, genesis, signer: world.signerOf(world.keyAt(0)) };
   const records = [...disks.flatMap((it) => it.records), ...supplied];
@@ -47,7 +49,8 @@ export function findLostBlock(
   if (replica.diagnosis !== undefined) return replica.diagnosis;
   for (const { number } of cluster.hosts.filter((it) => it.isCorrect)) {
     const seen = observer.at(number);
-    if (seen.final > replica.height) return `height ${seen.final} is final, but the disks end at ${replica.height}`;
+    if (seen.final > replica.height)
+      return `height ${seen.final} is final, but the disks end at ${replica.height}`;
     const changed = [...blocks].find(([height, hash]) => (seen.blocks.get(height) ?? hash) !== hash);
     if (changed !== undefined) return `host ${number} delivered another block at height ${changed[0]}`;
   }

@@ -1,4 +1,3 @@
-import { findLostBlock } from "./recoverable.ts";
 import { cutDigest, type Message, voteDigest } from "@touchmark/consensus";
 import { must, Prng, View } from "@touchmark/core";
 import { ADVERSARIES, TWINS } from "../adversaries/registry.ts";
@@ -14,6 +13,7 @@ import { MICROS, SECONDS, type SimTime, toSimTime } from "../world/time.ts";
 import type { SimTransaction } from "../world/transactions.ts";
 import { findMismatch, ScenarioObserver } from "./expectations.ts";
 import { paramsOf } from "./parse.ts";
+import { findLostBlock } from "./recoverable.ts";
 import type { Range, Scenario, Step } from "./scenario.ts";
 import { matches, ScriptedGate } from "./traffic-rules.ts";
 

@@ -355,7 +355,8 @@ export class Moves {
   /** K-5: every quorum includes one of any n − q + 1 validators, so their disks hold every final block. */
   *loseQuorum(): Statements {
     const { plan } = this.run.cluster;
-    const needed = plan.validators - new Committee(Epoch.min, this.run.cluster.world.genesis.validators).quorum + 1;
+    const needed =
+      plan.validators - new Committee(Epoch.min, this.run.cluster.world.genesis.validators).quorum + 1;
     const intact = this.hostsWhere((it) => it.isCorrect && !it.hasLostWal);
     if (plan.setChanges.length === 0 && intact.length >= needed)
       yield `expect recoverable at ${this.prng.shuffle(intact).slice(0, needed).join(" ")}`;

@@ -13,8 +13,8 @@ import {
   SIGNATURE_BYTES,
   trailing,
   tuple,
-  View,
   type ValueOf,
+  View,
 } from "@touchmark/core";
 import { VALIDATORS_MAX } from "../records/engine.ts";
 import { publicKey } from "../records/identity.ts";

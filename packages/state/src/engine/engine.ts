@@ -47,8 +47,8 @@ import {
   joinersOf,
   type KeyChange,
   nextValidatorSet,
-  recoverValidators,
   readValidatorSet,
+  recoverValidators,
   suspendedOf,
   suspendsAt,
 } from "./validators.ts";

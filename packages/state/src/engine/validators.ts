@@ -233,7 +233,12 @@ export function recoverValidators(state: StateWriter, changes: readonly KeyChang
     const { current, members, epoch } = readValidatorSet(state);
     const replaced = (all: readonly Uint8Array[]) =>
       [...withoutId(all, previous), ...(next === undefined ? [] : [next])].sort(compareBytes);
-    state.put(validatorSet, SINGLETON_KEY, { epoch, current: replaced(current), members: replaced(members), retired });
+    state.put(validatorSet, SINGLETON_KEY, {
+      epoch,
+      current: replaced(current),
+      members: replaced(members),
+      retired,
+    });
     if (next === undefined) continue;
     assert(state.get(keys, next) === undefined, "K-2: a new validator key must be unused");
     state.put(keys, next, { kind: "validator", id: record.participant });

@@ -273,7 +273,8 @@ const VALIDATORS = casesOf(setup, {
   },
   "validator.setRecoveryKey": {
     ok: (it) => code(it, REG, recoveryKeyOp(it, REG, keyOf("offline"))),
-    DUPLICATE: (it) => code(it, REG, recoveryKeyOp(it, REG, keyOf("offline")), recoveryKeyOp(it, REG, keyOf("other"))),
+    DUPLICATE: (it) =>
+      code(it, REG, recoveryKeyOp(it, REG, keyOf("offline")), recoveryKeyOp(it, REG, keyOf("other"))),
     KEY_INVALID: (it) => code(it, REG, recoveryKeyOp(it, REG, new Uint8Array(32))),
     POSSESSION_UNPROVEN: (it) => code(it, REG, recoveryKeyOp(it, "Cy", keyOf("offline"))),
   },

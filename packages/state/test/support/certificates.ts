@@ -79,7 +79,9 @@ export const referenceCertificates: CertificateVerifier = {
   },
   isNextSet(set, { epoch, nextValidatorsHash }) {
     return (
-      nextValidatorsHash !== undefined && isAscending(set.validators, compareBytes) && equalBytes(validatorsHash(set, epoch), nextValidatorsHash)
+      nextValidatorsHash !== undefined &&
+      isAscending(set.validators, compareBytes) &&
+      equalBytes(validatorsHash(set, epoch), nextValidatorsHash)
     );
   },
 };

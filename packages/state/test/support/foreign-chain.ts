@@ -1,5 +1,14 @@
 /** The other chain of a channel. A test chooses its state, and its validators certify a real Merkle root. */
-import { compareBytes, Epoch, encode, equalBytes, Height, type Nanos, View, ZERO_DIGEST } from "@touchmark/core";
+import {
+  compareBytes,
+  Epoch,
+  encode,
+  equalBytes,
+  Height,
+  type Nanos,
+  View,
+  ZERO_DIGEST,
+} from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import type { ChainCertificate } from "../../src/engine/certificates.ts";
 import { type LedgerHead, ledgerHead } from "../../src/engine/ledger-header.ts";
@@ -70,9 +79,17 @@ export function certifyRecovery(block: ForeignBlock): CertifiedBlock {
   const { certificate } = certified;
   const names = block.validators.toSorted((a, b) => compareBytes(keyOf(a), keyOf(b)));
   const round = View.of(1);
-  const vote = precommitDigest(block.chainId, certificate.epoch, round, finalDigest(block.chainId, certificate));
+  const vote = precommitDigest(
+    block.chainId,
+    certificate.epoch,
+    round,
+    finalDigest(block.chainId, certificate),
+  );
   const voters = certificate.signers.map(({ validator }) => ({ validator, name: names[validator] ?? "" }));
-  const signers = voters.map(({ validator, name }) => ({ validator, signature: signerOf(`${name} offline`).sign(vote) }));
+  const signers = voters.map(({ validator, name }) => ({
+    validator,
+    signature: signerOf(`${name} offline`).sign(vote),
+  }));
   const keys = voters.map(({ name }) => {
     const key = keyOf(`${name} offline`);
     return { key, endorsement: signerOf(name).sign(endorsementDigest(block.chainId, key)) };

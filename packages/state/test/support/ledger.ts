@@ -174,7 +174,11 @@ export class Ledger {
   }
 
   /** Applies one block. The transactions must be in timestamp order. */
-  block(sent: readonly Sent[], timersUntil: Nanos = this.now, keyChanges?: BlockInput["keyChanges"]): AppliedBlock {
+  block(
+    sent: readonly Sent[],
+    timersUntil: Nanos = this.now,
+    keyChanges?: BlockInput["keyChanges"],
+  ): AppliedBlock {
     const height = Height.of(this.engine.height + 1);
     const last = sent.at(-1)?.time ?? this.now;
     const until = timersUntil > last ? timersUntil : last;

@@ -68,7 +68,12 @@ export class RelayOps {
 
   receive(seq: number, transfer: Omit<SentTransfer, "status">, changes: BlockChanges = {}) {
     const key = { channel: this.channel, seq };
-    return { kind: "channel.receive", ...key, transfer, ...this.proven(this.sentEntry(seq, transfer), changes) } as const;
+    return {
+      kind: "channel.receive",
+      ...key,
+      transfer,
+      ...this.proven(this.sentEntry(seq, transfer), changes),
+    } as const;
   }
 
   sentEntry(seq: number, transfer: Omit<SentTransfer, "status">): ForeignEntry {

@@ -83,7 +83,10 @@ export const PARAMETER_LABELS: Readonly<Record<ParameterName, ParameterLabel>> =
   quotaOps: { group: "transactions", label: "Operations per participant in 20 seconds" },
   unregisteredOps: { group: "transactions", label: "Operations of unregistered keys in 20 seconds" },
   openObjectsMax: { group: "transactions", label: "Open records for each participant" },
-  trustPeriod: { group: "transactions", label: "Time for which a client trusts the validators without contact" },
+  trustPeriod: {
+    group: "transactions",
+    label: "Time for which a client trusts the validators without contact",
+  },
   fastPeriods: { group: "transactions", label: "Short waiting periods for testing", unit: "switch" },
   anchorTimeoutMin: { group: "channels", label: "Shortest anchor timeout of a channel" },
   channelGrace: { group: "channels", label: "Time for a channel to answer a closure request" },

@@ -1,5 +1,13 @@
 /** N-157: the browser remembers the newest validator set that it has verified for each chain. */
-import { fromJson, isRejection, memoryTrustStore, type TrustPoint, type TrustStore, toJson, trustState } from "@touchmark/client";
+import {
+  fromJson,
+  isRejection,
+  memoryTrustStore,
+  type TrustPoint,
+  type TrustStore,
+  toJson,
+  trustState,
+} from "@touchmark/client";
 
 const stores = new Map<string, TrustStore>();
 

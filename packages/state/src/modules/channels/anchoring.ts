@@ -69,7 +69,12 @@ function anchorBlock(
  * K-7: records that the sender accepts a recovery of the main chain. Returns true once more than two thirds of
  * the members do. Until then the channel accepts nothing from the recovered chain, so the bridge is paused.
  */
-function confirmRecovery(ctx: Context, channel: Id<"chan">, side: Side, certificate: ChainCertificate): boolean {
+function confirmRecovery(
+  ctx: Context,
+  channel: Id<"chan">,
+  side: Side,
+  certificate: ChainCertificate,
+): boolean {
   // A failed channel is closed instead (H-11).
   if (side.kind === "main") return refuse("CERTIFICATE_INVALID");
   const before = ctx.require(channelAnchors, channel);

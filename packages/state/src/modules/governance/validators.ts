@@ -223,7 +223,11 @@ export const setRecoveryKey = operation({
     const message = chainDigest(chain, "endorsement", recoveryKey);
     const item = { algorithm: "ed25519", publicKey: key, message, signature: endorsement } as const;
     check(chain.verifier.verify(item), "POSSESSION_UNPROVEN");
-    ctx.put(validators, key, { ...record, recovery: { key: recoveryKey, endorsement }, formerRecoveryKey: undefined });
+    ctx.put(validators, key, {
+      ...record,
+      recovery: { key: recoveryKey, endorsement },
+      formerRecoveryKey: undefined,
+    });
     ctx.emit(recoveryKeySet, { key, participant: record.participant, recoveryKey });
   },
 });

@@ -44,5 +44,7 @@ test("K-7 a manifest's state proves no deposit, and the main chain follows no ch
 test("H-5 a certificate that does not end its epoch is no set change", () => {
   const it = new MainFixture();
   const { certificate } = it.ops.block();
-  expect(it.relay(it.ops.follow({ certificate, validators: validatorSetOf(NEXT) }))).toBe("CERTIFICATE_INVALID");
+  expect(it.relay(it.ops.follow({ certificate, validators: validatorSetOf(NEXT) }))).toBe(
+    "CERTIFICATE_INVALID",
+  );
 });

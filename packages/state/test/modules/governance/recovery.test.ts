@@ -21,7 +21,9 @@ test("K-2 a recovery block replaces keys at the epoch's end, and keeps suspensio
   const before = currentSet(ledger);
   const [reg, cert] = [validatorKey("Reg"), validatorKey("Cert")];
   rotate(ledger, "Cert", "pending");
-  expect(code(ledger, "Cy", { kind: "evidence.submit", proof: { kind: "votes", votes: doubleVote(ledger, REG) } })).toBe("ok");
+  expect(
+    code(ledger, "Cy", { kind: "evidence.submit", proof: { kind: "votes", votes: doubleVote(ledger, REG) } }),
+  ).toBe("ok");
   const changes = [
     { previous: reg, next: keyOf("new Reg") },
     { previous: cert, next: keyOf("new Cert") },
@@ -29,9 +31,16 @@ test("K-2 a recovery block replaces keys at the epoch's end, and keeps suspensio
   const applied = ledger.block([], ledger.now, changes);
   const kept = before.filter((key) => changes.every((it) => compareBytes(it.previous, key) !== 0));
   const next = [...kept, keyOf("new Reg"), keyOf("new Cert")].sort(compareBytes);
-  expect(applied).toMatchObject({ validators: before, nextValidators: next, joiners: [], suspended: [keyOf("new Reg")] });
+  expect(applied).toMatchObject({
+    validators: before,
+    nextValidators: next,
+    joiners: [],
+    suspended: [keyOf("new Reg")],
+  });
   ledger.newEpoch();
   expect(ledger.block([])).toMatchObject({ validators: next, nextValidators: undefined });
   expect(recordOf(ledger, keyOf("new Reg"))?.status).toBe("SUSPENDED");
-  expect(code(ledger, "validator of Cert", recoveryKeyOp(ledger, "validator of Cert", keyOf("offline")))).toBe("UNKNOWN_SENDER");
+  expect(
+    code(ledger, "validator of Cert", recoveryKeyOp(ledger, "validator of Cert", keyOf("offline"))),
+  ).toBe("UNKNOWN_SENDER");
 });

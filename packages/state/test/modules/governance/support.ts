@@ -14,7 +14,6 @@ import {
   View,
 } from "@touchmark/core";
 import type { Receipt } from "../../../src/engine/receipt.ts";
-import { endorsementDigest } from "../../support/certificates.ts";
 import { readValidatorSet, validators } from "../../../src/engine/validators.ts";
 import {
   batchDigest,
@@ -24,6 +23,7 @@ import {
 } from "../../../src/modules/governance/consensus-messages.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
 import { type Action, type Proposal, proposals } from "../../../src/records/governance.ts";
+import { endorsementDigest } from "../../support/certificates.ts";
 import { genesisBodyOf } from "../../support/genesis.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";

@@ -13,7 +13,6 @@ import {
   toTxid,
   View,
 } from "@touchmark/core";
-import { endorsementDigest } from "../../support/certificates.ts";
 import { readValidatorSet } from "../../../src/engine/validators.ts";
 import {
   batchDigest,
@@ -30,6 +29,7 @@ import {
   proposals,
 } from "../../../src/records/governance.ts";
 import { participants } from "../../../src/records/identity.ts";
+import { endorsementDigest } from "../../support/certificates.ts";
 import { signerOfKey } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { drawProposalAction, members } from "./proposal-actions.ts";
