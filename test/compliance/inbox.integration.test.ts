@@ -115,11 +115,7 @@ const CASES: readonly Case[] = [
     "core.dispute ",
     ["Mia core.review first", "Mia unit.accept b1", "Cy core.return second @3 d"],
   ],
-  [
-    "core-disputed",
-    "core.rule",
-    ["Mia unit.accept b1", "Cy core.return second @3 d", "Backup core.rule first"],
-  ],
+  ["core-disputed", "core.rule", ["Mia unit.accept b1", "Backup core.rule first"]],
   ["warranty-claimed", "remedy=refund", ["Mia warranty.answer crack"]],
   ["warranty-claimed", "warranty.dispute ", ["Cy warranty.review dent"]],
   ["warranty-claimed", "warranty.rule", ["Arb warranty.rule dent"]],
@@ -136,6 +132,8 @@ const CASES: readonly Case[] = [
   ["certified-supplier", "audit=good", ["Cert programme.certify powder", "Cert2 programme.certify powder"]],
   ["design-sold", "design.reprice", ["Cy design.accept d2 due"]],
   ["contests", "design.resolve", ["Ben contest.answer d2", "Arb contest.resolve d2"]],
+  ["contest-undecided", "NOT_YOURS", ["Ben arbiter.reject d2", "Ben contest.answer d2"]],
+  ["contest-appealed", "NOT_YOURS", ["Ben contest.appeal d2"]],
   [
     "file-refunded",
     "file.challenge",
@@ -221,6 +219,7 @@ test("a late order shows its final deadline, and disappears after it even if its
 test("F-8 with four validators, a file with threshold 2 needs three of them as custodians", async () => {
   const scene = new Scene("file-attached");
   const { ledger } = scene.setup;
+  let ownerKey = keyOf("Ada");
   const rekey = async (...custodians: readonly string[]) => {
     for (const name of custodians) scene.send(name, { kind: "custodian.setKey", key: keyOf(name) });
     const shares = custodians.map((it) => ({
@@ -229,11 +228,20 @@ test("F-8 with four validators, a file with threshold 2 needs three of them as c
       encrypted: keyOf(it),
       digest,
     }));
-    scene.send("Ada", { kind: "file.rekey", file: scene.id("file", "plan"), threshold: 2, shares });
+    const ownerCopies = [{ key: ownerKey, encrypted: digest }];
+    scene.send("Ada", {
+      kind: "file.rekey",
+      file: scene.id("file", "plan"),
+      threshold: 2,
+      shares,
+      ownerCopies,
+    });
     return await scene.lines();
   };
   expect(await rekey("Reg", "Reg2", "Cert")).toEqual([]);
   expect(await rekey("Reg", "Reg2", "Std")).toEqual(["Ada file.rekey plan"]);
+  ownerKey = keyOf("a replaced key");
+  expect(await rekey("Reg", "Reg2", "Cert")).toEqual(["Ada file.rekey plan"]);
 });
 
 test("an inbox with too many items keeps the earliest deadlines and says that it is incomplete", async () => {

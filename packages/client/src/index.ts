@@ -57,6 +57,8 @@ export {
   type AccessReason,
   type Action,
   type Advance,
+  type ArbiterDraw,
+  type ArbitrationCase,
   type Attachment,
   accountUsage,
   accreditations,
@@ -438,6 +440,7 @@ export * from "./web/static-passport.ts";
 export * from "./web-crypto-signer.ts";
 export * from "./workflows/activation.ts";
 export * from "./workflows/advances.ts";
+export * from "./workflows/arbitration.ts";
 export * from "./workflows/balances.ts";
 export * from "./workflows/ballots.ts";
 export * from "./workflows/bids.ts";
@@ -451,6 +454,7 @@ export * from "./workflows/contracts.ts";
 export * from "./workflows/cores.ts";
 export * from "./workflows/credentials.ts";
 export * from "./workflows/currencies.ts";
+export { describeCustodyImpact } from "./workflows/custodians.ts";
 export * from "./workflows/daily-session.ts";
 export * from "./workflows/delegations.ts";
 export * from "./workflows/design-contests.ts";
@@ -526,6 +530,14 @@ export * from "./workflows/recalls.ts";
 export * from "./workflows/receipt.ts";
 export * from "./workflows/receipt.ts";
 export * from "./workflows/record-names.ts";
+export {
+  type RekeyAllResult,
+  type RekeyInput,
+  type RekeyResult,
+  reencryptFile,
+  rekeyAllFiles,
+  rekeyFile,
+} from "./workflows/rekey.ts";
 export * from "./workflows/related.ts";
 export * from "./workflows/remanufacture.ts";
 export * from "./workflows/reward-page.ts";

@@ -1,6 +1,7 @@
 /** The engine's implementation of `Context`. One instance is reused for every transaction and timer. */
 import {
   AssertionFailed,
+  DIGEST_BYTES,
   type Digest,
   deriveId,
   Epoch,
@@ -12,6 +13,7 @@ import {
   must,
   Nanos,
   type TupleOf,
+  toDigest,
   u64ToBytes,
   versionOf,
 } from "@touchmark/core";
@@ -50,6 +52,7 @@ export class RunContext implements Context {
   readonly chain: Chain;
   height: Height = Height.of(0);
   epoch: Epoch = Epoch.of(0);
+  blockHash: Digest = toDigest(new Uint8Array(DIGEST_BYTES));
   version = 1;
   now: Nanos = Nanos.of(0n);
   opIndex = 0;

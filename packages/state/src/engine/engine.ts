@@ -192,7 +192,7 @@ export class Engine {
     this.readsLeft = TIMER_READS_MAX;
     this.overlay.evict();
     advanceEpoch(this.overlay, epoch);
-    this.runner.beginBlock(height, epoch);
+    this.runner.beginBlock(height, epoch, block.blockHash);
     let clock = Nanos.of(0n);
     for (const { transaction, time } of this.withLookahead(block.transactions)) {
       assert(time >= clock, "transactions must be in timestamp order");

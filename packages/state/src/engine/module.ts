@@ -85,6 +85,8 @@ export interface Context {
   readonly chain: Chain;
   readonly height: Height;
   readonly epoch: Epoch;
+  /** The hash of the block that is being executed. Its leader can influence it. */
+  readonly blockHash: Digest;
   /** L-18: the ledger version of this block. A changed rule applies only from the version that changes it. */
   readonly version: number;
   /** The transaction's consensus timestamp. In a timer, the due time, even if the timer runs late (L-10). */

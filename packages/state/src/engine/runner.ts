@@ -2,6 +2,7 @@
 import {
   addNanos,
   assert,
+  type Digest,
   type Epoch,
   type Height,
   isRejection,
@@ -93,11 +94,12 @@ export class Runner {
     this.collector = new SignatureCollector(deps);
   }
 
-  beginBlock(height: Height, epoch: Epoch): void {
+  beginBlock(height: Height, epoch: Epoch, blockHash: Digest): void {
     const { context, overlay } = this.deps;
     for (const it of [context, this.collector.context]) {
       it.height = height;
       it.epoch = epoch;
+      it.blockHash = blockHash;
       // L-18: the version is fixed for the whole block.
       it.version = versionAt(overlay, height);
     }

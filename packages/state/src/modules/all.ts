@@ -11,6 +11,7 @@ import { versions, withdrawn } from "../engine/versions.ts";
 import { KEYSPACES, setCustomManifests } from "../records/all.ts";
 import { parameters } from "../records/parameters.ts";
 import type { Keyspace } from "../store/keyspace.ts";
+import { arbitrationModule } from "./arbitration/module.ts";
 import { certificationModule } from "./certification/module.ts";
 import { channelsModule } from "./channels/module.ts";
 import { contractsModule } from "./contracts/module.ts";
@@ -38,9 +39,9 @@ import { warrantiesModule } from "./warranties/module.ts";
 /**
  * Every module of the ledger. A directory under `modules/` may import only the ones listed before it here:
  *
- * identity, payments, unit-lifecycle, certification, materials, designs, kits, licences, files, reputation,
- * job-lifecycle, invoice-lifecycle, orders, rfqs, finance, fabrication, units, gtins, meters, seals, recalls,
- * remanufacture, warranties, contracts, rewards, channels, governance.
+ * identity, payments, unit-lifecycle, file-lifecycle, certification, materials, arbitration, designs, kits,
+ * licences, files, reputation, job-lifecycle, invoice-lifecycle, orders, rfqs, finance, fabrication, units,
+ * gtins, meters, seals, recalls, remanufacture, warranties, contracts, rewards, channels, governance.
  *
  * The `-lifecycle` directories and `reputation` have no operations. They hold the transitions that several
  * modules trigger. Any module may import any file in `records/`.
@@ -49,6 +50,7 @@ export const MODULES = [
   identityModule,
   certificationModule,
   materialsModule,
+  arbitrationModule,
   designsModule,
   kitsModule,
   licencesModule,

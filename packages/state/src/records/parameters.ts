@@ -84,10 +84,14 @@ export const PARAMETERS = {
   redemptionTerm: duration(61, 5n * DAY, [DAY, 30n * DAY]),
   attestationMax: duration(62, 90n * DAY, [DAY, 365n * DAY]),
   fundBps: count(63, 150, [0, 2_000], "fundBps"),
-  // Designs: 80 to 89.
+  // Designs and drawn arbiters: 80 to 89.
   claimTerm: duration(80, 30n * DAY, [DAY, 90n * DAY]),
   contestTerm: duration(81, 30n * DAY, [DAY, 90n * DAY]),
   contestBond: count(82, 1_000, [1, 1_000_000_000]),
+  appealTerm: duration(83, 14n * DAY, [DAY, 60n * DAY]),
+  /** AR-1: the time from filing a case to drawing its arbiter. */
+  caseAnswerTerm: duration(84, 3n * DAY, [HOUR, 30n * DAY]),
+  drawRejectionTerm: duration(85, 3n * DAY, [DAY, 30n * DAY]),
   // Orders and RFQs: 90 to 119.
   deadlineMax: duration(90, 730n * DAY, [DAY, 1_460n * DAY]),
   windowMin: duration(91, 48n * HOUR, [HOUR, 7n * DAY]),
@@ -192,6 +196,9 @@ export const WAITING_PERIODS: readonly DurationName[] = [
   "applicationTerm",
   "redemptionTerm",
   "contestTerm",
+  "appealTerm",
+  "caseAnswerTerm",
+  "drawRejectionTerm",
   "windowMin",
   "rulingTerm",
   "settlementDelay",

@@ -183,6 +183,7 @@ function addVersion(ctx: Context, design: Id<"dsgn">, id: Id<"vers">, fields: Ve
   ctx.put(designVersions, id, {
     ...submittedFields(fields),
     ...{ design, seq, previous, claimedAt, authors, parents, depth, table },
+    confirmedAuthors: authors.map((it) => it.payee).filter((it) => equalBytes(it, owner)),
     representations: [],
     minIn: Amount.of(Math.max(remixFloor, parentsMinIn)),
     priceSeq: 1,
