@@ -1,12 +1,14 @@
 /** The only validator of a devnet is replaced by its follower. The tests share one design, and run in order. */
+
+import { randomUUID } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Api, bytesToHex, files, resolveFile } from "@touchmark/client";
+import { Amount, Api, bytesToHex, files, op, resolveFile } from "@touchmark/client";
 import { afterAll, expect, test, vi } from "vitest";
 import { privateDevnet, scratchDirectory, scratchFile } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
 
-const PATIENTLY = { timeout: 180_000, interval: 250 };
+const PATIENTLY = { timeout: 180_000, interval: 50 };
 const DESIGN = "ISO-10303-21; a protected design";
 
 const devnet = await privateDevnet();
@@ -30,12 +32,20 @@ async function readAs(name: string, file: string): Promise<string> {
 
 /** The status command first compares the node's files with the ledger. */
 function sweepSuccessor() {
-  return devnet.json(`files status --home ${successorHome}`);
+  return devnet.json(`admin file status --home ${successorHome}`);
 }
 
-function untilValidators(count: number): Promise<void> {
+/** The validator set changes only after further blocks, so this makes payments while it waits. */
+async function untilValidators(count: number): Promise<void> {
   const api = new Api({ url: successor.env.TOUCHMARK_NODE });
-  return vi.waitFor(async () => {
+  const payer = await devnet.actors.as("cy");
+  const payment = op("pay.transfer", {
+    to: devnet.actors.account("ada"),
+    currency: "EUR",
+    amount: Amount.of(1),
+  });
+  await vi.waitFor(async () => {
+    await payer.submit("payment", randomUUID(), () => payment);
     const { items } = await api.validators();
     expect(items.filter((it) => it.isInSet)).toHaveLength(count);
   }, PATIENTLY);
