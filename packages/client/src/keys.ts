@@ -1,6 +1,6 @@
+import { ed25519 } from "@noble/curves/ed25519.js";
 import { portableSigner, type SecretKey, type Signer, secretKeyFromSeed } from "@touchmark/core";
 import { LEDGER_SECRET_BYTES, type LedgerSecret, toLedgerSecret } from "@touchmark/state";
-import { type EncryptionKeyPair, encryptionKeyOfSeed } from "./custody/encryption-keys.ts";
 
 /** N-82: client keys are Ed25519 (L-2). To keep a key elsewhere, such as in hardware, implement `AsyncSigner`. */
 export const SEED_BYTES = 32;
@@ -8,8 +8,8 @@ export const SEED_BYTES = 32;
 /** A key that may sign asynchronously, such as one in WebCrypto. Every `Signer` is one. */
 export interface AsyncSigner<Signature = Uint8Array | Promise<Uint8Array>> extends Omit<Signer, "sign"> {
   sign(message: Uint8Array): Signature;
-  /** N-199: opens the owner's copy of a file key. Without it, the owner depends on the custodians. */
-  decryptionKey?(): EncryptionKeyPair;
+  /** N-199: the X25519 secret that opens the owner's copies of file keys. Without it, only custodians can. */
+  decryptionKey?(): Uint8Array;
 }
 
 export function keyFromSeed(seed: Uint8Array): SecretKey {
@@ -22,7 +22,7 @@ export function newKey(): SecretKey {
 }
 
 export function signerOf(secret: SecretKey): AsyncSigner<Uint8Array> {
-  return { ...portableSigner(secret), decryptionKey: () => encryptionKeyOfSeed(secret.bytes) };
+  return { ...portableSigner(secret), decryptionKey: () => ed25519.utils.toMontgomerySecret(secret.bytes) };
 }
 
 /** L-30: generates the ledger secret of a new chain. */

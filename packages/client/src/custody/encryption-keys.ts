@@ -19,12 +19,7 @@ export function newEncryptionKeyPair(): EncryptionKeyPair {
   return encryptionKeyPairOf(crypto.getRandomValues(new Uint8Array(ENCRYPTION_KEY_BYTES)));
 }
 
-/** N-199: the X25519 key that belongs to an Ed25519 key, by the mapping of RFC 7748. */
-export function encryptionKeyOfSeed(seed: Uint8Array): EncryptionKeyPair {
-  return encryptionKeyPairOf(ed25519.utils.toMontgomerySecret(seed));
-}
-
-/** The public key of `encryptionKeyOfSeed`, from the Ed25519 public key alone. */
+/** N-199: the X25519 public key that belongs to an Ed25519 public key, by the mapping of RFC 7748. */
 export function recipientOfSigningKey(publicKey: Uint8Array): Uint8Array {
   return ed25519.utils.toMontgomery(publicKey);
 }

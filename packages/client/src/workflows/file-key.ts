@@ -207,7 +207,7 @@ export async function keyFromOwnCopy(
     const holder = await client.get(keys, copy.key);
     if (holder?.kind !== "participant" || !equalBytes(holder.id, me)) continue;
     const own = (await unlockKey(client, copy.key))?.decryptionKey?.();
-    const key = own && (await decryptOwnerCopy(own, bindingOf(client, file), copy));
+    const key = own && (await decryptOwnerCopy(encryptionKeyPairOf(own), bindingOf(client, file), copy));
     if (key !== undefined) return key;
   }
   return undefined;

@@ -7,6 +7,7 @@ import {
   decryptShare,
   defaultThreshold,
   encryptBytes,
+  encryptionKeyPairOf,
   encryptOwnerCopy,
   identityFromText,
   identityToText,
@@ -121,7 +122,7 @@ test("N-199 the owner's copy opens with the owner's signing key, and only for it
   const [fileKey, owner, other] = [newEncryptionKeyPair(), signerOf(newKey()), signerOf(newKey())];
   const copy = await encryptOwnerCopy(fileKey, BINDING, owner.publicKey);
   const open = (signer: typeof owner, binding: ShareBinding) =>
-    decryptOwnerCopy(must(signer.decryptionKey?.(), "a key"), binding, copy);
+    decryptOwnerCopy(encryptionKeyPairOf(must(signer.decryptionKey?.(), "a key")), binding, copy);
   expect(await open(owner, BINDING)).toEqual(fileKey);
   expect(await open(other, BINDING)).toBeUndefined();
   expect(await open(owner, { ...BINDING, registrant: account(9) })).toBeUndefined();
