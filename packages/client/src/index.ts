@@ -231,6 +231,7 @@ export {
   type ServicePlan,
   type ServiceWork,
   SINGLETON_KEY,
+  STORAGE_LIMIT_MIB_MAX,
   SUPPORTED_VERSION,
   scratchCodes,
   seals,
@@ -488,6 +489,7 @@ export * from "./workflows/jobs.ts";
 export * from "./workflows/key-requests.ts";
 export * from "./workflows/kits.ts";
 export { getIfReadable } from "./workflows/ledger-reads.ts";
+export * from "./workflows/ledger-storage.ts";
 export * from "./workflows/licences.ts";
 export * from "./workflows/lots.ts";
 export * from "./workflows/machines.ts";

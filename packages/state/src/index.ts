@@ -1,6 +1,7 @@
 export { resolveActor, resolveReader } from "./engine/actor.ts";
 export * from "./engine/admission.ts";
 export { blocks } from "./engine/block-ring.ts";
+export * from "./engine/budgets.ts";
 export * from "./engine/certificates.ts";
 export * from "./engine/channel-genesis.ts";
 export { type CustomModule, isCustomModule } from "./engine/custom-module.ts";
@@ -14,6 +15,7 @@ export {
   type EngineOptions,
   type SenderAdmission,
 } from "./engine/engine.ts";
+export { isEssentialBody } from "./engine/essential-operations.ts";
 export * from "./engine/genesis.ts";
 export * from "./engine/ledger-header.ts";
 export * from "./engine/module.ts";

@@ -39,6 +39,10 @@ export async function subjectOf(client: WorkflowClient, action: Action): Promise
   }
 }
 
+function limitText(name: string, mebibytes: number): string {
+  return mebibytes === 0 ? `the standard ${name}` : `a ${name} of ${mebibytes} MiB`;
+}
+
 /** Includes every field that changes the effect, because voters decide on this text. */
 export async function describeAction(client: WorkflowClient, action: Action): Promise<string> {
   const subject = await subjectOf(client, action);
@@ -58,6 +62,8 @@ export async function describeAction(client: WorkflowClient, action: Action): Pr
       return `Set ${subject} to ${formatParameter(action.value.value)}`;
     case "fundBps":
       return `Set ${subject} to ${action.bps}`;
+    case "storage.set":
+      return `Give ${subject} ${limitText("daily budget", action.dailyBudgetMiB)} and ${limitText("state quota", action.stateQuotaMiB)}`;
     case "role.grant":
       return `Grant ${subject} the role ${action.role}${action.until === undefined ? "" : ` until ${timeToText(action.until)}`}`;
     case "role.withdraw":

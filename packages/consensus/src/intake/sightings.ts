@@ -120,7 +120,7 @@ export class Sightings {
       return;
     }
     const isShared = carriers > committee.f;
-    if (!isShared && !this.admission.accepts(metadata.sender)) this.wait(record, "sender");
+    if (!isShared && !this.admission.accepts(metadata.sender, record.txid)) this.wait(record, "sender");
     else if (this.hasCapacityFor(record)) this.sight(record, timestamp);
     else this.wait(record, "capacity");
   }
@@ -293,7 +293,10 @@ export class Sightings {
   }
 
   private isAccepted(record: TransactionRecord, metadata: TransactionMetadata): boolean {
-    return record.carrierCount > this.context.state.committee.f || this.admission.accepts(metadata.sender);
+    return (
+      record.carrierCount > this.context.state.committee.f ||
+      this.admission.accepts(metadata.sender, record.txid)
+    );
   }
 
   /** The earliest time at which this replica or a current validator's lane saw the transaction. */

@@ -54,7 +54,8 @@ export interface TransactionMetadata {
 
 /** S-2 (b): decides from the ledger state which senders may submit transactions. */
 export interface Admission {
-  accepts(sender: Uint8Array): boolean;
+  /** Also false if the sender's storage budget cannot pay for this transaction. */
+  accepts(sender: Uint8Array, txid: Txid): boolean;
 }
 
 /** The host's result of executing a delivered block. */

@@ -24,6 +24,8 @@ const TEMPORARY_CODES: ReadonlySet<string> = new Set([
   "EXPIRED",
   "NOT_YET_VALID",
   "QUOTA",
+  "DAILY_BUDGET",
+  "STATE_QUOTA",
   "UNKNOWN_SENDER",
   "SUSPENDED",
   "KIND_NOT_ACTIVE",

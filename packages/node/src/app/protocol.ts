@@ -74,6 +74,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
         return missing;
       },
       bodyOf: (txid) => mempool.bodyOf(txid),
+      isWithinBudget: (txid) => mempool.core.isWithinBudget(txid),
       fetch: (txids, from) => mempool.core.fetch(txids, from),
       release: (txids) => mempool.core.release(txids),
       dropped: (refs) => mempool.core.dropped(refs),
@@ -159,7 +160,7 @@ function createMempool(
       resume: (peer) => transport.resume(peer, "content"),
       fault: (from, fault) => listener.fault(from, fault),
     },
-    accepts: (sender) => executor.accepts(sender),
+    ledger: executor,
     step: (input) => loop().step(input),
     isReplicaRunning: () => loop().isRunning,
   });

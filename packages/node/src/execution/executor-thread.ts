@@ -11,7 +11,17 @@ import {
   laneBatch,
 } from "@touchmark/consensus";
 import { type Digest, encode, encodeEach, type Height, must, packList, unpackList } from "@touchmark/core";
-import { type StateProof, SUPPORTED_VERSION, stateProof } from "@touchmark/state";
+import {
+  type Allowance,
+  type BudgetId,
+  budgetUsage,
+  ledgerHead,
+  levelAt,
+  SINGLETON_KEY,
+  type StateProof,
+  SUPPORTED_VERSION,
+  stateProof,
+} from "@touchmark/state";
 import type { ExecutedReport, ExecutorPort } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
 import {
@@ -213,7 +223,21 @@ export class ExecutorThread implements ExecutorPort {
 
   /** S-2 (b): whether the latest executed state allows this key to send transactions. */
   accepts(sender: Uint8Array): boolean {
-    return this.senders.accepts(sender);
+    return this.allowanceOf(sender) !== undefined;
+  }
+
+  /** L-50: the budgets of a key in the latest executed state, or undefined if that state does not accept it. */
+  allowanceOf(sender: Uint8Array): Allowance | undefined {
+    return this.senders.allowanceOf(sender);
+  }
+
+  /** L-50: a budget's level at the time of the latest executed block. */
+  budgetLevel(id: BudgetId): bigint {
+    const { view } = this.reader;
+    const emptyAt = view.get(budgetUsage, id);
+    return emptyAt === undefined
+      ? 0n
+      : levelAt(emptyAt, view.get(ledgerHead, SINGLETON_KEY)?.header.time ?? 0n);
   }
 
   /** N-370: the ledger version of the latest executed block. */

@@ -21,6 +21,7 @@ import { type Receipt, toRefusalRecord } from "./receipt.ts";
 import { COST_MAX, type RecentTransactions } from "./recent-transactions.ts";
 import { COMMON_CODES, catchRefusal, Refusal, refuse } from "./refusal.ts";
 import type { Named, Registry, TimerKey } from "./registry.ts";
+import { StorageMeter } from "./storage-meter.ts";
 import type { TimerQueue } from "./timer-queue.ts";
 import type { Transaction } from "./transaction.ts";
 import { isWithdrawn, requiredVersion, versionAt } from "./versions.ts";
@@ -116,11 +117,13 @@ export class Runner {
       return refusedReceipt(transaction, time, new Refusal("WRONG_CHAIN", {}));
     recent.quotas.advance(time);
     const charged = payerOf(overlay, sender);
-    const actor = this.admit(transaction, time, charged);
+    const meter = new StorageMeter(this.deps, transaction, charged, time);
+    const admitted = this.admit(transaction, time, charged);
+    const actor = admitted instanceof Refusal ? admitted : (meter.checkBudget() ?? admitted);
     const isRefused = actor instanceof Refusal;
     const receipt = isRefused
       ? refusedReceipt(transaction, time, actor)
-      : this.runOperations(transaction, time, actor);
+      : this.runOperations(transaction, time, actor, meter);
     // L-9: work is charged even if it was rolled back.
     const readCost = Math.floor(this.reads / READS_PER_COST_UNIT);
     const workCost = isRefused ? 0 : Math.max(context.cost, costOfEvents(context.events), readCost);
@@ -129,6 +132,7 @@ export class Runner {
     // A revoked key runs nothing. Charging it would let its thief use up the quota of unregistered keys.
     const isInactive = isRefused && charged === undefined && overlay.get(keys, sender) !== undefined;
     const spent = isInactive || (isRefused && actor.code === "QUOTA") ? 0 : cost;
+    if (!isInactive) meter.finish();
     // L-4: refused transactions also leave a replay marker.
     recent.add({ txid, sender, at, validUntil, charged, cost: spent, time });
     return receipt;
@@ -174,7 +178,7 @@ export class Runner {
   }
 
   /** L-5: runs all operations atomically. */
-  private runOperations(transaction: Transaction, time: Nanos, actor: Actor): Receipt {
+  private runOperations(transaction: Transaction, time: Nanos, actor: Actor, meter: StorageMeter): Receipt {
     const { context, overlay } = this.deps;
     const { txid, ops } = transaction;
     const mark = overlay.mark();
@@ -184,6 +188,11 @@ export class Runner {
       if (refusal === undefined) continue;
       overlay.revert(mark);
       return refusedReceipt(transaction, time, refusal, opIndex);
+    }
+    const overQuota = meter.addResults(mark, context.events, context.takeTimerChanges().set.length);
+    if (overQuota !== undefined) {
+      overlay.revert(mark);
+      return refusedReceipt(transaction, time, overQuota);
     }
     overlay.commit();
     this.applyTimerChanges();

@@ -1,5 +1,6 @@
 import type { VariantOf } from "@touchmark/core";
 import { blocks } from "../engine/block-ring.ts";
+import { budgetUsage, stateUsage, storageLimits } from "../engine/budgets.ts";
 import { type CustomModule, checkCustomModules } from "../engine/custom-module.ts";
 import { chainSpace } from "../engine/genesis.ts";
 import { ledgerHead } from "../engine/ledger-header.ts";
@@ -94,6 +95,9 @@ function keyspaceDefinitions(): readonly Keyspace<unknown, unknown>[] {
     validators,
     validatorSet,
     ledgerHead,
+    budgetUsage,
+    stateUsage,
+    storageLimits,
     ...KEYSPACES.filter((it): it is Keyspace<unknown, unknown> => "visibility" in it),
   ];
 }

@@ -15,6 +15,9 @@ export const ENGINE_KEYSPACES = {
   validators: 8,
   validatorSet: 9,
   ledgerHead: 10,
+  budgetUsage: 15,
+  stateUsage: 16,
+  storageLimits: 17,
 } as const;
 
 export const engineManifest = {
@@ -48,6 +51,16 @@ export const engineManifest = {
     SESSION_OVER: [11, "Session has expired or was revoked", "Grant a new session."],
     KIND_NOT_ACTIVE: [12, "Operation is not active yet", "Wait for the ledger version that adds it."],
     KIND_WITHDRAWN: [13, "Operation was disabled by a vote", "Wait until a proposal enables it again."],
+    DAILY_BUDGET: [
+      18,
+      "Sender's daily storage budget is used up",
+      "The budget refills continuously, so wait and sign a new transaction. See `touchmark participant storage`.",
+    ],
+    STATE_QUOTA: [
+      19,
+      "Participant's quota of ledger state is full",
+      "Ask the validators to raise it with `touchmark proposal open set-storage`.",
+    ],
     // Common codes, which any operation can use without declaring them.
     NOT_PERMITTED: [20, "This kind of key cannot sign the operation", "Use a key that the operation allows."],
     OUT_OF_SCOPE: [21, "Session or delegation does not cover this request", "Ask for a wider scope."],

@@ -31,7 +31,7 @@ import { VALIDATORS_MAX } from "./engine.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct, publicKey, roleSchema } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { type ParameterName, parameterValueSchema } from "./parameters.ts";
+import { type ParameterName, parameterValueSchema, STORAGE_LIMIT_FIELDS } from "./parameters.ts";
 
 // G-2, G-5: the actions that can be proposed, with the threshold, delay and veto rule of each. Action numbers
 // are part of the wire format: never change or reuse one.
@@ -69,6 +69,7 @@ export const ACTION_KINDS = {
     { request: memberRequest, proof: binary(SIGNATURE_BYTES), validatorProof: binary(SIGNATURE_BYTES) },
   ],
   "member.remove": [21, participant],
+  "storage.set": [30, { ...participant, ...STORAGE_LIMIT_FIELDS }],
 } as const satisfies Kinds;
 
 export const actionSchema = variant(ACTION_KINDS);
@@ -95,6 +96,7 @@ export const ACTION_RULES: Readonly<Record<ActionKind, ActionRule>> = {
   "member.add": QUORUM_RULE,
   "member.remove": QUORUM_RULE,
   "params.set": { threshold: "quorum", delay: "parametersDelay", veto: false },
+  "storage.set": { threshold: "quorum", delay: "roleDelay", veto: false },
   "role.grant": RIGHTS_RULE,
   "role.withdraw": RIGHTS_RULE,
   "currency.license": RIGHTS_RULE,

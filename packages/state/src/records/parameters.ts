@@ -49,6 +49,12 @@ export const TIMESTAMP_TTL: Duration = Duration.of(5n * MINUTE);
 /** L-9: the length of the sliding window over which quotas are counted. */
 export const QUOTA_PERIOD: Duration = Duration.of(20n * SECOND);
 
+/** L-50, L-51: the highest daily budget and state quota, 16 TiB. */
+export const STORAGE_LIMIT_MIB_MAX = 16_777_216;
+const storageLimit = integer(0, STORAGE_LIMIT_MIB_MAX);
+/** The parameters that governance can raise for one participant. */
+export const STORAGE_LIMIT_FIELDS = { dailyBudgetMiB: storageLimit, stateQuotaMiB: storageLimit } as const;
+
 export const PARAMETERS = {
   // Transactions: 1 to 19.
   /** The maximum time from a transaction's `at` to its `validUntil`. */
@@ -64,6 +70,10 @@ export const PARAMETERS = {
   openObjectsMax: count(7, 10_000, [100, 1_000_000]),
   /** L-39: 1 on a test chain, where a waiting period may be as short as FAST_PERIOD_MIN. */
   fastPeriods: count(8, 0, [0, 1], "genesis"),
+  /** L-50: the bytes per day that a participant's key may add to a node. So may its sessions, and its machines. */
+  dailyBudgetMiB: count(18, 192, [16, STORAGE_LIMIT_MIB_MAX]),
+  /** L-51: the total size of the state entries that a participant may create. */
+  stateQuotaMiB: count(19, 1_024, [1, STORAGE_LIMIT_MIB_MAX]),
   // Identity: 20 to 39.
   rotationObjection: duration(20, 72n * HOUR, [HOUR, 30n * DAY]),
   suspensionTerm: duration(21, 30n * DAY, [DAY, 90n * DAY]),

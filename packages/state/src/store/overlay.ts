@@ -1,4 +1,4 @@
-import { assert, must } from "@touchmark/core";
+import { assert, must, Writer } from "@touchmark/core";
 import { type Change, encodeChanges } from "./changes.ts";
 import { type HashSecret, KeyBytes, KeyCache, NO_SECRET } from "./key-table.ts";
 import { decodeStored, type Keyspace, type StateView } from "./keyspace.ts";
@@ -18,6 +18,8 @@ interface UndoRecord {
   readonly table: Table;
   readonly index: number;
   readonly value: unknown;
+  /** The value that replaced `value`. */
+  readonly written: unknown;
   readonly wasChanged: boolean;
   /** The journal is a linked list, because emptying an array after each transaction would reallocate it. */
   readonly previous: UndoRecord | undefined;
@@ -43,6 +45,21 @@ class Table {
   constructor(space: Table["space"]) {
     this.space = space;
   }
+}
+
+/** L-51: what an entry takes in the Merkle tree and the database, apart from its key and value. */
+const ENTRY_OVERHEAD_BYTES = 64;
+
+const sizeWriter = new Writer();
+
+function entryBytes({ space, entries }: Table, index: number, value: unknown): number {
+  if (value === undefined) return 0;
+  sizeWriter.reset();
+  entries.keys.write(sizeWriter, index);
+  const base = ENTRY_OVERHEAD_BYTES + sizeWriter.offset;
+  const projected = space.projection === undefined ? 0 : base + space.projection.encode(value).length;
+  space.value.write(sizeWriter, value);
+  return ENTRY_OVERHEAD_BYTES + sizeWriter.offset + projected;
 }
 
 /** The number of decoded entries to keep. Each takes up to about 1 kB of the JavaScript heap. */
@@ -102,6 +119,20 @@ export class Overlay implements StateView {
     }
   }
 
+  /** L-51: the bytes that the writes since the savepoint added to the state. Negative if they freed bytes. */
+  growthSince(mark: number, ignored: Pick<Keyspace<unknown, unknown>, "number">): number {
+    const ignoredTable = this.tableByNumber[ignored.number];
+    let growth = 0;
+    let record = this.journal;
+    for (let length = this.journalLength; length > mark; length--) {
+      const { table, index, value, written, previous } = must(record, "a journal entry");
+      if (table !== ignoredTable)
+        growth += entryBytes(table, index, written) - entryBytes(table, index, value);
+      record = previous;
+    }
+    return growth;
+  }
+
   /** Makes all writes so far permanent and discards the savepoints. */
   commit(): void {
     this.journal = undefined;
@@ -156,7 +187,7 @@ export class Overlay implements StateView {
     const { values } = table.entries;
     const before = values[index];
     const wasChanged = table.changed.has(index);
-    this.journal = { table, index, value: before, wasChanged, previous: this.journal };
+    this.journal = { table, index, value: before, written: value, wasChanged, previous: this.journal };
     this.journalLength++;
     // Before its first write in this block, the cached value is the stored value.
     if (!wasChanged) table.changed.set(index, before !== undefined);

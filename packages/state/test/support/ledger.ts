@@ -53,6 +53,8 @@ export interface Sent {
   readonly at?: Nanos;
   readonly validUntil?: Nanos;
   readonly chainId?: string;
+  /** The encoded size that the engine is told. */
+  readonly bytes?: number;
 }
 
 const STEP = SECOND;
@@ -158,7 +160,16 @@ export class Ledger {
     return viewOf(this.store);
   }
 
-  transaction({ by, ops, time, for: actsFor, at = time, validUntil, chainId }: Sent): Transaction {
+  transaction({
+    by,
+    ops,
+    time,
+    for: actsFor,
+    at = time,
+    validUntil,
+    chainId,
+    bytes = 300,
+  }: Sent): Transaction {
     this.sent++;
     return {
       txid: toTxid(digestOf(`transaction ${this.sent}`)),
@@ -169,7 +180,7 @@ export class Ledger {
       validUntil: validUntil ?? addNanos(at, VALID_FOR),
       ops,
       signature: new Uint8Array(SIGNATURE_BYTES),
-      bytes: 300,
+      bytes,
     };
   }
 

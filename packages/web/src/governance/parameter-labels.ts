@@ -82,6 +82,12 @@ export const PARAMETER_LABELS: Readonly<Record<ParameterName, ParameterLabel>> =
   skew: { group: "transactions", label: "Tolerance for a sender's clock" },
   quotaOps: { group: "transactions", label: "Operations per participant in 20 seconds" },
   unregisteredOps: { group: "transactions", label: "Operations of unregistered keys in 20 seconds" },
+  dailyBudgetMiB: {
+    group: "transactions",
+    label: "Daily storage budget for each kind of key",
+    unit: "mebibytes",
+  },
+  stateQuotaMiB: { group: "transactions", label: "Ledger state for each participant", unit: "mebibytes" },
   openObjectsMax: { group: "transactions", label: "Open records for each participant" },
   fastPeriods: { group: "transactions", label: "Short waiting periods for testing", unit: "switch" },
   anchorTimeoutMin: { group: "channels", label: "Shortest anchor timeout of a channel" },

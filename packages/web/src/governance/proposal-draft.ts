@@ -16,6 +16,7 @@ import {
   type Role,
   resolveParticipant,
   resolveRecall,
+  STORAGE_LIMIT_MIB_MAX,
   VERSION_MAX,
   validatorAction,
   type WorkflowClient,
@@ -44,6 +45,8 @@ export interface Draft {
   readonly recall: string;
   readonly version: string;
   readonly height: string;
+  readonly dailyBudget: string;
+  readonly stateQuota: string;
   readonly file: File | undefined;
   readonly votingPeriod: DurationText;
 }
@@ -64,12 +67,15 @@ export function emptyDraft(kind: ProposalKind): Draft {
     recall: "",
     version: "",
     height: "",
+    dailyBudget: "",
+    stateQuota: "",
   } as const;
   return { kind, ...people, ...money, ...ledger, file: undefined, votingPeriod: inDays("") };
 }
 
 export const KIND_LABELS: Readonly<Record<ProposalKind, string>> = {
   "params.set": "Change a parameter",
+  "storage.set": "Raise a participant's storage limits",
   "fund.spend": "Pay from the community fund",
   "role.grant": "Grant a role",
   "role.withdraw": "Withdraw a role",
@@ -98,6 +104,11 @@ function integerOf(label: string, text: string, min: number, max: number): numbe
   throw new InputError(`${label} is ${JSON.stringify(text)}`, `Enter a whole number from ${min} to ${max}.`);
 }
 
+/** An empty field means the parameter's value. */
+function storageLimitOf(label: string, text: string): number {
+  return text.trim() === "" ? 0 : integerOf(label, text, 0, STORAGE_LIMIT_MIB_MAX);
+}
+
 function fileOf({ file }: Draft): File {
   if (file === undefined) throw new InputError("no file is selected", "Choose a file.");
   return file;
@@ -120,6 +131,13 @@ async function actionOf(
   switch (kind) {
     case "params.set":
       return await parameterAction(client, { name: draft.parameter, value: draft.value.trim() });
+    case "storage.set":
+      return {
+        kind,
+        participant: await find(draft.participant),
+        dailyBudgetMiB: storageLimitOf("the daily budget", draft.dailyBudget),
+        stateQuotaMiB: storageLimitOf("the state quota", draft.stateQuota),
+      };
     case "role.grant": {
       const validFor = parseOptionalDuration("Valid for", draft.validFor);
       return { kind, participant: await find(draft.participant), role: draft.role, validFor };

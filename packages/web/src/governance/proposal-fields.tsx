@@ -234,6 +234,29 @@ function VersionFields({ draft, change }: FieldsProps) {
   );
 }
 
+function StorageFields({ draft, change }: FieldsProps) {
+  const hint = "Leave it empty for the limit that applies to everyone.";
+  return (
+    <>
+      <Participant draft={draft} change={change} />
+      <TextField
+        label="Daily budget in MiB"
+        inputMode="numeric"
+        hint={hint}
+        value={draft.dailyBudget}
+        onChange={(dailyBudget) => change({ dailyBudget })}
+      />
+      <TextField
+        label="State quota in MiB"
+        inputMode="numeric"
+        hint={hint}
+        value={draft.stateQuota}
+        onChange={(stateQuota) => change({ stateQuota })}
+      />
+    </>
+  );
+}
+
 function RecallField({ draft, change }: FieldsProps) {
   return (
     <TextField label="Recall id" required value={draft.recall} onChange={(recall) => change({ recall })} />
@@ -242,6 +265,7 @@ function RecallField({ draft, change }: FieldsProps) {
 
 export const PROPOSAL_FIELDS: Readonly<Record<ProposalKind, ComponentType<FieldsProps>>> = {
   "params.set": ParameterFields,
+  "storage.set": StorageFields,
   "fund.spend": SpendingFields,
   "role.grant": RoleFields,
   "role.withdraw": RoleFields,

@@ -18,6 +18,7 @@ import {
   Nanos,
   text,
 } from "@touchmark/core";
+import { storageLimits } from "../../engine/budgets.ts";
 import { requireWithin } from "../../engine/checks.ts";
 import { type Context, type EventDefinition, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -45,6 +46,7 @@ import {
   parameterOf,
   parameters,
   parameterValueSchema,
+  STORAGE_LIMIT_FIELDS,
   type StoredParameter,
 } from "../../records/parameters.ts";
 import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
@@ -102,6 +104,7 @@ const fundSpent = event(
   { currency: currencyCode, amount: Amount.schema, to: acct, digest: digestSchema },
   "members",
 );
+const storageSet = event("storage.set", 1039, { participant: acct, ...STORAGE_LIMIT_FIELDS }, "members");
 
 function putParameter(ctx: Context, name: ParameterName, value: StoredParameter): void {
   check(isParameterValue(name, value, hasFastPeriods(ctx)), "PARAMETER_OUT_OF_BOUNDS");
@@ -165,11 +168,23 @@ function spendFund(
   ctx.emit(fundSpent, { to, currency, amount, digest });
 }
 
+/** L-50, L-51: replaces a participant's raised limits. */
+function setStorageLimits(
+  ctx: Context,
+  { participant, dailyBudgetMiB, stateQuotaMiB }: Extract<Action, { kind: "storage.set" }>,
+): void {
+  ctx.require(participants, participant);
+  if (dailyBudgetMiB === 0 && stateQuotaMiB === 0) ctx.remove(storageLimits, participant);
+  else ctx.put(storageLimits, participant, { dailyBudgetMiB, stateQuotaMiB });
+  ctx.emit(storageSet, { participant, dailyBudgetMiB, stateQuotaMiB });
+}
+
 const EXECUTION_EVENTS: readonly EventDefinition[] = [
   validatorAdmitted,
   validatorLeaving,
   validatorDropped,
   parameterSet,
+  storageSet,
   versionActivated,
   kindWithdrawn,
   kindRestored,
@@ -217,6 +232,8 @@ function execute(ctx: Context, action: Action): void {
       return removeMember(ctx, action.participant);
     case "params.set":
       return setParameter(ctx, action.parameter, action.value);
+    case "storage.set":
+      return setStorageLimits(ctx, action);
     case "role.grant":
       return executeRoleGrant(ctx, action);
     case "role.withdraw":

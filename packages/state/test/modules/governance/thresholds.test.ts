@@ -104,6 +104,7 @@ test("G-2 each action kind has the threshold, delay and veto rule listed in G-5"
     "validator.remove",
     "member.add",
     "member.remove",
+    "storage.set",
     "params.set",
     "version.activate",
     "kind.withdraw",
@@ -129,5 +130,6 @@ test("G-2 each action kind has the threshold, delay and veto rule listed in G-5"
     fundBps: "fundDelay",
     "arbiter.add": "fundDelay",
     "arbiter.remove": "fundDelay",
+    "storage.set": "roleDelay",
   });
 });

@@ -200,6 +200,13 @@ const ACTIONS: Readonly<Record<ActionKind, readonly [weight: number, draw: DrawA
       return recall && { kind: "recall.withdraw", recall };
     },
   ],
+  "storage.set": [
+    1,
+    (world) => {
+      const [dailyBudgetMiB, stateQuotaMiB] = [world.pick([0, 1, 4_096]), world.pick([0, 4_096])];
+      return { kind: "storage.set", participant: arbiter(world, true), dailyBudgetMiB, stateQuotaMiB };
+    },
+  ],
   "fund.spend": [2, spending],
   fundBps: [1, (world) => ({ kind: "fundBps", bps: world.pick([0, 150, 300, 2_000, 2_001]) })],
   "arbiter.add": [2, (world) => ({ kind: "arbiter.add", participant: arbiter(world, false) })],

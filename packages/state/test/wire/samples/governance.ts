@@ -68,6 +68,7 @@ export const ACTION_SAMPLES: readonly Named[] = [
     validatorProof: new Uint8Array(64).fill(10),
   },
   { kind: "member.remove", participant },
+  { kind: "storage.set", participant, dailyBudgetMiB: 2_048, stateQuotaMiB: 8_192 },
 ];
 
 export const PROOF_SAMPLES: readonly Named[] = [
@@ -115,6 +116,7 @@ export const governanceSamples: Samples = {
     { kind: "fund.spent", currency: "EUR", amount: SAMPLE_AMOUNT, to: participant, digest },
     { kind: "arbiter.added", participant },
     { kind: "arbiter.removed", participant },
+    { kind: "storage.set", participant, dailyBudgetMiB: 2_048, stateQuotaMiB: 8_192 },
     { kind: "evidence.deposited", lane: key, by: participant, epoch: Epoch.of(3), until },
     { kind: "member.added", account: other, participant },
     { kind: "member.removed", account: other, participant },
