@@ -81,7 +81,7 @@ describe("daily budgets", () => {
     const refused = levelAfter((it) => ({
       kind: "pay.transfer",
       to: it.id("Max"),
-      currency: "XXX",
+      currency: "CHF",
       amount: amount(1),
     }));
     expect(levelAfter(payment)).toBeGreaterThan(refused);

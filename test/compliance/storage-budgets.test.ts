@@ -9,12 +9,16 @@ import {
   registry,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { machineRegistration, sendOk, sessionGrant } from "../../../state/test/modules/identity/world.ts";
-import { change } from "../../../state/test/refusals/cases.ts";
-import { Ledger, type Sent } from "../../../state/test/support/ledger.ts";
-import { keyOf } from "../../../state/test/support/parties.ts";
-import { SAMPLES } from "../../../state/test/wire/samples/all.ts";
-import { SenderBudgets } from "../../src/mempool/sender-budgets.ts";
+import { SenderBudgets } from "../../packages/node/src/mempool/sender-budgets.ts";
+import {
+  machineRegistration,
+  sendOk,
+  sessionGrant,
+} from "../../packages/state/test/modules/identity/world.ts";
+import { change } from "../../packages/state/test/refusals/cases.ts";
+import { Ledger, type Sent } from "../../packages/state/test/support/ledger.ts";
+import { keyOf } from "../../packages/state/test/support/parties.ts";
+import { SAMPLES } from "../../packages/state/test/wire/samples/all.ts";
 
 const MIB = 1_048_576;
 /** The figure in docs/guide/storage-budgets.md. */
