@@ -1,5 +1,6 @@
 import { defaultParams } from "@touchmark/consensus";
 import { DAY, encode, HOUR, MINUTE, must, Nanos, SECOND, SIGNATURE_BYTES } from "@touchmark/core";
+import { SenderBudgets } from "@touchmark/node";
 import {
   allowanceOfSender,
   budgetUsage,
@@ -9,7 +10,6 @@ import {
   registry,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { SenderBudgets } from "../../packages/node/src/mempool/sender-budgets.ts";
 import {
   machineRegistration,
   sendOk,
