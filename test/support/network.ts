@@ -27,7 +27,7 @@ import { createHome, parsePeerFlag } from "@touchmark/node";
 import { STORAGE_LIMIT_MIB_MAX } from "@touchmark/state";
 import { currentBundles } from "../../scripts/bundle-cache.ts";
 
-/** L-50: load tests and benchmarks send far more than the default budget allows. */
+/** L-55: load tests and benchmarks send far more than the default budget allows. */
 const RAISED_BUDGET = { dailyBudgetMiB: `${STORAGE_LIMIT_MIB_MAX}` };
 
 /** Node's compile cache, which shortens the start of each node process. */

@@ -74,7 +74,7 @@ export const CURRENCY_DECIMALS = 2;
  */
 const PARAMETERS = {
   fastPeriods: "1",
-  // L-50: enough for load tests.
+  // L-55: enough for load tests.
   dailyBudgetMiB: "16777216",
   parametersDelay: "2s",
   roleDelay: "2s",

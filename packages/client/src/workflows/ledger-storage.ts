@@ -1,4 +1,4 @@
-/** L-50, L-51: a participant's use of the nodes' disks, apart from files. */
+/** L-55, L-56: a participant's use of the nodes' disks, apart from files. */
 import type { Id } from "@touchmark/core";
 import {
   budgetUsage,

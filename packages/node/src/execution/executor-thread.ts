@@ -226,12 +226,12 @@ export class ExecutorThread implements ExecutorPort {
     return this.allowanceOf(sender) !== undefined;
   }
 
-  /** L-50: the budgets of a key in the latest executed state, or undefined if that state does not accept it. */
+  /** L-55: the budgets of a key in the latest executed state, or undefined if that state does not accept it. */
   allowanceOf(sender: Uint8Array): Allowance | undefined {
     return this.senders.allowanceOf(sender);
   }
 
-  /** L-50: a budget's level at the time of the latest executed block. */
+  /** L-55: a budget's level at the time of the latest executed block. */
   budgetLevel(id: BudgetId): bigint {
     const { view } = this.reader;
     const emptyAt = view.get(budgetUsage, id);

@@ -1,5 +1,5 @@
 /**
- * N-650: applies the storage budgets (L-50) before a transaction is stored. The ledger counts only executed
+ * N-650: applies the storage budgets (L-55) before a transaction is stored. The ledger counts only executed
  * transactions, so the node keeps its own level for each budget, which also counts those that are still pending
  * or are never ordered. That level is raised to the ledger's from time to time, so a restart does not reset it.
  */

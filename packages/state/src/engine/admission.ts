@@ -20,7 +20,7 @@ export function acceptsSender(state: StateView, sender: Uint8Array): boolean {
   return (state.get(parameters, number)?.value ?? defaultValue) === ENABLED;
 }
 
-/** L-50: the budgets of a key, or undefined if the state does not accept it. */
+/** L-55: the budgets of a key, or undefined if the state does not accept it. */
 export function allowanceOfSender(state: StateView, sender: Uint8Array): Allowance | undefined {
   return acceptsSender(state, sender) ? allowanceOf(state, payerOf(state, sender), sender) : undefined;
 }

@@ -1,5 +1,5 @@
 /**
- * L-50, L-51: limits on the bytes that a participant adds to each node's disk (ADR 95).
+ * L-55, L-56: limits on the bytes that a participant adds to each node's disk (ADR 95).
  *
  * A budget is a leaky bucket whose level is measured in time. A charge adds the time that the budget needs to
  * earn those bytes, and the level then falls by one second per second.
@@ -34,7 +34,7 @@ const BLOCK_BYTES_PER_VALIDATOR = 1_024;
 
 const budgetId = tuple({
   payer: chargedSchema,
-  /** L-52: the budget for essential transactions. */
+  /** L-57: the budget for essential transactions. */
   isReserve: boolean,
   /** Set for one key's part of a budget that sessions or machines share. */
   key: optional(binary(32)),
@@ -50,7 +50,7 @@ export const budgetUsage = keyspace(
   keyParties("the participant", ({ payer }) => [payer?.account]),
 );
 
-/** L-51: the bytes of state that a participant has added. Unregistered keys share one entry. */
+/** L-56: the bytes of state that a participant has added. Unregistered keys share one entry. */
 export const stateUsage = keyspace(
   "stateUsage",
   ENGINE_KEYSPACES.stateUsage,
@@ -87,7 +87,7 @@ export interface Budget {
 export interface Allowance {
   /** A transaction is charged to all of these. */
   readonly regular: readonly Budget[];
-  /** L-52: pays for essential transactions while a regular budget is used up. */
+  /** L-57: pays for essential transactions while a regular budget is used up. */
   readonly reserve: Budget;
   /** The bytes charged for each transaction and timer, in addition to its own size. */
   readonly overhead: number;

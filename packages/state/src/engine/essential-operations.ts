@@ -1,4 +1,4 @@
-/** L-52: the operations that a participant can still send when its storage budget or quota is used up. */
+/** L-57: the operations that a participant can still send when its storage budget or quota is used up. */
 import { decode, isRejection, type Schema } from "@touchmark/core";
 import type { Operation } from "./module.ts";
 import type { Registry } from "./registry.ts";

@@ -1,4 +1,4 @@
-/** L-50, L-51: charges the bytes of one transaction to its sender's budgets and state quota. */
+/** L-55, L-56: charges the bytes of one transaction to its sender's budgets and state quota. */
 import { encodeTo, Nanos, Writer } from "@touchmark/core";
 import type { Overlay } from "../store/overlay.ts";
 import {
@@ -86,7 +86,7 @@ export class StorageMeter {
     const used = overlay.get(stateUsage, key) ?? 0;
     const max = storageLimitOf(overlay, key.account, "stateQuotaMiB");
     if (growth > 0 && used + growth > max) {
-      // L-52: above the quota, the reserve limits how fast essential transactions add state.
+      // L-57: above the quota, the reserve limits how fast essential transactions add state.
       if (!isEssential(this.registry, this.transaction) || !this.isAvailable(allowance.reserve))
         return new Refusal("STATE_QUOTA", { used, max });
       this.charge(allowance.reserve, growth);

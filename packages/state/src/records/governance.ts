@@ -69,7 +69,7 @@ export const ACTION_KINDS = {
     { request: memberRequest, proof: binary(SIGNATURE_BYTES), validatorProof: binary(SIGNATURE_BYTES) },
   ],
   "member.remove": [21, participant],
-  "storage.set": [30, { ...participant, ...STORAGE_LIMIT_FIELDS }],
+  "storage.set": [32, { ...participant, ...STORAGE_LIMIT_FIELDS }],
 } as const satisfies Kinds;
 
 export const actionSchema = variant(ACTION_KINDS);

@@ -49,7 +49,7 @@ export const TIMESTAMP_TTL: Duration = Duration.of(5n * MINUTE);
 /** L-9: the length of the sliding window over which quotas are counted. */
 export const QUOTA_PERIOD: Duration = Duration.of(20n * SECOND);
 
-/** L-50, L-51: the highest daily budget and state quota, 16 TiB. */
+/** L-55, L-56: the highest daily budget and state quota, 16 TiB. */
 export const STORAGE_LIMIT_MIB_MAX = 16_777_216;
 const storageLimit = integer(0, STORAGE_LIMIT_MIB_MAX);
 /** The parameters that governance can raise for one participant. */
@@ -71,11 +71,11 @@ export const PARAMETERS = {
   /** L-39: 1 on a test chain, where a waiting period may be as short as FAST_PERIOD_MIN. */
   fastPeriods: count(8, 0, [0, 1], "genesis"),
   /** N-157: how long a light client trusts a validator set that it has not seen sign a new block. */
-  trustPeriod: duration(19, 30n * DAY, [HOUR, 3_650n * DAY], "genesis"),
-  /** L-50: the bytes per day that a participant's key may add to a node. So may its sessions, and its machines. */
+  trustPeriod: duration(700, 30n * DAY, [HOUR, 3_650n * DAY], "genesis"),
+  /** L-55: the bytes per day that a participant's key may add to a node. So may its sessions, and its machines. */
   dailyBudgetMiB: count(18, 192, [16, STORAGE_LIMIT_MIB_MAX]),
-  /** L-51: the total size of the state entries that a participant may create. */
-  stateQuotaMiB: count(19, 1_024, [1, STORAGE_LIMIT_MIB_MAX]),
+  /** L-56: the total size of the state entries that a participant may create. */
+  stateQuotaMiB: count(17, 1_024, [1, STORAGE_LIMIT_MIB_MAX]),
   // Identity: 20 to 39.
   rotationObjection: duration(20, 72n * HOUR, [HOUR, 30n * DAY]),
   suspensionTerm: duration(21, 30n * DAY, [DAY, 90n * DAY]),

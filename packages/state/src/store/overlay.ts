@@ -47,7 +47,7 @@ class Table {
   }
 }
 
-/** L-51: what an entry takes in the Merkle tree and the database, apart from its key and value. */
+/** L-56: what an entry takes in the Merkle tree and the database, apart from its key and value. */
 const ENTRY_OVERHEAD_BYTES = 64;
 
 const sizeWriter = new Writer();
@@ -119,7 +119,7 @@ export class Overlay implements StateView {
     }
   }
 
-  /** L-51: the bytes that the writes since the savepoint added to the state. Negative if they freed bytes. */
+  /** L-56: the bytes that the writes since the savepoint added to the state. Negative if they freed bytes. */
   growthSince(mark: number, ignored: Pick<Keyspace<unknown, unknown>, "number">): number {
     const ignoredTable = this.tableByNumber[ignored.number];
     let growth = 0;

@@ -47,7 +47,7 @@ function hold(ledger: Ledger): Op {
 }
 
 describe("daily budgets", () => {
-  test("L-50 refused transactions use up two hours of the budget, which survives a restart and then refills", () => {
+  test("L-55 refused transactions use up two hours of the budget, which survives a restart and then refills", () => {
     const ledger = fundedLedger({ Cy: 1_000 });
     expect(flood(ledger, "Cy") / MIB).toBeCloseTo(15, 0);
     ledger.restart();
@@ -59,7 +59,7 @@ describe("daily budgets", () => {
     sendOk(ledger, "Cy", payment(ledger));
   });
 
-  test("L-50 transactions that the budget refuses are charged too, and must be paid off first", () => {
+  test("L-55 transactions that the budget refuses are charged too, and must be paid off first", () => {
     const ledger = fundedLedger({ Cy: 1_000 });
     flood(ledger, "Cy");
     for (let i = 0; i < 130; i++) send(ledger, "Cy", ["lot.merge"], LARGE);
@@ -67,7 +67,7 @@ describe("daily budgets", () => {
     expect(code(ledger, "Cy", payment(ledger))).toBe("DAILY_BUDGET");
   });
 
-  test("L-50 events, new state and timers are charged in addition to the transaction's size", () => {
+  test("L-55 events, new state and timers are charged in addition to the transaction's size", () => {
     const levelAfter = (op: (ledger: Ledger) => Op): bigint => {
       const ledger = fundedLedger({ Cy: 1_000 });
       ledger.send("Cy", op(ledger));
@@ -88,7 +88,7 @@ describe("daily budgets", () => {
     expect(levelAfter(hold)).toBeGreaterThan(2n * refused);
   });
 
-  test("L-50 one session can use half of the sessions' budget, and further sessions add nothing to it", () => {
+  test("L-55 one session can use half of the sessions' budget, and further sessions add nothing to it", () => {
     const ledger = new Ledger();
     const names = ["first", "second", "third"];
     for (const name of names) sendOk(ledger, "Cy", sessionGrant(ledger, ledger.id("Cy"), name));
@@ -98,7 +98,7 @@ describe("daily budgets", () => {
   });
 
   test.each(["SUSPENDED", "CLOSED"] as const)(
-    "L-50 a %s account has only a small budget, even a raised one",
+    "L-55 a %s account has only a small budget, even a raised one",
     (status) => {
       const ledger = new Ledger();
       ledger.plant(storageLimits, ledger.id("Cy"), { dailyBudgetMiB: 10_000, stateQuotaMiB: 0 });
@@ -113,7 +113,7 @@ describe("daily budgets", () => {
     },
   );
 
-  test("L-50 governance raises one participant's budget, and cannot lower it below the parameter", () => {
+  test("L-55 governance raises one participant's budget, and cannot lower it below the parameter", () => {
     const ledger = new Ledger();
     const set = (name: string, dailyBudgetMiB: number) =>
       enact(ledger, { kind: "storage.set", participant: ledger.id(name), dailyBudgetMiB, stateQuotaMiB: 0 });
@@ -135,7 +135,7 @@ describe("the state quota", () => {
     ledger.plant(stateUsage, { account: ledger.id("Cy") }, MIB);
   }
 
-  test("L-51 a transaction is charged the size of the entries that it adds, and 64 bytes for each", () => {
+  test("L-56 a transaction is charged the size of the entries that it adds, and 64 bytes for each", () => {
     const ledger = new Ledger();
     sendOk(ledger, "Cy", machineRegistration(ledger, "Cy", "printer"));
     const engineKeyspaceMax = storageLimits.number;
@@ -148,7 +148,7 @@ describe("the state quota", () => {
     );
   });
 
-  test("L-51 a full quota refuses new state from the key and its sessions, until governance raises it", () => {
+  test("L-56 a full quota refuses new state from the key and its sessions, until governance raises it", () => {
     const ledger = fundedLedger({ Cy: 1_000 });
     const holdNumber = registry.operation("pay.hold").number;
     sendOk(ledger, "Cy", { ...sessionGrant(ledger, ledger.id("Cy"), "shop"), ops: [holdNumber] });
@@ -163,7 +163,7 @@ describe("the state quota", () => {
     sendOk(ledger, "Cy", hold(ledger));
   });
 
-  test("L-52 a full quota allows a redemption, but only as long as the reserve pays for its state", () => {
+  test("L-57 a full quota allows a redemption, but only as long as the reserve pays for its state", () => {
     const ledger = fundedLedger({ Cy: 1_000 });
     fillQuota(ledger);
     const redeem = () =>
@@ -181,12 +181,12 @@ describe("the state quota", () => {
 });
 
 describe("essential transactions", () => {
-  test("L-52 every listed operation exists", () => {
+  test("L-57 every listed operation exists", () => {
     const names = new Set(registry.operations.map((it) => it.name));
     expect([...ESSENTIAL_OPERATIONS].filter((it) => !names.has(it))).toEqual([]);
   });
 
-  test("L-52 a used-up budget blocks no settlement, refund, dispute, recall, reveal, revocation, objection or vote", () => {
+  test("L-57 a used-up budget blocks no settlement, refund, dispute, recall, reveal, revocation, objection or vote", () => {
     const ledger = new Ledger();
     const session = createdId(ledger.send("Cy", sessionGrant(ledger, ledger.id("Cy"), "shop")), "session");
     flood(ledger, "Cy");
@@ -207,7 +207,7 @@ describe("essential transactions", () => {
     expect(codeOf(ledger.sendAny({ by: "Cy", ops: [{ kind: "session.revoke", session }] }))).toBe("ok");
   });
 
-  test("L-52 the reserve is small, and pays for no large, mixed or routine transaction", () => {
+  test("L-57 the reserve is small, and pays for no large, mixed or routine transaction", () => {
     const ledger = new Ledger();
     flood(ledger, "Cy");
     const codes = [

@@ -168,7 +168,7 @@ function spendFund(
   ctx.emit(fundSpent, { to, currency, amount, digest });
 }
 
-/** L-50, L-51: replaces a participant's raised limits. */
+/** L-55, L-56: replaces a participant's raised limits. */
 function setStorageLimits(
   ctx: Context,
   { participant, dailyBudgetMiB, stateQuotaMiB }: Extract<Action, { kind: "storage.set" }>,
