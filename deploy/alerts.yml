@@ -15,6 +15,14 @@ groups:
         expr: touchmark_damaged_reads_total > 0
         annotations:
           summary: "{{ $labels.instance }} has damaged data. Stop it and run `touchmark-node repair`."
+      - alert: TouchmarkHandlerFault
+        expr: increase(touchmark_handler_faults_total[1h]) > 0
+        annotations:
+          summary: "An operation or timer hit a bug on {{ $labels.instance }}. See its log and docs/guide/handler-faults.md."
+      - alert: TouchmarkTimersParked
+        expr: touchmark_parked_timers > 0
+        annotations:
+          summary: "{{ $value }} timers are parked and may hold money. Run `touchmark timer list`."
       - alert: TouchmarkBehind
         expr: touchmark_height{stage="network"} - on (instance) touchmark_height{stage="final"} > 500
         for: 10m

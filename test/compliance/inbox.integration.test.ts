@@ -19,6 +19,7 @@ import { inboxesOf } from "../../packages/node/test/indexer/inboxes.ts";
 import { load } from "../../packages/state/test/stories/files.ts";
 import { playStory } from "../../packages/state/test/stories/run.ts";
 import type { Setup } from "../../packages/state/test/stories/setup.ts";
+import { outage } from "../../packages/state/test/support/outage.ts";
 import { digestOf, keyOf } from "../../packages/state/test/support/parties.ts";
 
 class Scene {
@@ -252,6 +253,13 @@ test("an inbox with too many items keeps the earliest deadlines and says that it
   for (let sent = 0; sent < INBOX_ITEMS_MAX; sent += later.length) scene.send("Cy", ...later);
   const { items, isComplete } = must((await scene.inboxes()).get("Mia"), "an inbox");
   expect([items.length, items[0]?.deadline, isComplete]).toEqual([INBOX_ITEMS_MAX, first, false]);
+});
+
+test("L-54 after an outage, the inbox shows the extended deadline", async () => {
+  const scene = new Scene("bracket-made");
+  expect(await scene.lines()).toEqual(["Moe order.deliver three @40 d"]);
+  outage(scene.setup.ledger, 50n * DAY);
+  expect(await scene.lines()).toEqual(["Moe order.deliver three @90 d"]);
 });
 
 test("the client rejects an item whose record is not an id", () => {

@@ -512,6 +512,7 @@ export {
 } from "./workflows/order-terms.ts";
 export * from "./workflows/orders.ts";
 export * from "./workflows/parameters.ts";
+export * from "./workflows/parked-timers.ts";
 export * from "./workflows/participant-keys.ts";
 export * from "./workflows/participants.ts";
 export * from "./workflows/payments.ts";

@@ -17,7 +17,7 @@ export {
 export * from "./engine/genesis.ts";
 export * from "./engine/ledger-header.ts";
 export * from "./engine/module.ts";
-export { moduleFailureOf } from "./engine/module-failure.ts";
+export { type ParkedTimer, parkedTimers, parking, parkingOf } from "./engine/parked-timers.ts";
 export { nameKey } from "./engine/participant-names.ts";
 export {
   EVENTS_MAX,

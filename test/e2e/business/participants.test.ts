@@ -143,6 +143,10 @@ test("each form opens the proposal that it describes", async () => {
   expect(await errorOf("proposal open set holdMax 1s --as operator-0")).toBe("USAGE");
   expect(await errorOf("proposal open set fastPeriods 0 --as operator-0")).toBe("PARAMETER_NOT_SETTABLE");
   expect(await errorOf("proposal open set holdMax 9d --as ada")).toBe("NOT_A_VALIDATOR");
+  // L-52: no test on this chain has hit a bug in a timer.
+  expect(await devnet.run("timer list --as ada")).toContain("No timers are parked.");
+  for (const form of ["retry-timers", "refund-timer 1"])
+    expect(await errorOf(`proposal open ${form} --as operator-0`)).toBe("NOT_FOUND");
 });
 
 test("a misleading name is not registered, and a name in another alphabet is shown with its id", async () => {

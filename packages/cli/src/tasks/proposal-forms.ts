@@ -124,6 +124,21 @@ export const PROPOSAL_FORMS: readonly ProposalForm[] = [
       recall: await resolveRecall(client, recall),
     }),
   },
+  {
+    usage: "retry-timers",
+    summary: "Run every parked timer again. See `touchmark timer list`",
+    example: "",
+    action: () => ({ kind: "timer.retry" }),
+  },
+  {
+    usage: "refund-timer <number>",
+    summary: "Remove a parked timer, and return its money to the payers",
+    example: "1",
+    action: (_, [number = ""]) => ({
+      kind: "timer.refund",
+      parked: parseInteger("<number>", number, 1, Number.MAX_SAFE_INTEGER),
+    }),
+  },
   aboutParticipant(
     "add-arbiter",
     "arbiter.add",

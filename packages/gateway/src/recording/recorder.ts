@@ -24,6 +24,7 @@ const TEMPORARY_CODES: ReadonlySet<string> = new Set([
   "EXPIRED",
   "NOT_YET_VALID",
   "QUOTA",
+  "RESUMING",
   "UNKNOWN_SENDER",
   "SUSPENDED",
   "KIND_NOT_ACTIVE",

@@ -11,6 +11,7 @@ import {
 } from "@touchmark/consensus";
 import { bytesToHex, equalBytes, type Height, must, type Signer } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
+import { parkingOf } from "@touchmark/state";
 import { Admin, startAdminServer } from "../admin/admin-server.ts";
 import { ApiKeyStore } from "../admin/api-keys.ts";
 import { watchLedgerVersion } from "../admin/version-watch.ts";
@@ -48,6 +49,7 @@ import { NodeMetrics } from "../telemetry/node-metrics.ts";
 import { VerifierPool } from "../verify/verifier-pool.ts";
 import { peerRequester, withApiRequests } from "./api-requests.ts";
 import { logDamage } from "./damage-log.ts";
+import { logFault } from "./fault-log.ts";
 import type { Follower } from "./follower.ts";
 import { createPeerHandlers, createProtocol, type Protocol, REQUESTS } from "./protocol.ts";
 
@@ -152,6 +154,7 @@ export class TouchmarkNode {
       );
       const node = new TouchmarkNode(executor, key, log, resources);
       resources.add(logDamage(paths.data, log, node.metrics));
+      executor.onFault = (report) => logFault(report, log, node.metrics);
       await node.startServices(home, holder, options);
       return node;
     } catch (error) {
@@ -458,6 +461,7 @@ export class TouchmarkNode {
     const { first, versions } = executor.reader;
     metrics.updateStatus(this.status(), first);
     metrics.updateVersions(versions);
+    metrics.updateParkedTimers(parkingOf(executor.reader.view).count);
     metrics.updateGossip(follower?.gossipPeers.length ?? 0, follower?.outbox.size ?? 0);
     return metrics.toText();
   }

@@ -32,7 +32,7 @@ import {
   snapshotRequest,
   snapshotResponse,
 } from "../sync/snapshot-protocol.ts";
-import type { ExecutorOptions } from "./block-executor.ts";
+import type { ExecutorOptions, FaultReport } from "./block-executor.ts";
 import { ChainReader } from "./chain-reader.ts";
 import type {
   ExecutorApi,
@@ -79,6 +79,8 @@ export class ExecutorThread implements ExecutorPort {
    * that state from peers (state sync).
    */
   onStateMissing: (height: Height, needs: ImportNeeds) => void = ignore;
+  /** L-50: the block has been executed, and the node continues. */
+  onFault: (report: FaultReport) => void = ignore;
   /** Called at most once. Nothing is executed afterwards. */
   onFailure: (error: NodeError) => void = ignore;
   private readonly worker: Worker;
@@ -107,6 +109,7 @@ export class ExecutorThread implements ExecutorPort {
       handlers: {
         executed: (outcome, changedKeys, writeMs) => this.handleExecuted(outcome, changedKeys, writeMs),
         stateMissing: (height, needs) => this.onStateMissing(height, needs),
+        faulted: (report) => this.onFault(report),
         failed: (error) => this.fail(deserializeError(error)),
       },
     });

@@ -101,8 +101,6 @@ const NETWORK_ERRORS = {
 const HALTED_ERRORS = {
   STATE_DIVERGED:
     "Local execution differs from the agreed result. Keep the data directory and investigate before restarting.",
-  MODULE_FAILED:
-    'A custom module threw an exception. Restarting will not help, because every node of the channel stops at this block. Tell the other members and the module\'s author, and see "If a module fails" in docs/guide/custom-modules.md.',
   UPGRADE_REQUIRED:
     "The chain has activated a ledger version that this binary does not support. Upgrade the binary and restart the node.",
 };

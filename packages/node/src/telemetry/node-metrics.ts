@@ -59,6 +59,14 @@ export class NodeMetrics {
   private readonly outbox = this.metrics.gauge("outbox_transactions", "Transactions in a follower's outbox");
   private readonly halted = this.metrics.gauge("halted", "1 if the node has halted");
   private readonly damagedReads = this.metrics.counter("damaged_reads_total", "Reads of damaged stored data");
+  private readonly faultyRuns = this.metrics.counter(
+    "handler_faults_total",
+    "Operations and timers that hit a bug",
+  );
+  private readonly parkedTimers = this.metrics.gauge(
+    "parked_timers",
+    "Timers that wait for a retry or a refund",
+  );
   private readonly upgradeHeight = this.metrics.gauge("upgrade_height", "Height that needs a newer binary");
   private readonly ledgerVersion = this.metrics.gauge("ledger_version", "Ledger version by stage", ["stage"]);
   private readonly activationHeight = this.metrics.gauge(
@@ -96,6 +104,14 @@ export class NodeMetrics {
 
   damagedRead(): void {
     this.damagedReads.inc();
+  }
+
+  handlerFaults(count: number): void {
+    this.faultyRuns.inc(count);
+  }
+
+  updateParkedTimers(count: number): void {
+    this.parkedTimers.set(count);
   }
 
   messageRejected(code: string): void {

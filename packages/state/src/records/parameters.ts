@@ -64,6 +64,8 @@ export const PARAMETERS = {
   openObjectsMax: count(7, 10_000, [100, 1_000_000]),
   /** L-39: 1 on a test chain, where a waiting period may be as short as FAST_PERIOD_MIN. */
   fastPeriods: count(8, 0, [0, 1], "genesis"),
+  /** L-54: a longer gap between two blocks is an outage. An idle chain makes a block every minute. */
+  outageGap: duration(19, 5n * MINUTE, [3n * MINUTE, 36_500n * DAY], "genesis"),
   // Identity: 20 to 39.
   rotationObjection: duration(20, 72n * HOUR, [HOUR, 30n * DAY]),
   suspensionTerm: duration(21, 30n * DAY, [DAY, 90n * DAY]),

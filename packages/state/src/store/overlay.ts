@@ -57,6 +57,7 @@ export class Overlay implements StateView {
   private journalLength = 0;
   private readonly lookupKey: KeyBytes;
   private hasBeenFull = false;
+  private readFailure: { readonly error: unknown } | undefined;
 
   constructor(reader: Reader, cacheSize: number = DEFAULT_CACHE_SIZE, secret: HashSecret = NO_SECRET) {
     this.reader = reader;
@@ -83,6 +84,11 @@ export class Overlay implements StateView {
   /** Changes whenever the keyspace is written, so that callers can invalidate derived values. */
   revision<K, V>(keyspace: Keyspace<K, V>): number {
     return this.tableOf(keyspace).revision;
+  }
+
+  /** L-51: throws the error of a failed read again, also if a handler has caught or replaced it. */
+  rethrowReadFailure(): void {
+    if (this.readFailure !== undefined) throw this.readFailure.error;
   }
 
   /** Returns a savepoint for `revert`. Savepoints can be nested. */
@@ -127,7 +133,7 @@ export class Overlay implements StateView {
       });
       changed.clear();
     }
-    return encodeChanges(changes, this.reader);
+    return encodeChanges(changes, { get: (key) => this.read(() => this.reader.get(key)) });
   }
 
   /**
@@ -189,7 +195,18 @@ export class Overlay implements StateView {
   }
 
   private load(keyspace: Pick<Keyspace<unknown, unknown>, "name" | "value">): unknown {
-    const bytes = this.reader.get(this.lookupKey.copy());
-    return bytes === undefined ? undefined : decodeStored(keyspace.value, bytes, keyspace.name);
+    return this.read(() => {
+      const bytes = this.reader.get(this.lookupKey.copy());
+      return bytes === undefined ? undefined : decodeStored(keyspace.value, bytes, keyspace.name);
+    });
+  }
+
+  private read<T>(fromStore: () => T): T {
+    try {
+      return fromStore();
+    } catch (error) {
+      this.readFailure ??= { error };
+      throw error;
+    }
   }
 }

@@ -16,6 +16,7 @@ import { codeOf, Ledger } from "../support/ledger.ts";
 const UPPER_LIMITS: readonly DurationName[] = [
   "window",
   "skew",
+  "outageGap",
   "sessionMax",
   "calibrationMax",
   "programmeMax",

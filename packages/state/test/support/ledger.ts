@@ -38,6 +38,8 @@ export interface LedgerOptions {
   readonly registry?: Registry;
   readonly cacheSize?: number;
   readonly blockTimersMax?: number;
+  /** L-50: by default, a fault in a handler throws and so fails the test. */
+  readonly containsFaults?: boolean;
   /** L-24: whether the engine reports upcoming signatures. Defaults to true. */
   readonly preverifies?: boolean;
   /** Counts successes and refusals per operation. */
@@ -89,7 +91,8 @@ export class Ledger {
   private sent = 0;
   private readonly coverage: Coverage | undefined;
   private readonly preverifies: boolean;
-  private readonly limits: Pick<LedgerOptions, "cacheSize" | "blockTimersMax">;
+  /** A change applies from the next restart. */
+  limits: Pick<LedgerOptions, "cacheSize" | "blockTimersMax" | "containsFaults">;
 
   constructor({
     genesis = {},

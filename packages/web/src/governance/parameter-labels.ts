@@ -84,6 +84,7 @@ export const PARAMETER_LABELS: Readonly<Record<ParameterName, ParameterLabel>> =
   unregisteredOps: { group: "transactions", label: "Operations of unregistered keys in 20 seconds" },
   openObjectsMax: { group: "transactions", label: "Open records for each participant" },
   fastPeriods: { group: "transactions", label: "Short waiting periods for testing", unit: "switch" },
+  outageGap: { group: "transactions", label: "Gap between blocks that counts as an outage" },
   anchorTimeoutMin: { group: "channels", label: "Shortest anchor timeout of a channel" },
   channelGrace: { group: "channels", label: "Time for a channel to answer a closure request" },
   payoutAgreementTerm: { group: "channels", label: "Time for members to divide a closed channel's pool" },

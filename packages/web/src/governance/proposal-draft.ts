@@ -42,6 +42,7 @@ export interface Draft {
   readonly amount: string;
   readonly operation: string;
   readonly recall: string;
+  readonly parked: string;
   readonly version: string;
   readonly height: string;
   readonly file: File | undefined;
@@ -62,6 +63,7 @@ export function emptyDraft(kind: ProposalKind): Draft {
     value: "",
     operation: "",
     recall: "",
+    parked: "",
     version: "",
     height: "",
   } as const;
@@ -87,6 +89,8 @@ export const KIND_LABELS: Readonly<Record<ProposalKind, string>> = {
   "kind.withdraw": "Disable an operation",
   "kind.restore": "Enable an operation",
   "version.activate": "Activate a ledger version",
+  "timer.retry": "Retry the parked timers",
+  "timer.refund": "Refund a parked timer",
 };
 
 const DECIMALS_MAX = 9;
@@ -141,6 +145,10 @@ async function actionOf(
       return { kind, operation: operationNamed(draft.operation) };
     case "recall.withdraw":
       return { kind, recall: await resolveRecall(client, draft.recall.trim()) };
+    case "timer.retry":
+      return { kind };
+    case "timer.refund":
+      return { kind, parked: integerOf("the timer", draft.parked, 1, Number.MAX_SAFE_INTEGER) };
     case "version.activate": {
       const height =
         draft.height.trim() === ""

@@ -1,8 +1,10 @@
 /** The fields that each kind of proposal needs. */
 import {
   disableableOperations,
+  listParkedTimers,
   PARAMETER_NAMES,
   parameterOf,
+  parkedSubjects,
   ROLES,
   readParameter,
   TRADING_ROLES,
@@ -240,6 +242,36 @@ function RecallField({ draft, change }: FieldsProps) {
   );
 }
 
+function useParkedTimers() {
+  const client = useClient();
+  return valueOfLoad(useLoad(() => listParkedTimers(client), [client]));
+}
+
+function ParkedTimerCount() {
+  const page = useParkedTimers();
+  return <p>A timer is parked if it fails because of a bug. {page && `Parked now: ${page.count}.`}</p>;
+}
+
+function ParkedTimerField({ draft, change }: FieldsProps) {
+  const page = useParkedTimers();
+  const options = (page?.timers ?? []).map((it) => ({
+    value: `${it.number}`,
+    label: `${it.number}: ${it.name} of ${parkedSubjects(it)}`,
+  }));
+  return (
+    <Select
+      label="Parked timer"
+      required
+      hint={
+        page?.count === 0 ? "No timers are parked." : "The record ends, and its money returns to the payers."
+      }
+      options={[{ value: "", label: "Choose one" }, ...options]}
+      value={draft.parked}
+      onChange={(parked) => change({ parked })}
+    />
+  );
+}
+
 export const PROPOSAL_FIELDS: Readonly<Record<ProposalKind, ComponentType<FieldsProps>>> = {
   "params.set": ParameterFields,
   "fund.spend": SpendingFields,
@@ -259,4 +291,6 @@ export const PROPOSAL_FIELDS: Readonly<Record<ProposalKind, ComponentType<Fields
   "kind.withdraw": Operation,
   "kind.restore": Operation,
   "version.activate": VersionFields,
+  "timer.retry": ParkedTimerCount,
+  "timer.refund": ParkedTimerField,
 };

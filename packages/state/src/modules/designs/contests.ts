@@ -18,6 +18,7 @@
 import { Amount, boolean, type Digest, digestSchema, type Id, Nanos } from "@touchmark/core";
 import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { postponeUntil } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import {
   BPS,
@@ -141,6 +142,8 @@ export const contestLapses = timer({
     ctx.put(contests, id, { ...record, arbiter, isReassigned: true, until });
     ctx.emit(contestReassigned, { version: id, arbiter, until });
   },
+  postpone: (ctx, { version }, by) => postponeUntil(ctx, contests, version, by),
+  refund: (ctx, { version }) => lapse(ctx, version, ctx.require(contests, version)),
 });
 
 export const contest = operation({

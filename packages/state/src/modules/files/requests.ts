@@ -64,10 +64,23 @@ export const requestEnds = timer({
   fields: { request: fileRequestId },
   description:
     "End a request. If it was not challenged in time, or the arbiter did not rule in time, the file's owner receives the access fee.",
-  events: [expired, confirmed],
+  events: [expired, confirmed, refunded],
   run(ctx, { request: id }) {
     const record = ctx.require(fileRequests, id);
     if (record.status !== "OPEN") return confirm(ctx, id, record, undefined);
+    ctx.emit(expired, endRequest(ctx, id, record, "EXPIRED"));
+  },
+  postpone(ctx, { request: id }, by) {
+    const record = ctx.require(fileRequests, id);
+    // The time for which custodians answer never moves.
+    if (record.status === "OPEN") return record.statusAt;
+    const statusAt = addNanos(record.statusAt, by);
+    ctx.put(fileRequests, id, { ...record, statusAt });
+    return statusAt;
+  },
+  refund(ctx, { request: id }) {
+    const record = ctx.require(fileRequests, id);
+    if (record.status !== "OPEN") return refund(ctx, id, record, undefined);
     ctx.emit(expired, endRequest(ctx, id, record, "EXPIRED"));
   },
 });

@@ -15,6 +15,7 @@ import {
   type Id,
   idSchema,
   integer,
+  must,
   Nanos,
   text,
 } from "@touchmark/core";
@@ -69,9 +70,11 @@ import {
   resumeCurrency,
 } from "../payments/currency.ts";
 import { DEBIT_CODES, fundAccount, transfer } from "../payments/money.ts";
+import { holdReleased } from "../payments/transfers.ts";
 import { WITHDRAWAL_EVENTS, withdrawRecall } from "../recalls/module.ts";
 import { addArbiter, arbiterAdded, arbiterRemoved, removeArbiter } from "./arbiters.ts";
 import { addMember, CHANNEL_MEMBER_EVENTS, removeMember } from "./channel-members.ts";
+import { refundTimer, retryTimers } from "./parked-timers.ts";
 import {
   executeValidatorAdd,
   executeValidatorRemove,
@@ -185,6 +188,7 @@ const EXECUTION_EVENTS: readonly EventDefinition[] = [
   currencyPaused,
   currencyResumed,
   ...WITHDRAWAL_EVENTS,
+  holdReleased,
   ...CHANNEL_MEMBER_EVENTS,
 ];
 
@@ -249,6 +253,10 @@ function execute(ctx: Context, action: Action): void {
       return addArbiter(ctx, action.participant);
     case "arbiter.remove":
       return removeArbiter(ctx, action.participant);
+    case "timer.retry":
+      return retryTimers(ctx);
+    case "timer.refund":
+      return refundTimer(ctx, action.parked);
   }
 }
 
@@ -338,6 +346,12 @@ export const proposalCloses = timer({
   run(ctx, { proposal: id }) {
     updateOutcome(ctx, id, ctx.require(proposals, id), true);
   },
+  postpone(ctx, { proposal: id }, by) {
+    const proposal = ctx.require(proposals, id);
+    const closesAt = addNanos(proposal.closesAt, by);
+    ctx.put(proposals, id, { ...proposal, closesAt });
+    return closesAt;
+  },
 });
 
 export const proposalExecutes = timer({
@@ -361,6 +375,12 @@ export const proposalExecutes = timer({
     finishProposal(ctx, id, proposal, refusal === undefined ? "EXECUTED" : "FAILED");
     if (refusal === undefined) ctx.emit(proposalExecuted, { proposal: id });
     else ctx.emit(proposalFailed, { proposal: id, code: refusal.code });
+  },
+  postpone(ctx, { proposal: id }, by) {
+    const proposal = ctx.require(proposals, id);
+    const executesAt = addNanos(must(proposal.executesAt, "the execution time of a passed proposal"), by);
+    ctx.put(proposals, id, { ...proposal, executesAt });
+    return executesAt;
   },
 });
 

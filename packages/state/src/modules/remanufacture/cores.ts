@@ -21,6 +21,7 @@ import {
 } from "@touchmark/core";
 import { fromNow, requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { postponeUntil } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { designVersions } from "../../records/designs.ts";
 import { choice } from "../../records/fields.ts";
@@ -72,6 +73,8 @@ export const depositEnds = timer({
   run(ctx, { deposit: id }) {
     endDeposit(ctx, id, ctx.require(coreDeposits, id).status === "HELD" ? "FORFEITED" : "REFUNDED");
   },
+  postpone: (ctx, { deposit }, by) => postponeUntil(ctx, coreDeposits, deposit, by),
+  refund: (ctx, { deposit }) => endDeposit(ctx, deposit, "REFUNDED"),
 });
 
 /** Requires one of the statuses and its deadline, and cancels the timer that would end it. */

@@ -11,6 +11,7 @@
 import { boolean, type Digest, digestSchema, equalBytes, type Id, must } from "@touchmark/core";
 import { fromNow, requireActing } from "../../engine/checks.ts";
 import { type Context, type Module, operation, timer } from "../../engine/module.ts";
+import { postponeUntil } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { countSchema } from "../../records/fields.ts";
 import { priceSchema } from "../../records/materials.ts";
@@ -66,6 +67,8 @@ const claimEnds = timer({
       emitUnitEvent(ctx, claimReassigned, { ...about(id, record), arbiter: backup });
     }
   },
+  postpone: (ctx, { claim: id }, by) => postponeUntil(ctx, warrantyClaims, id, by),
+  refund: (ctx, { claim: id }) => endClaim(ctx, id, ctx.require(warrantyClaims, id), "UNDECIDED"),
 });
 
 function outcomeOfAnswer(record: WarrantyClaim): Outcome {

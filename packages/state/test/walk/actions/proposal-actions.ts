@@ -151,7 +151,10 @@ function licence(world: World): Action {
   return { kind: "currency.license", currency, ...parties, decimals: 2 };
 }
 
-const ACTIONS: Readonly<Record<ActionKind, readonly [weight: number, draw: DrawAction]>> = {
+/** A fault ends a walk, so no timer is ever parked. */
+type WalkedKind = Exclude<ActionKind, "timer.retry" | "timer.refund">;
+
+const ACTIONS: Readonly<Record<WalkedKind, readonly [weight: number, draw: DrawAction]>> = {
   "validator.add": [
     3,
     (world) => {

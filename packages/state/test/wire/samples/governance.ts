@@ -52,6 +52,8 @@ export const ACTION_SAMPLES: readonly Named[] = [
   { kind: "arbiter.add", participant },
   { kind: "arbiter.remove", participant },
   { kind: "recall.withdraw", recall: sampleId("rcll", 1) },
+  { kind: "timer.retry" },
+  { kind: "timer.refund", parked: 3 },
   {
     kind: "member.add",
     request: {
