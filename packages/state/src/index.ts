@@ -19,7 +19,7 @@ export { isEssentialBody } from "./engine/essential-operations.ts";
 export * from "./engine/genesis.ts";
 export * from "./engine/ledger-header.ts";
 export * from "./engine/module.ts";
-export { moduleFailureOf } from "./engine/module-failure.ts";
+export { type ParkedTimer, parkedTimers, parking, parkingOf } from "./engine/parked-timers.ts";
 export { nameKey } from "./engine/participant-names.ts";
 export {
   EVENTS_MAX,

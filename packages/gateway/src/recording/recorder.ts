@@ -26,6 +26,7 @@ const TEMPORARY_CODES: ReadonlySet<string> = new Set([
   "QUOTA",
   "DAILY_BUDGET",
   "STATE_QUOTA",
+  "RESUMING",
   "UNKNOWN_SENDER",
   "SUSPENDED",
   "KIND_NOT_ACTIVE",

@@ -76,6 +76,8 @@ export const PARAMETERS = {
   dailyBudgetMiB: count(18, 192, [16, STORAGE_LIMIT_MIB_MAX]),
   /** L-56: the total size of the state entries that a participant may create. */
   stateQuotaMiB: count(17, 1_024, [1, STORAGE_LIMIT_MIB_MAX]),
+  /** L-54: a longer gap between two blocks is an outage. An idle chain makes a block every minute. */
+  outageGap: duration(19, 5n * MINUTE, [3n * MINUTE, 36_500n * DAY], "genesis"),
   // Identity: 20 to 39.
   rotationObjection: duration(20, 72n * HOUR, [HOUR, 30n * DAY]),
   suspensionTerm: duration(21, 30n * DAY, [DAY, 90n * DAY]),

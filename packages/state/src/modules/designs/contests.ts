@@ -20,6 +20,7 @@
 import { Amount, boolean, type Digest, digestSchema, type Id, Nanos } from "@touchmark/core";
 import { fromNow, requireActing, withoutId } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { postponeUntil } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import {
   BPS,
@@ -186,6 +187,8 @@ export const contestLapses = timer({
     else if (ruling?.upheld === false) applyRuling(ctx, id, record, ruling);
     else lapse(ctx, id, record);
   },
+  postpone: (ctx, { version }, by) => postponeUntil(ctx, contests, version, by),
+  refund: (ctx, { version }) => lapse(ctx, version, ctx.require(contests, version)),
 });
 
 /** Undefined if no arbiter is left to decide. */

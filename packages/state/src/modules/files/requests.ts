@@ -71,7 +71,7 @@ export const requestEnds = timer({
   fields: { request: fileRequestId },
   description:
     "Draw the arbiter of a challenge, or end a request. If it was not challenged in time, or no arbiter ruled in time, the file's owner receives the access fee.",
-  events: [expired, confirmed, ...DRAW_EVENTS],
+  events: [expired, confirmed, refunded, ...DRAW_EVENTS],
   run(ctx, { request: id }) {
     const record = ctx.require(fileRequests, id);
     if (record.status === "OPEN") return ctx.emit(expired, endRequest(ctx, id, record, "EXPIRED"));
@@ -83,6 +83,19 @@ export const requestEnds = timer({
     const drawn = { ...challenge, owner: terms.respondent, arbiter: step.arbiter };
     ctx.put(fileRequests, id, { ...record, challenge: drawn, statusAt: step.until });
     ctx.setTimer(requestEnds, step.until, { request: id });
+  },
+  postpone(ctx, { request: id }, by) {
+    const record = ctx.require(fileRequests, id);
+    // The time for which custodians answer never moves.
+    if (record.status === "OPEN") return record.statusAt;
+    const statusAt = addNanos(record.statusAt, by);
+    ctx.put(fileRequests, id, { ...record, statusAt });
+    return statusAt;
+  },
+  refund(ctx, { request: id }) {
+    const record = ctx.require(fileRequests, id);
+    if (record.status !== "OPEN") return refund(ctx, id, record, undefined);
+    ctx.emit(expired, endRequest(ctx, id, record, "EXPIRED"));
   },
 });
 

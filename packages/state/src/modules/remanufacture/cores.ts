@@ -21,6 +21,7 @@ import {
 } from "@touchmark/core";
 import { fromNow, requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { postponeUntil } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { designVersions } from "../../records/designs.ts";
 import { choice } from "../../records/fields.ts";
@@ -91,6 +92,8 @@ export const depositEnds = timer({
     ctx.put(coreDeposits, id, { ...record, dispute: { ...dispute, arbiter }, until });
     ctx.setTimer(DEPOSIT_ENDS, until, { deposit: id });
   },
+  postpone: (ctx, { deposit }, by) => postponeUntil(ctx, coreDeposits, deposit, by),
+  refund: (ctx, { deposit }) => endDeposit(ctx, deposit, "REFUNDED"),
 });
 
 /** Requires one of the statuses and its deadline, and cancels the timer that would end it. */
