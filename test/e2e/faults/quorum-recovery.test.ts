@@ -33,8 +33,12 @@ class Operators {
     let [out, err] = ["", ""];
     const io = {
       env: {},
-      out: (text: string) => void (out += text),
-      err: (text: string) => void (err += text),
+      out: (text: string) => {
+        out += text;
+      },
+      err: (text: string) => {
+        err += text;
+      },
       onSignal: () => undefined,
     };
     const home = ["--home", this.cluster.network.homeOf(node), "--json"];

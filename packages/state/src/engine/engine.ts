@@ -203,6 +203,7 @@ class Execution {
     this.context = context;
     this.timers = new TimerRunner({ overlay: this.overlay, registry, context }, reader);
     this.runner = new Runner({
+      encodeOutput: (encode) => this.encodeOutput(encode),
       overlay: this.overlay,
       registry,
       context,

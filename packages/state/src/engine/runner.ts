@@ -31,6 +31,8 @@ interface RunnerDependencies {
   readonly context: RunContext;
   readonly recent: RecentTransactions;
   readonly timers: TimerRunner;
+  /** L-50: contains the fault if a handler wrote a record or an event that cannot be encoded. */
+  readonly encodeOutput: <T>(encode: () => T) => T;
 }
 
 /** L-9: verifying a chip signature takes about as long as ten transfers. */
@@ -201,7 +203,8 @@ export class Runner {
       overlay.revert(mark);
       return refusedReceipt(transaction, time, refusal, opIndex);
     }
-    const overQuota = meter.addResults(mark, context.events, context.takeTimerChanges().set.length);
+    const newTimers = context.takeTimerChanges().set.length;
+    const overQuota = this.deps.encodeOutput(() => meter.addResults(mark, context.events, newTimers));
     if (overQuota !== undefined) {
       overlay.revert(mark);
       return refusedReceipt(transaction, time, overQuota);

@@ -71,7 +71,7 @@ export const PARAMETERS = {
   /** L-39: 1 on a test chain, where a waiting period may be as short as FAST_PERIOD_MIN. */
   fastPeriods: count(8, 0, [0, 1], "genesis"),
   /** N-157: how long a light client trusts a validator set that it has not seen sign a new block. */
-  trustPeriod: duration(700, 30n * DAY, [HOUR, 3_650n * DAY], "genesis"),
+  trustPeriod: duration(16, 30n * DAY, [HOUR, 3_650n * DAY], "genesis"),
   /** L-55: the bytes per day that a participant's key may add to a node. So may its sessions, and its machines. */
   dailyBudgetMiB: count(18, 192, [16, STORAGE_LIMIT_MIB_MAX]),
   /** L-56: the total size of the state entries that a participant may create. */

@@ -17,6 +17,7 @@ const UPPER_LIMITS: readonly DurationName[] = [
   "window",
   "skew",
   "outageGap",
+  "trustPeriod",
   "sessionMax",
   "calibrationMax",
   "programmeMax",

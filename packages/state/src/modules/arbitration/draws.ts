@@ -7,9 +7,10 @@
  * A draw has no timer of its own. The case sets its timer to the draw's deadline, and then calls `advanceDraw`.
  */
 
-import { compareBytes, concatBytes, type Digest, type Id, Nanos } from "@touchmark/core";
+import { compareBytes, concatBytes, type Digest, type Duration, type Id, Nanos } from "@touchmark/core";
 import { fromNow, isSameId } from "../../engine/checks.ts";
 import { type Context, chainDigest, event } from "../../engine/module.ts";
+import { postponeUntil } from "../../engine/outages.ts";
 import { check } from "../../engine/refusal.ts";
 import { type ArbitrationCase, arbiterDraws, arbitrationCase } from "../../records/arbitration.ts";
 import { fileDigests, files } from "../../records/files.ts";
@@ -101,6 +102,11 @@ export function startDraw(ctx: Context, terms: DrawTerms, replaced?: Id<"acct">)
 /** For a case that ends before it has an arbiter. */
 export function cancelDraw(ctx: Context, key: ArbitrationCase): void {
   if (ctx.get(arbiterDraws, key) !== undefined) ctx.remove(arbiterDraws, key);
+}
+
+/** L-54: a draw stores the deadline of its case, so the two must move together. */
+export function postponeDraw(ctx: Context, key: ArbitrationCase, by: Duration): void {
+  if (ctx.get(arbiterDraws, key) !== undefined) postponeUntil(ctx, arbiterDraws, key, by);
 }
 
 /** The arbiter, if it is appointed now, and the case's next deadline. */

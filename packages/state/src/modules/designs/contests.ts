@@ -38,10 +38,12 @@ import { holds } from "../../records/payments.ts";
 import { named } from "../../store/visibility.ts";
 import {
   advanceDraw,
+  cancelDraw,
   DRAW_EVENTS,
   type DrawTerms,
   drawStarted,
   hasEligibleArbiter,
+  postponeDraw,
   requireEligibleArbiter,
   startDraw,
 } from "../arbitration/draws.ts";
@@ -187,8 +189,14 @@ export const contestLapses = timer({
     else if (ruling?.upheld === false) applyRuling(ctx, id, record, ruling);
     else lapse(ctx, id, record);
   },
-  postpone: (ctx, { version }, by) => postponeUntil(ctx, contests, version, by),
-  refund: (ctx, { version }) => lapse(ctx, version, ctx.require(contests, version)),
+  postpone(ctx, { version }, by) {
+    postponeDraw(ctx, { kind: "contest", id: version }, by);
+    return postponeUntil(ctx, contests, version, by);
+  },
+  refund(ctx, { version }) {
+    cancelDraw(ctx, { kind: "contest", id: version });
+    lapse(ctx, version, ctx.require(contests, version));
+  },
 });
 
 /** Undefined if no arbiter is left to decide. */

@@ -32,9 +32,11 @@ import { licences } from "../../records/licences.ts";
 import { readersOf } from "../../store/visibility.ts";
 import {
   advanceDraw,
+  cancelDraw,
   DRAW_EVENTS,
   type DrawTerms,
   drawStarted,
+  postponeDraw,
   requireEligibleArbiter,
   startDraw,
 } from "../arbitration/draws.ts";
@@ -88,12 +90,14 @@ export const requestEnds = timer({
     const record = ctx.require(fileRequests, id);
     // The time for which custodians answer never moves.
     if (record.status === "OPEN") return record.statusAt;
+    postponeDraw(ctx, { kind: "challenge", id }, by);
     const statusAt = addNanos(record.statusAt, by);
     ctx.put(fileRequests, id, { ...record, statusAt });
     return statusAt;
   },
   refund(ctx, { request: id }) {
     const record = ctx.require(fileRequests, id);
+    cancelDraw(ctx, { kind: "challenge", id });
     if (record.status !== "OPEN") return refund(ctx, id, record, undefined);
     ctx.emit(expired, endRequest(ctx, id, record, "EXPIRED"));
   },

@@ -33,6 +33,7 @@ import {
   DRAW_EVENTS,
   type DrawTerms,
   drawStarted,
+  postponeDraw,
   requireEligibleArbiter,
   startDraw,
 } from "../arbitration/draws.ts";
@@ -92,7 +93,10 @@ export const depositEnds = timer({
     ctx.put(coreDeposits, id, { ...record, dispute: { ...dispute, arbiter }, until });
     ctx.setTimer(DEPOSIT_ENDS, until, { deposit: id });
   },
-  postpone: (ctx, { deposit }, by) => postponeUntil(ctx, coreDeposits, deposit, by),
+  postpone(ctx, { deposit }, by) {
+    postponeDraw(ctx, { kind: "core", id: deposit }, by);
+    return postponeUntil(ctx, coreDeposits, deposit, by);
+  },
   refund: (ctx, { deposit }) => endDeposit(ctx, deposit, "REFUNDED"),
 });
 

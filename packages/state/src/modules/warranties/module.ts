@@ -28,10 +28,12 @@ import {
 } from "../../records/warranties.ts";
 import {
   advanceDraw,
+  cancelDraw,
   DRAW_EVENTS,
   type DrawTerms,
   drawStarted,
   hasEligibleArbiter,
+  postponeDraw,
   requireEligibleArbiter,
   startDraw,
 } from "../arbitration/draws.ts";
@@ -73,8 +75,14 @@ const claimEnds = timer({
       else enterStatus(ctx, id, { ...record, ...next }, next.until);
     }
   },
-  postpone: (ctx, { claim: id }, by) => postponeUntil(ctx, warrantyClaims, id, by),
-  refund: (ctx, { claim: id }) => endClaim(ctx, id, ctx.require(warrantyClaims, id), "UNDECIDED"),
+  postpone(ctx, { claim: id }, by) {
+    postponeDraw(ctx, { kind: "warranty", id }, by);
+    return postponeUntil(ctx, warrantyClaims, id, by);
+  },
+  refund(ctx, { claim: id }) {
+    cancelDraw(ctx, { kind: "warranty", id });
+    endClaim(ctx, id, ctx.require(warrantyClaims, id), "UNDECIDED");
+  },
 });
 
 function drawTermsOf(id: Id<"wclm">, record: WarrantyClaim): DrawTerms {

@@ -1,9 +1,10 @@
-import { addNanos, Duration, must, SECOND } from "@touchmark/core";
+import { addNanos, DAY, Duration, must, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { arbiterDraws } from "../../../src/records/arbitration.ts";
 import { contests } from "../../../src/records/designs.ts";
 import { fileGrants, hasFileGrant } from "../../../src/records/files.ts";
 import { arbiterName, endDrawPeriod } from "../../support/draws.ts";
+import { outage } from "../../support/outage.ts";
 import { digestOf } from "../../support/parties.ts";
 import { plantSameLegalEntity } from "../certification/world.ts";
 import { FileFixture } from "../files/file-fixture.ts";
@@ -41,6 +42,13 @@ test("AR-2 the other side can reject the candidate until the exact deadline, and
     fixture.ledger.wait(SECOND);
     expect(fixture.awaitArbiter(version) === name).toBe(late > 0n);
   }
+});
+
+test("AR-2 L-54 the other side can still reject the candidate after an outage", () => {
+  const { fixture, key, reject } = filed();
+  endDrawPeriod(fixture.ledger, key);
+  outage(fixture.ledger, 30n * DAY);
+  expect(fixture.code("Ada", reject)).toBe("ok");
 });
 
 test("AR-2 attack: a rejection cannot end a case for which no other arbiter is eligible", () => {
