@@ -63,9 +63,13 @@ test("the inspector activates a tag with a tap, and the next tap is fresh once, 
   await button(phone, "Sign").click();
   expect(await resultOf(phone)).toBe("Genuine record");
 
-  const attested = phone.waitForResponse((it) => it.request().method() === "POST");
+  let body = "";
+  await phone.route("**/ntag/attestations", async (route) => {
+    const response = await route.fetch();
+    body ||= await response.text();
+    await route.fulfill({ response });
+  });
   await phone.goto(await tap());
-  const body = await (await attested).text();
   expect(await resultOf(phone)).toBe("Genuine item");
   await phone.reload();
   expect(await resultOf(phone)).toBe("Replayed link");
