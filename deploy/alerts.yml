@@ -15,6 +15,14 @@ groups:
         expr: touchmark_damaged_reads_total > 0
         annotations:
           summary: "{{ $labels.instance }} has damaged data. Stop it and run `touchmark-node repair`."
+      - alert: TouchmarkHandlerFault
+        expr: increase(touchmark_handler_faults_total[1h]) > 0
+        annotations:
+          summary: "An operation or timer hit a bug on {{ $labels.instance }}. See its log and docs/guide/handler-faults.md."
+      - alert: TouchmarkTimersParked
+        expr: touchmark_parked_timers > 0
+        annotations:
+          summary: "{{ $value }} timers are parked and may hold money. Run `touchmark timer list`."
       - alert: TouchmarkBehind
         expr: touchmark_height{stage="network"} - on (instance) touchmark_height{stage="final"} > 500
         for: 10m
@@ -34,6 +42,15 @@ groups:
         for: 10m
         annotations:
           summary: "The clocks of {{ $labels.instance }} and validator {{ $labels.validator }} are {{ $value }} s apart"
+      - alert: TouchmarkClockNotConfirmed
+        expr: touchmark_clock_fault == 1
+        for: 1m
+        annotations:
+          summary: "The validators do not confirm the clock of {{ $labels.instance }}. `touchmark status` names the clock to correct."
+      - alert: TouchmarkLaneInFuture
+        expr: touchmark_future_lanes > 0
+        annotations:
+          summary: "A validator's lane is in the future, and its key must be replaced. See the log of {{ $labels.instance }}."
       - alert: TouchmarkFileStoreFailing
         expr: increase(touchmark_file_store_errors_total[10m]) > 0
         annotations:

@@ -21,7 +21,10 @@ import {
   type Keyspace,
   keys,
   newParticipant,
+  PARAMETERS,
+  parameters,
   participants,
+  STORAGE_LIMIT_MIB_MAX,
   storeKey,
   type Transaction,
   type Unit,
@@ -122,6 +125,7 @@ export function chainEntries(first: Account, accounts: number): readonly Write[]
   };
   return [
     entry(currencies, "EUR", euro),
+    entry(parameters, PARAMETERS.dailyBudgetMiB.number, { kind: "number", value: STORAGE_LIMIT_MIB_MAX }),
     entry(validatorSet, 0, { epoch: Epoch.of(0), current: [first.key], members: [first.key] }),
     entry(validators, first.key, {
       participant: first.id,

@@ -19,6 +19,7 @@ import { inboxesOf } from "../../packages/node/test/indexer/inboxes.ts";
 import { load } from "../../packages/state/test/stories/files.ts";
 import { playStory } from "../../packages/state/test/stories/run.ts";
 import type { Setup } from "../../packages/state/test/stories/setup.ts";
+import { outage } from "../../packages/state/test/support/outage.ts";
 import { digestOf, keyOf } from "../../packages/state/test/support/parties.ts";
 
 class Scene {
@@ -115,11 +116,7 @@ const CASES: readonly Case[] = [
     "core.dispute ",
     ["Mia core.review first", "Mia unit.accept b1", "Cy core.return second @3 d"],
   ],
-  [
-    "core-disputed",
-    "core.rule",
-    ["Mia unit.accept b1", "Cy core.return second @3 d", "Backup core.rule first"],
-  ],
+  ["core-disputed", "core.rule", ["Mia unit.accept b1", "Backup core.rule first"]],
   ["warranty-claimed", "remedy=refund", ["Mia warranty.answer crack"]],
   ["warranty-claimed", "warranty.dispute ", ["Cy warranty.review dent"]],
   ["warranty-claimed", "warranty.rule", ["Arb warranty.rule dent"]],
@@ -136,6 +133,8 @@ const CASES: readonly Case[] = [
   ["certified-supplier", "audit=good", ["Cert programme.certify powder", "Cert2 programme.certify powder"]],
   ["design-sold", "design.reprice", ["Cy design.accept d2 due"]],
   ["contests", "design.resolve", ["Ben contest.answer d2", "Arb contest.resolve d2"]],
+  ["contest-undecided", "NOT_YOURS", ["Ben arbiter.reject d2", "Ben contest.answer d2"]],
+  ["contest-appealed", "NOT_YOURS", ["Ben contest.appeal d2"]],
   [
     "file-refunded",
     "file.challenge",
@@ -221,6 +220,7 @@ test("a late order shows its final deadline, and disappears after it even if its
 test("F-8 with four validators, a file with threshold 2 needs three of them as custodians", async () => {
   const scene = new Scene("file-attached");
   const { ledger } = scene.setup;
+  let ownerKey = keyOf("Ada");
   const rekey = async (...custodians: readonly string[]) => {
     for (const name of custodians) scene.send(name, { kind: "custodian.setKey", key: keyOf(name) });
     const shares = custodians.map((it) => ({
@@ -229,11 +229,20 @@ test("F-8 with four validators, a file with threshold 2 needs three of them as c
       encrypted: keyOf(it),
       digest,
     }));
-    scene.send("Ada", { kind: "file.rekey", file: scene.id("file", "plan"), threshold: 2, shares });
+    const ownerCopies = [{ key: ownerKey, encrypted: digest }];
+    scene.send("Ada", {
+      kind: "file.rekey",
+      file: scene.id("file", "plan"),
+      threshold: 2,
+      shares,
+      ownerCopies,
+    });
     return await scene.lines();
   };
   expect(await rekey("Reg", "Reg2", "Cert")).toEqual([]);
   expect(await rekey("Reg", "Reg2", "Std")).toEqual(["Ada file.rekey plan"]);
+  ownerKey = keyOf("a replaced key");
+  expect(await rekey("Reg", "Reg2", "Cert")).toEqual(["Ada file.rekey plan"]);
 });
 
 test("an inbox with too many items keeps the earliest deadlines and says that it is incomplete", async () => {
@@ -252,6 +261,13 @@ test("an inbox with too many items keeps the earliest deadlines and says that it
   for (let sent = 0; sent < INBOX_ITEMS_MAX; sent += later.length) scene.send("Cy", ...later);
   const { items, isComplete } = must((await scene.inboxes()).get("Mia"), "an inbox");
   expect([items.length, items[0]?.deadline, isComplete]).toEqual([INBOX_ITEMS_MAX, first, false]);
+});
+
+test("L-54 after an outage, the inbox shows the extended deadline", async () => {
+  const scene = new Scene("bracket-made");
+  expect(await scene.lines()).toEqual(["Moe order.deliver three @40 d"]);
+  outage(scene.setup.ledger, 50n * DAY);
+  expect(await scene.lines()).toEqual(["Moe order.deliver three @90 d"]);
 });
 
 test("the client rejects an item whose record is not an id", () => {

@@ -38,6 +38,7 @@ import {
   type TransferKey,
   toLedgerSecret,
 } from "@touchmark/state";
+import { testParameters } from "../../packages/state/test/support/genesis.ts";
 import { acknowledgeOp, anchorBlockOp, anchorChangesOp, receiveOp } from "./cross-chain-ops.ts";
 import { MemoryChain, type MemoryChainOptions, nameOfKey, signerNamed, TestClock } from "./memory-chain.ts";
 
@@ -54,6 +55,10 @@ const MEMBER_ROLES: readonly Role[] = ["designer", "maker", "supplier"];
 interface ChainOptions extends Pick<MemoryChainOptions, "registry" | "certificates" | "onBlock"> {
   /** Changes the genesis, for example to add participants or parameters. */
   readonly plan?: (plan: GenesisPlan) => GenesisPlan;
+}
+
+function genesisOf(plan: GenesisPlan) {
+  return buildGenesis({ ...plan, parameters: testParameters(plan.parameters) }).json;
 }
 
 export function participant(name: string, ...roles: readonly Role[]): GenesisPlan["participants"][number] {
@@ -82,7 +87,7 @@ export function startMainChain(options: ChainOptions & { readonly validators?: n
     fund: signerNamed("fund"),
     arbiters: [signerNamed("arbiter")],
   };
-  const main = new MemoryChain({ ...options, clock, genesis: buildGenesis(plan(defaults)).json });
+  const main = new MemoryChain({ ...options, clock, genesis: genesisOf(plan(defaults)) });
   const reserves = { amount: Amount.of(START_BALANCE * ORGANISATIONS.length), digest: ZERO_DIGEST };
   const until = addNanos(main.now, DAY);
   main.run(
@@ -151,7 +156,7 @@ export class TestChannel {
     const defaults = channelPlan(main, options);
     const plan = options.plan?.(defaults) ?? defaults;
     const terms = must(plan.channel, "the genesis of a channel");
-    const genesis = buildGenesis(plan).json;
+    const genesis = genesisOf(plan);
     this.main = main;
     this.chain = new MemoryChain({ ...options, genesis, secret: plan.secret, clock: main.clock });
     this.name = plan.name;

@@ -24,7 +24,11 @@ import {
 } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
 import { createHome, parsePeerFlag } from "@touchmark/node";
+import { STORAGE_LIMIT_MIB_MAX } from "@touchmark/state";
 import { currentBundles } from "../../scripts/bundle-cache.ts";
+
+/** L-55: load tests and benchmarks send far more than the default budget allows. */
+const RAISED_BUDGET = { dailyBudgetMiB: `${STORAGE_LIMIT_MIB_MAX}` };
 
 /** Node's compile cache, which shortens the start of each node process. */
 const COMPILE_CACHE = join(import.meta.dirname, "../../node_modules/.cache/compiled");
@@ -135,9 +139,11 @@ export class TestNetwork {
       })),
       currencies: [{ code: "EUR", decimals: 2, issuer, attestor }],
       fund,
-      parameters: Object.entries({ ...(hasFastPeriods && { fastPeriods: "1" }), ...parameters }).map(
-        ([name, value]) => genesisParameter(name, value, hasFastPeriods),
-      ),
+      parameters: Object.entries({
+        ...RAISED_BUDGET,
+        ...(hasFastPeriods && { fastPeriods: "1" }),
+        ...parameters,
+      }).map(([name, value]) => genesisParameter(name, value, hasFastPeriods)),
     });
     writeFileSync(this.genesisFile, JSON.stringify(this.genesis.json));
     writeFileSync(this.secretFile, ledgerSecretToText(this.secret));

@@ -14,7 +14,6 @@ import {
   type StateMachine,
   type TransactionMetadata,
   type ValidatorIndex,
-  validatorsHash,
 } from "@touchmark/consensus";
 import { bytesToKey, encode, equalBytes, Height, Nanos, View } from "@touchmark/core";
 import { Blocks, EPOCH, valueSchema } from "./blocks.ts";
@@ -284,14 +283,13 @@ export class Tendermint implements StateMachine<Input, Effect> {
     const { chain, signer } = this.config;
     if (this.state.decided === undefined) return;
     const { height, digest, blockHash } = this.state.decided.block;
-    const nextValidatorsHash = validatorsHash(chain, EPOCH, this.committee.keys);
     const result = {
       epoch: EPOCH,
       height,
       digest,
       blockHash,
       stateRoot,
-      nextValidatorsHash,
+      nextValidatorsHash: undefined,
       liveHash: undefined,
     };
     this.state.result = result;

@@ -165,6 +165,8 @@ export const statusResponse = tuple({
   fastPeriods: optional(boolean),
   /** The reason the node halted, if it has. */
   halted: optional(text(0, 1_024)),
+  /** S-7: why the node's clock cannot be used, and what to do. */
+  clockFault: optional(text(0, 2_048)),
 });
 export type StatusResponse = ValueOf<typeof statusResponse>;
 

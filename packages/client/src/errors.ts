@@ -33,6 +33,22 @@ const MESSAGES = {
   FEED_GAP: ["the event feed skipped events", "Use another node."],
   UNPROVEN: ["verification failed", "Do not trust this data. Check the genesis file, or use another node."],
   STALE: ["the node's state is out of date", "Use another node, and check this computer's clock."],
+  TRUST_EXPIRED: [
+    "not verified, because the trust in the validators has expired",
+    "Get the current fingerprint from a validator's operator, and run `touchmark network trust FINGERPRINT`. To renew the trust automatically, save the network with --witness.",
+  ],
+  WITNESSES_DISAGREE: [
+    "not verified, because too few witnesses confirm the validators",
+    "Try again later. Otherwise get the current fingerprint from a validator's operator, and run `touchmark network trust FINGERPRINT`.",
+  ],
+  SIGNERS_RETIRED: [
+    "not verified, because its signers are no longer validators and their keys may have leaked",
+    "Get a new proof, or check the record online.",
+  ],
+  TRUST_CONFLICT: [
+    "the chain contradicts what this client has verified",
+    "Rely on nothing from this chain. Send the output of `touchmark network trust --json` to the validators' operators. Once they have explained it, continue with `touchmark network trust FINGERPRINT`.",
+  ],
   GENESIS_INVALID: ["invalid genesis", "Correct the input, or get the genesis file from a validator."],
   FILE_NOT_REGULAR: ["not a regular file", "Pass the path of a file, not of a directory, pipe or device."],
   FILE_CHANGED: [

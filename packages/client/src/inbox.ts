@@ -91,6 +91,9 @@ export const INBOX_ACTIONS = [
   "participant.object",
   "proposal.vote",
   "proposal.memberVote",
+  "contest.appeal",
+  "arbiter.reject",
+  "file.answer",
 ] as const;
 export type InboxAction = (typeof INBOX_ACTIONS)[number];
 

@@ -57,6 +57,8 @@ export {
   type AccessReason,
   type Action,
   type Advance,
+  type ArbiterDraw,
+  type ArbitrationCase,
   type Attachment,
   accountUsage,
   accreditations,
@@ -231,6 +233,7 @@ export {
   type ServicePlan,
   type ServiceWork,
   SINGLETON_KEY,
+  STORAGE_LIMIT_MIB_MAX,
   SUPPORTED_VERSION,
   scratchCodes,
   seals,
@@ -273,6 +276,7 @@ export * from "./catalogue/read-model.ts";
 export * from "./catalogue/specification.ts";
 export * from "./catalogue/thumbnail.ts";
 export { requestChannelClosure, voteToCloseChannel } from "./channels/closing.ts";
+export { confirmRecovery } from "./channels/confirm-recovery.ts";
 export * from "./channels/create.ts";
 export * from "./channels/disclose.ts";
 export * from "./channels/invitation.ts";
@@ -388,6 +392,17 @@ export * from "./light/passport-source.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./light/proof-file.ts";
 export { isUnrepaired, type UnitRecall } from "./light/recalls.ts";
 export * from "./light/right-of-use.ts";
+export {
+  memoryTrustStore,
+  type TrustPoint,
+  type TrustState,
+  type TrustStore,
+  trustPoint,
+  trustState,
+  WITNESSES_MAX,
+  type Witnesses,
+  witnesses,
+} from "./light/trust-point.ts";
 export * from "./light/trusted-set.ts";
 export * from "./light/unit-label.ts";
 export * from "./light/usage.ts";
@@ -438,6 +453,7 @@ export * from "./web/static-passport.ts";
 export * from "./web-crypto-signer.ts";
 export * from "./workflows/activation.ts";
 export * from "./workflows/advances.ts";
+export * from "./workflows/arbitration.ts";
 export * from "./workflows/balances.ts";
 export * from "./workflows/ballots.ts";
 export * from "./workflows/bids.ts";
@@ -451,6 +467,7 @@ export * from "./workflows/contracts.ts";
 export * from "./workflows/cores.ts";
 export * from "./workflows/credentials.ts";
 export * from "./workflows/currencies.ts";
+export { describeCustodyImpact } from "./workflows/custodians.ts";
 export * from "./workflows/daily-session.ts";
 export * from "./workflows/delegations.ts";
 export * from "./workflows/design-contests.ts";
@@ -488,6 +505,7 @@ export * from "./workflows/jobs.ts";
 export * from "./workflows/key-requests.ts";
 export * from "./workflows/kits.ts";
 export { getIfReadable } from "./workflows/ledger-reads.ts";
+export * from "./workflows/ledger-storage.ts";
 export * from "./workflows/licences.ts";
 export * from "./workflows/lots.ts";
 export * from "./workflows/machines.ts";
@@ -512,6 +530,7 @@ export {
 } from "./workflows/order-terms.ts";
 export * from "./workflows/orders.ts";
 export * from "./workflows/parameters.ts";
+export * from "./workflows/parked-timers.ts";
 export * from "./workflows/participant-keys.ts";
 export * from "./workflows/participants.ts";
 export * from "./workflows/payments.ts";
@@ -526,6 +545,14 @@ export * from "./workflows/recalls.ts";
 export * from "./workflows/receipt.ts";
 export * from "./workflows/receipt.ts";
 export * from "./workflows/record-names.ts";
+export {
+  type RekeyAllResult,
+  type RekeyInput,
+  type RekeyResult,
+  reencryptFile,
+  rekeyAllFiles,
+  rekeyFile,
+} from "./workflows/rekey.ts";
 export * from "./workflows/related.ts";
 export * from "./workflows/remanufacture.ts";
 export * from "./workflows/reward-page.ts";

@@ -1,3 +1,4 @@
+import { ed25519 } from "@noble/curves/ed25519.js";
 import { portableSigner, type SecretKey, type Signer, secretKeyFromSeed } from "@touchmark/core";
 import { LEDGER_SECRET_BYTES, type LedgerSecret, toLedgerSecret } from "@touchmark/state";
 
@@ -7,6 +8,8 @@ export const SEED_BYTES = 32;
 /** A key that may sign asynchronously, such as one in WebCrypto. Every `Signer` is one. */
 export interface AsyncSigner<Signature = Uint8Array | Promise<Uint8Array>> extends Omit<Signer, "sign"> {
   sign(message: Uint8Array): Signature;
+  /** N-199: the X25519 secret that opens the owner's copies of file keys. Without it, only custodians can. */
+  decryptionKey?(): Uint8Array;
 }
 
 export function keyFromSeed(seed: Uint8Array): SecretKey {
@@ -18,8 +21,8 @@ export function newKey(): SecretKey {
   return keyFromSeed(crypto.getRandomValues(new Uint8Array(SEED_BYTES)));
 }
 
-export function signerOf(secret: SecretKey): Signer {
-  return portableSigner(secret);
+export function signerOf(secret: SecretKey): AsyncSigner<Uint8Array> {
+  return { ...portableSigner(secret), decryptionKey: () => ed25519.utils.toMontgomerySecret(secret.bytes) };
 }
 
 /** L-30: generates the ledger secret of a new chain. */

@@ -165,3 +165,26 @@ export function traceLot(
 ): Promise<ValueOf<typeof lotTrace>> {
   return api.json(lotTrace, { path: `/v1/lots/${idToText("lot", lot)}/trace`, query, signal });
 }
+
+export const custodyOutlook = tuple({
+  /** All live encrypted files. */
+  files: countSchema,
+  /** Those with fewer than k + f shares among the validators, including the unreadable ones. */
+  atRisk: countSchema,
+  /** Those with fewer than k shares. */
+  unreadable: countSchema,
+});
+export type CustodyOutlook = ValueOf<typeof custodyOutlook>;
+
+/** F-8: the key shares that would remain if the validator of `without` left. */
+export function readCustodyOutlook(
+  api: Api,
+  without: Id<"acct">,
+  { signal }: CallOptions = {},
+): Promise<CustodyOutlook> {
+  return api.json(custodyOutlook, {
+    path: "/v1/custody",
+    query: { without: idToText("acct", without) },
+    signal,
+  });
+}

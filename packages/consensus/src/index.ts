@@ -1,3 +1,4 @@
+export { ROUND_TRIP_MAX } from "./lanes/peer-clocks.ts";
 export { BUNDLE_MAX } from "./mempool/bundler.ts";
 export { Mempool } from "./mempool/mempool.ts";
 export type * from "./mempool/ports.ts";
@@ -13,6 +14,8 @@ export { mayBeSighted, RULES, type Rules, type Validity } from "./protocol/rules
 export * from "./protocol/signing.ts";
 export * from "./protocol/snapshot.ts";
 export * from "./protocol/verify.ts";
+export { type OfflineHost, OfflineReplica } from "./recovery/offline-replica.ts";
+export * from "./recovery/votes.ts";
 export { Replica } from "./replica/replica.ts";
 export { Batching } from "./state/batching.ts";
 export type * from "./state/io.ts";

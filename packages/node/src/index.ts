@@ -13,6 +13,7 @@ export * from "./execution/chain-reader.ts";
 export { ChainStore } from "./execution/chain-store.ts";
 export { ExecutorThread } from "./execution/executor-thread.ts";
 export type { BlockRecord, OutcomeRecord } from "./execution/tables.ts";
+export { SenderBudgets } from "./mempool/sender-budgets.ts";
 export { Libp2pTransport, type Libp2pTransportOptions } from "./p2p/libp2p-transport.ts";
 export * from "./p2p/transport.ts";
 export * from "./runtime/errors.ts";

@@ -14,7 +14,7 @@ const NAMES = readdirSync(DIRECTORY)
   .filter((file) => file.endsWith(ENDING))
   .map((file) => file.slice(0, -ENDING.length))
   .sort();
-const TRACES = "abcdefghijklmnopqrstuv";
+const TRACES = "abcdefghijklmnopqrstuvw";
 
 function load(name: string): Scenario {
   const scenario = parseScenario(readFileSync(join(DIRECTORY, name + ENDING), "utf8"));

@@ -1,6 +1,7 @@
 export { resolveActor, resolveReader } from "./engine/actor.ts";
 export * from "./engine/admission.ts";
 export { blocks } from "./engine/block-ring.ts";
+export * from "./engine/budgets.ts";
 export * from "./engine/certificates.ts";
 export * from "./engine/channel-genesis.ts";
 export { type CustomModule, isCustomModule } from "./engine/custom-module.ts";
@@ -14,10 +15,11 @@ export {
   type EngineOptions,
   type SenderAdmission,
 } from "./engine/engine.ts";
+export { isEssentialBody } from "./engine/essential-operations.ts";
 export * from "./engine/genesis.ts";
 export * from "./engine/ledger-header.ts";
 export * from "./engine/module.ts";
-export { moduleFailureOf } from "./engine/module-failure.ts";
+export { type ParkedTimer, parkedTimers, parking, parkingOf } from "./engine/parked-timers.ts";
 export { nameKey } from "./engine/participant-names.ts";
 export {
   EVENTS_MAX,
@@ -98,7 +100,6 @@ export {
 export { ANCHOR_CHANGES_MAX } from "./modules/channels/anchoring.ts";
 export { anchorExpiry } from "./modules/channels/closing.ts";
 export { payoutsByDeposits } from "./modules/channels/payout.ts";
-export { isAfterSetChange } from "./modules/channels/proofs.ts";
 export { ANCHOR_TIMEOUT_MAX, channelJoinDigest, memberAccounts } from "./modules/channels/registration.ts";
 export { priceConflict } from "./modules/contracts/agreement.ts";
 export {

@@ -30,6 +30,7 @@ export {
 export { isSameId, requireActing, requireWithin } from "./engine/checks.ts";
 export { type CustomModule, customModule } from "./engine/custom-module.ts";
 export { type Context, event, operation, timer } from "./engine/module.ts";
+export { postponeUntil } from "./engine/outages.ts";
 export { check, refuse } from "./engine/refusal.ts";
 export { split } from "./engine/split.ts";
 export {

@@ -167,7 +167,9 @@ export function statementSuite(database: NewDatabase): void {
 +1 s | Cy | design.contest version=d2 bond=1000 reason=digest(mine) | ok
 +1 s | Moe | order.deliver order=three | ok
 +1 s | Cy | order.confirm order=three | ok; design.royaltiesWithheld amount=699
-+1 s | Arb | design.resolve version=d2 upheld=no reason=digest(no) | ok; design.royaltiesPaid`,
++3 d | clock | waits | runs design.contestLapses
++1 s | Arb | design.resolve version=d2 upheld=no reason=digest(no) | ok
++14 d | clock | waits | runs design.contestLapses; design.royaltiesPaid`,
     );
     await expectStatementsAddUp(story.ledger, database);
     const node = await caughtUp(story.chain(), await database());

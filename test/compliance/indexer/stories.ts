@@ -68,6 +68,7 @@ const STATE_TABLES = [
     "job_lots",
     "job_machines",
     "recycled_lots",
+    "file_custody",
     "recall_marks",
     "remedies",
     "units",

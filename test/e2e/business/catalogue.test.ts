@@ -16,7 +16,7 @@ import {
 import { directorySpool } from "@touchmark/client/native";
 import { Amount, portableHasher } from "@touchmark/core";
 import { accountUsage, contentDigests, designs, fileDigests, storageUsage } from "@touchmark/state";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import {
   BOX_TRIANGLES,
   binaryStl,
@@ -168,6 +168,10 @@ test.concurrent("a remix pays every ancestor, and the lowest price in the error 
   expect(out).toMatch(/0\.60 EUR to ben for "Fine cog"/);
   expect(out).toMatch(/1\.44 EUR to ada for "Cog"/);
   expect(out).toMatch(/0\.36 EUR to mia for "Cog"/);
+  const authors = async () => /^Authors +(.*)$/m.exec((await tryAs("cy", "design", "show", "Cog")).out)?.[1];
+  expect(await authors()).toBe("ada");
+  await as("mia", "design", "confirm", "Cog");
+  expect(await authors()).toBe("ada, mia");
 });
 
 test.concurrent("a revision and another format keep the fee and the restriction, and a revision keeps the terms", async () => {
@@ -215,7 +219,7 @@ test.concurrent("a revision and another format keep the fee and the restriction,
   expect(await as("cy", "design", "show", "Crank")).toMatchObject({ id: first.version });
 });
 
-test.concurrent("the arbiter of a contest can read the evidence, and the winner can publish the file", async () => {
+test.concurrent("the arbiter of a contest can read the evidence, and the winner can publish its own file but not read the original", async () => {
   const model = save("Sheave.stl");
   await as("ben", "design", "publish", model, "--price", "1");
   await as("ben", "design", "offer", "Sheave", "--to", "ada", "--price", "0");
@@ -224,9 +228,10 @@ test.concurrent("the arbiter of a contest can read the evidence, and the winner 
   );
   await as("ada", "design", "rescind", "Sheave");
   await as("ada", "design", "contest", "Sheave", "--evidence", save("sketch.txt", "My sketch"));
-  const arbiter = /and (\w+) decides/.exec(
-    (await tryAs("ada", "design", "show", "Sheave")).out,
-  )?.[1] as string;
+  const arbiterOf = async () =>
+    /and (\w+) decides/.exec((await tryAs("ada", "design", "show", "Sheave")).out)?.[1];
+  const draw = { timeout: 120_000, interval: 1_000 };
+  const arbiter = await vi.waitUntil(arbiterOf, draw);
   const { contest } = await as(arbiter, "design", "show", "Sheave");
   const copy = join(directory, "evidence.txt");
   expect(await errorAs("cy", "file", "get", contest.evidence, "--out", copy)).toMatch(
@@ -235,11 +240,11 @@ test.concurrent("the arbiter of a contest can read the evidence, and the winner 
   await as(arbiter, "file", "get", contest.evidence, "--out", copy);
   expect(readFileSync(copy, "utf8")).toBe("My sketch");
   const decision = ["design", "resolve", "Sheave", "--uphold", "--reasons", save("decision.txt", "Copied")];
-  expect(await errorAs("ben", ...decision)).toContain(`is assigned to ${arbiter}`);
+  expect(await errorAs("ben", ...decision)).toContain(`${arbiter} decides`);
   await as(arbiter, ...decision);
-  expect(await as("cy", "design", "show", "Sheave")).toMatchObject({
-    record: { status: "RETIRED", wrongful: true },
-  });
+  await vi.waitUntil(async () => (await as("cy", "design", "show", "Sheave")).record.wrongful, draw);
+  for (const name of ["ada", arbiter])
+    expect(await errorAs(name, "file", "get", "Sheave", "--out", copy)).toContain("may not read");
   await as("ada", "design", "publish", model, "--price", "1");
   const namesake = await tryAs("ben", "design", "publish", save("sheave.step", "ISO"), "--policy", "open");
   expect(namesake).toMatchObject({ code: 0, err: expect.stringContaining('already named "sheave"') });

@@ -121,6 +121,10 @@ test("each form opens the proposal that it describes", async () => {
   const request = await ok(`validator request ${join(devnet.home, "keys/node.json")} --as certifier`);
   const forms = [
     ["set fundBps 200", "Set fundBps to 200"],
+    [
+      "set-storage dave --state-mib 2048 --wait",
+      "Give dave the standard daily budget and a state quota of 2048 MiB",
+    ],
     ["grant-role dave arbiter", "Grant dave the role arbiter"],
     ["withdraw-role moe maker", "Withdraw the role maker from moe"],
     ["suspend alice --wait", "Suspend alice indefinitely"],
@@ -140,9 +144,16 @@ test("each form opens the proposal that it describes", async () => {
   ];
   for (const [form, action] of forms)
     expect(await ok(`proposal open ${form} --as operator-0`)).toMatchObject({ action });
+  expect(await ok("participant storage --as dave")).toMatchObject({
+    state: expect.stringMatching(/ of 2 GiB$/),
+  });
   expect(await errorOf("proposal open set holdMax 1s --as operator-0")).toBe("USAGE");
   expect(await errorOf("proposal open set fastPeriods 0 --as operator-0")).toBe("PARAMETER_NOT_SETTABLE");
   expect(await errorOf("proposal open set holdMax 9d --as ada")).toBe("NOT_A_VALIDATOR");
+  // L-52: no test on this chain has hit a bug in a timer.
+  expect(await devnet.run("timer list --as ada")).toContain("No timers are parked.");
+  for (const form of ["retry-timers", "refund-timer 1"])
+    expect(await errorOf(`proposal open ${form} --as operator-0`)).toBe("NOT_FOUND");
 });
 
 test("a misleading name is not registered, and a name in another alphabet is shown with its id", async () => {

@@ -246,7 +246,7 @@ describe("one channel, with a separate home for each organisation", () => {
   test("a removed member returns with a new node key, and gets its participant back", async () => {
     await sue.stop();
     expect(await sue.failure("touchmark channel join supply")).toContain(
-      "touchmark recover --channel supply",
+      "touchmark recover key --channel supply",
     );
     const stale = await mia.failure("touchmark channel add supply supply-request-sue.json --yes");
     expect(stale).toContain("KEY_USED");

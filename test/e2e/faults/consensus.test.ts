@@ -7,8 +7,10 @@ import { Cluster, NODES } from "../../support/cluster.ts";
 import { AttackScenario } from "./support/attack-scenario.ts";
 import { OTHER_CHAIN_ID } from "./support/attacker.ts";
 import { FaultCluster } from "./support/fault-cluster.ts";
+import { floodUntilRejected, historyBytes } from "./support/flood.ts";
 import { expectNoLeaks } from "./support/steady-load.ts";
 
+const DAILY_BUDGET_MIB = 48;
 const NEW_VIEWS = /^touchmark_replica_events_total.*kind="newView"/;
 const PROPOSALS = /^touchmark_replica_events_total.*kind="proposed"/;
 
@@ -16,7 +18,10 @@ const PROPOSALS = /^touchmark_replica_events_total.*kind="proposed"/;
 let cluster: FaultCluster;
 
 beforeAll(async () => {
-  cluster = await FaultCluster.launch({ validators: NODES });
+  cluster = await FaultCluster.launch({
+    validators: NODES,
+    parameters: { dailyBudgetMiB: `${DAILY_BUDGET_MIB}` },
+  });
 });
 
 afterAll(() => Cluster.stopAll());
@@ -80,6 +85,16 @@ test("the Prometheus metrics of each validator report its height, its peers and 
 
 test("steady payments leak no memory or handles", () =>
   expectNoLeaks(cluster, { payments: 40, clients: 10 }));
+
+test("N-650 a flood of refused transactions at every validator stops at the budget, and others still pay", async () => {
+  const before = historyBytes(cluster, 1);
+  await Promise.all([floodUntilRejected(cluster, cluster.network.attestor), cluster.pay(1)]);
+  await cluster.pay(2);
+  await cluster.expectAtHead(cluster.validators);
+  const hourlyShare = (DAILY_BUDGET_MIB * 2 ** 20) / 24;
+  expect(historyBytes(cluster, 1) - before).toBeGreaterThan(hourlyShare / 2);
+  expect(historyBytes(cluster, 1) - before).toBeLessThan(2 * hourlyShare);
+});
 
 test("V-2 a leader that censors a payment is replaced, and the payment is finalized", async () => {
   const { leader, other, expectReplaced } = await findLeader();

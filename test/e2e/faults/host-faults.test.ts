@@ -59,7 +59,7 @@ test("an unwritable data directory is named in the error, and the node starts on
 test("S-7 a node logs a warning when the wall clock goes back an hour, and keeps working across a restart", async () => {
   const { network } = cluster;
   await network.kill(0, "SIGTERM");
-  cluster.spawn(0, withClockShift(-HOUR_MS, "SIGUSR2"));
+  cluster.spawn(0, withClockShift(0, -HOUR_MS));
   await network.healthy(0);
   network.signal(0, "SIGUSR2");
   await cluster.untilLogged(0, "system clock was stepped");
@@ -68,7 +68,7 @@ test("S-7 a node logs a warning when the wall clock goes back an hour, and keeps
   const payment = cluster.payment(0, 1, 1);
   await cluster.pay(0);
   await network.kill(0);
-  cluster.spawn(0, withClockShift(-HOUR_MS, "start"));
+  cluster.spawn(0, withClockShift(-HOUR_MS));
   await network.healthy(0);
   await cluster.pay(0, payment);
   await cluster.expectOneChain();

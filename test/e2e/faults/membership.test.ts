@@ -55,7 +55,7 @@ test("E-2, S-3 a validator that lost its data cannot sign with its old key, and 
   expect(await network.exitCodeOf(VICTIM)).toBe(3);
   expect(network.outputOf(VICTIM)).toMatch(/WAL_LOST.*batches of this node's lane/);
 
-  const recovered = JSON.parse(network.command(VICTIM, "recover", "--insecure-plain-keys"));
+  const recovered = JSON.parse(network.command(VICTIM, "recover", "key", "--insecure-plain-keys"));
   expect(recovered.previousKey).toBe(bytesToHex(old));
   await cluster.startNodes([VICTIM]);
   const { key: newKey, proof } = await proofOfPossession(VICTIM);

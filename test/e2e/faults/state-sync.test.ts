@@ -73,7 +73,7 @@ test("blocks older than storage.retention-days are pruned, and the rest verifies
   const { network } = cluster;
   const [home, snapshot] = [network.homeOf(0), join(network.directory, "snapshot")];
   await network.kill(0, "SIGTERM");
-  cluster.spawn(0, withClockShift(TWO_DAYS_MS, "start"), "--storage-retention-days", "1");
+  cluster.spawn(0, withClockShift(TWO_DAYS_MS), "--storage-retention-days", "1");
   await network.healthy(0);
   const firstRecent = Height.of((await cluster.heightOf(0)) + 1);
   await cluster.until("the first block to be pruned", async () => {

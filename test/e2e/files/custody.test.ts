@@ -17,6 +17,7 @@ import {
   op,
   readAllBytes,
   receiveShare,
+  resolve,
   resolveFile,
   respondWith,
   sharesResponse,
@@ -33,18 +34,8 @@ import {
   readEncryptionKeys,
   readKeyFile,
 } from "@touchmark/client/native";
-import { Duration, equalBytes, type Id, idToText, must, SECOND, toId, toJson } from "@touchmark/core";
-import {
-  balances,
-  designs,
-  designVersions,
-  fileCustody,
-  fileRequests,
-  files,
-  keys,
-  licences,
-  standards,
-} from "@touchmark/state";
+import { equalBytes, type Id, idToText, must, toId, toJson } from "@touchmark/core";
+import { balances, fileCustody, fileRequests, files, keys, licences, standards } from "@touchmark/state";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { pidOfNode } from "../../support/node-pid.ts";
@@ -223,6 +214,7 @@ test("F-4 a record that copies another file's encrypted shares gets none of them
     plainDigest: must(record.plainDigest, "digest"),
     threshold: 2,
     shares: custody.shares,
+    ownerCopies: custody.ownerCopies,
   };
   const registered = await send(thief, op("file.register", { size, mediaType, digest, encryption }));
   const copy = registered.id("file", "file.registered", "file");
@@ -271,14 +263,14 @@ test("F-6 a file that is restricted to machines opens only with the key in the m
   await cli("ada", "file", "restrict", TITLE, "--none");
 });
 
-test("F-8 the buyer of a design rekeys its file, and a licence holder still reads it", async () => {
-  const [ada, ben] = [await clientOf("ada"), await clientOf("ben")];
+test("F-8 F-10 the buyer of a design checks its key, rekeys its file, and a licence holder still reads it", async () => {
   const before = await custodyOfDesign();
-  const { design } = await ada.require(designVersions, before.version);
-  const until = ada.after(Duration.of(600n * SECOND));
-  await send(ada, op("design.offer", { design, to: await ben.me(), price: undefined, until }));
-  const { current } = await ben.require(designs, design);
-  await send(ben, op("design.accept", { design, head: before.version, current, price: undefined }));
+  const offer = ["design", "offer", TITLE, "--to", "ben", "--price", "0"];
+  await cli("ada", ...offer, "--withhold-keys");
+  expect((await tryCli("ben", "design", "accept", TITLE)).err).toContain("gives you no key that decrypts");
+  await cli("ada", "design", "rescind", TITLE);
+  await cli("ada", ...offer);
+  await cli("ben", "design", "accept", TITLE);
   expect((await tryCli("ada", "file", "rekey", TITLE)).err).toContain("belongs to ben");
   await cli("ben", "file", "rekey", TITLE);
   expect((await custodyOfDesign()).custody.shares).not.toEqual(before.custody.shares);
@@ -342,7 +334,10 @@ test("F-7 a file with a wrong key leaves no output, and the arbiter's ruling ref
     threshold: 2,
   });
   const shares = custody.shares.map((it, at) => ({ ...it, ...split[at] }));
-  await send(await clientOf("ben"), op("file.rekey", { file, threshold: 2, shares }));
+  await send(
+    await clientOf("ben"),
+    op("file.rekey", { file, threshold: 2, shares, ownerCopies: custody.ownerCopies }),
+  );
   const free = async () => {
     const max = await clientOf("max");
     return must(await max.get(balances, { account: await max.me(), currency: "EUR" }), "balance").free;
@@ -361,8 +356,12 @@ test("F-7 a file with a wrong key leaves no output, and the arbiter's ruling ref
     "It does not decrypt",
     "--json",
   );
-  const { request, arbiter, statement } = JSON.parse(challenged.out) as Record<string, string>;
-  const isFirst = idToText("acct", await (await clientOf("arbiter")).me()) === arbiter;
+  const { request, statement } = JSON.parse(challenged.out) as Record<string, string>;
+  const maker = await clientOf("max");
+  const { id } = await resolve(maker, fileRequests, `${request}`);
+  const arbiterOf = async () => (await maker.require(fileRequests, id)).challenge?.arbiter;
+  await expect.poll(arbiterOf, { timeout: 120_000, interval: 500 }).toBeDefined();
+  const isFirst = equalBytes(await (await clientOf("arbiter")).me(), must(await arbiterOf(), "an arbiter"));
   const name = isFirst ? "arbiter" : "backup";
   expect((await cli(name, "file", "log", TITLE)).out).toContain(statement?.slice(0, 13));
   const ruled = await cli(name, "file", "rule", `${request}`, "--uphold", "--reason", "Confirmed");

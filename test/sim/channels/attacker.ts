@@ -151,8 +151,8 @@ export class Attacker {
   /** Without the validator set changes, most proofs would fail before the checks under attack. */
   private followChanges({ id }: TestChannel, first: MemoryChain, second: MemoryChain): void {
     for (const [from, to] of [[first, second] as const, [second, first] as const]) {
-      const { changeHeight } = to.require(channelAnchors, id);
-      for (const change of from.changes.filter((it) => it.finality.height > changeHeight))
+      const { epoch } = to.require(channelAnchors, id);
+      for (const change of from.changes.filter((it) => it.finality.epoch >= epoch))
         this.world.send(to, SENDER, anchorChangesOp([change], id));
     }
   }
@@ -181,11 +181,11 @@ export class Attacker {
   /** Undefined if no Byzantine validator is in the chosen set. */
   private forgery(): Forgery | undefined {
     const { random, main, supply, mode } = this.world;
-    const { validators, epoch, changeHeight } = main.require(channelAnchors, supply.id);
+    const { validators, epoch } = main.require(channelAnchors, supply.id);
     const common = { epoch, height: supply.chain.height, time: addNanos(main.now, Duration.of(30n * DAY)) };
     if (mode === "all") return { ...common, by: signingSet(validators) };
     // The keys of validators that have left count as stolen, once the main chain has anchored their removal.
-    const followed = supply.chain.changes.filter((it) => it.finality.height <= changeHeight);
+    const followed = supply.chain.changes.filter((it) => it.finality.epoch < epoch);
     const earlier = [supply.chain.start.validators, ...followed.map((it) => it.validators)];
     const by = signingSet(random.chance(0.5) ? validators : random.pick(earlier));
     const isStolen = (key: Uint8Array) =>

@@ -1,6 +1,6 @@
 /** Bugs that the simulation must find. Each disables one check of the real module. */
 import { certificateVerifier } from "@touchmark/client";
-import { type Fields, Height, must, Nanos, type TupleOf } from "@touchmark/core";
+import { type Fields, must, Nanos, type TupleOf } from "@touchmark/core";
 import {
   type Context,
   channelAnchors,
@@ -107,19 +107,6 @@ export const PLANTED_FAULTS: readonly Planted[] = [
         ctx.put(channelAnchors, channel, { ...ctx.require(channelAnchors, channel), time: Nanos.of(0n) }),
       ),
     violation: /closure of a channel with a recent anchor/,
-    isQuick: false,
-  },
-  {
-    name: "only the epoch decides whether a certificate follows a set change",
-    mode: "minority",
-    plant: () =>
-      tampered(operations["channel.anchor"], (ctx, { channel }) =>
-        ctx.put(channelAnchors, channel, {
-          ...ctx.require(channelAnchors, channel),
-          changeHeight: Height.of(0),
-        }),
-      ),
-    violation: /never catches up|never end|after the faults|did not close/,
     isQuick: false,
   },
 ];

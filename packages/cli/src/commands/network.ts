@@ -1,11 +1,80 @@
-import { Api, trustGenesis } from "@touchmark/client";
+import {
+  Api,
+  ApiError,
+  bytesToHex,
+  ClientError,
+  hexToBytes,
+  LightClient,
+  Nanos,
+  timeToText,
+  toJson,
+  trustGenesis,
+  trustState,
+  WITNESSES_MAX,
+  type Witnesses,
+} from "@touchmark/client";
+import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import type { Command } from "commander";
 import { withCsv } from "../common/csv.ts";
 import { usageError } from "../common/errors.ts";
 import { readJson } from "../common/files.ts";
-import { withExample } from "../common/flags.ts";
-import { isObject } from "../common/output.ts";
-import type { GlobalOptions, SessionOf } from "../common/session.ts";
+import { collect, parseInteger, withExample } from "../common/flags.ts";
+import { isObject, objectOf } from "../common/output.ts";
+import type { GlobalOptions, Session, SessionOf } from "../common/session.ts";
+
+interface AddFlags {
+  readonly unverified?: boolean;
+  readonly witness?: readonly string[];
+  readonly witnessQuorum?: string;
+}
+
+function witnessesOf({ witness = [], witnessQuorum }: AddFlags): Witnesses | undefined {
+  const urls = [...new Set(witness.map((url) => new Api({ url }).url))];
+  if (urls.length > WITNESSES_MAX)
+    throw usageError(`got ${urls.length} witnesses`, `Name at most ${WITNESSES_MAX}.`);
+  if (urls.length === 0 && witnessQuorum !== undefined)
+    throw usageError("--witness-quorum needs witnesses", "Pass --witness URL for each of them.");
+  if (urls.length === 0) return undefined;
+  const majority = `${Math.floor(urls.length / 2) + 1}`;
+  return { urls, quorum: parseInteger("--witness-quorum", witnessQuorum ?? majority, 1, urls.length) };
+}
+
+const TRUST_DETAILS = `
+The CLI trusts the newest validator set that it has verified, and renews that trust whenever it reads the chain.
+After 30 days without a read (the genesis can set another period), it needs the network's witnesses or a fingerprint.
+Get the fingerprint from a validator's operator, who runs this command without an argument. Never take it from the node that you query.`;
+
+async function trustNetwork(session: Session, text: string | undefined): Promise<void> {
+  const start = await session.requireTrusted();
+  const light = new LightClient(session.api, start, NATIVE_CRYPTO);
+  if (text !== undefined) {
+    const fingerprint = /^[0-9a-f]{64}$/i.test(text) ? hexToBytes(text.toLowerCase()) : undefined;
+    if (fingerprint === undefined)
+      throw usageError(`invalid fingerprint ${text}`, "A fingerprint has 64 hex digits.");
+    await light.acceptCheckpoint(fingerprint);
+  }
+  const failure = await light.readHead().then(
+    () => undefined,
+    (error: unknown) =>
+      error instanceof ClientError || error instanceof ApiError ? error : Promise.reject(error),
+  );
+  const { chainId, epoch, validators, expiry, witnesses, store } = light.trusted;
+  const state = store?.load();
+  const conflict = state?.conflict && objectOf(toJson(trustState, state))["conflict"];
+  const isExpired = failure instanceof ClientError && failure.code === "TRUST_EXPIRED";
+  session.out.record({
+    chainId,
+    status: failure?.message ?? "verified",
+    fingerprint: bytesToHex(light.fingerprint),
+    epoch,
+    validators: validators.length,
+    expiresAt: expiry && timeToText(Nanos.of(expiry.confirmedAt + expiry.period)),
+    witnesses: witnesses && `${witnesses.quorum} of ${witnesses.urls.join(", ")}`,
+    // An operator whose own trust has expired needs the fingerprint of its own node.
+    unverifiedNodeFingerprint: isExpired ? bytesToHex(await light.claimedFingerprint()) : undefined,
+    conflict: session.isJson ? conflict : undefined,
+  });
+}
 
 /** Commands that manage named networks. */
 export function addNetworkCommands(program: Command, sessionOf: SessionOf): void {
@@ -15,7 +84,13 @@ export function addNetworkCommands(program: Command, sessionOf: SessionOf): void
     .command("add <name>")
     .description("Save a network's nodes (--node) and genesis (--trust) under a name")
     .option("--unverified", "Save the network without a genesis, and so believe whatever its nodes report")
-    .action(async (name: string, { unverified }: { unverified?: boolean }, command: Command) => {
+    .option(
+      "--witness <url>",
+      "A node that confirms the validators, repeatable. Name one node per organisation",
+      collect,
+    )
+    .option("--witness-quorum <count>", "How many witnesses must agree (default: more than half)")
+    .action(async (name: string, { unverified, ...flags }: AddFlags, command: Command) => {
       const session = sessionOf(command);
       const { node = [], trust } = command.optsWithGlobals<GlobalOptions>();
       if (node.length === 0) throw usageError("no nodes given", "Pass at least one --node URL.");
@@ -26,10 +101,23 @@ export function addNetworkCommands(program: Command, sessionOf: SessionOf): void
       const nodes = node.map((url) => new Api({ url }).url);
       const genesis = trust === undefined ? undefined : await readJson(session.io, trust);
       const chainId = genesis === undefined ? undefined : trustGenesis(genesis).chainId;
-      session.networks.put(name, { nodes, genesis: isObject(genesis) ? genesis : undefined });
+      session.networks.put(name, {
+        nodes,
+        genesis: isObject(genesis) ? genesis : undefined,
+        witnesses: witnessesOf(flags),
+      });
       session.out.record({ name, nodes: nodes.join(" "), chainId });
     });
   withExample(add, "network add mint --node http://10.0.0.1:7702 --trust genesis.json");
+
+  const trust = network
+    .command("trust [fingerprint]")
+    .description("Show which validators are trusted, or trust those with this fingerprint")
+    .addHelpText("after", TRUST_DETAILS)
+    .action((text: string | undefined, _: object, command: Command) =>
+      trustNetwork(sessionOf(command), text),
+    );
+  withExample(trust, "network trust");
 
   const list = withCsv(network.command("list"))
     .description("List saved networks; * marks the current one")

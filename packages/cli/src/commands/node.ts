@@ -12,7 +12,7 @@ import type { GlobalOptions, SessionOf } from "../common/session.ts";
 const FORWARDED_COMMANDS: Readonly<Record<string, string>> = {
   init: "Create a node's home directory",
   signer: "Run a remote signer for a validator key",
-  recover: "Generate a new validator key for a node that lost its WAL",
+  recover: "Recover from lost disks: replace one key, or restart a chain that has lost its quorum",
   start: "Run a node in the foreground",
   verify: "Re-execute a stopped node's blocks, and compare the results and the search index",
   repair: "Rebuild a stopped node's damaged data from its blocks and its peers",
@@ -39,7 +39,13 @@ function forward(parent: Command, name: string, sessionOf: SessionOf, setExit: S
         flags.push("--passphrase-file", passphraseFile);
       const code = await runNodeBinary(io, [...words, ...flags, ...args]);
       // The other members' nodes do not know the new key.
-      if (name === "recover" && channel !== undefined && code === EXIT.ok && !args.includes("--help"))
+      if (
+        name === "recover" &&
+        args[0] === "key" &&
+        channel !== undefined &&
+        code === EXIT.ok &&
+        !args.includes("--help")
+      )
         io.err(`Next, send another member the request from: touchmark channel join ${channel}\n`);
       setExit(code);
     });

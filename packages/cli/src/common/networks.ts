@@ -1,6 +1,14 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { closestMatch, type Json } from "@touchmark/client";
+import {
+  closestMatch,
+  fromJson,
+  isRejection,
+  type Json,
+  toJson,
+  type Witnesses,
+  witnesses as witnessesSchema,
+} from "@touchmark/client";
 import { usageError } from "./errors.ts";
 import { writeDurably } from "./files.ts";
 import { checkName } from "./flags.ts";
@@ -10,6 +18,8 @@ import { isObject, type JsonObject, objectOf } from "./output.ts";
 export interface Network {
   readonly nodes: readonly string[];
   readonly genesis: JsonObject | undefined;
+  /** N-157: the nodes that confirm the validators when the trust is new or has expired. */
+  readonly witnesses?: Witnesses | undefined;
   /** The directory with this network's keys, if it has its own, as a devnet does. */
   readonly home?: string | undefined;
 }
@@ -43,7 +53,12 @@ export class Networks {
     if (isObject(found)) {
       const { nodes, genesis, home } = found;
       const urls = Array.isArray(nodes) ? nodes.filter((it) => typeof it === "string") : [];
+      const witnesses =
+        found["witnesses"] === undefined ? undefined : fromJson(witnessesSchema, found["witnesses"]);
+      if (isRejection(witnesses))
+        throw usageError(`the witnesses in ${this.path} are invalid`, "Add the network again.");
       return {
+        witnesses,
         nodes: urls,
         genesis: isObject(genesis) ? genesis : undefined,
         home: typeof home === "string" ? home : undefined,
@@ -54,11 +69,12 @@ export class Networks {
     throw usageError(`unknown network ${name}${hint}`, "See `touchmark network list`.");
   }
 
-  put(name: string, { nodes, genesis, home }: Network): void {
+  put(name: string, { nodes, genesis, witnesses, home }: Network): void {
     checkName("network name", name);
     const network = {
       nodes,
       ...(genesis === undefined ? {} : { genesis }),
+      ...(witnesses === undefined ? {} : { witnesses: toJson(witnessesSchema, witnesses) }),
       ...(home === undefined ? {} : { home }),
     };
     this.write({ inUse: name, ...this.read(), networks: { ...this.saved, [name]: network } });

@@ -26,6 +26,7 @@ import { KeyStore } from "./key-store.ts";
 import { type Network, Networks } from "./networks.ts";
 import { Output } from "./output.ts";
 import { ReadAccess } from "./read-access.ts";
+import { fileTrustStore, trustFileOf } from "./trust-store.ts";
 
 export interface GlobalOptions {
   readonly home?: string;
@@ -176,11 +177,23 @@ export class Session {
 
   private async readTrust(): Promise<TrustPoint | undefined> {
     await this.requireOwnMainChain();
+    const genesis = await this.readGenesis();
+    if (genesis === undefined) return undefined;
+    const point = trustGenesis(genesis, NATIVE_CRYPTO);
+    const saved = this.network?.genesis;
+    // The saved witnesses know only the saved chain.
+    const isSaved =
+      saved === genesis ||
+      (saved !== undefined && trustGenesis(saved, NATIVE_CRYPTO).chainId === point.chainId);
+    const witnesses = isSaved ? this.network?.witnesses : undefined;
+    return { ...point, witnesses, store: fileTrustStore(trustFileOf(this.home, point.chainId)) };
+  }
+
+  private async readGenesis(): Promise<unknown> {
+    if (this.trustFile === undefined && this.network !== undefined) return this.network.genesis;
     const homeGenesis = join(this.home, "genesis.json");
-    if (this.trustFile === undefined && this.network !== undefined)
-      return this.network.genesis && trustGenesis(this.network.genesis, NATIVE_CRYPTO);
     const file = this.trustFile ?? (existsSync(homeGenesis) ? homeGenesis : undefined);
-    return file === undefined ? undefined : trustGenesis(await readJson(this.io, file), NATIVE_CRYPTO);
+    return file === undefined ? undefined : await readJson(this.io, file);
   }
 
   /** Networks that share a home also share its saved channels. */

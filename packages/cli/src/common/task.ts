@@ -81,6 +81,7 @@ export class Task {
         publicKey: () => this.publicKey(session.keyName(flags.as)),
         signer: () => this.signer(session.keyName(flags.as)),
       },
+      localKey: (publicKey) => this.signerFor(publicKey),
       store: {
         open: (name) => Journal.workflow(journalHome, name),
         remove: (name) => Promise.resolve(void this.finished.add(name)),

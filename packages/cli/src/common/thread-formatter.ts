@@ -130,7 +130,8 @@ export class ThreadFormatter {
     const { value: design } = await this.light.read(designVersions, version);
     const machine = jobRecord && (await this.light.read(publicMachines, jobRecord.machine)).value;
     const authors: string[] = [];
-    for (const { payee } of design?.authors ?? []) authors.push(await this.nameOf(payee));
+    for (const it of design?.confirmedAuthors ?? []) authors.push(await this.nameOf(it));
+    const byAuthors = authors.length === 0 ? "" : ` by ${authors.join(", ")}`;
     const parents: Branch[] = [];
     for (const it of design?.parents ?? [])
       parents.push({ text: `remix of ${await this.designOf(it.version)}` });
@@ -139,7 +140,7 @@ export class ThreadFormatter {
     const equipment = machine === undefined ? "" : ` on ${machine.model} (${machine.serial})`;
     return [
       { text: `made by ${await this.nameOf(maker)}${equipment}` },
-      { text: `design ${await this.designOf(version)} by ${authors.join(", ")}`, branches: parents },
+      { text: `design ${await this.designOf(version)}${byAuthors}`, branches: parents },
       ...materials,
     ];
   }

@@ -74,6 +74,8 @@ export const CURRENCY_DECIMALS = 2;
  */
 const PARAMETERS = {
   fastPeriods: "1",
+  // L-55: enough for load tests.
+  dailyBudgetMiB: "16777216",
   parametersDelay: "2s",
   roleDelay: "2s",
   versionDelay: "2s",
@@ -91,6 +93,9 @@ const PARAMETERS = {
   contractPeriodMin: "1s",
   contractReturnTerm: "1h",
   contestTerm: "1h",
+  caseAnswerTerm: "1s",
+  drawRejectionTerm: "10s",
+  appealTerm: "10s",
   caseTerm: "1h",
   challengeTerm: "10m",
   redemptionTerm: "1h",

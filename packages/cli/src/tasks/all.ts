@@ -3,6 +3,7 @@ import type { SessionOf } from "../common/session.ts";
 import { addAccreditationTasks } from "./accreditation.ts";
 import { addAdvanceTasks } from "./advance.ts";
 import { addAgentTask } from "./agent.ts";
+import { addArbiterTasks } from "./arbiter.ts";
 import { addCertificateTasks } from "./certificate.ts";
 import { addChannelCloseTasks } from "./channel-close.ts";
 import { addDisclosureTasks } from "./channel-disclose.ts";
@@ -76,6 +77,7 @@ const TASKS: readonly ((program: Command, sessionOf: SessionOf) => void)[] = [
   addOfferTasks,
   addOrderTasks,
   addDisputeTasks,
+  addArbiterTasks,
   addAssembleTask,
   addOrderShowTask,
   addRfqTasks,

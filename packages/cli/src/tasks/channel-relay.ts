@@ -2,6 +2,7 @@
 import {
   CHAIN_NAMES,
   type ChainName,
+  confirmRecovery,
   Duration,
   isFailure,
   MILLISECOND,
@@ -153,7 +154,37 @@ async function relay(main: Task, channel: Task, name: string, flags: RelayFlags)
   log.line("info", undefined, isStopped ? "stopped" : "the channel is closed, and nothing is left to relay");
 }
 
+function addConfirmRecoveryTask(program: Command, sessionOf: SessionOf): void {
+  const command = defineTask(subcommand(program, "channel"), "confirm-recovery <channel> <fingerprint>", {
+    summary: "Let a channel follow a recovery of the main chain",
+    details:
+      "After the main chain has been restarted from a recovery manifest, deposits and withdrawals stay paused until more than two thirds of the members confirm. Get the manifest's fingerprint from the main chain's operators, and first check that your last transfers are on the main chain.",
+    examples: ["channel confirm-recovery supply 5f0c… --as mia"],
+  }).option("--as <key>", "A member's key (env: TOUCHMARK_AS)");
+  command.action((name: string, fingerprint: string, flags: { readonly as?: string }) => {
+    const session = onMainChain(sessionOf)(command);
+    return withTask(session, flags, (main) =>
+      withTask(session.on(name), flags, async (channel) => {
+        const clients = { main: main.client, channel: channel.client };
+        const { height, isFollowed } = await confirmRecovery(
+          clients,
+          savedChannelId(session, name),
+          fingerprint,
+        );
+        const result = isFollowed
+          ? "Transfers resume."
+          : "Transfers resume once more members have confirmed it.";
+        channel.done({
+          message: `Confirmed the recovery at height ${height}. ${result}`,
+          fields: { isFollowed },
+        });
+      }),
+    );
+  });
+}
+
 export function addChannelRelayTask(program: Command, sessionOf: SessionOf): void {
+  addConfirmRecoveryTask(program, sessionOf);
   const command = defineTask(subcommand(program, "channel"), "relay <channel>", {
     summary: "Keep a channel anchored, and deliver its deposits and withdrawals",
     details: DETAILS,

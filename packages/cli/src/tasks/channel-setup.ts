@@ -131,7 +131,7 @@ async function writeRequest(task: Task, name: string, flags: JoinFlags): Promise
   )
     throw usageError(
       `you were removed from ${name}, and your node's key cannot be used again`,
-      `Stop the node, run \`touchmark recover --channel ${name}\`, and repeat this command.`,
+      `Stop the node, run \`touchmark recover key --channel ${name}\`, and repeat this command.`,
     );
   const { request, json } = await makeRequest(task, name, flags);
   const file = flags.out ?? channelFileName("request", request);

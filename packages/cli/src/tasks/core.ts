@@ -69,9 +69,9 @@ function addDispute(noun: Command, sessionOf: SessionOf): void {
     sessionOf,
     async (task, text: string, flags: NoteFlags) => {
       const { id: deposit } = await resolveCoreDeposit(task.client, text);
-      const { arbiter, file } = await disputeCore(task.client, { deposit, document: await noteOf(flags) });
+      const { file } = await disputeCore(task.client, { deposit, document: await noteOf(flags) });
       task.done({
-        message: `${await participantName(task.client, arbiter)} will rule on the core.`,
+        message: "Disputed the core. An arbiter will be drawn.",
         fields: { deposit: idToText("core", deposit), ...fileField({ file }) },
         next: [`core show ${shortId("core", deposit)}`],
       });
@@ -111,9 +111,10 @@ function addShow(noun: Command, sessionOf: SessionOf): void {
       seller: await participantName(client, seller),
       sold: await serialOf(task, record.sold),
       core: core && (await serialOf(task, core)),
-      arbiter: dispute && (await participantName(client, dispute.arbiter)),
+      arbiter: dispute?.arbiter && (await participantName(client, dispute.arbiter)),
       dispute: dispute && (await documentCommand(task, seller, dispute.digest)),
-      [status === "HELD" ? "return by" : "automatic refund"]: until && formatTime(`${until}`),
+      [status === "HELD" ? "return by" : status === "DISPUTED" ? "deadline" : "automatic refund"]:
+        until && formatTime(`${until}`),
       id: idToText("core", id),
     });
     out.verification(true);

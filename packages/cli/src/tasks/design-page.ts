@@ -3,6 +3,7 @@ import {
   bytesToHex,
   type DesignMetadata,
   type DesignPage,
+  describeContest,
   designOffers,
   designVersions,
   formatDeadline,
@@ -52,7 +53,8 @@ async function termsSections(client: WorkflowClient, page: DesignPage): Promise<
   const { version, content, ancestors } = page;
   const { currency, remixBps, minIn } = version;
   const name = (id: Id<"acct">) => participantName(client, id);
-  const authors = version.authors.map(async (it) => `${await name(it.payee)} ${formatShare(it.bps)}`);
+  const authors = version.confirmedAuthors.map(name);
+  const shares = version.authors.map(async (it) => `${await name(it.payee)} ${formatShare(it.bps)}`);
   const lineage = ancestors.map(async (it) => {
     const relation = it.generation === 1 ? "" : `, ${it.generation} generations back`;
     return `${JSON.stringify(it.title)} by ${await name(it.owner)} (${shortId("vers", it.version)}${relation})`;
@@ -68,6 +70,7 @@ async function termsSections(client: WorkflowClient, page: DesignPage): Promise<
     ["Price", [`${await client.money(version.price, currency)} per unit`]],
     ["Royalties", await royaltyLines(client, page)],
     ["Authors", [(await Promise.all(authors)).join(", ")]],
+    ["Shares", [(await Promise.all(shares)).join(", ")]],
     ["Remix of", await Promise.all(lineage)],
     [
       "Policy",
@@ -93,8 +96,10 @@ async function pendingSections(
       contest === undefined
         ? []
         : [
-            `by ${await name(contest.contester)}, and ${await name(contest.arbiter)} decides by ${formatDeadline(contest.until)}`,
+            await describeContest(client, contest),
             contest.evidence && `evidence: ${shortId("file", contest.evidence)}`,
+            contest.rulingFile && `ruling: ${shortId("file", contest.rulingFile)}`,
+            contest.appealFile && `appeal: ${shortId("file", contest.appealFile)}`,
           ],
     ],
   ];
@@ -178,7 +183,9 @@ export function pageJson(id: Id<"vers">, page: DesignPage): Row {
     offer: offer && toJson(designOffers.value, offer),
     contest: contest && {
       contester: account(contest.contester),
-      arbiter: account(contest.arbiter),
+      arbiter: contest.arbiter && account(contest.arbiter),
+      isUpheld: contest.ruling?.upheld,
+      isAppealed: contest.appeal !== undefined,
       until: contest.until,
       evidence: contest.evidence && idToText("file", contest.evidence),
     },

@@ -1,14 +1,15 @@
 import {
   acceptDesign,
   addDesignFile,
+  appealContest,
   approveRemix,
   assignShare,
+  confirmAuthorship,
   contestDesign,
   type Id,
   idToText,
   offerDesign,
   type PublishedDesign,
-  participantName,
   pendingDesignOffer,
   publishDesign,
   quotedTitle,
@@ -36,7 +37,16 @@ import { formatGeometry, pageJson, pageLines, royaltyLines } from "./design-page
 
 export function addDesignTasks(program: Command, sessionOf: SessionOf): void {
   const noun = subcommand(program, "design");
-  for (const add of [addPublishing, addShow, addMaintenance, addSale, addContests]) add(noun, sessionOf);
+  for (const add of [
+    addPublishing,
+    addShow,
+    addMaintenance,
+    addSale,
+    addOfferAnswers,
+    addAuthorship,
+    addContests,
+  ])
+    add(noun, sessionOf);
 }
 
 function addPublishing(noun: Command, sessionOf: SessionOf): void {
@@ -203,24 +213,21 @@ interface OfferFlags {
   readonly price: string;
   readonly currency?: string;
   readonly valid: string;
+  readonly withholdKeys?: true;
 }
 
 function addSale(noun: Command, sessionOf: SessionOf): void {
-  const resolveOffered = ({ client }: Task, name: string) =>
-    resolveVersion(client, name, {
-      where: async ({ design }) => (await pendingDesignOffer(client, design)) !== undefined,
-      that: "that is on offer",
-    });
-
   const offer = defineTask(noun, "offer <design>", {
     summary: "Offer to sell a design with all its versions",
-    details: "The authors keep their royalty shares. To hand over yours, also run `design assign`.",
+    details:
+      "The buyer gets the keys of the encrypted files at once, to check them. The authors keep their royalty shares. To hand over yours, also run `design assign`.",
     examples: ['design offer "Wheel hub" --to ben --price 500 --as ada'],
   })
     .addOption(requiredOption("--to <participant>", "The buyer"))
     .addOption(requiredOption("--price <amount>", "What the buyer pays, or 0 for a gift"))
     .option("--currency <code>", "The currency of the price (default: the design's)")
-    .option("--valid <duration>", "How long the buyer can accept", "7d");
+    .option("--valid <duration>", "How long the buyer can accept", "7d")
+    .option("--withhold-keys", "Keep the files secret until the sale, so that the buyer cannot check them");
   onWrite(offer, sessionOf, async (task, name: string, flags: OfferFlags) => {
     const validFor = parsePeriod("--valid", flags.valid);
     const { id, record } = await resolveOwnVersion(task.client, name);
@@ -231,6 +238,7 @@ function addSale(noun: Command, sessionOf: SessionOf): void {
       to: await task.participant(flags.to),
       price,
       validFor,
+      withholdsKeys: flags.withholdKeys,
     });
     const message = `Offered ${await quotedTitle(task.client, id)} to ${flags.to}.`;
     doneWith(
@@ -240,14 +248,24 @@ function addSale(noun: Command, sessionOf: SessionOf): void {
       `design accept ${shortId("dsgn", record.design)} --as ${shellQuote(flags.to)}`,
     );
   });
+}
+
+function addOfferAnswers(noun: Command, sessionOf: SessionOf): void {
+  const resolveOffered = ({ client }: Task, name: string) =>
+    resolveVersion(client, name, {
+      where: async ({ design }) => (await pendingDesignOffer(client, design)) !== undefined,
+      that: "that is on offer",
+    });
 
   const accept = defineTask(noun, "accept <design>", {
     summary: "Buy a design that was offered to you",
+    details:
+      "The command first decrypts each of the design's files with the key that the seller passed to you.",
     examples: ['design accept "Wheel hub" --as ben'],
-  });
-  onWrite(accept, sessionOf, async (task, name: string) => {
+  }).option("--unchecked", "Buy without decrypting the files first");
+  onWrite(accept, sessionOf, async (task, name: string, flags: { readonly unchecked?: true }) => {
     const { id, record } = await resolveOffered(task, name);
-    await acceptDesign(task.client, { design: record.design });
+    await acceptDesign(task.client, { design: record.design, isUnchecked: flags.unchecked });
     doneWith(task, id, `You now own ${await quotedTitle(task.client, id)}.`);
   });
 
@@ -268,6 +286,34 @@ interface ResolveFlags {
   readonly reasons: string;
 }
 
+const CONTESTED = { where: (it: Version) => it.status === "CONTESTED", that: "that is contested" };
+
+function addAuthorship(noun: Command, sessionOf: SessionOf): void {
+  const confirm = defineTask(noun, "confirm <design>", {
+    summary: "Agree to be shown as an author of a version in which you have a share",
+    details: "You receive your royalties without this, but passports do not name you.",
+    examples: ['design confirm "Wheel hub" --as ben'],
+  });
+  onWrite(confirm, sessionOf, async (task, name: string) => {
+    const { id: version } = await resolveVersion(task.client, name);
+    await confirmAuthorship(task.client, { version });
+    doneWith(task, version, `You are now shown as an author of ${await quotedTitle(task.client, version)}.`);
+  });
+  const appeal = defineTask(noun, "appeal <design>", {
+    summary: "Take the ruling on a contest to a second arbiter",
+    details: "The side that lost can appeal once, before the ruling takes effect.",
+    examples: ['design appeal "Wheel hub" --reasons appeal.pdf --as ada'],
+  }).addOption(
+    requiredOption("--reasons <file>", "Your reasons, which the other side and the arbiter can read"),
+  );
+  onWrite(appeal, sessionOf, async (task, name: string, flags: { readonly reasons: string }) => {
+    const reasons = await fileInput(flags.reasons);
+    const { id: version } = await resolveVersion(task.client, name, CONTESTED);
+    await appealContest(task.client, { version, reasons });
+    doneWith(task, version, "Appealed the ruling. A second arbiter will be drawn.");
+  });
+}
+
 function addContests(noun: Command, sessionOf: SessionOf): void {
   const contest = defineTask(noun, "contest <design>", {
     summary: "Claim that you are the real author of a design",
@@ -282,10 +328,9 @@ function addContests(noun: Command, sessionOf: SessionOf): void {
     const { id: version } = await resolveVersion(client, name);
     const opened = await contestDesign(client, { version, evidence });
     task.done({
-      message: `Contested ${await quotedTitle(client, version)}. The arbiter is ${await participantName(client, opened.arbiter)}.`,
+      message: `Contested ${await quotedTitle(client, version)}. An arbiter will be drawn.`,
       fields: {
         version: idToText("vers", version),
-        arbiter: idToText("acct", opened.arbiter),
         evidence: idToText("file", opened.evidence),
       },
       next: [`design show ${shortId("vers", version)}`],
@@ -294,7 +339,8 @@ function addContests(noun: Command, sessionOf: SessionOf): void {
 
   const resolve = defineTask(noun, "resolve <design>", {
     summary: "Decide a contest, as its arbiter",
-    details: "`design show` names the evidence, and `file get` fetches the evidence and the design file.",
+    details:
+      "`design show` names the evidence, and `file get` fetches it. Ask the owner for a grant of the design file. You may rule against an owner who declines.",
     examples: ['design resolve "Wheel hub" --dismiss --reasons decision.pdf --as arbiter'],
   })
     .addOption(new Option("--uphold", "The contester is the real author").conflicts("dismiss"))
@@ -303,8 +349,7 @@ function addContests(noun: Command, sessionOf: SessionOf): void {
   onWrite(resolve, sessionOf, async (task, name: string, flags: ResolveFlags) => {
     if (flags.uphold === flags.dismiss) throw usageError("no decision given", "Add --uphold or --dismiss.");
     const reasons = await fileInput(flags.reasons);
-    const preference = { where: (it: Version) => it.status === "CONTESTED", that: "that is contested" };
-    const { id: version } = await resolveVersion(task.client, name, preference);
+    const { id: version } = await resolveVersion(task.client, name, CONTESTED);
     const upheld = flags.uphold === true;
     const stored = await resolveContest(task.client, { version, upheld, reasons });
     task.done({

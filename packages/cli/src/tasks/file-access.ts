@@ -7,7 +7,8 @@ import {
   grantFile,
   type Id,
   idToText,
-  participantName,
+  reencryptFile,
+  rekeyAllFiles,
   rekeyFile,
   removeFile,
   resolve,
@@ -18,7 +19,6 @@ import {
   setFileFee,
   shortId,
   standards,
-  timeToText,
 } from "@touchmark/client";
 import type { Command } from "commander";
 import { usageError } from "../common/errors.ts";
@@ -128,19 +128,51 @@ function addFee(parent: Command, sessionOf: SessionOf): void {
   );
 }
 
+function addRekey(parent: Command, sessionOf: SessionOf): void {
+  const command = defineFileTask(parent, "rekey [file]", {
+    summary: "Share the keys of your files among the current validators",
+    details:
+      "Run this after validators have left, or after you have replaced your key. It uses your own copy of each key, so it needs none of the former custodians.",
+    examples: ["file rekey --all --as ada", 'file rekey "Wheel hub" --as ada'],
+  }).option("--all", "Rekey every file of yours that needs it");
+  onWrite(
+    command,
+    sessionOf,
+    async (task, text: string | undefined, flags: FileFlags & { readonly all?: true }) => {
+      if ((text === undefined) === (flags.all === undefined))
+        throw usageError("choose the files", "Name one file, or pass --all.");
+      if (text === undefined) {
+        const { files, rekeyed } = await rekeyAllFiles(task.client);
+        return task.done({
+          message: "The current validators hold the keys of your files.",
+          fields: { files, rekeyed },
+        });
+      }
+      const file = await findFile(task, text, flags);
+      const { threshold, custodians } = await rekeyFile(task.client, { file });
+      finish(
+        task,
+        file,
+        `Shared the key again. Reading needs ${threshold} of ${custodians.length} custodians.`,
+      );
+    },
+  );
+}
+
 function addMaintenance(parent: Command, sessionOf: SessionOf): void {
-  const rekey = defineFileTask(parent, "rekey <file>", {
-    summary: "Share a file's key among the current validators",
-    details: "Run this after validators have left, while enough of the file's custodians remain.",
-    examples: ['file rekey "Wheel hub" --as ada'],
+  const reencrypt = defineFileTask(parent, "reencrypt <file>", {
+    summary: "Encrypt a file again under a new key",
+    details:
+      "The file keeps its id and its readers, and nodes delete the old bytes. Former custodians who kept those bytes can still read them.",
+    examples: ['file reencrypt "Wheel hub" --as ada'],
   });
-  onWrite(rekey, sessionOf, async (task, text: string, flags: FileFlags) => {
+  onWrite(reencrypt, sessionOf, async (task, text: string, flags: FileFlags) => {
     const file = await findFile(task, text, flags);
-    const { threshold, custodians } = await rekeyFile(task.client, { file });
+    await reencryptFile(task.client, { file });
     finish(
       task,
       file,
-      `Shared the key again. Reading needs ${threshold} of ${custodians.length} custodians.`,
+      "Encrypted the file under a new key. Anyone who kept the old bytes and their key can still read them.",
     );
   });
   const remove = defineTask(parent, "remove <file>", {
@@ -191,10 +223,9 @@ function addChallenge(parent: Command, sessionOf: SessionOf): void {
       const file = await resolveFile(client, { text, isKit: flags.kit, licensee: await client.me() });
       const result = await challengeFile(client, { file, statement });
       task.done({
-        message: `Challenged the file. ${await participantName(client, result.arbiter)} must rule by ${timeToText(result.until)}.`,
+        message: "Challenged the file. An arbiter will be drawn.",
         fields: {
           request: idToText("freq", result.request),
-          arbiter: idToText("acct", result.arbiter),
           statement: idToText("file", result.statement),
         },
         next: [`file log ${shortId("file", file)}`],
@@ -233,6 +264,6 @@ function addRule(parent: Command, sessionOf: SessionOf): void {
 
 export function addFileAccessTasks(program: Command, sessionOf: SessionOf): void {
   const file = subcommand(program, "file");
-  for (const add of [addGrants, addRestrict, addFee, addMaintenance, addChallenge, addRule])
+  for (const add of [addGrants, addRestrict, addFee, addRekey, addMaintenance, addChallenge, addRule])
     add(file, sessionOf);
 }

@@ -93,6 +93,7 @@ function addLog(parent: Command, sessionOf: SessionOf): void {
         account: idToText("acct", requester),
         machine: machine && idToText("mach", machine),
         reason: reason.kind,
+        arbiter: challenge?.arbiter && (await participantName(client, challenge.arbiter)),
         statement: challenge && (await statementOf(task, requester, challenge.digest)),
         fee: fee && (await task.amount(fee.amount, fee.currency)),
         currency: fee?.currency,
@@ -101,7 +102,7 @@ function addLog(parent: Command, sessionOf: SessionOf): void {
       })),
     );
     task.out.list(
-      ["time", "requester", "reason", "fee", "status", "request", "statement"],
+      ["time", "requester", "reason", "fee", "status", "request", "statement", "arbiter"],
       rows,
       "No requests.",
       { csvColumns: ["currency", "account", "machine"] },

@@ -77,6 +77,7 @@ function addRotate(noun: Command, sessionOf: SessionOf): void {
     task.done({
       message: "Replaced your key.",
       fields: { key: flags.key ?? name, publicKey: bytesToHex(signer.publicKey), oldKey: kept },
+      next: ["file rekey --all"],
     });
   });
 }

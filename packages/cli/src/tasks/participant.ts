@@ -3,11 +3,13 @@ import {
   approveRegistration,
   closeAccount,
   type Digest,
+  describeLedgerStorage,
   grantRoles,
   idToText,
   parseKeyRequest,
   participantName,
   portableHasher,
+  readLedgerStorage,
   reinstateParticipant,
   requestRegistration,
   setAffiliation,
@@ -237,7 +239,21 @@ function addAffiliation(noun: Command, sessionOf: SessionOf): void {
   }
 }
 
+function addStorage(noun: Command, sessionOf: SessionOf): void {
+  const command = defineTask(noun, "storage", {
+    summary: "Show your state quota and your daily storage budgets",
+    details:
+      "Each budget allows a burst of one hour's share. At 100%, validators accept transactions only as fast as it refills.",
+    examples: ["participant storage --as mia"],
+  });
+  onRead(command, sessionOf, async (task, _: object) => {
+    task.out.record(describeLedgerStorage(await readLedgerStorage(task.client, await task.client.me())));
+    task.out.verification(true);
+  });
+}
+
 export function addParticipantTasks(program: Command, sessionOf: SessionOf): void {
   const noun = subcommand(program, "participant");
-  for (const add of [addRequest, addApprove, addRoles, addStanding, addAffiliation]) add(noun, sessionOf);
+  for (const add of [addRequest, addApprove, addRoles, addStanding, addAffiliation, addStorage])
+    add(noun, sessionOf);
 }

@@ -6,6 +6,7 @@ import {
   type ProposalInput,
   parameterAction,
   resolveRecall,
+  STORAGE_LIMIT_MIB_MAX,
   VERSION_MAX,
   validatorAction,
 } from "@touchmark/client";
@@ -26,6 +27,8 @@ export interface FormFlags {
   readonly decimals?: string;
   readonly height?: string;
   readonly in?: string;
+  readonly dailyMib?: string;
+  readonly stateMib?: string;
 }
 
 export interface ProposalForm {
@@ -89,6 +92,21 @@ export const PROPOSAL_FORMS: readonly ProposalForm[] = [
     action: ({ client }, [name = "", value = ""]) => parameterAction(client, { name, value }),
   },
   {
+    usage: "set-storage <participant>",
+    summary: "Raise one participant's daily storage budget and state quota. Replaces both earlier values",
+    example: "mia --daily-mib 2048 --state-mib 8192",
+    options: () => [
+      new Option("--daily-mib <count>", "The daily budget in MiB (default: the parameter dailyBudgetMiB)"),
+      new Option("--state-mib <count>", "The state quota in MiB (default: the parameter stateQuotaMiB)"),
+    ],
+    action: async (task, [name = ""], { dailyMib = "0", stateMib = "0" }) => ({
+      kind: "storage.set",
+      participant: await task.participant(name),
+      dailyBudgetMiB: parseInteger("--daily-mib", dailyMib, 0, STORAGE_LIMIT_MIB_MAX),
+      stateQuotaMiB: parseInteger("--state-mib", stateMib, 0, STORAGE_LIMIT_MIB_MAX),
+    }),
+  },
+  {
     usage: "grant-role <participant> <role>",
     summary: "Grant a role that a registrar cannot grant",
     example: "dave arbiter",
@@ -122,6 +140,21 @@ export const PROPOSAL_FORMS: readonly ProposalForm[] = [
     action: async ({ client }, [recall = ""]) => ({
       kind: "recall.withdraw",
       recall: await resolveRecall(client, recall),
+    }),
+  },
+  {
+    usage: "retry-timers",
+    summary: "Run every parked timer again. See `touchmark timer list`",
+    example: "",
+    action: () => ({ kind: "timer.retry" }),
+  },
+  {
+    usage: "refund-timer <number>",
+    summary: "Remove a parked timer, and return its money to the payers",
+    example: "1",
+    action: (_, [number = ""]) => ({
+      kind: "timer.refund",
+      parked: parseInteger("<number>", number, 1, Number.MAX_SAFE_INTEGER),
     }),
   },
   aboutParticipant(

@@ -3,14 +3,17 @@ import {
   activationOutlook,
   bytesToHex,
   describeAction,
+  describeCustodyImpact,
   findProposal,
   type Id,
   idToText,
   isPendingProposal,
   listParameters,
+  listParkedTimers,
   listProposals,
   openProposal,
   type Proposal,
+  parkedSubjects,
   participantName,
   proposals,
   proposeSpending,
@@ -25,7 +28,7 @@ import {
 import { Argument, type Command } from "commander";
 import { withCsv } from "../common/csv.ts";
 import { fileInput } from "../common/files.ts";
-import { subcommand } from "../common/flags.ts";
+import { parseInteger, subcommand } from "../common/flags.ts";
 import type { Row } from "../common/output.ts";
 import type { SessionOf } from "../common/session.ts";
 import { defineTask, onRead, onWrite, parsePeriod, type Task, type TaskResult } from "../common/task.ts";
@@ -53,6 +56,7 @@ async function describeProposal({ client }: Task, id: Id<"prop">, record: Propos
     proposal: idToText("prop", id),
     action: await describeAction(client, record.action),
     status,
+    files: await describeCustodyImpact(client, record),
     votes: `${inFavour.length} in favour, ${needed} needed`,
     inFavour: await names(inFavour),
     against: await names(against),
@@ -111,7 +115,9 @@ function addOpen(noun: Command, sessionOf: SessionOf): void {
     const { usage, summary, example, options } = form;
     const command = defineTask(open, usage, {
       summary,
-      examples: [`proposal open ${usage.split(" ")[0]} ${example} --as operator-0`],
+      examples: [
+        ["proposal open", usage.split(" ")[0], example, "--as operator-0"].filter(Boolean).join(" "),
+      ],
     });
     for (const option of options?.() ?? []) command.addOption(option);
     onWrite(withOpenFlags(command), sessionOf, async (task) => {
@@ -200,9 +206,32 @@ function addReading(noun: Command, sessionOf: SessionOf): void {
   });
 }
 
+function addParkedTimers(program: Command, sessionOf: SessionOf): void {
+  const noun = program.command("timer").description("Show the timers that a bug in the ledger has parked");
+  const list = defineTask(noun, "list", {
+    summary: "List the parked timers, oldest first",
+    examples: ["timer list"],
+  }).option("--after <number>", "Start after the timer with this number");
+  onRead(withCsv(list), sessionOf, async (task, { after = "0" }: { readonly after?: string }) => {
+    const first = parseInteger("--after", after, 0, Number.MAX_SAFE_INTEGER);
+    const { count, timers, next } = await listParkedTimers(task.client, first);
+    const rows = timers.map((it) => ({
+      number: it.number,
+      timer: it.name,
+      record: parkedSubjects(it),
+      parked: timeToText(it.parkedAt),
+    }));
+    const empty = count === 0 ? "No timers are parked." : "No parked timers are on this page.";
+    task.out.list(["number", "timer", "record", "parked"], rows, empty);
+    if (next !== undefined) task.hint(`timer list --after ${next}`);
+    else if (count > 0) task.hint("proposal open refund-timer NUMBER");
+  });
+}
+
 export function addProposalTasks(program: Command, sessionOf: SessionOf): void {
   const noun = subcommand(program, "proposal");
   for (const add of [addOpen, addVote, addReading]) add(noun, sessionOf);
+  addParkedTimers(program, sessionOf);
   const parameter = program.command("parameter").description("Show the network's governance parameters");
   const list = defineTask(parameter, "list", {
     summary: "List the parameters with their values and bounds",

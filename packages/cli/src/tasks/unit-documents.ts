@@ -1,5 +1,6 @@
 /** The commands that write a unit's label and the static passport. They need no key. */
 import {
+  ClientError,
   disclosureIdIn,
   disclosures,
   disclosureUrl,
@@ -7,10 +8,12 @@ import {
   LightApi,
   labelOf,
   labelSvg,
+  Nanos,
   NodePassportSource,
   type Product,
   readPassport,
   STATIC_NODES_MAX,
+  timeToText,
 } from "@touchmark/client";
 import type { Command } from "commander";
 import { usageError } from "../common/errors.ts";
@@ -81,7 +84,7 @@ function addPassportPage(noun: Command, sessionOf: SessionOf): void {
   const command = defineTask(noun, "passport-page", {
     summary: "Write the passport as one HTML file that you can host",
     details:
-      "The file shows the passport of any unit. It has your genesis built in (see --trust), and verifies the records of any node or proof file against it.",
+      "The file shows the passport of any unit. It has the current validators and your witnesses built in, and verifies the records of any node or proof file against it.",
     examples: [
       "unit passport-page",
       "unit passport-page --trust genesis.json --read-from https://node.example",
@@ -90,7 +93,18 @@ function addPassportPage(noun: Command, sessionOf: SessionOf): void {
     .option("-o, --out <path>", "Where to save the page", "passport.html")
     .option("--read-from <url>", "A node that the page asks, repeatable (default: --node)", collect);
   onRead(command, sessionOf, async (task, { out: file, readFrom }: PageFlags) => {
-    const trusted = await task.session.requireTrusted();
+    // The page starts from the newest validators, which this confirms if a node is reachable.
+    const { light } = task.client;
+    await light.readHead().catch((error: unknown) => {
+      if (!(error instanceof ClientError && error.code === "NODE_UNREACHABLE")) throw error;
+    });
+    const { trusted } = light;
+    if (trusted.witnesses === undefined && trusted.expiry !== undefined) {
+      const until = timeToText(Nanos.of(trusted.expiry.confirmedAt + trusted.expiry.period));
+      task.warn(
+        `After ${until}, this page verifies nothing for a new visitor. To avoid that, save the network with --witness, and write the page again.`,
+      );
+    }
     const nodes = readFrom?.map((url) => new LightApi({ url }).url) ?? [task.client.api.url];
     if (nodes.length > STATIC_NODES_MAX)
       throw usageError(`got ${nodes.length} nodes`, `Pass --read-from at most ${STATIC_NODES_MAX} times.`);

@@ -121,7 +121,10 @@ function addDispute(noun: Command, sessionOf: SessionOf): void {
     const { id: claim } = await resolveWarrantyClaim(task.client, text);
     const { arbiter } = await disputeWarrantyAnswer(task.client, { claim });
     task.done({
-      message: `${await participantName(task.client, arbiter)} will rule on the claim.`,
+      message:
+        arbiter === undefined
+          ? "Disputed the answer. An arbiter will be drawn."
+          : `${await participantName(task.client, arbiter)} will rule on the claim.`,
       fields: { claim: idToText("wclm", claim) },
       next: [`warranty show ${shortId("wclm", claim)}`],
     });

@@ -7,6 +7,7 @@ import { InputError } from "../errors.ts";
 import { type InboxItem, readInbox } from "../inbox.ts";
 import { WorkflowClient, type WorkflowOptions } from "../workflows/client.ts";
 import type { MachineKeys } from "../workflows/machines.ts";
+import { needsRekey, rekeyFile } from "../workflows/rekey.ts";
 import { awardedOrder } from "../workflows/rfqs.ts";
 import { storageName } from "../workflows/run.ts";
 import type { WorkflowStore } from "../workflows/store.ts";
@@ -42,6 +43,14 @@ function describe(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
+/** F-8: a node only suggests the file. The proven state decides whether it needs new shares. */
+async function renewShares({ client, log }: AgentContext, text: string): Promise<void> {
+  const file = idFromText("file", text);
+  if (isRejection(file) || !(await needsRekey(client, { file }))) return;
+  const { threshold, custodians } = await rekeyFile(client, { file });
+  log("rekey", `Shared the key again. Reading needs ${threshold} of ${custodians.length} custodians.`);
+}
+
 export class Agent {
   private readonly shared: Omit<AgentContext, "log">;
   private readonly onEvent: AgentOptions["onEvent"];
@@ -62,6 +71,7 @@ export class Agent {
       review: undefined,
       onProgress: undefined,
       idempotencyKey: undefined,
+      localKey: undefined,
     };
     const client = new WorkflowClient({ ...connection, ...unattended, store });
     const me = await client.me();
@@ -113,6 +123,7 @@ export class Agent {
       if (!isRejection(order)) await this.visitOrder(order);
       else if (action === "rfq.bid" && !isRejection(rfq))
         await this.attempt(record, record, (ctx) => considerRfq(ctx, rfq));
+      else if (action === "file.rekey") await this.attempt(record, record, (ctx) => renewShares(ctx, record));
     }
     for (const task of this.setbacks.keys()) if (!this.visited.has(task)) this.setbacks.delete(task);
   }

@@ -18,14 +18,15 @@ type AgentAction =
   | "start"
   | "finish"
   | "assemble"
-  | "ship";
+  | "ship"
+  | "rekey";
 
 /** Something that the agent has observed or decided without a transaction. */
 type AgentNotice = "won" | "lost" | "paid" | "cancelled" | "skip" | "error";
 
 export interface AgentEvent {
   readonly kind: AgentAction | AgentNotice;
-  /** The id of the RFQ or order. */
+  /** The id of the RFQ, order or file. */
   readonly subject: string | undefined;
   readonly message: string;
 }

@@ -1,33 +1,21 @@
 /** H-5, H-6: checks certificates and set changes as the destination's ledger will, before they cost quota. */
 import type { FinalityCertificate, SetChange } from "@touchmark/consensus";
 import { concatBytes, Epoch, equalBytes } from "@touchmark/core";
-import {
-  ANCHOR_CHANGES_MAX,
-  type CertificateVerifier,
-  type ChannelAnchor,
-  isAfterSetChange,
-} from "@touchmark/state";
+import { ANCHOR_CHANGES_MAX, type CertificateVerifier, type ChannelAnchor } from "@touchmark/state";
 import { certificateVerifier } from "../light/certificate-verifier.ts";
 import type { LightCrypto } from "../light/trusted-set.ts";
-import type { SetChangesResponse } from "../light-schemas.ts";
-import type { ReadableChain, RelaySource } from "./relay-chain.ts";
+import type { ReadableChain } from "./relay-chain.ts";
 
-interface AnchorChange {
+export interface AnchorChange {
   readonly certificate: FinalityCertificate;
   readonly validators: SetChange["validators"];
-}
-
-/**
- * A change that was proven with a certificate from the middle of an epoch leaves the epoch one too high. A later
- * anchored block does not rule this out, because it may come from the next set, which overlaps the anchored one.
- */
-function firstOpenEpoch({ epoch, changeHeight }: ChannelAnchor): Epoch {
-  return changeHeight > 0 && epoch > 0 ? Epoch.of(epoch - 1) : epoch;
 }
 
 export class AnchoredSet {
   private anchor: ChannelAnchor;
   private readonly verifier: CertificateVerifier;
+  /** K-7: set if `follow` has stopped at a recovery, which only the channel's members can confirm. */
+  recovery: AnchorChange | undefined;
 
   constructor(anchor: ChannelAnchor, crypto: LightCrypto) {
     this.anchor = anchor;
@@ -35,7 +23,8 @@ export class AnchoredSet {
   }
 
   hasSigned(certificate: FinalityCertificate): boolean {
-    return isAfterSetChange(this.anchor, certificate) && this.verifier.isSigned(this.anchor, certificate);
+    const isUsable = certificate.epoch >= this.anchor.epoch && certificate.recovery === undefined;
+    return isUsable && this.verifier.isSigned(this.anchor, certificate);
   }
 
   /**
@@ -48,24 +37,23 @@ export class AnchoredSet {
   ): Promise<readonly (readonly AnchorChange[])[]> {
     let next = this.anchor;
     const changes: AnchorChange[] = [];
-    for (let from = firstOpenEpoch(next); from < until; ) {
-      const { items } = await this.changesFrom(source, from);
+    for (let from = next.epoch; from < until && this.recovery === undefined; ) {
+      const { items } = await source.setChanges(from);
       const needed = items.filter(({ finality }) => finality.epoch >= from && finality.epoch < until);
       for (const { finality: certificate, validators } of needed) {
         // The ledger refuses a change that keeps the set.
         const isSame = equalBytes(concatBytes(...validators), concatBytes(...next.validators));
-        if (isSame || !isAfterSetChange(next, certificate)) continue;
+        if (isSame || certificate.epoch < next.epoch) continue;
         const isNext = this.verifier.isNextSet({ chainId: next.chainId, validators }, certificate);
         if (!isNext || !this.verifier.isSigned(next, certificate))
           throw light.unproven(
             `the anchored validator set did not sign the change at height ${certificate.height}`,
           );
-        next = {
-          ...next,
-          validators,
-          epoch: Epoch.of(certificate.epoch + 1),
-          changeHeight: certificate.height,
-        };
+        if (certificate.recovery !== undefined) {
+          this.recovery = { certificate, validators };
+          break;
+        }
+        next = { ...next, validators, epoch: Epoch.of(certificate.epoch + 1) };
         changes.push({ certificate, validators });
       }
       from = Epoch.of((needed.at(-1)?.finality.epoch ?? until - 1) + 1);
@@ -74,12 +62,5 @@ export class AnchoredSet {
     return Array.from({ length: Math.ceil(changes.length / ANCHOR_CHANGES_MAX) }, (_, at) =>
       changes.slice(at * ANCHOR_CHANGES_MAX, (at + 1) * ANCHOR_CHANGES_MAX),
     );
-  }
-
-  /** A node that started from a snapshot may lack the epoch before the anchored one. */
-  private changesFrom(source: RelaySource, from: Epoch): Promise<SetChangesResponse> {
-    const { epoch } = this.anchor;
-    const page = source.setChanges(from);
-    return from < epoch ? page.catch(() => source.setChanges(epoch)) : page;
   }
 }

@@ -122,7 +122,12 @@ async function requirePinnedMainChain(main: WorkflowClient, genesis: ChannelGene
       "Choose that chain with --network.",
       "WRONG_CHAIN",
     );
-  const light = new LightClient(main.api, main.options.trusted, main.options.crypto);
+  // The stored set may be newer than the one to check.
+  const start =
+    main.light.trusted.epoch > pinned.epoch
+      ? { ...main.options.trusted, store: undefined }
+      : main.light.trusted;
+  const light = new LightClient(main.api, start, main.options.crypto);
   if (light.trusted.epoch < pinned.epoch) await light.followSet(pinned.epoch);
   const { epoch, validators } = light.trusted;
   if (epoch !== pinned.epoch || !equalBytes(concatBytes(...validators), concatBytes(...pinned.validators)))

@@ -65,7 +65,7 @@ export async function addChannelMember(
   if ((await channel.get(keys, node.key)) !== undefined)
     throw new InputError(
       "the node key in this request has been used in the channel before",
-      `The organisation must run \`touchmark recover --channel ${request.channel}\`, and send a new request.`,
+      `The organisation must run \`touchmark recover key --channel ${request.channel}\`, and send a new request.`,
       "KEY_USED",
     );
   if (member !== undefined) {

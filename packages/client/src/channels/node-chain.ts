@@ -30,7 +30,7 @@ function sourceOf(api: Api, signal: AbortSignal): RelaySource {
 export class NodeChain implements RelayChain {
   private readonly client: WorkflowClient;
   private readonly submitter: Submitter;
-  /** N-86: each node has its own light client, because a node can make one reject the other nodes' certificates. */
+  /** Each node has its own light client, because one that is behind must not fail for the others' heights. */
   private readonly nodes: readonly ReadableChain[];
   private index = 0;
 

@@ -11,7 +11,7 @@ import {
   storeKey,
 } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
-import type { LightClient, LightSource } from "../light/light-client.ts";
+import { HEAD_KEY, type LightClient, type LightSource } from "../light/light-client.ts";
 import type { ProofResponse } from "../light-schemas.ts";
 
 /** An untrusted node. */
@@ -53,8 +53,6 @@ export interface CertifiedEntry<V> {
   readonly proof: StateProof;
   readonly certificate: FinalityCertificate;
 }
-
-const HEAD_KEY = storeKey(ledgerHead, SINGLETON_KEY);
 
 /**
  * Accepts a state of any age, because the last state of a halted chain still proves its transfers. `since` is an

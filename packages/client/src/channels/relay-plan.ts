@@ -203,6 +203,10 @@ class Planner {
         op: op("channel.anchor", { channel: this.options.id, update: { kind: "changes", changes } }),
         description: `anchor ${changes.length} validator set change${changes.length === 1 ? "" : "s"}`,
       });
+    const height = this.sets[to].recovery?.certificate.height;
+    if (height === undefined) return;
+    const message = `it was recovered at height ${height}, so transfers are paused until the members run \`touchmark channel confirm-recovery\``;
+    this.problems.push({ chain: from, message });
   }
 
   /** The anchor's own time decides when the next is due, so several relayers share one schedule. */

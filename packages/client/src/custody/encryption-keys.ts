@@ -1,5 +1,5 @@
 /** N-190: X25519 encryption keys, in the text forms that the `age` tool uses. They never sign. */
-import { x25519 } from "@noble/curves/ed25519.js";
+import { ed25519, x25519 } from "@noble/curves/ed25519.js";
 import { bech32 } from "@scure/base";
 
 export const ENCRYPTION_KEY_BYTES = 32;
@@ -17,6 +17,11 @@ export function encryptionKeyPairOf(secret: Uint8Array): EncryptionKeyPair {
 
 export function newEncryptionKeyPair(): EncryptionKeyPair {
   return encryptionKeyPairOf(crypto.getRandomValues(new Uint8Array(ENCRYPTION_KEY_BYTES)));
+}
+
+/** N-199: the X25519 public key that belongs to an Ed25519 public key, by the mapping of RFC 7748. */
+export function recipientOfSigningKey(publicKey: Uint8Array): Uint8Array {
+  return ed25519.utils.toMontgomery(publicKey);
 }
 
 /** The secret key as an `age` identity: `AGE-SECRET-KEY-1…`. */

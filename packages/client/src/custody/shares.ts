@@ -14,6 +14,7 @@ import {
   portableHasher,
   utf8ToBytes,
 } from "@touchmark/core";
+import type { OwnerCopy } from "@touchmark/state";
 import { combine, split } from "shamir-secret-sharing";
 import type { ShareResponse } from "../share-schemas.ts";
 import { decryptBytes, encryptBytes } from "./age.ts";
@@ -21,10 +22,11 @@ import {
   ENCRYPTION_KEY_BYTES,
   type EncryptionKeyPair,
   encryptionKeyPairOf,
+  recipientOfSigningKey,
   sharedSecret,
 } from "./encryption-keys.ts";
 
-/** The file record that a share belongs to. No operation changes these fields. */
+/** The file record that a share belongs to. These fields change only together with the shares (F-11). */
 export interface ShareBinding {
   readonly chainId: string;
   readonly registrant: Id<"acct">;
@@ -88,6 +90,31 @@ export async function decryptShare(
     return undefined;
   const share = plaintext.slice(DIGEST_BYTES);
   return equalBytes(shareDigest(binding, share), digest) ? share : undefined;
+}
+
+/** N-199: encrypts the whole file key to a participant's signing key. */
+export async function encryptOwnerCopy(
+  fileKey: EncryptionKeyPair,
+  binding: ShareBinding,
+  key: Uint8Array,
+): Promise<OwnerCopy> {
+  const plaintext = concatBytes(bindingDigest(binding), fileKey.secret);
+  return { key, encrypted: await encryptBytes(plaintext, recipientOfSigningKey(key)) };
+}
+
+/**
+ * Undefined unless the copy was made for exactly this record. An attacker could otherwise put a victim's copy into
+ * a record of its own, give that design to the victim, and read the key once the victim has shared it again.
+ */
+export async function decryptOwnerCopy(
+  owner: EncryptionKeyPair,
+  binding: ShareBinding,
+  { encrypted }: OwnerCopy,
+): Promise<EncryptionKeyPair | undefined> {
+  const plaintext = await decryptBytes(encrypted, owner);
+  if (plaintext?.length !== DIGEST_BYTES + ENCRYPTION_KEY_BYTES) return undefined;
+  const isBound = equalBytes(plaintext.subarray(0, DIGEST_BYTES), bindingDigest(binding));
+  return isBound ? encryptionKeyPairOf(plaintext.slice(DIGEST_BYTES)) : undefined;
 }
 
 /** What a custodian and a recipient both know about one release. */

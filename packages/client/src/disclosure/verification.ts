@@ -34,8 +34,9 @@ import { type ProvenReader, verifyAuthenticity } from "../light/authenticity.ts"
 import { PORTABLE_CRYPTO, type Proven } from "../light/light-client.ts";
 import { provenName } from "../light/participant-names.ts";
 import type { PassportSource } from "../light/passport-source.ts";
-import { followSetChanges } from "../light/set-changes.ts";
-import { type LightCrypto, TrustedSet, type TrustPoint } from "../light/trusted-set.ts";
+import { followSetChanges, offlineError } from "../light/set-changes.ts";
+import type { TrustPoint } from "../light/trust-point.ts";
+import { type LightCrypto, TrustedSet } from "../light/trusted-set.ts";
 import { type DisclosedContents, readContents } from "./contents.ts";
 import { decodeEntry, ExcerptReader, isUnproven, unproven } from "./excerpts.ts";
 import { certificateFindings, type Finding, lotFindings, unitFindings } from "./findings.ts";
@@ -186,7 +187,9 @@ export async function verifyDisclosureProof(
   const set = new TrustedSet(trusted, crypto);
   const followed = followSetChanges(set, changes, main.finality.epoch);
   const signed = isRejection(followed) ? followed : set.verifyFinality(main.finality);
+  if (isRejection(signed) && signed.code === "FINALITY_OLD") throw offlineError("disclosure", signed);
   if (isRejection(signed)) throw unproven(`the main chain's validators did not sign it (${signed})`);
+  set.requireUnexpired("disclosure");
   const { hasher } = crypto;
   const { read } = new ExcerptReader(hasher, main.finality.stateRoot, main.entries);
   return await verifyEvidence({ chain: { chainId, hasher }, read }, proof, proof.evidence, crypto);

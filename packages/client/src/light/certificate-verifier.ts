@@ -5,9 +5,9 @@ import {
   isValidatorKey,
   isValidatorSet,
   MessageVerifier,
-  validatorsHash,
+  namesNextSet,
 } from "@touchmark/consensus";
-import { decode, type Epoch, encode, equalBytes, isRejection } from "@touchmark/core";
+import { decode, type Epoch, encode, isRejection } from "@touchmark/core";
 import { type CertificateVerifier, chainCertificate } from "@touchmark/state";
 import type { LightCrypto } from "./trusted-set.ts";
 
@@ -21,10 +21,9 @@ export function certificateVerifier({ hasher, verifier }: LightCrypto): Certific
       const messages = new MessageVerifier({ chainId, hasher }, committeeOf, verifier);
       return !isRejection(messages.verify({ kind: "finality", finality }));
     },
-    isNextSet({ chainId, validators }, { epoch, nextValidatorsHash }) {
+    isNextSet({ chainId, validators }, certificate) {
       const keys = validators.filter(isValidatorKey);
-      if (keys.length < validators.length || !isValidatorSet(keys)) return false;
-      return equalBytes(validatorsHash({ chainId, hasher }, epoch, keys), nextValidatorsHash);
+      return keys.length === validators.length && namesNextSet({ chainId, hasher }, certificate, keys);
     },
   };
 }

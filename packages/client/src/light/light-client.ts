@@ -1,5 +1,8 @@
-import { isValidatorKey, type SetChange } from "@touchmark/consensus";
+import { isValidatorKey, isValidatorSet, type SetChange, setFingerprint } from "@touchmark/consensus";
 import {
+  bytesToKey,
+  DAY,
+  type Digest,
   decode,
   Epoch,
   encode,
@@ -22,16 +25,12 @@ import {
   SINGLETON_KEY,
   storeKey,
 } from "@touchmark/state";
-import { ClientError } from "../errors.ts";
-import type { ProofResponse, SetChangesResponse } from "../light-schemas.ts";
-import { type LightCrypto, TrustedSet, type TrustPoint } from "./trusted-set.ts";
-
-/** The part of `Api` that a light client uses. */
-export interface LightSource {
-  readonly url: string;
-  setChanges(from: Epoch): Promise<SetChangesResponse>;
-  proof(key: Uint8Array): Promise<ProofResponse>;
-}
+import { ApiError, ClientError } from "../errors.ts";
+import { LightApi } from "../light-api.ts";
+import type { ProofResponse } from "../light-schemas.ts";
+import { fetchSetChanges, type LightSource } from "./set-changes.ts";
+import type { TrustPoint, Witnesses } from "./trust-point.ts";
+import { type LightCrypto, TrustedSet } from "./trusted-set.ts";
 
 /** A verified entry of a final state. */
 export interface Proven<V> {
@@ -45,14 +44,16 @@ export interface Proven<V> {
 export interface LightOptions extends Partial<LightCrypto> {
   /** Reject state older than this. The default is 3 minutes. */
   readonly maxAgeMs?: number | undefined;
-  /** Overrides the clock, in milliseconds since 1970. */
-  readonly now?: (() => number) | undefined;
+  /** Overrides how a witness is reached. */
+  readonly witnessAt?: ((url: string) => LightSource) | undefined;
 }
 
 export interface ReadOptions {
   /** Reject state below this height, for example the height of the caller's own transaction. */
   readonly minHeight?: number | undefined;
 }
+
+export type { LightSource };
 
 export const PORTABLE_CRYPTO: LightCrypto = { hasher: portableHasher, verifier: portableVerifier };
 
@@ -62,7 +63,10 @@ const CHANGES_MAX = 100_000;
 /** An idle chain makes a block every 60 seconds. The rest allows for a leader change and for clock error. */
 const MAX_AGE_MS = 180_000;
 
-const HEAD_KEY = storeKey(ledgerHead, SINGLETON_KEY);
+/** N-157: a client with witnesses asks them after this long without a confirmation, although its trust is valid. */
+const WITNESS_INTERVAL = DAY;
+
+export const HEAD_KEY = storeKey(ledgerHead, SINGLETON_KEY);
 
 /** L-20: derives the initial trust point from parsed genesis.json. */
 export function trustGenesis(json: unknown, crypto: LightCrypto = PORTABLE_CRYPTO): TrustPoint {
@@ -70,7 +74,9 @@ export function trustGenesis(json: unknown, crypto: LightCrypto = PORTABLE_CRYPT
   if (isRejection(genesis)) throw new ClientError("GENESIS_INVALID", "genesis", `${genesis}`);
   const start = initialStateOf({ ...crypto, isRegistrableKey }, encode(genesisSchema, genesis));
   if (isRejection(start)) throw new ClientError("GENESIS_INVALID", "genesis", `${start}`);
-  return { chainId: start.chainId, epoch: Epoch.of(0), validators: start.validators.filter(isValidatorKey) };
+  const { chainId, validators, time: confirmedAt, trustPeriod: period } = start;
+  const expiry = { confirmedAt, period };
+  return { chainId, epoch: Epoch.of(0), validators: validators.filter(isValidatorKey), expiry };
 }
 
 /**
@@ -82,7 +88,10 @@ export function trustGenesis(json: unknown, crypto: LightCrypto = PORTABLE_CRYPT
 export class LightClient {
   private readonly source: LightSource;
   private readonly hasher: Hasher;
+  private readonly options: LightOptions;
   private readonly set: TrustedSet;
+  /** Shared by concurrent reads. */
+  private witnessCheck: Promise<void> | undefined;
   private readonly maxAgeMs: number;
   private readonly now: () => number;
   /** The highest height and the latest block time proven so far. */
@@ -93,17 +102,20 @@ export class LightClient {
     const { hasher = portableHasher, verifier = portableVerifier } = options;
     this.source = source;
     this.hasher = hasher;
-    this.set = new TrustedSet(trusted, { hasher, verifier });
+    this.options = options;
+    this.set = new TrustedSet(trusted, { hasher, verifier, now: options.now });
     this.maxAgeMs = options.maxAgeMs ?? MAX_AGE_MS;
     this.now = options.now ?? (() => Date.now());
   }
 
-  /**
-   * Save this and pass it to a later `LightClient` for the same node, to avoid verifying old set changes again.
-   * N-86: a malicious node can make its epoch one too high, so that other nodes' certificates are rejected.
-   */
+  /** The trust point with the newest verified set. */
   get trusted(): TrustPoint {
     return this.set.trusted;
+  }
+
+  /** Identifies the trusted validator set, for `acceptCheckpoint` on another computer. */
+  get fingerprint(): Digest {
+    return this.set.fingerprint;
   }
 
   /** The context needed to compute this chain's digests. */
@@ -125,6 +137,88 @@ export class LightClient {
       count += items.length;
     }
     throw this.unproven("too many validator set changes");
+  }
+
+  /**
+   * N-157: trusts the validator set with this fingerprint from now on. The user must have received the
+   * fingerprint recently, from a source other than the node. This also ends a conflict, and accepts a fork.
+   */
+  async acceptCheckpoint(fingerprint: Uint8Array): Promise<void> {
+    const changes = await fetchSetChanges(this.source, Epoch.max, this.trusted.epoch);
+    const { finality: head } = await this.source.proof(HEAD_KEY);
+    const later = changes.map((it) => ({
+      epoch: Epoch.of(it.finality.epoch + 1),
+      validators: it.validators,
+    }));
+    const sets = [this.trusted, ...later];
+    const at = sets.findIndex((it) => equalBytes(setFingerprint(this.chain, it.validators), fingerprint));
+    const found = sets[at];
+    if (found === undefined || !isValidatorSet(found.validators))
+      throw this.unproven("it has no current validator set with this fingerprint");
+    // The fingerprint does not cover the epoch. A certificate of the set shows that the epoch is not too high.
+    const certificate = changes[at]?.finality ?? head;
+    const { epoch, validators } = found;
+    const crypto = { ...PORTABLE_CRYPTO, ...this.options };
+    const verified = new TrustedSet({ ...this.chain, epoch, validators }, crypto).verifyFinality(certificate);
+    if (isRejection(verified)) throw this.unproven(`${verified}`);
+    this.set.adoptCheckpoint(found, certificate);
+    this.height = 0;
+    this.time = undefined;
+  }
+
+  /** The fingerprint of the set that the node presents as current. Only the node's own operator can rely on it. */
+  async claimedFingerprint(): Promise<Digest> {
+    const changes = await fetchSetChanges(this.source, Epoch.max, this.trusted.epoch);
+    return setFingerprint(this.chain, (changes.at(-1) ?? this.trusted).validators);
+  }
+
+  /** A client of another node that starts from what this one has verified, and stores nothing. */
+  private detached(source: LightSource): LightClient {
+    const { chainId, epoch, validators } = this.trusted;
+    const client = new LightClient(source, { chainId, epoch, validators }, this.options);
+    client.set = this.set.detached();
+    return client;
+  }
+
+  /** N-157: a new or expired client needs its witnesses. Any other client only benefits from them. */
+  private async checkWitnesses(): Promise<void> {
+    const { set } = this;
+    const { witnesses } = set.trusted;
+    if (witnesses === undefined) return;
+    const isRequired = set.latest === undefined || set.isExpired;
+    if (!isRequired && set.age <= WITNESS_INTERVAL) return;
+    this.witnessCheck ??= this.askWitnesses(witnesses, isRequired).finally(() => {
+      this.witnessCheck = undefined;
+    });
+    await this.witnessCheck;
+  }
+
+  private async askWitnesses({ urls, quorum }: Witnesses, isRequired: boolean): Promise<void> {
+    const { witnessAt = (url) => new LightApi({ url }) } = this.options;
+    const failures: string[] = [];
+    const ask = async (url: string): Promise<readonly TrustedSet[]> => {
+      const witness = this.detached(witnessAt(url));
+      try {
+        await witness.readHead();
+        return [witness.set];
+      } catch (error) {
+        if (!(error instanceof ClientError || error instanceof ApiError)) throw error;
+        failures.push(`${url}: ${error.code}`);
+        return [];
+      }
+    };
+    const reports = (await Promise.all([...new Set(urls)].map(ask))).flat();
+    const groups = [...Map.groupBy(reports, (it) => bytesToKey(it.fingerprint)).values()];
+    const [agreeing = [], rivals = []] = groups.sort((a, b) => b.length - a.length);
+    // The lowest epoch is exact, unless every witness has followed an epoch that kept the set.
+    const [first] = agreeing.toSorted((a, b) => a.trusted.epoch - b.trusted.epoch);
+    if (first !== undefined && agreeing.length >= quorum && rivals.length < quorum) {
+      this.set.adoptWitnessed(first.trusted);
+      for (const { latest } of agreeing) if (latest !== undefined) this.set.verifyFinality(latest);
+    } else if (isRequired) {
+      const counts = `${agreeing.length} of ${urls.length} report the same validators, and ${quorum} must`;
+      throw new ClientError("WITNESSES_DISAGREE", "witnesses", [counts, ...failures].join("; "));
+    }
   }
 
   /** Reads and verifies one state entry. Throws UNPROVEN if the proof does not verify, and STALE if it is old. */
@@ -159,7 +253,9 @@ export class LightClient {
   async verifyHead(response: ProofResponse): Promise<LedgerHead> {
     await this.verify(HEAD_KEY, response);
     if (response.value === undefined) throw this.unproven("the state has no ledger head");
-    return this.decode(ledgerHead, response.value);
+    const head = this.decode(ledgerHead, response.value);
+    this.set.confirm(head.header.time);
+    return head;
   }
 
   /** Throws STALE if a block with this time is older than the maximum age. */
@@ -186,13 +282,21 @@ export class LightClient {
   /** Verifies the proof of an entry, of any age. */
   async verify(key: Uint8Array, response: ProofResponse): Promise<void> {
     if (!equalBytes(response.key, key)) throw this.unproven("got the proof of a different entry");
+    await this.checkWitnesses();
+    if (this.set.isExpired) {
+      // The node must not change what this client trusts, so a copy checks the signatures.
+      await this.detached(this.source).verify(key, response);
+      this.set.requireUnexpired(this.source.url);
+    }
     let verified = this.set.verifyEntry(response);
     // Ask for set changes only if they are needed. A node that started from a snapshot lacks the older ones.
     if (isRejection(verified) && response.finality.epoch > this.trusted.epoch) {
       await this.followSet(response.finality.epoch);
       verified = this.set.verifyEntry(response);
     }
-    if (isRejection(verified)) throw this.unproven(`${verified}`);
+    if (!isRejection(verified)) return;
+    if (verified.code !== "FINALITY_OLD") throw this.unproven(`${verified}`);
+    throw this.stale("its state is signed by validators that have since been replaced");
   }
 
   /** Decodes a value from `readEntry`. */

@@ -315,7 +315,7 @@ class ProductReader {
       this.require(designVersions, id),
       this.catalogue(id),
     ]);
-    const designers = await Promise.all(record.authors.map((it) => this.party(it.payee)));
+    const designers = await Promise.all(record.confirmedAuthors.map((it) => this.party(it)));
     const [first] = metadata?.images ?? [];
     const attached = first && files.find((it) => it.role === "image" && equalBytes(it.digest, first.digest));
     const image = first && attached && { ...attached, ...first };

@@ -20,24 +20,17 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import {
-  type Attachment,
-  type Keyspace,
-  type LedgerHeader,
-  ledgerHead,
-  publicUnits,
-  SINGLETON_KEY,
-  storeKey,
-} from "@touchmark/state";
-import { ClientError } from "../errors.ts";
+import { type Attachment, type Keyspace, type LedgerHeader, publicUnits, storeKey } from "@touchmark/state";
 import { type ProofResponse, proofResponse, type ThreadEntry, threadEntry } from "../light-schemas.ts";
 import { type AuthenticitySubject, parseSubject, subjectToText } from "./authenticity.ts";
 import { isPublicEvent, type ProvenThread, verifyThread } from "./digital-thread.ts";
-import { LightClient, type LightOptions, PORTABLE_CRYPTO, type Proven } from "./light-client.ts";
+import { HEAD_KEY, LightClient, type LightOptions, PORTABLE_CRYPTO, type Proven } from "./light-client.ts";
 import { readPassport } from "./passport.ts";
 import { NodePassportSource, type PassportApi, type PassportSource } from "./passport-source.ts";
-import { fetchSetChanges, followSetChanges } from "./set-changes.ts";
-import { type LightCrypto, TrustedSet, type TrustPoint } from "./trusted-set.ts";
+import { headerOf, unproven, verifyOffline } from "./proof-file.ts";
+import { fetchSetChanges } from "./set-changes.ts";
+import type { TrustPoint } from "./trust-point.ts";
+import type { LightCrypto } from "./trusted-set.ts";
 
 const FORMAT = "touchmark.passport/1";
 /** A larger picture is left out of the file. */
@@ -45,7 +38,6 @@ const FILE_BYTES_MAX = 2 * 2 ** 20;
 /** Limits how far apart the states of two entries can be, so that a forger cannot combine convenient moments. */
 const SPAN_MAX = 5n * MINUTE;
 const ITEMS_MAX = 100_000;
-const HEAD_KEY = storeKey(ledgerHead, SINGLETON_KEY);
 
 const header = tuple({
   format: text(1, 64),
@@ -123,10 +115,6 @@ class RecordingSource extends NodePassportSource {
   }
 }
 
-function unproven(detail: string): ClientError {
-  return new ClientError("UNPROVEN", "proof file", detail);
-}
-
 function parseContents(json: unknown): ProofContents {
   const fields = new Map(typeof json === "object" && json !== null ? Object.entries(json) : []);
   const parse = <T>(schema: Schema<T>, value: unknown): T => {
@@ -164,15 +152,9 @@ export class PassportProof implements PassportSource {
     if (format !== FORMAT || parsed === undefined) throw unproven(`its format is not ${FORMAT}`);
     if (chainId !== trusted.chainId)
       throw unproven(`it is for chain ${chainId}, expected ${trusted.chainId}`);
-    const set = new TrustedSet(trusted, crypto);
-    for (const entry of [first, ...entries.toSorted((a, b) => a.height - b.height), last]) {
-      const followed = followSetChanges(set, changes, entry.finality.epoch);
-      const verified = isRejection(followed) ? followed : set.verifyEntry(entry);
-      if (isRejection(verified)) throw unproven(`${verified}`);
-      if (entry.height < first.height || entry.height > last.height)
-        throw unproven(`an entry of height ${entry.height} is outside ${first.height} to ${last.height}`);
-    }
-    this.head = headerOf(first);
+    if (entries.some((it) => it.height > last.height))
+      throw unproven(`an entry is after height ${last.height}`);
+    this.head = verifyOffline(trusted, { changes, head: first, entries: [...entries, last] }, crypto);
     if (durationBetween(this.head.time, headerOf(last).time) > SPAN_MAX)
       throw unproven("its entries are from different times");
     this.chain = { chainId, hasher: crypto.hasher };
@@ -206,10 +188,4 @@ export class PassportProof implements PassportSource {
     const bytes = this.files.get(bytesToHex(digest));
     return Promise.resolve(bytes !== undefined && bytes.length <= bytesMax ? bytes : undefined);
   }
-}
-
-function headerOf({ key, value }: ProofResponse): LedgerHeader {
-  const head = value && equalBytes(key, HEAD_KEY) ? decode(ledgerHead.value, value) : undefined;
-  if (head === undefined || isRejection(head)) throw unproven("it has no ledger head");
-  return head.header;
 }

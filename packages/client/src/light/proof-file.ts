@@ -1,33 +1,56 @@
 /**
  * N-122: proof files. A proof file holds a state entry, its Merkle proof and every validator set change since
- * genesis, so it can be verified offline with only the genesis file.
+ * genesis, so it can be verified offline from any earlier trust point that has not expired.
  */
-import { setChange } from "@touchmark/consensus";
-import { fromJson, isRejection, type Json, list, text, toJson, tuple } from "@touchmark/core";
+import { type SetChange, setChange } from "@touchmark/consensus";
+import {
+  decode,
+  equalBytes,
+  fromJson,
+  isRejection,
+  type Json,
+  list,
+  text,
+  toJson,
+  tuple,
+} from "@touchmark/core";
+import { type LedgerHeader, ledgerHead } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
-import { proofResponse } from "../light-schemas.ts";
+import { type ProofResponse, proofResponse } from "../light-schemas.ts";
 import { describeEntry, type EntryDescription } from "../state-entries.ts";
-import { type LightSource, PORTABLE_CRYPTO } from "./light-client.ts";
-import { FILE_CHANGES_MAX, fetchSetChanges, followSetChanges } from "./set-changes.ts";
-import { type LightCrypto, TrustedSet, type TrustPoint } from "./trusted-set.ts";
+import { HEAD_KEY, type LightSource, PORTABLE_CRYPTO } from "./light-client.ts";
+import { FILE_CHANGES_MAX, fetchSetChanges, followSetChanges, offlineError } from "./set-changes.ts";
+import type { TrustPoint } from "./trust-point.ts";
+import { dateOf, type LightCrypto, TrustedSet } from "./trusted-set.ts";
 
 const proofFile = tuple({
   chainId: text(1, 64),
   /** Validator set changes, oldest first. Each is signed by the set that it replaces. */
   changes: list(setChange, 0, FILE_CHANGES_MAX),
+  /** The ledger head of the same or an earlier height. It dates the entry. */
+  head: proofResponse,
   entry: proofResponse,
 });
 
 export interface ProvenEntry extends EntryDescription {
   readonly chainId: string;
   readonly height: number;
+  /** The entry had this value at this time or shortly after. It may have changed since. */
+  readonly asOf: string;
+}
+
+const SUBJECT = "proof file";
+
+export function unproven(detail: string): ClientError {
+  return new ClientError("UNPROVEN", SUBJECT, detail);
 }
 
 /** Builds a proof file from a node's responses, without verifying it. */
 export async function fetchProof(source: LightSource, chainId: string, key: Uint8Array): Promise<Json> {
+  const head = await source.proof(HEAD_KEY);
   const entry = await source.proof(key);
   const changes = await fetchSetChanges(source, entry.finality.epoch);
-  return toJson(proofFile, { chainId, changes, entry });
+  return toJson(proofFile, { chainId, changes, head, entry });
 }
 
 /** Verifies a proof file against a trust point and returns its entry. Throws UNPROVEN on failure. */
@@ -36,15 +59,43 @@ export function verifyProofFile(
   json: unknown,
   crypto: LightCrypto = PORTABLE_CRYPTO,
 ): ProvenEntry {
-  const unproven = (detail: string) => new ClientError("UNPROVEN", "proof file", detail);
   const file = fromJson(proofFile, json);
   if (isRejection(file)) throw unproven(`invalid format: ${file}`);
-  const { chainId, changes, entry } = file;
+  const { chainId, changes, head, entry } = file;
   if (chainId !== trusted.chainId) throw unproven(`it is for chain ${chainId}, expected ${trusted.chainId}`);
+  const { time } = verifyOffline(trusted, { changes, head, entries: [entry] }, crypto);
+  return { ...describeEntry(entry.key, entry.value), chainId, height: entry.height, asOf: dateOf(time) };
+}
+
+export function headerOf({ key, value }: ProofResponse): LedgerHeader {
+  const head = value && equalBytes(key, HEAD_KEY) ? decode(ledgerHead.value, value) : undefined;
+  if (head === undefined || isRejection(head)) throw unproven("it has no ledger head");
+  return head.header;
+}
+
+interface OfflineProofs {
+  readonly changes: readonly SetChange[];
+  readonly head: ProofResponse;
+  /** Of the head's height or later. */
+  readonly entries: readonly ProofResponse[];
+}
+
+/** Verifies the proofs in a file, and returns the header that dates them. */
+export function verifyOffline(
+  trusted: TrustPoint,
+  { changes, head, entries }: OfflineProofs,
+  crypto: LightCrypto,
+): LedgerHeader {
   const set = new TrustedSet(trusted, crypto);
-  const followed = followSetChanges(set, changes);
-  if (isRejection(followed)) throw unproven(`${followed}`);
-  const verified = set.verifyEntry(entry);
-  if (isRejection(verified)) throw unproven(`${verified}`);
-  return { ...describeEntry(entry.key, entry.value), chainId, height: entry.height };
+  for (const entry of [head, ...entries.toSorted((a, b) => a.height - b.height)]) {
+    if (entry.height < head.height)
+      throw unproven(`an entry of height ${entry.height} is before ${head.height}`);
+    const followed = followSetChanges(set, changes, entry.finality.epoch);
+    const verified = isRejection(followed) ? followed : set.verifyEntry(entry);
+    if (isRejection(verified)) throw offlineError(SUBJECT, verified);
+  }
+  const header = headerOf(head);
+  set.requireUnexpired(SUBJECT);
+  set.confirm(header.time);
+  return header;
 }

@@ -31,7 +31,8 @@ import type { AsyncSigner } from "../keys.ts";
 import { timeToText } from "../time-text.ts";
 import { type LightSource, PORTABLE_CRYPTO } from "./light-client.ts";
 import { fetchProof, verifyProofFile } from "./proof-file.ts";
-import type { LightCrypto, TrustPoint } from "./trusted-set.ts";
+import type { TrustPoint } from "./trust-point.ts";
+import type { LightCrypto } from "./trusted-set.ts";
 
 export const RIGHT_CHALLENGE_BYTES_MAX = 128;
 

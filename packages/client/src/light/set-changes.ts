@@ -1,24 +1,33 @@
 /** N-122: the validator set changes that a proof file carries, to lead a reader from genesis to its entries. */
 import type { SetChange } from "@touchmark/consensus";
-import { Epoch, isRejection, type Result } from "@touchmark/core";
-import type { LightSource } from "./light-client.ts";
+import { Epoch, isRejection, type Rejection, type Result } from "@touchmark/core";
+import { ClientError } from "../errors.ts";
+import type { ProofResponse, SetChangesResponse } from "../light-schemas.ts";
 import type { LightCode, TrustedSet } from "./trusted-set.ts";
 
-/** Bounds a proof file at a few hundred megabytes. */
-export const FILE_CHANGES_MAX = 10_000;
+/** The part of `Api` that a light client uses. */
+export interface LightSource {
+  readonly url: string;
+  setChanges(from: Epoch): Promise<SetChangesResponse>;
+  proof(key: Uint8Array): Promise<ProofResponse>;
+}
 
-/** The unverified changes that lead from genesis up to the epoch, oldest first. */
+/** Keeps the changes of a proof file within the size limit of an encoded value. */
+export const FILE_CHANGES_MAX = 4_096;
+
+/** The unverified changes that lead from the epoch `since` up to the epoch `until`, oldest first. */
 export async function fetchSetChanges(
   source: Pick<LightSource, "setChanges">,
   until: Epoch,
+  since: Epoch = Epoch.min,
 ): Promise<readonly SetChange[]> {
   const changes: SetChange[] = [];
-  for (let from = Epoch.of(0); changes.length < FILE_CHANGES_MAX; ) {
+  for (let from = since; changes.length < FILE_CHANGES_MAX; ) {
     const { items } = await source.setChanges(from);
     const last = items.at(-1);
     const earlier = items.filter((it) => it.finality.epoch < until);
     changes.push(...earlier);
-    if (last === undefined || earlier.length < items.length) break;
+    if (last === undefined || earlier.length < items.length || last.finality.epoch < from) break;
     from = Epoch.of(last.finality.epoch + 1);
   }
   return changes;
@@ -38,4 +47,11 @@ export function followSetChanges(
     if (isRejection<LightCode>(followed)) return followed;
   }
   return true;
+}
+
+/** The error for a proof file whose certificate or entry was rejected. */
+export function offlineError(subject: string, rejection: Rejection<LightCode>): ClientError {
+  return rejection.code === "FINALITY_OLD"
+    ? new ClientError("SIGNERS_RETIRED", subject)
+    : new ClientError("UNPROVEN", subject, `${rejection}`);
 }

@@ -10,7 +10,7 @@ import type { Api } from "../http.ts";
 import { verifyHeaders, verifyReceipts } from "./headers.ts";
 import { LightClient, type LightOptions } from "./light-client.ts";
 import { digestOfEvent, valueOfEvent } from "./proven-event.ts";
-import type { TrustPoint } from "./trusted-set.ts";
+import type { TrustPoint } from "./trust-point.ts";
 
 export interface VerifiedFeedOptions extends Omit<FeedOptions, "idleTimeoutMs"> {
   readonly trusted: TrustPoint;

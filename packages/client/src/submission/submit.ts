@@ -13,7 +13,7 @@ import { ApiError, ClientError } from "../errors.ts";
 import type { Api, Wait } from "../http.ts";
 import { LightClient, type LightOptions } from "../light/light-client.ts";
 import { proveOutcome } from "../light/outcomes.ts";
-import type { TrustPoint } from "../light/trusted-set.ts";
+import type { TrustPoint } from "../light/trust-point.ts";
 import { type Defect, defectOf, type SignedTransaction } from "../transaction.ts";
 
 export interface Outcome {

@@ -4,7 +4,7 @@ import { isValidatorKey } from "@touchmark/consensus";
 import { equalBytes, type Id, list, text, tuple, type ValueOf } from "@touchmark/core";
 import { chainName, channelAnchors, channelId, channelLink, channels, SINGLETON_KEY } from "@touchmark/state";
 import { InputError } from "../errors.ts";
-import { trustPoint } from "../light/trusted-set.ts";
+import { trustPoint } from "../light/trust-point.ts";
 import type { LightApi } from "../light-api.ts";
 import { challengeResponse } from "../sign-in.ts";
 import type { WorkflowClient } from "../workflows/client.ts";

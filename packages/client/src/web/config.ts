@@ -1,7 +1,7 @@
 /** What a node tells the pages that it serves. */
 import { optional, text, tuple, type ValueOf } from "@touchmark/core";
 import { chainName, choice } from "@touchmark/state";
-import { trustPoint } from "../light/trusted-set.ts";
+import { trustPoint } from "../light/trust-point.ts";
 
 export const WEB_CONFIG_PATH = "/web.json";
 

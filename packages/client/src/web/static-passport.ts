@@ -1,6 +1,6 @@
 /** The configuration that is built into a static passport. */
 import { list, text, tuple, type ValueOf } from "@touchmark/core";
-import { trustPoint } from "../light/trusted-set.ts";
+import { trustPoint } from "../light/trust-point.ts";
 
 /** The id of the element that holds the configuration as JSON. */
 export const STATIC_CONFIG_ID = "passport-config";

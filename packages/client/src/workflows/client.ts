@@ -31,7 +31,8 @@ import { ApiError, ClientError, InputError } from "../errors.ts";
 import type { Api } from "../http.ts";
 import type { AsyncSigner } from "../keys.ts";
 import { LightClient, type Proven, type ReadOptions } from "../light/light-client.ts";
-import type { LightCrypto, TrustPoint } from "../light/trusted-set.ts";
+import { memoryTrustStore, type TrustPoint } from "../light/trust-point.ts";
+import type { LightCrypto } from "../light/trusted-set.ts";
 import { type CurrencyFormat, formatMoney } from "../money.ts";
 import { ProofBuilder } from "../proof-builder.ts";
 import { failureDetails, TransactionError } from "../submission/failure.ts";
@@ -99,6 +100,8 @@ export interface WorkflowOptions {
   readonly crypto?: (LightCrypto & { readonly hasher: StreamHasher }) | undefined;
   /** Not needed for reading. */
   readonly key?: AsyncSigner | LockedKey | undefined;
+  /** Unlocks a local key by its public key. A replaced participant key still opens its copies of file keys. */
+  readonly localKey?: ((publicKey: Uint8Array) => Promise<AsyncSigner | undefined>) | undefined;
   /** The participant to act for, under a delegation. */
   readonly for?: Id<"acct"> | undefined;
   /** The default is in memory, so an interrupted process cannot resume and loses its bid salts. */
@@ -157,10 +160,12 @@ export class WorkflowClient {
   hasResumed = false;
 
   constructor(options: WorkflowOptions) {
-    const { apis, trusted, store = memoryStore(), signal = new AbortController().signal } = options;
+    // N-157: every client made from these options renews the trust for the others.
+    const trusted = { ...options.trusted, store: options.trusted.store ?? memoryTrustStore() };
+    const { apis, store = memoryStore(), signal = new AbortController().signal } = options;
     const [api] = apis;
     if (api === undefined) throw new ClientError("ADDRESS_INVALID", "empty node list");
-    this.options = options;
+    this.options = { ...options, trusted };
     this.api = api;
     this.light = new LightClient(api, trusted, options.crypto);
     this.chainId = trusted.chainId;

@@ -36,6 +36,7 @@ export const CLOSING_TEXTS: Readonly<Record<ContractOutcome["reason"], string>> 
   unanswered: "The provider did not dispute the return in time.",
   ruled: "The arbiter ruled.",
   undecided: "The arbiter did not rule in time.",
+  refunded: "A fault in the ledger blocked the contract, and the validators voted to refund it.",
 };
 
 /** One sentence for each term that affects who gets the money. */

@@ -6,7 +6,7 @@ import { durationInWords } from "../time-text.ts";
 import { op } from "../transaction.ts";
 import { requireActingAs, requireStatus } from "./checks.ts";
 import type { WorkflowClient } from "./client.ts";
-import { type DocumentResult, documentDigest, storeDocument, submitWithDocument } from "./documents.ts";
+import { type DocumentResult, submitWithDocument } from "./documents.ts";
 import { shortId } from "./ids.ts";
 import { getIfReadable } from "./ledger-reads.ts";
 import { type Found, participantName } from "./names.ts";
@@ -108,20 +108,13 @@ export async function refundCoreDeposit(client: WorkflowClient, input: DepositIn
 export async function disputeCore(
   client: WorkflowClient,
   input: DepositInput & { readonly document: FileInput },
-): Promise<DocumentResult & { readonly arbiter: Id<"acct"> }> {
-  const { deposit, document } = input;
-  const digest = await documentDigest(document);
-  return await client.run("core.dispute", { deposit, digest }, async (run) => {
-    const receipt = await run.submit("dispute", async () => {
-      const { seller } = await requireDeposit(client, input, "RETURNED");
-      await requireActingAs(client, [seller], "dispute this core");
-      return op("core.dispute", { deposit, digest });
-    });
-    // The ledger picks the arbiter, so the document's readers are known only now.
-    const arbiter = receipt.id("acct", "core.disputed", "arbiter");
-    const { buyer } = await client.require(coreDeposits, deposit);
-    return { arbiter, file: await storeDocument(client, run, document, [buyer, arbiter]) };
+): Promise<DocumentResult> {
+  const { file } = await submitWithDocument(client, "core.dispute", input, async (digest) => {
+    const { buyer, seller } = await requireDeposit(client, input, "RETURNED");
+    await requireActingAs(client, [seller], "dispute this core");
+    return { readers: [buyer], ops: op("core.dispute", { deposit: input.deposit, digest }) };
   });
+  return { file };
 }
 
 /** If the dispute is `upheld`, the seller receives the deposit. Otherwise the buyer does. */

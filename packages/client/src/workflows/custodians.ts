@@ -1,9 +1,18 @@
 /** F-4: chooses the custodians of a file's key, and gives each one its share. */
 import { bytesToKey, type Id, must } from "@touchmark/core";
-import { encryptionKeys, type FileCustody, SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
+import {
+  encryptionKeys,
+  type FileCustody,
+  type Proposal,
+  participants,
+  SINGLETON_KEY,
+  validatorSet,
+  validators,
+} from "@touchmark/state";
 import type { EncryptionKeyPair } from "../custody/encryption-keys.ts";
-import { defaultThreshold, type ShareBinding, splitKey } from "../custody/shares.ts";
-import { InputError } from "../errors.ts";
+import { defaultThreshold, encryptOwnerCopy, type ShareBinding, splitKey } from "../custody/shares.ts";
+import { ApiError, InputError } from "../errors.ts";
+import { readCustodyOutlook } from "../search.ts";
 import type { WorkflowClient } from "./client.ts";
 
 export interface Custodians {
@@ -32,15 +41,37 @@ export async function currentCustodians(client: WorkflowClient): Promise<Custodi
   );
 }
 
-/** The fields of `file.register` and `file.rekey` that share a key among custodians. */
+/** The fields of `file.register` and `file.rekey`: a share for each custodian, and a copy for each of `owners`. */
 export async function shareKey(
+  client: WorkflowClient,
   key: EncryptionKeyPair,
   binding: ShareBinding,
-  { threshold, members }: Custodians,
-): Promise<Pick<FileCustody, "threshold" | "shares">> {
+  { threshold, members, owners }: Custodians & { readonly owners: readonly Id<"acct">[] },
+): Promise<Omit<FileCustody, "sharedAt">> {
   const shares = await splitKey(key, binding, { keys: members.map((it) => it.key), threshold });
+  const copyFor = async (owner: Id<"acct">) =>
+    encryptOwnerCopy(key, binding, (await client.require(participants, owner)).key);
   return {
     threshold,
     shares: shares.map((it, at) => ({ custodian: must(members[at], "custodian").custodian, ...it })),
+    ownerCopies: await Promise.all(owners.map(copyFor)),
   };
+}
+
+/** F-8: how a pending proposal that removes a validator would affect encrypted files. It is the node's word. */
+export async function describeCustodyImpact(
+  client: WorkflowClient,
+  record: Proposal,
+): Promise<string | undefined> {
+  const { action, status } = record;
+  const isRemoval = action.kind === "validator.remove" || action.kind === "member.remove";
+  if (!isRemoval || (status !== "OPEN" && status !== "PASSED")) return undefined;
+  try {
+    const { files, atRisk, unreadable } = await readCustodyOutlook(client.api, action.participant, client);
+    const advice = atRisk === 0 ? "" : " Their owners can restore access with `touchmark file rekey --all`.";
+    return `Of ${files} encrypted files, ${atRisk} would have fewer than k + f key shares among the validators, and ${unreadable} fewer than the k that a reader needs (not verified).${advice}`;
+  } catch (error) {
+    if (error instanceof ApiError) return `Unknown, because the node did not count them: ${error.message}`;
+    throw error;
+  }
 }

@@ -1,6 +1,7 @@
-/** D-8: contesting a version's authorship, and deciding the contest. */
+/** D-8: contesting a version's authorship, deciding the contest, and appealing the ruling. */
 import { Amount, equalBytes, type Id, must } from "@touchmark/core";
 import {
+  type Contest,
   contests,
   designs,
   designVersions,
@@ -9,15 +10,16 @@ import {
   minContestBond,
 } from "@touchmark/state";
 import { InputError } from "../errors.ts";
+import { durationInWords, timeToText } from "../time-text.ts";
 import { op } from "../transaction.ts";
-import { digestOfSource } from "../transfer/file-source.ts";
+import { requireActingAs } from "./checks.ts";
 import type { WorkflowClient } from "./client.ts";
 import { quotedTitle } from "./design-lookup.ts";
-import { storeDocument, submitWithDocument } from "./documents.ts";
+import { submitWithDocument } from "./documents.ts";
 import { shortId } from "./ids.ts";
 import { participantName } from "./names.ts";
 import { withProvenState } from "./proven-state.ts";
-import { type FileInput, grantAccess } from "./store-file.ts";
+import type { FileInput } from "./store-file.ts";
 
 export interface ContestDesignInput {
   readonly version: Id<"vers">;
@@ -25,31 +27,18 @@ export interface ContestDesignInput {
   readonly evidence: FileInput;
 }
 
-export interface OpenedContest {
-  readonly arbiter: Id<"acct">;
-  readonly evidence: Id<"file">;
-}
-
-/** Deposits the smallest bond that the ledger accepts. */
+/** Deposits the smallest bond that the ledger accepts. The ledger shares the evidence with the arbiter (AR-3). */
 export async function contestDesign(
   client: WorkflowClient,
-  input: ContestDesignInput,
-): Promise<OpenedContest> {
-  const { version: id, evidence } = input;
-  const reason = await digestOfSource(evidence.source, client.hasher);
-  return await client.run("design.contest", [id, reason], async (run) => {
-    const receipt = await run.submit("contest", async () => {
-      const owner = await ownerOf(client, id);
-      const bond = await confirmContest(client, id, owner);
-      await storeDocument(client, run, evidence, [owner]);
-      return op("design.contest", { version: id, bond, reason });
-    });
-    const file = must(await storeDocument(client, run, evidence, []), "the stored evidence");
-    // The ledger draws the arbiter, so it can be granted access only now.
-    const arbiter = receipt.id("acct", "design.contested", "arbiter");
-    await grantAccess(client, run, file, [arbiter]);
-    return { arbiter, evidence: file };
+  { version, evidence: document }: ContestDesignInput,
+): Promise<{ readonly evidence: Id<"file"> }> {
+  const request = { version, document };
+  const { file } = await submitWithDocument(client, "design.contest", request, async (reason) => {
+    const owner = await ownerOf(client, version);
+    const bond = await confirmContest(client, version, owner);
+    return { readers: [owner], ops: op("design.contest", { version, bond, reason }) };
   });
+  return { evidence: must(file, "the stored evidence") };
 }
 
 async function ownerOf(client: WorkflowClient, id: Id<"vers">): Promise<Id<"acct">> {
@@ -87,7 +76,7 @@ async function confirmContest(client: WorkflowClient, id: Id<"vers">, owner: Id<
 export interface ResolveContestInput {
   readonly version: Id<"vers">;
   readonly upheld: boolean;
-  /** The arbiter's reasons. Encrypted, and readable by the contester and the design's owner. */
+  /** The arbiter's reasons. Encrypted, and readable by the contester, the design's owner and the authors. */
   readonly reasons: FileInput;
 }
 
@@ -98,41 +87,94 @@ export async function resolveContest(
   const { version, upheld, reasons: document } = input;
   const request = { version, upheld, document };
   const { file } = await submitWithDocument(client, "design.resolve", request, async (reason) => {
-    const { contester } = await requireOwnContest(client, version);
-    await confirmDecision(client, version, contester, upheld);
+    const contest = await requireOwnContest(client, version);
+    await confirmDecision(client, version, contest, upheld);
     return {
-      readers: [contester, await ownerOf(client, version)],
+      readers: [contest.contester, await ownerOf(client, version), ...(await payeesOf(client, version))],
       ops: op("design.resolve", { version, upheld, reason }),
     };
   });
   return { reasons: must(file, "the stored reasons") };
 }
 
-async function requireOwnContest(client: WorkflowClient, id: Id<"vers">) {
+async function payeesOf(client: WorkflowClient, id: Id<"vers">): Promise<readonly Id<"acct">[]> {
+  return (await client.require(designVersions, id)).authors.map((it) => it.payee);
+}
+
+async function requireContest(client: WorkflowClient, id: Id<"vers">): Promise<Contest> {
   const contest = await client.get(contests, id);
-  if (contest !== undefined && equalBytes(contest.arbiter, await client.me())) return contest;
-  const title = await quotedTitle(client, id);
-  if (contest === undefined)
-    throw new InputError(
-      `${title} is not contested`,
-      `Run \`touchmark design show ${shortId("vers", id)}\`.`,
-      "WRONG_STATUS",
-    );
+  if (contest !== undefined) return contest;
   throw new InputError(
-    `the contest of ${title} is assigned to ${await participantName(client, contest.arbiter)}`,
-    "Only that arbiter can decide it.",
+    `${await quotedTitle(client, id)} is not contested`,
+    `Run \`touchmark design show ${shortId("vers", id)}\`.`,
+    "WRONG_STATUS",
+  );
+}
+
+/** The state of a contest, as the end of a sentence that starts with "Contested". */
+export async function describeContest(client: WorkflowClient, contest: Contest): Promise<string> {
+  const { arbiter, ruling, appeal } = contest;
+  const name = (id: Id<"acct">) => participantName(client, id);
+  const time = timeToText(contest.until);
+  const parts = [`by ${await name(contest.contester)}`];
+  if (ruling !== undefined)
+    parts.push(`${ruling.upheld ? "upheld" : "dismissed"} by ${await name(ruling.by)}`);
+  if (appeal !== undefined) parts.push(`appealed by ${await name(appeal.by)}`);
+  if (arbiter !== undefined) parts.push(`and ${await name(arbiter)} decides by ${time}`);
+  else if (ruling !== undefined && appeal === undefined) parts.push(`and open to an appeal until ${time}`);
+  else parts.push("and an arbiter is being drawn");
+  return parts.join(", ");
+}
+
+async function requireOwnContest(client: WorkflowClient, id: Id<"vers">): Promise<Contest> {
+  const contest = await requireContest(client, id);
+  if (contest.arbiter !== undefined && equalBytes(contest.arbiter, await client.me())) return contest;
+  throw new InputError(
+    `${await quotedTitle(client, id)} is contested ${await describeContest(client, contest)}`,
+    "Only its current arbiter can decide the contest.",
     "NOT_YOURS",
   );
 }
 
-async function confirmDecision(client: WorkflowClient, id: Id<"vers">, by: Id<"acct">, upheld: boolean) {
-  const contester = await participantName(client, by);
+async function confirmDecision(client: WorkflowClient, id: Id<"vers">, contest: Contest, upheld: boolean) {
+  const contester = await participantName(client, contest.contester);
+  const term = durationInWords(await client.parameter("appealTerm"));
   await client.confirm({
     title: `${upheld ? "Uphold" : "Dismiss"} ${contester}'s contest of ${await quotedTitle(client, id)}`,
     lines: [
       { label: "The bond goes to", value: upheld ? contester : "the community fund" },
       { label: "Withheld royalties go to", value: upheld ? contester : "the authors" },
     ],
-    notes: upheld ? [`The version is retired, and ${contester} becomes its only author.`] : [],
+    notes: [
+      ...(upheld
+        ? [`The version is retired, and ${contester} becomes its only author. Its files keep their owner.`]
+        : []),
+      contest.appeal === undefined
+        ? `The ruling takes effect after ${term}, unless it is appealed.`
+        : "The ruling is final.",
+    ],
   });
+}
+
+/** `reasons` are encrypted, and readable by the contester, the design's owner and the second arbiter. */
+export async function appealContest(
+  client: WorkflowClient,
+  { version, reasons: document }: Omit<ResolveContestInput, "upheld">,
+): Promise<{ readonly reasons: Id<"file"> }> {
+  const request = { version, document };
+  const { file } = await submitWithDocument(client, "design.appeal", request, async (reason) => {
+    const contest = await requireContest(client, version);
+    const { contester, ruling, appeal } = contest;
+    if (ruling === undefined || appeal !== undefined)
+      throw new InputError(
+        `${await quotedTitle(client, version)} is contested ${await describeContest(client, contest)}`,
+        "Only the first ruling can be appealed, and only once.",
+        "WRONG_STATUS",
+      );
+    const owner = await ownerOf(client, version);
+    const losers = ruling.upheld ? [owner, ...(await payeesOf(client, version))] : [contester];
+    await requireActingAs(client, losers, "appeal this ruling");
+    return { readers: [contester, owner], ops: op("design.appeal", { version, reason }) };
+  });
+  return { reasons: must(file, "the stored reasons") };
 }

@@ -1,7 +1,7 @@
 /** Finds design versions by name, and checks that the caller may change them. */
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Design, designOffers, designs, designVersions, type Version } from "@touchmark/state";
-import { InputError } from "../errors.ts";
+import { InputError, ignoreDenial } from "../errors.ts";
 import type { WorkflowClient } from "./client.ts";
 import { versionTitle } from "./design-metadata.ts";
 import { shortId } from "./ids.ts";
@@ -83,4 +83,10 @@ export async function requireOwnVersion(client: WorkflowClient, id: Id<"vers">):
       : "Wait until the arbiter has decided the contest.",
     "WRONG_STATUS",
   );
+}
+
+/** The offer of a design that the caller made or received, unless it has expired. */
+export async function pendingDesignOffer(client: WorkflowClient, design: Id<"dsgn">) {
+  const offer = await client.get(designOffers, design).catch(ignoreDenial);
+  return offer !== undefined && client.now() <= offer.until ? offer : undefined;
 }

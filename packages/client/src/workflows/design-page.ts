@@ -16,9 +16,9 @@ import type { DesignMetadata } from "../catalogue/metadata.ts";
 import { ignoreDenial } from "../errors.ts";
 import { type BillOfMaterials, readBill } from "./bills.ts";
 import type { WorkflowClient } from "./client.ts";
+import { pendingDesignOffer } from "./design-lookup.ts";
 import { metadataAmong, versionFiles, versionTitle } from "./design-metadata.ts";
 import { type Royalty, royaltySplit } from "./design-royalties.ts";
-import { pendingDesignOffer } from "./designs.ts";
 import { linkedRecords } from "./related.ts";
 
 export interface DesignAncestor {
@@ -41,7 +41,22 @@ export interface DesignPage {
   readonly bill: BillOfMaterials | undefined;
   readonly royalties: readonly Royalty[];
   readonly offer: Awaited<ReturnType<typeof pendingDesignOffer>>;
-  readonly contest: (Contest & { readonly evidence: Id<"file"> | undefined }) | undefined;
+  readonly contest: (Contest & ContestDocuments) | undefined;
+}
+
+interface ContestDocuments {
+  readonly evidence: Id<"file"> | undefined;
+  readonly rulingFile: Id<"file"> | undefined;
+  readonly appealFile: Id<"file"> | undefined;
+}
+
+async function documentsOf(client: WorkflowClient, contest: Contest): Promise<ContestDocuments> {
+  const [evidence, rulingFile, appealFile] = await Promise.all(
+    [{ by: contest.contester, reason: contest.reason }, contest.ruling, contest.appeal].map(
+      (it) => it && client.get(fileDigests, { registrant: it.by, digest: it.reason }).catch(ignoreDenial),
+    ),
+  );
+  return { evidence, rulingFile, appealFile };
 }
 
 export async function readDesignPage(client: WorkflowClient, id: Id<"vers">): Promise<DesignPage> {
@@ -52,11 +67,6 @@ export async function readDesignPage(client: WorkflowClient, id: Id<"vers">): Pr
   const content = attached.find((it) => it.role === "content");
   const contest =
     version.status === "CONTESTED" ? await client.get(contests, id).catch(ignoreDenial) : undefined;
-  const evidence =
-    contest &&
-    (await client
-      .get(fileDigests, { registrant: contest.contester, digest: contest.reason })
-      .catch(ignoreDenial));
   const [design, metadata, record, ancestors, royalties, offer, bill] = await Promise.all([
     client.require(designs, version.design),
     metadataAmong(client, attached),
@@ -70,7 +80,7 @@ export async function readDesignPage(client: WorkflowClient, id: Id<"vers">): Pr
     ...{ version, design, metadata, ancestors, royalties, offer, bill },
     files: attached,
     content: record,
-    contest: contest && { ...contest, evidence },
+    contest: contest && { ...contest, ...(await documentsOf(client, contest)) },
   };
 }
 

@@ -1,14 +1,16 @@
 /** Changes to a published design: its price and status, remix approvals, authors' shares and its sale. */
 import { type Amount, type Duration, equalBytes, type Id } from "@touchmark/core";
-import { designOffers, designs, designVersions, type Price, remixApprovals } from "@touchmark/state";
+import { designs, designVersions, type Price, remixApprovals } from "@touchmark/state";
 import { formatShare } from "../catalogue/specification.ts";
-import { InputError, ignoreDenial } from "../errors.ts";
+import { InputError } from "../errors.ts";
 import { op } from "../transaction.ts";
+import { requireActingAs } from "./checks.ts";
 import type { WorkflowClient } from "./client.ts";
-import { quotedTitle, requireOwnDesign, requireOwnVersion } from "./design-lookup.ts";
+import { pendingDesignOffer, quotedTitle, requireOwnDesign, requireOwnVersion } from "./design-lookup.ts";
 import { requirePriceCovers } from "./design-royalties.ts";
 import { shortId } from "./ids.ts";
 import { participantName } from "./names.ts";
+import { passFileKeys, requireReadableFiles } from "./rekey.ts";
 
 interface VersionInput {
   readonly version: Id<"vers">;
@@ -89,6 +91,29 @@ export async function assignShare(client: WorkflowClient, input: VersionInput & 
   });
 }
 
+/** D-11: agrees to be shown as an author of a version in which the caller has a share. */
+export async function confirmAuthorship(client: WorkflowClient, input: VersionInput): Promise<void> {
+  await client.submit("design.confirm", input, async () => {
+    const { authors, confirmedAuthors, seq } = await client.require(designVersions, input.version);
+    const title = `version ${seq} of ${await quotedTitle(client, input.version)}`;
+    await requireActingAs(
+      client,
+      authors.map((it) => it.payee),
+      `be shown as an author of ${title}`,
+    );
+    const me = await client.me();
+    if (confirmedAuthors.some((it) => equalBytes(it, me)))
+      throw new InputError(
+        `you are already shown as an author of ${title}`,
+        "Nothing needs to be done.",
+        "DUPLICATE",
+      );
+    const notes = ["Passports of its units will name you as a designer. This cannot be undone."];
+    await client.confirm({ title: `Be shown as an author of ${title}`, lines: [], notes });
+    return op("design.confirm", input);
+  });
+}
+
 const SHARES_STAY =
   "The new owner controls prices, licences and files. The authors keep their royalty shares.";
 
@@ -101,26 +126,30 @@ export interface OfferDesignInput extends DesignInput {
   /** Undefined for a gift. */
   readonly price: Price;
   readonly validFor: Duration;
+  /** Keeps the files secret until the sale. The buyer then cannot check them before it pays. */
+  readonly withholdsKeys?: boolean | undefined;
 }
 
 export async function offerDesign(client: WorkflowClient, input: OfferDesignInput): Promise<void> {
-  const { design, to, price, validFor } = input;
+  const { design, to, price, validFor, withholdsKeys = false } = input;
   await client.submit("design.offer", input, async () => {
     const { head } = await requireOwnDesign(client, design);
     const buyer = await participantName(client, to);
     await client.confirm({
       title: `Offer ${await quotedTitle(client, head)} with all its versions to ${buyer}`,
       lines: [{ label: `${buyer} pays you`, value: await formatPrice(client, price) }],
-      notes: [SHARES_STAY],
+      notes: [
+        SHARES_STAY,
+        ...(withholdsKeys
+          ? []
+          : [
+              `${buyer} gets the keys of the encrypted files now, to check them, and can read them without accepting.`,
+            ]),
+      ],
     });
+    if (!withholdsKeys) await passFileKeys(client, design, to);
     return op("design.offer", { design, to, price, until: client.after(validFor) });
   });
-}
-
-/** The offer of a design that the caller made or received, unless it has expired. */
-export async function pendingDesignOffer(client: WorkflowClient, design: Id<"dsgn">) {
-  const offer = await client.get(designOffers, design).catch(ignoreDenial);
-  return offer !== undefined && client.now() <= offer.until ? offer : undefined;
 }
 
 async function requireOffer(client: WorkflowClient, id: Id<"dsgn">) {
@@ -135,15 +164,21 @@ async function requireOffer(client: WorkflowClient, id: Id<"dsgn">) {
   );
 }
 
-export async function acceptDesign(client: WorkflowClient, input: DesignInput): Promise<void> {
+export interface AcceptDesignInput extends DesignInput {
+  /** Buys without decrypting the design's files first. */
+  readonly isUnchecked?: boolean | undefined;
+}
+
+export async function acceptDesign(client: WorkflowClient, input: AcceptDesignInput): Promise<void> {
   await client.submit("design.accept", input, async () => {
-    const { title, owner, head, current, to, price } = await requireOffer(client, input.design);
+    const { title, owner, head, current, to, price, offeredAt } = await requireOffer(client, input.design);
     if (!equalBytes(to, await client.me()))
       throw new InputError(
         `${title} is offered to ${await participantName(client, to)}`,
         "Only the receiver can accept.",
         "NOT_YOURS",
       );
+    if (input.isUnchecked !== true) await requireReadableFiles(client, input.design);
     await client.confirm({
       title: `Become the owner of ${title}`,
       lines: [
@@ -152,7 +187,7 @@ export async function acceptDesign(client: WorkflowClient, input: DesignInput): 
       ],
       notes: [SHARES_STAY],
     });
-    return op("design.accept", { ...input, head, current, price });
+    return op("design.accept", { design: input.design, head, current, price, offeredAt });
   });
 }
 

@@ -1,5 +1,5 @@
 /** N-198: downloads a file, decrypts it if necessary, and checks it against its record. */
-import { bytesToHex, equalBytes, type Id } from "@touchmark/core";
+import { assert, bytesToHex, equalBytes, type Id } from "@touchmark/core";
 import { contentDigestOf, type FileRecord, files } from "@touchmark/state";
 import { decryptStream } from "../custody/age.ts";
 import type { EncryptionKeyPair } from "../custody/encryption-keys.ts";
@@ -8,7 +8,15 @@ import { downloadFile } from "../transfer/download.ts";
 import { bytesSource, digestOfSource, type FileSource } from "../transfer/file-source.ts";
 import type { WorkflowClient } from "./client.ts";
 import type { FileRef } from "./file-access.ts";
-import { challengeAdvice, type KeyRequestOptions, recoverKey, removedError, requestKey } from "./file-key.ts";
+import {
+  challengeAdvice,
+  isFileFault,
+  type KeyRequestOptions,
+  keyFromOwnCopy,
+  recoverKey,
+  removedError,
+  requestKey,
+} from "./file-key.ts";
 import { shortId } from "./ids.ts";
 import type { Run } from "./run.ts";
 
@@ -52,7 +60,14 @@ export async function fetchFile(
   }
   const fetchWithin = async (within: Run) => {
     const request = await requestKey(client, within, file, input);
-    const key = await recoverKey(client, file, request);
+    const key = await recoverKey(client, file, request).catch(async (error: unknown) => {
+      const own = isFileFault(error) ? await keyFromOwnCopy(client, file) : undefined;
+      if (own === undefined) throw error;
+      client.warn(
+        "The custodians did not release the key, so your own copy of it is used. To restore access for others, run `touchmark file rekey --all`.",
+      );
+      return own;
+    });
     await withStoredBytes(client, file, async (stored) => {
       await input.saveCiphertext?.(checked(client, stored.stream(0), file));
       await input.save(verifiedPlaintext(client, file, stored, key));
@@ -69,6 +84,29 @@ export async function verifyKey(
   key: EncryptionKeyPair,
 ): Promise<void> {
   await withStoredBytes(client, file, (stored) => discardBytes(verifiedPlaintext(client, file, stored, key)));
+}
+
+/** Downloads the file, and passes on its plaintext, which can be read several times. Its `size` is an upper bound. */
+export function withPlaintext(
+  client: WorkflowClient,
+  file: FileRef,
+  key: EncryptionKeyPair,
+  use: (plaintext: FileSource) => Promise<void>,
+): Promise<void> {
+  return withStoredBytes(client, file, (stored) => {
+    const stream = (offset: number) => {
+      assert(offset === 0, "a decrypted file is read from its start");
+      const chunks = verifiedPlaintext(client, file, stored, key);
+      return new ReadableStream<Uint8Array>({
+        async pull(controller) {
+          const { done, value } = await chunks.next();
+          if (done === true) controller.close();
+          else controller.enqueue(value);
+        },
+      });
+    };
+    return use({ size: stored.size, stream });
+  });
 }
 
 export async function discardBytes(bytes: AsyncIterable<Uint8Array>): Promise<void> {

@@ -106,14 +106,18 @@ export async function mayReadFile(client: WorkflowClient, file: FileRef): Promis
   }
 }
 
-/** An open challenge, contest or dispute about the file that the acting participant arbitrates. */
+/**
+ * An open challenge, contest or dispute about the file that the acting participant arbitrates. Only the ledger can
+ * tell whether the parties of a contest or dispute can read the file, because their licences are private.
+ */
 async function findCase(client: WorkflowClient, { id, record }: FileRef): Promise<Entitlement | undefined> {
   const me = await client.me();
   const of = idToText("acct", me);
   const subject = record.attachedTo;
   if (subject === undefined) return undefined;
   const challenges = linkedRecords(client, fileRequests, of, (it) => {
-    return it.status === "CHALLENGED" && equalBytes(it.file, id) && isSame(it.challenge?.arbiter, me);
+    const isOpen = it.status === "CHALLENGED" && !it.isMachineOnly;
+    return isOpen && equalBytes(it.file, id) && isSame(it.challenge?.arbiter, me);
   });
   for await (const { id: request } of challenges) return { kind: "challenge", request };
   if (subject.kind === "version" && isSame((await client.get(contests, subject.id))?.arbiter, me))

@@ -1,12 +1,14 @@
 /** F-7: a licence holder challenges a file, and an arbiter examines it and rules. */
-import { equalBytes, type Id, must, type Nanos } from "@touchmark/core";
+import { equalBytes, type Id, must } from "@touchmark/core";
 import { type FileRequest, fileRequests, firstRequests } from "@touchmark/state";
-import { ApiError, ClientError, InputError } from "../errors.ts";
+import { InputError } from "../errors.ts";
 import { op } from "../transaction.ts";
 import { digestOfSource } from "../transfer/file-source.ts";
 import type { WorkflowClient } from "./client.ts";
+import { submitWithDocument } from "./documents.ts";
 import { discardBytes, fetchFile, liveFile } from "./fetch-file.ts";
-import { fileOwnerOf } from "./file-access.ts";
+import { fileOwnerOf, mayReadFile } from "./file-access.ts";
+import { isFileFault } from "./file-key.ts";
 import { shortId } from "./ids.ts";
 import { participantName } from "./names.ts";
 import type { Run } from "./run.ts";
@@ -14,9 +16,6 @@ import { type FileInput, storeFile } from "./store-file.ts";
 
 export interface ChallengeResult {
   readonly request: Id<"freq">;
-  readonly arbiter: Id<"acct">;
-  /** If the arbiter has not ruled by then, the owner receives the fee. */
-  readonly until: Nanos;
   readonly statement: Id<"file">;
 }
 
@@ -25,18 +24,14 @@ export async function challengeFile(
   client: WorkflowClient,
   { file, statement }: { readonly file: Id<"file">; readonly statement: FileInput },
 ): Promise<ChallengeResult> {
-  const digest = await digestOfSource(statement.source, client.hasher);
-  return await client.run("file.challenge", { file, digest }, async (run) => {
-    const receipt = await run.submit("challenge", async () =>
-      op("file.challenge", { request: await challengeableRequest(client, file), digest }),
-    );
-    const request = receipt.id("freq", "file.challenged", "request");
-    const { challenge, statusAt: until } = await client.require(fileRequests, request);
-    const { arbiter } = must(challenge, "the challenge of a challenged request");
-    const readers = [await fileOwnerOf(client, (await liveFile(client, file)).record), arbiter];
-    const stored = await storeFile(client, { ...statement, digest, readers }, run);
-    return { request, arbiter, until, statement: stored.id };
+  const input = { file, document: statement };
+  const stored = await submitWithDocument(client, "file.challenge", input, async (digest) => {
+    const request = await challengeableRequest(client, file);
+    const owner = await fileOwnerOf(client, (await liveFile(client, file)).record);
+    return { readers: [owner], ops: op("file.challenge", { request, digest }) };
   });
+  const request = stored.receipt.id("freq", "file.challenged", "request");
+  return { request, statement: must(stored.file, "the stored statement") };
 }
 
 async function challengeableRequest(client: WorkflowClient, file: Id<"file">): Promise<Id<"freq">> {
@@ -108,22 +103,28 @@ async function requireArbiter(client: WorkflowClient, id: Id<"freq">, { status, 
   const advice = "Run `touchmark inbox` to see the challenges that wait for you.";
   if (status !== "CHALLENGED" || challenge === undefined)
     throw new InputError(`${shortId("freq", id)} is ${status}, not CHALLENGED`, advice, "WRONG_STATUS");
+  if (challenge.arbiter === undefined)
+    throw new InputError(
+      `the arbiter of ${shortId("freq", id)} is still being drawn`,
+      advice,
+      "WRONG_STATUS",
+    );
   if (equalBytes(challenge.arbiter, await client.me())) return;
   const arbiter = await participantName(client, challenge.arbiter);
   throw new InputError(`the arbiter of ${shortId("freq", id)} is ${arbiter}`, advice, "NOT_YOURS");
 }
 
-/** The failures that describe the file, unlike those of the arbiter's own connection or account. */
-const FILE_FAULTS = ["KEY_UNAVAILABLE", "FILE_MISMATCH", "FILE_CORRUPT", "FILE_UNAVAILABLE", "FILE_BLOCKED"];
-
 /** Returns what is wrong with the file, if anything. The plaintext is discarded. */
-async function examine(client: WorkflowClient, run: Run, request: Id<"freq">, { file }: FileRequest) {
+async function examine(client: WorkflowClient, run: Run, request: Id<"freq">, record: FileRequest) {
+  const { file, isMachineOnly } = record;
+  if (isMachineOnly && !(await mayReadFile(client, await liveFile(client, file))))
+    return "it is restricted to certified machines, and its owner has not granted you access";
   try {
-    await fetchFile(client, { file, reason: { kind: "challenge", request }, save: discardBytes }, run);
+    const reason = isMachineOnly ? undefined : ({ kind: "challenge", request } as const);
+    await fetchFile(client, { file, reason, save: discardBytes }, run);
     return undefined;
   } catch (error) {
-    const hasCode = error instanceof InputError || error instanceof ClientError || error instanceof ApiError;
-    if (hasCode && FILE_FAULTS.includes(error.code)) return error.message;
+    if (isFileFault(error)) return error.message;
     throw error;
   }
 }

@@ -7,6 +7,7 @@ import {
   fileCustody,
   fileRequests,
   firstRequests,
+  keys,
   licences,
 } from "@touchmark/state";
 import { type CustodianOutcome, collectShares } from "../custody/collect-shares.ts";
@@ -15,8 +16,8 @@ import {
   encryptionKeyPairOf,
   newEncryptionKeyPair,
 } from "../custody/encryption-keys.ts";
-import { combineShares } from "../custody/shares.ts";
-import { InputError } from "../errors.ts";
+import { combineShares, decryptOwnerCopy, type ShareBinding } from "../custody/shares.ts";
+import { ApiError, ClientError, InputError } from "../errors.ts";
 import type { AsyncSigner } from "../keys.ts";
 import { op } from "../transaction.ts";
 import type { WorkflowClient } from "./client.ts";
@@ -69,7 +70,8 @@ export async function requestKey(
     const id = receipt.id("freq", "file.requested", "request");
     const request = await client.require(fileRequests, id);
     const recipient = [own, ...machineKeys].find((it) => equalBytes(it.publicKey, request.recipient));
-    if (recipient !== undefined && (!isResumed || client.now() < request.until)) return { id, recipient };
+    const isCurrent = client.now() < request.until && request.at >= file.record.registeredAt;
+    if (recipient !== undefined && (!isResumed || isCurrent)) return { id, recipient };
   }
 }
 
@@ -139,6 +141,8 @@ async function takeLicence(client: WorkflowClient, run: Run, version: Id<"vers">
   }
 }
 
+const FILE_FAULTS = ["KEY_UNAVAILABLE", "FILE_MISMATCH", "FILE_CORRUPT", "FILE_UNAVAILABLE", "FILE_BLOCKED"];
+
 const OUTCOME_TEXTS = {
   valid: "sent a valid share",
   wrong: "sent a wrong share",
@@ -162,19 +166,22 @@ export async function recoverKey(
   file: FileRef,
   { id: request, recipient }: KeyRequest,
 ): Promise<EncryptionKeyPair> {
-  const { chainId, signal } = client;
+  const { signal } = client;
   const name = shortId("file", file.id);
   const custody = await client.get(fileCustody, file.id);
   if (custody === undefined) throw removedError(file.id);
   client.progress({ message: "Collecting key shares" });
-  const binding = { chainId, registrant: file.record.registrant, digest: file.record.digest };
+  const binding = bindingOf(client, file);
   const outcomes = await collectShares(client.options.apis, { request, binding, custody, recipient, signal });
   const shares = outcomes.flatMap(({ outcome }) => (outcome.kind === "valid" ? [outcome.share] : []));
   if (shares.length < custody.threshold) {
     const lines = await Promise.all(outcomes.map(async (it) => `  ${await describe(client, it)}`));
     throw new InputError(
       `the key of ${name} needs ${custody.threshold} valid shares, but the custodians sent ${shares.length}`,
-      [...lines, `Try again later, or through another node. ${challengeAdvice(file)}`].join("\n"),
+      [
+        ...lines,
+        `Try again later, or through another node. If the custodians have left, the owner can run \`touchmark file rekey --all\`. ${challengeAdvice(file)}`,
+      ].join("\n"),
       "KEY_UNAVAILABLE",
     );
   }
@@ -184,6 +191,42 @@ export async function recoverKey(
   const key = await combineShares(shares.slice(0, custody.threshold));
   if (key !== undefined) return key;
   throw new InputError(`the shares of ${name} do not form a key`, challengeAdvice(file), "FILE_MISMATCH");
+}
+
+export function bindingOf({ chainId }: WorkflowClient, { record }: FileRef): ShareBinding {
+  return { chainId, registrant: record.registrant, digest: record.digest };
+}
+
+/** N-199: the key from the acting participant's own copy. Undefined if it has none, or no key that opens it. */
+export async function keyFromOwnCopy(
+  client: WorkflowClient,
+  file: FileRef,
+): Promise<EncryptionKeyPair | undefined> {
+  const me = await client.me();
+  for (const copy of (await client.get(fileCustody, file.id))?.ownerCopies ?? []) {
+    const holder = await client.get(keys, copy.key);
+    if (holder?.kind !== "participant" || !equalBytes(holder.id, me)) continue;
+    const own = (await unlockKey(client, copy.key))?.decryptionKey?.();
+    const key = own && (await decryptOwnerCopy(encryptionKeyPairOf(own), bindingOf(client, file), copy));
+    if (key !== undefined) return key;
+  }
+  return undefined;
+}
+
+async function unlockKey(client: WorkflowClient, publicKey: Uint8Array): Promise<AsyncSigner | undefined> {
+  const { review, localKey } = client.options;
+  const signer = await client.signer();
+  if (equalBytes(signer.publicKey, publicKey)) return signer;
+  // A browser signs with a session, and unlocks the participant's key only on request.
+  const step = { ops: [], signer: undefined, refusal: undefined, isAuthorization: true };
+  const isOwn = equalBytes(await client.publicKey(), publicKey);
+  return await (isOwn ? review?.(step) : localKey?.(publicKey));
+}
+
+/** Whether the failure describes the file, unlike one of the caller's own connection or account. */
+export function isFileFault(error: unknown): error is Error {
+  const hasCode = error instanceof InputError || error instanceof ClientError || error instanceof ApiError;
+  return hasCode && FILE_FAULTS.includes(error.code);
 }
 
 export function removedError(id: Id<"file">): InputError {

@@ -1,4 +1,4 @@
-/** The owner's workflows for a stored file: access (F-6), the fee (F-7), rekeying (F-8) and removal. */
+/** The owner's workflows for a stored file: access (F-6), the fee (F-7) and removal. */
 import { type Amount, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   attachments,
@@ -13,10 +13,8 @@ import { ApiError, InputError } from "../errors.ts";
 import { formatSize } from "../file-text.ts";
 import { op } from "../transaction.ts";
 import type { WorkflowClient } from "./client.ts";
-import { currentCustodians, shareKey } from "./custodians.ts";
-import { liveFile, verifyKey } from "./fetch-file.ts";
+import { liveFile } from "./fetch-file.ts";
 import { type FileRef, fileOwnerOf } from "./file-access.ts";
-import { recoverKey, requestKey } from "./file-key.ts";
 import { shortId } from "./ids.ts";
 import { participantName } from "./names.ts";
 import { withProvenState } from "./proven-state.ts";
@@ -35,7 +33,7 @@ async function ownFile(client: WorkflowClient, id: Id<"file">): Promise<FileRef>
   throw new InputError(message, "Only a file's owner can do this. Choose its key with --as.", "NOT_YOURS");
 }
 
-async function ownEncryptedFile(client: WorkflowClient, id: Id<"file">): Promise<FileRef> {
+export async function ownEncryptedFile(client: WorkflowClient, id: Id<"file">): Promise<FileRef> {
   const file = await ownFile(client, id);
   if (file.record.plainDigest !== undefined) return file;
   throw new InputError(
@@ -98,34 +96,6 @@ export async function setFileFee(
     await requireLicensable(client, file);
     return op("file.setFee", { file, fee: fee.amount === 0 ? undefined : fee });
   });
-}
-
-export interface RekeyResult {
-  readonly threshold: number;
-  readonly custodians: readonly Id<"acct">[];
-}
-
-/**
- * N-199: recovers the file's key and shares it among the current validators. The shares stay bound to the
- * registrant, so the buyer of a design can rekey a file that the seller registered.
- */
-export async function rekeyFile(client: WorkflowClient, { file: id }: AboutFile): Promise<RekeyResult> {
-  const file = await ownEncryptedFile(client, id);
-  const custodians = await currentCustodians(client);
-  await client.run("file.rekey", id, (run) =>
-    run.submit("rekey", async () => {
-      const key = await recoverKey(client, file, await requestKey(client, run, file, {}));
-      // The new shares replace the only record of the key, so a wrong key would lose the file.
-      await verifyKey(client, file, key);
-      const binding = {
-        chainId: client.chainId,
-        registrant: file.record.registrant,
-        digest: file.record.digest,
-      };
-      return op("file.rekey", { file: id, ...(await shareKey(key, binding, custodians)) });
-    }),
-  );
-  return { threshold: custodians.threshold, custodians: custodians.members.map((it) => it.custodian) };
 }
 
 export async function removeFile(client: WorkflowClient, { file }: AboutFile): Promise<void> {

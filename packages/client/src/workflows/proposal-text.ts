@@ -1,10 +1,17 @@
 /** Describes the action of a governance proposal in words. */
 import { bytesToHex, idToText } from "@touchmark/core";
-import { type Action, PARAMETER_NAMES, type ParameterName, parameterOf } from "@touchmark/state";
+import {
+  type Action,
+  PARAMETER_NAMES,
+  type ParameterName,
+  parameterOf,
+  parkedTimers,
+} from "@touchmark/state";
 import { formatParameter } from "../parameter-text.ts";
 import { timeToText } from "../time-text.ts";
 import type { WorkflowClient } from "./client.ts";
 import { participantName } from "./names.ts";
+import { parkedSubjects } from "./parked-timers.ts";
 import { operationName } from "./scopes.ts";
 
 /** Undefined unless the action sets a known parameter. */
@@ -34,9 +41,17 @@ export async function subjectOf(client: WorkflowClient, action: Action): Promise
       return idToText("rcll", action.recall);
     case "version.activate":
       return `${action.version}`;
+    case "timer.retry":
+      return "timers";
+    case "timer.refund":
+      return `timer-${action.parked}`;
     default:
       return action.currency;
   }
+}
+
+function limitText(name: string, mebibytes: number): string {
+  return mebibytes === 0 ? `the standard ${name}` : `a ${name} of ${mebibytes} MiB`;
 }
 
 /** Includes every field that changes the effect, because voters decide on this text. */
@@ -58,6 +73,8 @@ export async function describeAction(client: WorkflowClient, action: Action): Pr
       return `Set ${subject} to ${formatParameter(action.value.value)}`;
     case "fundBps":
       return `Set ${subject} to ${action.bps}`;
+    case "storage.set":
+      return `Give ${subject} ${limitText("daily budget", action.dailyBudgetMiB)} and ${limitText("state quota", action.stateQuotaMiB)}`;
     case "role.grant":
       return `Grant ${subject} the role ${action.role}${action.until === undefined ? "" : ` until ${timeToText(action.until)}`}`;
     case "role.withdraw":
@@ -92,5 +109,12 @@ export async function describeAction(client: WorkflowClient, action: Action): Pr
       return `Add ${subject} to the list of arbiters`;
     case "arbiter.remove":
       return `Remove ${subject} from the list of arbiters`;
+    case "timer.retry":
+      return "Run every parked timer again";
+    case "timer.refund": {
+      const timer = await client.get(parkedTimers, action.parked);
+      const details = timer === undefined ? "" : ` (${timer.name} of ${parkedSubjects(timer)})`;
+      return `Remove parked timer ${action.parked}${details}, and return its money to the payers`;
+    }
   }
 }

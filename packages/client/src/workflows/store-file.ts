@@ -149,7 +149,8 @@ async function registration(client: WorkflowClient, upload: Upload) {
   const key = newEncryptionKeyPair();
   const { digest, size } = await encryptToSpool(client, upload, key.publicKey);
   const binding = { chainId: client.chainId, registrant: await client.me(), digest };
-  const encryption = { plainDigest, ...(await shareKey(key, binding, custodians)) };
+  const custody = await shareKey(client, key, binding, { ...custodians, owners: [binding.registrant] });
+  const encryption = { plainDigest, ...custody };
   return op(kind, { size, mediaType, digest, encryption });
 }
 

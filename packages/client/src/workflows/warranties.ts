@@ -137,11 +137,12 @@ export async function closeWarrantyClaim(client: WorkflowClient, input: ClaimInp
   });
 }
 
+/** Returns no arbiter if the warranty names none that is eligible, so that one has to be drawn. */
 export async function disputeWarrantyAnswer(
   client: WorkflowClient,
   input: ClaimInput,
-): Promise<{ readonly arbiter: Id<"acct"> }> {
-  const receipt = await client.submit("warranty.dispute", input, async () => {
+): Promise<{ readonly arbiter: Id<"acct"> | undefined }> {
+  await client.submit("warranty.dispute", input, async () => {
     const { claimant, fee } = await requireClaim(client, input, "ANSWERED");
     await requireActingAs(client, [claimant], "dispute this answer");
     const lines = await moneyLine(client, "Held for the arbiter's fee", fee);
@@ -149,7 +150,7 @@ export async function disputeWarrantyAnswer(
     if (lines.length > 0) await client.confirm({ title: "Take the claim to the arbiter", lines, notes });
     return op("warranty.dispute", input);
   });
-  return { arbiter: receipt.id("acct", "warranty.disputed", "arbiter") };
+  return { arbiter: (await client.require(warrantyClaims, input.claim)).arbiters[0] };
 }
 
 /** If the claim is `upheld`, the warranty is recorded as unhonoured. */

@@ -3,17 +3,22 @@ import { expect, test } from "vitest";
 import {
   combineShares,
   decryptBytes,
+  decryptOwnerCopy,
   decryptShare,
   defaultThreshold,
   encryptBytes,
+  encryptionKeyPairOf,
+  encryptOwnerCopy,
   identityFromText,
   identityToText,
   newEncryptionKeyPair,
+  newKey,
   receiveShare,
   recipientFromText,
   recipientToText,
   respondWith,
   type ShareBinding,
+  signerOf,
   splitKey,
 } from "../../src/index.ts";
 
@@ -111,4 +116,14 @@ test("N-194 a custodian does not encrypt to a low-order recipient key", async ()
   const { custodian, release, shares } = await custodyOf(2);
   const unsafe = { ...release, recipient: new Uint8Array(32) };
   expect(await respondWith(custodian, unsafe, shares[0])).toBeUndefined();
+});
+
+test("N-199 the owner's copy opens with the owner's signing key, and only for its own record", async () => {
+  const [fileKey, owner, other] = [newEncryptionKeyPair(), signerOf(newKey()), signerOf(newKey())];
+  const copy = await encryptOwnerCopy(fileKey, BINDING, owner.publicKey);
+  const open = (signer: typeof owner, binding: ShareBinding) =>
+    decryptOwnerCopy(encryptionKeyPairOf(must(signer.decryptionKey?.(), "a key")), binding, copy);
+  expect(await open(owner, BINDING)).toEqual(fileKey);
+  expect(await open(other, BINDING)).toBeUndefined();
+  expect(await open(owner, { ...BINDING, registrant: account(9) })).toBeUndefined();
 });

@@ -11,13 +11,14 @@ const FIRST = validatorsOf(1, 2, 3, 4);
 const SECOND = validatorsOf(3, 4, 5, 6);
 const CHANGES: readonly SetChange[] = [changeOf({ epoch: 1, height: 9, by: FIRST, next: SECOND })];
 
+const SECRET = newLedgerSecret();
 const NOW_MS = Date.now();
 
 /** A node whose state has one currency entry, signed by the second validator set. */
 function sourceOf(value: Uint8Array, changes = CHANGES, { at = 12, ageMs = 0 } = {}): LightSource {
   const store = new MemoryStore();
   const entries = [{ key: storeKey(currencies, "EUR"), value }, headEntry(at, NOW_MS - ageMs)];
-  const { commitment, head } = StateStore.create({ ...CRYPTO, secret: newLedgerSecret() }, store, entries);
+  const { commitment, head } = StateStore.create({ ...CRYPTO, secret: SECRET }, store, entries);
   const height = Height.of(at);
   const finality = certify({ epoch: 2, height, by: SECOND, stateRoot: head.root });
   return {

@@ -11,7 +11,7 @@ import {
   parseEntryKey,
   verifyProofFile,
 } from "../../src/index.ts";
-import { CHAIN, certify, changeOf, keysOf, validatorsOf } from "./signed-chain.ts";
+import { CHAIN, certify, changeOf, headEntry, keysOf, validatorsOf } from "./signed-chain.ts";
 
 const CRYPTO = { hasher: nativeHasher, verifier: nativeVerifier };
 const SETS = [
@@ -34,10 +34,11 @@ const CHANGES = [
 
 function source(by = FOURTH, signerIndexes?: readonly number[]): LightSource {
   const value = utf8ToBytes("money");
-  const { commitment, head } = StateStore.create(
+  const entries = [{ key: KEY, value }, headEntry(120, Date.UTC(2027, 0, 31))];
+  const { commitment, head, store } = StateStore.create(
     { ...CRYPTO, secret: newLedgerSecret() },
     new MemoryStore(),
-    [{ key: KEY, value }],
+    entries,
   );
   const height = Height.of(120);
   const finality = certify({
@@ -53,6 +54,7 @@ function source(by = FOURTH, signerIndexes?: readonly number[]): LightSource {
     setChanges: (from) =>
       Promise.resolve({ items: CHANGES.filter((it) => it.finality.epoch >= from).slice(0, 2) }),
     proof: (key) => {
+      const value = store.get(key);
       const proof = commitment.prove(key, value);
       return Promise.resolve({ height, stateRoot: head.root, key, value, proof, finality });
     },
@@ -66,7 +68,7 @@ async function fileOf(node: LightSource = source()): Promise<Readonly<Record<str
 
 test("N-122 a proof file with three set changes verifies against the genesis", async () => {
   const proven = verifyProofFile(POINT, await fileOf(), CRYPTO);
-  expect(proven).toMatchObject({ chainId: CHAIN.chainId, height: 120 });
+  expect(proven).toMatchObject({ chainId: CHAIN.chainId, height: 120, asOf: "2027-01-31T00:00:00Z" });
   // The same file verifies against a later trust point.
   const later = { ...POINT, epoch: Epoch.of(4), validators: keysOf(THIRD) };
   expect(verifyProofFile(later, await fileOf(), CRYPTO).height).toBe(120);

@@ -63,7 +63,7 @@ export function certify({ by, chain = CHAIN, ...options }: CertificateOptions): 
     digest: zeroDigest,
     blockHash: zeroDigest,
     stateRoot: options.stateRoot ?? zeroDigest,
-    nextValidatorsHash: validatorsHash(chain, epoch, keysOf(options.next ?? by)),
+    nextValidatorsHash: options.next && validatorsHash(chain, epoch, keysOf(options.next)),
     liveHash: undefined,
   };
   const digest = finalDigest(chain, body);

@@ -119,6 +119,7 @@ export class Delivery {
     const bytes = this.context.archive.add(open, point.records);
     this.context.open.settle(open, point);
     state.delivered = { height, digest: open.digest, blockHash: hash, horizon };
+    if (open.cut.recovery !== undefined) state.epochEnd = height;
     const isCheckpoint = this.context.checkpoints.delivered(state.delivered, this.context.open.engine, bytes);
     const block: Block = {
       epoch,
@@ -131,6 +132,7 @@ export class Delivery {
       timersUntil: point.timersUntil,
       transactions: point.transactions,
       isCheckpoint,
+      keyChanges: open.cut.recovery?.changes,
     };
     this.blocks.set(height, block);
     state.out.push({ kind: "deliver", block });
@@ -194,16 +196,15 @@ export class Delivery {
     const block = this.blocks.get(height);
     const result = state.executed.get(height);
     if (block === undefined || result === undefined) return undefined;
-    // Y-1: FINAL signs the next height's validators, so each certificate proves who may sign next.
-    const isLast = height === state.epochEnd;
-    const next = (isLast ? result.nextValidators : undefined) ?? state.committee.keys;
+    // E-1: only an epoch's last certificate names the next validators, so no other can pass as a set change.
+    const next = height === state.epochEnd ? (result.nextValidators ?? state.committee.keys) : undefined;
     return {
       epoch: block.epoch,
       height,
       digest: block.digest,
       blockHash: block.blockHash,
       stateRoot: result.stateRoot,
-      nextValidatorsHash: validatorsHash(state.chain, block.epoch, next),
+      nextValidatorsHash: next && validatorsHash(state.chain, block.epoch, next),
       liveHash: this.context.checkpoints.digestAt(height),
     };
   }
@@ -212,6 +213,14 @@ export class Delivery {
     const { state } = this.context;
     const { body } = instance;
     if (state.self === undefined || body === undefined || instance.finalSent !== undefined) return;
+    // K-5: others can finalize with this vote, so a recovery needs proof that the height was committed.
+    const { committed } = instance;
+    const cut = this.blocks.get(instance.height)?.cut;
+    if (committed !== undefined && cut !== undefined && state.rules.agreement.persistsCommitCertificates) {
+      if (instance.committedIn !== committed.view)
+        state.out.persist({ kind: "cut", epoch: committed.epoch, cut });
+      state.out.persist({ kind: "committed", certificate: committed });
+    }
     const signature = state.signer.sign(finalDigest(state.chain, body));
     const message = { kind: "final" as const, ...body, validator: state.self, signature };
     instance.finalSent = message;

@@ -161,7 +161,9 @@ export class OpenChain {
     const advances = this.advances(roster, parent, cut.tips);
     if (Array.isArray(advances.missing)) return { kind: "needsBatches", ids: advances.missing };
     if (advances.reason !== undefined) return this.reject(open, advances.reason);
-    const point = this.extend(parent, cut.height, advances.lanes);
+    const isRecovery = cut.recovery !== undefined;
+    if (isRecovery && advances.farthest > 0) return this.reject(open, "K-2 TIPS");
+    const point = this.extend(parent, cut.height, advances.lanes, isRecovery);
     if (isRejection(point)) return this.reject(open, `C-2 ${point}`);
     if ("missing" in point) return { kind: "needsBodies", records: point.missing };
     // C-2: the horizon is determined by the tips. The leader cannot choose it.
@@ -179,9 +181,14 @@ export class OpenChain {
     return { kind: "invalid", reason };
   }
 
-  private extend(parent: Parent, height: Height, lanes: readonly LaneAdvance[]): Extension {
+  private extend(
+    parent: Parent,
+    height: Height,
+    lanes: readonly LaneAdvance[],
+    isRecovery = false,
+  ): Extension {
     const { f } = this.state.committee;
-    return this.engine.extend(parent.point, { height, parentDigest: parent.digest, f, lanes });
+    return this.engine.extend(parent.point, { height, parentDigest: parent.digest, f, lanes, isRecovery });
   }
 
   private tooManyLive(point: OrderPoint): boolean {

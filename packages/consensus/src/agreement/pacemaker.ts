@@ -135,16 +135,16 @@ export class Pacemaker {
   get isIdleBlockDue(): boolean {
     const { state, clocks } = this.context;
     const { f, n } = state.committee;
-    if (clocks.ahead(f, state.now) !== undefined) return false;
+    if (!clocks.isConfirmed) return false;
     const reference = n === 1 ? state.now : clocks.reference(f, state.now);
     return reference !== undefined && reference - state.delivered.horizon >= state.params.idleInterval;
   }
 
-  /** Whether a ledger timer is due. Always false while the local clock is too far ahead of peers' (S-7). */
+  /** Whether a ledger timer is due. Always false while the local clock is not confirmed (S-7). */
   get isTimerDue(): boolean {
     const { state, clocks } = this.context;
     const due = state.timerDueAt(state.executedHeight);
-    return due !== undefined && due <= state.now && clocks.ahead(state.committee.f, state.now) === undefined;
+    return due !== undefined && due <= state.now && clocks.isConfirmed;
   }
 
   /** Whether this replica could itself propose a useful cut on the last delivered height. */

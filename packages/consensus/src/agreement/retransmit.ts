@@ -76,19 +76,24 @@ export class Resend {
   }
 
   /** S-7: pings measure clock offsets. On an idle network they also reveal peers that are behind. */
-  ping(): void {
+  ping(): boolean {
     const { state, clocks } = this.context;
-    const nonce = this.sendsPings ? clocks.pingDue(state.now) : undefined;
-    if (nonce === undefined) return;
+    const nonce = this.sendsPings ? clocks.pingDue(state.now, this.waitsForClock) : undefined;
+    if (nonce === undefined) return false;
     const { epoch } = state.committee;
     // During a view change, report the previous view, so that peers respond with the NEW-VIEW.
     const view = state.viewActive ? state.view : View.of(state.view - 1);
     const height = Height.of(state.highestFinalHeight);
     state.out.broadcast({ kind: "ping", nonce, epoch, view, height });
+    return true;
   }
 
   get nextPing(): Nanos | undefined {
-    return this.sendsPings ? this.context.clocks.nextPing : undefined;
+    return this.sendsPings ? this.context.clocks.nextPing(this.waitsForClock) : undefined;
+  }
+
+  private get waitsForClock(): boolean {
+    return !this.context.clocks.isConfirmed && this.context.state.runsLane;
   }
 
   private get sendsPings(): boolean {

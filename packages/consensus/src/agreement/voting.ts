@@ -193,6 +193,10 @@ export class Voting {
     if (height <= this.context.state.delivered.height) {
       return this.deliveredCut(height, proposal.digest) !== undefined;
     }
+    if (open.cut.recovery !== undefined) {
+      this.reject(proposal, "K-2 RECOVERY");
+      return false;
+    }
     const point = this.validate(open, proposal);
     if (point === undefined) return false;
     // A quorum already found a re-proposed cut complete (V-2) and useful (V-3) in an earlier view.

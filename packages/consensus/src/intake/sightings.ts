@@ -49,7 +49,6 @@ export class Sightings {
   private suppressedAt = 0n;
   /** S-4: no consensus timestamp that this replica can foresee is above this time. */
   private neededHead = 0n;
-  private stoppedAhead = false;
   /** After a failed attempt to seal a batch, the earliest time to wake for another. */
   private retryAt = 0n;
 
@@ -120,7 +119,7 @@ export class Sightings {
       return;
     }
     const isShared = carriers > committee.f;
-    if (!isShared && !this.admission.accepts(metadata.sender)) this.wait(record, "sender");
+    if (!isShared && !this.admission.accepts(metadata.sender, record.txid)) this.wait(record, "sender");
     else if (this.hasCapacityFor(record)) this.sight(record, timestamp);
     else this.wait(record, "capacity");
   }
@@ -255,6 +254,8 @@ export class Sightings {
       state.table.release(record);
       return false;
     });
+    // S-7: a paused lane would otherwise queue every transaction until its clock is corrected.
+    if (!this.context.clocks.isConfirmed) this.own.forget((record) => state.isFinished(record));
     this.carriers.forgetFinished();
     this.retryWaiting();
   }
@@ -293,7 +294,10 @@ export class Sightings {
   }
 
   private isAccepted(record: TransactionRecord, metadata: TransactionMetadata): boolean {
-    return record.carrierCount > this.context.state.committee.f || this.admission.accepts(metadata.sender);
+    return (
+      record.carrierCount > this.context.state.committee.f ||
+      this.admission.accepts(metadata.sender, record.txid)
+    );
   }
 
   /** The earliest time at which this replica or a current validator's lane saw the transaction. */
@@ -313,16 +317,10 @@ export class Sightings {
     if (mode === "never") this.suppressedAt = state.now;
     if (!this.isTime(mode, phase)) return undefined;
     this.retryAt = state.now + state.params.batchInterval;
-    const measured = clocks.ahead(state.committee.f, state.now);
-    const ahead = state.rules.lanes.clockAhead(measured, state.now - this.foreignHead());
-    if (ahead !== undefined) {
-      // S-7: the local clock is too fast. Signing a future head would make all later timestamps too late.
-      if (!this.stoppedAhead) state.out.observe({ kind: "clockAhead", by: ahead });
-      this.stoppedAhead = true;
-      return undefined;
-    }
-    this.stoppedAhead = false;
-    const sealed = this.own.seal(epoch, state.now, this.foreignHead());
+    const foreignHead = this.foreignHead();
+    // S-7: a head can never be taken back, so a wrong clock must not sign one.
+    if (!state.rules.lanes.trustsClock(clocks.isConfirmed, state.now - foreignHead)) return undefined;
+    const sealed = this.own.seal(epoch, state.now, foreignHead);
     if (sealed === undefined) return undefined;
     this.retryAt = 0n;
     state.batching.record(sealed.sighted.length, state.now);
@@ -400,16 +398,21 @@ export class Sightings {
     return times.length === 0 ? undefined : Nanos.of(times.reduce(minTime));
   }
 
-  /** S-7: the (f + 1)-th highest head of the other lanes. It is the lower bound for a new head. */
+  /**
+   * S-7: the lower bound for a new head: the (f + 1)-th highest head of the other lanes. Peers' clocks limit
+   * it, so that even f + 1 lanes in the future cannot move the other lanes.
+   */
   private foreignHead(): Nanos {
-    const { state, lanes } = this.context;
+    const { state, lanes, clocks } = this.context;
+    const { committee, now, params } = state;
     const heads: Nanos[] = [];
     for (const key of state.committee.keys) {
       const lane = lanes.get(key);
       if (lane !== undefined && !state.isSelf(key)) heads.push(lane.newest.head);
     }
     heads.sort((a, b) => compareTimes(b, a));
-    return heads[state.committee.f] ?? Nanos.of(0n);
+    const limit = maxTime(now, clocks.reference(committee.f, now) ?? now) + params.clockAheadMax;
+    return Nanos.of(minTime<bigint>(heads[committee.f] ?? 0n, limit));
   }
 
   /** Unordered transactions that f + 1 lanes carry. They can be ordered once the horizon passes them. */

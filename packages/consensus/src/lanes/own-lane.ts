@@ -33,7 +33,7 @@ export class OwnLane {
   /** Timestamps of bodies under verification, in arrival order. */
   private readonly pending = new Map<number, Nanos>();
   /** Sightings not yet in a batch, sorted by timestamp. */
-  private readonly ready: ReadySighting[] = [];
+  private ready: ReadySighting[] = [];
   lastSentAt: Nanos | undefined;
 
   constructor(chain: Chain, params: Params, signer: DigestSigner, genesisTime: Nanos) {
@@ -106,6 +106,11 @@ export class OwnLane {
     let at = this.ready.length;
     while (at > 0 && (this.ready[at - 1]?.timestamp ?? 0n) > timestamp) at--;
     this.ready.splice(at, 0, { record, timestamp });
+  }
+
+  /** Discards matching sightings that are not yet in a batch. */
+  forget(matches: (record: TransactionRecord) => boolean): void {
+    this.ready = this.ready.filter((it) => !matches(it.record));
   }
 
   /** All arrivals up to this timestamp are verified. Undefined if none are pending. */

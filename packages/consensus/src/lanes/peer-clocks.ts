@@ -1,57 +1,92 @@
-import { bytesToKey, type Duration, durationBetween, Nanos } from "@touchmark/core";
-import type { ValidatorKey } from "../protocol/committee.ts";
+import { bytesToKey, MILLISECOND, Nanos, SECOND } from "@touchmark/core";
+import type { Committee, ValidatorKey } from "../protocol/committee.ts";
 import type { Params } from "../protocol/params.ts";
 import { compareTimes, maxTime, minTime } from "../protocol/time.ts";
 
-interface Offset {
+interface Sample {
   /** The peer's clock minus the local clock. */
   readonly offset: bigint;
+  /** Half the round trip. The real offset differs from `offset` by at most this much. */
+  readonly error: bigint;
+  readonly nonce: Nanos;
   readonly measuredAt: Nanos;
 }
 
 /** A slower round trip gives too imprecise an offset. */
-const ROUND_TRIP_MAX = 2_000_000_000n;
+export const ROUND_TRIP_MAX = 2n * SECOND;
+/** The ping interval until the clock is confirmed. Peers respond to four pings per second. */
+const UNCONFIRMED_PING_INTERVAL = 300n * MILLISECOND;
 
-/** S-7: estimates peers' clocks from their signed replies to pings. Unlike batches, pings never pause. */
+/**
+ * S-7: estimates peers' clocks from their signed replies to pings, and decides whether they confirm the local
+ * clock. Unlike batches, pings never pause.
+ */
 export class PeerClocks {
   private readonly params: Params;
-  private readonly offsets = new Map<string, Offset>();
-  /** The send time of the last ping, which is also its nonce. */
-  private lastPing: Nanos | undefined;
+  private readonly samples = new Map<string, Sample>();
+  /** The send times of the pings that may still get a response, oldest first. They are also the nonces. */
+  private pings: readonly Nanos[] = [];
   /** Caches the reference offset, which is read after every input. */
   private cached: { f: number; from: bigint; until: bigint; offset: bigint | undefined } | undefined;
+  /** Whether the replica may sign timestamps and lane heads. */
+  isConfirmed = false;
 
   constructor(params: Params) {
     this.params = params;
   }
 
   /** Returns the nonce for a new ping if one is due. */
-  pingDue(now: Nanos): Nanos | undefined {
-    if (this.lastPing !== undefined && now < this.lastPing + this.params.pingInterval) return undefined;
-    this.lastPing = now;
+  pingDue(now: Nanos, isUrgent = false): Nanos | undefined {
+    if (now < this.nextPing(isUrgent)) return undefined;
+    this.pings = [...this.pings.filter((it) => now - it <= ROUND_TRIP_MAX), now];
     return now;
   }
 
-  get nextPing(): Nanos {
-    return this.lastPing === undefined ? Nanos.of(0n) : Nanos.of(this.lastPing + this.params.pingInterval);
+  nextPing(isUrgent = false): Nanos {
+    const last = this.pings.at(-1);
+    const { pingInterval } = this.params;
+    const interval = isUrgent ? minTime<bigint>(UNCONFIRMED_PING_INTERVAL, pingInterval) : pingInterval;
+    return Nanos.of(last === undefined ? 0n : last + interval);
   }
 
   /** E-1: drops former validators' clock samples. With them, more than f samples could be faulty. */
   keepOnly(keys: readonly ValidatorKey[]): void {
     const members = new Set(keys.map(bytesToKey));
-    for (const key of this.offsets.keys()) if (!members.has(key)) this.offsets.delete(key);
+    for (const key of this.samples.keys()) if (!members.has(key)) this.samples.delete(key);
     this.cached = undefined;
   }
 
+  /** The local clock may have jumped, so no earlier measurement applies. */
+  reset(): void {
+    this.keepOnly([]);
+    this.pings = [];
+    this.isConfirmed = false;
+  }
+
   onPong(peer: ValidatorKey, nonce: Nanos, time: Nanos, now: Nanos): void {
-    if (this.lastPing !== nonce) return;
     const roundTrip = now - nonce;
-    if (roundTrip < 0n || roundTrip > ROUND_TRIP_MAX) return;
+    if (!this.pings.includes(nonce) || roundTrip > ROUND_TRIP_MAX) return;
     const key = bytesToKey(peer);
     // Only the first response counts. A delayed replay would make the peer's clock appear slow.
-    if ((this.offsets.get(key)?.measuredAt ?? -1n) >= nonce) return;
+    if ((this.samples.get(key)?.nonce ?? -1n) >= nonce) return;
     this.cached = undefined;
-    this.offsets.set(key, { offset: time + roundTrip / 2n - now, measuredAt: now });
+    const error = roundTrip / 2n;
+    this.samples.set(key, { offset: time + error - now, error, nonce, measuredAt: now });
+  }
+
+  /**
+   * Confirms the local clock if a quorum of validators' clocks agree with it. It then stays confirmed while
+   * peers are down or lie, until f + 1 of them show that it is ahead.
+   */
+  review({ quorum, f }: Committee, isMember: boolean, now: Nanos): void {
+    const { clockAheadMax } = this.params;
+    let agreeing = isMember ? 1 : 0;
+    let behind = 0;
+    for (const { offset, error } of this.freshSamples(now)) {
+      if (offset + error < -clockAheadMax) behind++;
+      else if (offset - error <= clockAheadMax) agreeing++;
+    }
+    this.isConfirmed = agreeing >= quorum || (this.isConfirmed && behind <= f);
   }
 
   /** The (f + 1)-th highest recently measured peer clock. Some correct clock is at least this high. */
@@ -64,31 +99,15 @@ export class PeerClocks {
 
   private referenceOffset(f: number, now: Nanos): bigint | undefined {
     const { cached } = this;
-    if (cached !== undefined && cached.f === f && now >= cached.from && now <= cached.until) {
-      return cached.offset;
-    }
-    const fresh: bigint[] = [];
-    let oldest: bigint = now;
-    let isCacheable = true;
-    for (const { offset, measuredAt } of this.offsets.values()) {
-      const age = now - measuredAt;
-      if (age < 0n) isCacheable = false;
-      if (age < 0n || age > this.params.clockSampleTtl) continue;
-      fresh.push(offset);
-      if (measuredAt < oldest) oldest = measuredAt;
-    }
-    fresh.sort((a, b) => compareTimes(b, a));
-    const offset = fresh[f];
-    this.cached = isCacheable
-      ? { f, from: now, until: oldest + this.params.clockSampleTtl, offset }
-      : undefined;
+    if (cached?.f === f && now >= cached.from && now <= cached.until) return cached.offset;
+    const fresh = this.freshSamples(now);
+    const offset = fresh.map((it) => it.offset).sort((a, b) => compareTimes(b, a))[f];
+    const oldest = fresh.reduce((min, it) => minTime(min, it.measuredAt), now);
+    this.cached = { f, from: now, until: oldest + this.params.clockSampleTtl, offset };
     return offset;
   }
 
-  /** How far the local clock is ahead of `reference`, if that exceeds `clockAheadMax` (S-7). */
-  ahead(f: number, now: Nanos): Duration | undefined {
-    const reference = this.reference(f, now);
-    if (reference === undefined || now <= reference + this.params.clockAheadMax) return undefined;
-    return durationBetween(reference, now);
+  private freshSamples(now: Nanos): readonly Sample[] {
+    return [...this.samples.values()].filter((it) => now - it.measuredAt <= this.params.clockSampleTtl);
   }
 }

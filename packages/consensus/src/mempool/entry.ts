@@ -1,7 +1,7 @@
 import type { Txid } from "@touchmark/core";
 import type { PeerKey } from "../state/io.ts";
 import type { FairQueue } from "./fair-queue.ts";
-import type { SubmitResult } from "./ports.ts";
+import type { Charge, SubmitResult } from "./ports.ts";
 
 /** The mempool's only record of a transaction, from its arrival until the replica releases it. */
 export class Entry<Body> {
@@ -16,6 +16,8 @@ export class Entry<Body> {
   isOverdue = false;
   /** The body is verified and has been written to the WAL. */
   isStored = false;
+  /** N-650: set once the sender's storage budget has paid for the transaction. */
+  charge: Charge | undefined;
   /** Identifies the release that is waiting for the WAL, if any. */
   release: object | undefined;
   /** The reason for which the replica declined to sight the transaction. */

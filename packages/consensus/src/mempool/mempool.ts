@@ -20,7 +20,7 @@ import { Bundler } from "./bundler.ts";
 import { Arrival, countArrivals, Entry, type Submission } from "./entry.ts";
 import { InFlightLimit } from "./in-flight-limit.ts";
 import { IntakeQueue } from "./intake-queue.ts";
-import type { IncomingTransaction, MempoolPorts, SubmitResult, VerificationResult } from "./ports.ts";
+import type { Denial, IncomingTransaction, MempoolPorts, SubmitResult, VerificationResult } from "./ports.ts";
 
 /** The longest that a client's transaction waits in the queue before the client receives "busy". */
 const QUEUE_TIMEOUT = 1_500n * MILLISECOND;
@@ -79,6 +79,19 @@ export class Mempool<Body> {
     return entry?.isStored ? entry.body : undefined;
   }
 
+  /** N-650: whether the sender's budget pays for a stored body. A requested body is charged only here. */
+  isWithinBudget(txid: Txid): boolean {
+    const entry = this.entries.get(bytesToKey(txid));
+    return entry !== undefined && this.charge(entry, "peer") === undefined;
+  }
+
+  private charge(entry: Entry<Body>, source: "client" | "peer"): Denial | undefined {
+    const result = entry.charge ?? this.ports.budgets.charge(entry.body, source);
+    if (result.status !== "charged") return result;
+    entry.charge = result;
+    return undefined;
+  }
+
   /** Adds a verified body that was recovered from the WAL. */
   restore(txid: Txid, body: Body, bytes: number): void {
     const key = bytesToKey(txid);
@@ -117,6 +130,8 @@ export class Mempool<Body> {
     const known = this.entries.get(key);
     if (isHeld(known)) return { status: "received", txid };
     if (known !== undefined && countArrivals(known, isFromClient) >= WAITERS_MAX) return BUSY;
+    const denial = known === undefined ? this.ports.budgets.check(transaction.body) : undefined;
+    if (denial !== undefined) return denial;
     const sender = this.ports.accepts(transaction.sender) ? bytesToKey(transaction.sender) : undefined;
     const isVerifying = known?.isVerifying === true;
     const queue = isVerifying
@@ -186,6 +201,8 @@ export class Mempool<Body> {
       const entry = this.entries.get(bytesToKey(txid));
       if (entry?.isStored !== true) continue;
       entry.release = entries;
+      // N-650: a later copy must not be refunded this charge.
+      entry.charge = undefined;
       entries.push(entry);
     }
     this.ports.whenDurable(() => {
@@ -347,10 +364,13 @@ export class Mempool<Body> {
     const onTime: CheckedBody[] = [];
     const overdue: CheckedBody[] = [];
     this.groups.delete(group);
-    entries.forEach((entry, index) => {
+    const denials = entries.map((entry, index) => {
       const { metadata } = must(results[index], "a verification result for each transaction");
-      if (metadata !== undefined) this.store(entry, metadata.txid);
-      (entry.isOverdue ? overdue : onTime).push({ ref: firstRef + index, transaction: metadata });
+      const denial = metadata && this.chargeArrival(entry);
+      const transaction = denial === undefined ? metadata : undefined;
+      if (transaction !== undefined) this.hold(entry, transaction.txid);
+      (entry.isOverdue ? overdue : onTime).push({ ref: firstRef + index, transaction });
+      return denial;
     });
     if (onTime.length > 0) ports.step({ kind: "checked", bodies: onTime });
     const lateAt = ports.now();
@@ -367,15 +387,25 @@ export class Mempool<Body> {
     this.bundler.recordLoad(results.filter((it) => it.code === undefined).length, now);
     entries.forEach((entry, index) => {
       const result = must(results[index], "a verification result for each transaction");
+      const denial = denials[index];
       if (result.metadata === undefined) this.reject(entry, result.code);
-      else this.accept(entry, result.metadata.validUntil, entry.isOverdue ? lateAt : group.at, now);
+      else if (denial !== undefined) this.setResults(entry, denial);
+      else {
+        this.store(entry);
+        this.accept(entry, result.metadata.validUntil, entry.isOverdue ? lateAt : group.at, now);
+      }
       this.finish(entry);
     });
     this.run();
   }
 
-  /** The replica appends its record for the body in the same iteration, so both become durable together. */
-  private store(entry: Entry<Body>, txid: Txid): void {
+  /** N-650: a body that the replica needs is stored even if its sender's budget is used up. */
+  private chargeArrival(entry: Entry<Body>): Denial | undefined {
+    if (countArrivals(entry, isRequested) > 0) return undefined;
+    return this.charge(entry, countArrivals(entry, isFromPeer) > 0 ? "peer" : "client");
+  }
+
+  private hold(entry: Entry<Body>, txid: Txid): void {
     assert(equalBytes(txid, entry.txid), "the verification result must belong to this transaction");
     // The replica keeps this copy of the id, so the other copy can be garbage collected.
     entry.txid = txid;
@@ -383,7 +413,15 @@ export class Mempool<Body> {
     entry.release = undefined;
     entry.declined = undefined;
     this.ports.trace(txid, "verified");
-    this.ports.storeBody(entry.body);
+  }
+
+  /** The replica has appended its record for the body in the same iteration, so both become durable together. */
+  private store(entry: Entry<Body>): void {
+    if (entry.declined === "ORDERED") {
+      // N-650: anyone can submit an ordered transaction again. That must cost no disk space and no budget.
+      entry.charge?.refund();
+      entry.charge = undefined;
+    } else this.ports.storeBody(entry.body);
   }
 
   private accept(entry: Entry<Body>, validUntil: Nanos, timestamp: Nanos, now: bigint): void {
@@ -391,7 +429,10 @@ export class Mempool<Body> {
     // S-2 (c): peers need every body in this lane, so gossip it unless its validity period rules that out.
     const isNeeded = entry.declined !== "ORDERED" && mayBeSighted(validUntil, timestamp, this.params);
     if (isNeeded) this.bundler.add(entry.body, entry.bytes, now);
-    const result = resultOf(entry);
+    this.setResults(entry, resultOf(entry));
+  }
+
+  private setResults(entry: Entry<Body>, result: SubmitResult): void {
     for (let it = entry.arrival; it !== undefined; it = it.earlier) this.setResult(it, result);
   }
 
@@ -436,6 +477,10 @@ function isHeld<Body>(entry: Entry<Body> | undefined): boolean {
 
 function isFromClient<Body>({ submission }: Arrival<Body>): boolean {
   return submission !== undefined;
+}
+
+function isFromPeer<Body>({ peer }: Arrival<Body>): boolean {
+  return peer !== undefined;
 }
 
 function isRequested<Body>(arrival: Arrival<Body>): boolean {

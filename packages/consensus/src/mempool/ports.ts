@@ -29,6 +29,23 @@ export type SubmitResult =
   | { readonly status: "rejected"; readonly code: string }
   | { readonly status: "busy" };
 
+/** The result for a transaction that the mempool does not accept. */
+export type Denial = Exclude<SubmitResult, { readonly status: "received" }>;
+
+/** A transaction's charge to its sender's storage budget. */
+export interface Charge {
+  readonly status: "charged";
+  refund(): void;
+}
+
+/** N-650: this node's count of the bytes that it has accepted from each sender. */
+export interface BudgetPort<Body> {
+  /** Whether a client's transaction would be denied. Charges nothing, because the sender may be forged. */
+  check(body: Body): Denial | undefined;
+  /** Charges a verified transaction. A peer's may go further into the budget than a client's. */
+  charge(body: Body, source: "client" | "peer"): Charge | Denial;
+}
+
 export type MempoolStage = "queued" | "timestamped" | "verified" | "removed";
 
 /** No port may call back into the mempool synchronously, except that `step` performs the replica's effects. */
@@ -43,6 +60,7 @@ export interface MempoolPorts<Body> {
   step(input: MempoolInput): void;
   /** S-2 (b): whether the latest executed state allows this key to send transactions. */
   accepts(sender: Uint8Array): boolean;
+  readonly budgets: BudgetPort<Body>;
   /** Returns one result per body, in the same order. */
   verify(bodies: readonly Body[], onResults: (results: readonly VerificationResult[]) => void): void;
   storeBody(body: Body): void;

@@ -128,9 +128,10 @@ export class OrderEngine {
     const known = findChild(parent, advance);
     if (known !== undefined) return known;
     // C-2: the horizon must advance, unless the cut lets slower lanes catch up.
-    const reached = horizonOf(advance.lanes, advance.f, this.rules);
+    const { isRecovery = false } = advance;
+    const reached = isRecovery ? parent.horizon : horizonOf(advance.lanes, advance.f, this.rules);
     const moves = this.rules.catchesUp && advance.lanes.some(({ batches }) => batches.length > 0);
-    if (reached <= parent.horizon && !moves) {
+    if (reached <= parent.horizon && !moves && !isRecovery) {
       return reject("HORIZON_NOT_LATER", { got: reached, parent: parent.horizon });
     }
     const tipsHorizon = reached > parent.horizon ? reached : parent.horizon;

@@ -38,6 +38,8 @@ export interface CutAdvance {
   readonly f: number;
   /** If a lane of the parent is missing here, its validator has left, and its sightings stop counting. */
   readonly lanes: readonly LaneAdvance[];
+  /** K-2: the cut keeps its parent's horizon, and orders nothing. */
+  readonly isRecovery?: boolean;
 }
 
 /** The immutable result of ordering the chain up to and including one cut. */

@@ -8,7 +8,13 @@ import {
   type Txid,
 } from "@touchmark/core";
 import { isValidatorSet, type ValidatorKey } from "./committee.ts";
-import { type Cut, type FinalityCertificate, JOINERS_MAX, type LaneBatch } from "./messages.ts";
+import {
+  type Cut,
+  type FinalityCertificate,
+  JOINERS_MAX,
+  type KeyChanges,
+  type LaneBatch,
+} from "./messages.ts";
 import { VALIDATORS_MAX } from "./params.ts";
 
 /** O-4: a transaction with its consensus time. */
@@ -33,6 +39,8 @@ export interface Block {
   readonly transactions: readonly OrderedTransaction[];
   /** S-8: validators sign a snapshot at this height, so the host must be able to serve its ledger state. */
   readonly isCheckpoint: boolean;
+  /** K-2: present in a recovery block. The ledger must apply them. */
+  readonly keyChanges?: KeyChanges | undefined;
 }
 
 /** Y-1: a final height with the data needed to recompute its order from the previous height. */
@@ -54,7 +62,8 @@ export interface TransactionMetadata {
 
 /** S-2 (b): decides from the ledger state which senders may submit transactions. */
 export interface Admission {
-  accepts(sender: Uint8Array): boolean;
+  /** Also false if the sender's storage budget cannot pay for this transaction. */
+  accepts(sender: Uint8Array, txid: Txid): boolean;
 }
 
 /** The host's result of executing a delivered block. */

@@ -14,6 +14,7 @@ import {
   Seq,
   SIGNATURE_BYTES,
   text,
+  trailing,
   tuple,
   type ValueOf,
   View,
@@ -66,12 +67,26 @@ export const laneBatchBody = tuple(laneBatchFields);
 export const laneBatch = tuple({ ...laneBatchFields, signature });
 export type LaneBatch = ValueOf<typeof laneBatch>;
 
+/** K-2: the validator keys that a recovery retires. A key without a successor leaves the set. */
+export const keyChanges = list(
+  tuple({ previous: validatorKey, next: optional(validatorKey) }),
+  1,
+  VALIDATORS_MAX,
+);
+export type KeyChanges = ValueOf<typeof keyChanges>;
+
+/** K-2: `statements` is the digest of the operators' statements that the recovery is based on. */
+const recovery = tuple({ statements: digestSchema, changes: keyChanges });
+export type Recovery = ValueOf<typeof recovery>;
+
 /** C-1: the value that validators agree on at each height: one tip per lane, and the resulting horizon. */
 export const cut = tuple({
   height: Height.schema,
   parent: digestSchema,
   horizon: Nanos.schema,
   tips: list(tip, 1, LANES_MAX),
+  /** K-2: present only in the empty block that a recovery manifest certifies. */
+  recovery: trailing(recovery),
 });
 export type Cut = ValueOf<typeof cut>;
 
@@ -155,15 +170,25 @@ const finalFields = {
   digest: digestSchema,
   blockHash: digestSchema,
   stateRoot: digestSchema,
-  nextValidatorsHash: digestSchema,
+  /** E-1: present only if this height ends its epoch. */
+  nextValidatorsHash: optional(digestSchema),
   liveHash: optional(digestSchema),
 };
 /** The fields that FINAL signs: the block and the state after executing it. */
 export const finalBody = tuple(finalFields);
 export type FinalBody = ValueOf<typeof finalBody>;
 
+/** K-1: a recovery key, and the signature with which a validator key has named it. */
+export const endorsedKey = tuple({ key: binary(VALIDATOR_KEY_BYTES), endorsement: signature });
+export type EndorsedKey = ValueOf<typeof endorsedKey>;
+
 /** A quorum of FINAL signatures. The spec calls it an FC. */
-export const finalityCertificate = tuple({ ...finalFields, signers });
+export const finalityCertificate = tuple({
+  ...finalFields,
+  signers,
+  /** K-3: present in a recovery manifest. Each signer has then signed with its key in this list. */
+  recovery: trailing(tuple({ round: View.schema, keys: list(endorsedKey, 1, VALIDATORS_MAX) })),
+});
 export type FinalityCertificate = ValueOf<typeof finalityCertificate>;
 
 /** Y-1: the last certificate of an epoch, with the next validator set, whose hash it signs. */

@@ -52,7 +52,7 @@ export interface Params {
   readonly proposalInterval: Duration;
   /** P-2 (W): how many heights above the last final one may be voted on at once. */
   readonly window: number;
-  /** S-7: a replica pauses its lane if its clock is this far ahead of its peers. */
+  /** S-7: two clocks agree if they differ by at most this much. */
   readonly clockAheadMax: Duration;
   readonly clockSampleTtl: Duration;
   readonly pingInterval: Duration;

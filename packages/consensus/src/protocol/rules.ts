@@ -3,7 +3,7 @@
  * faults by replacing single rules, to show that its tests detect the result. A transaction is "due" when it
  * is eligible for the block. TTL (`ttl`) is the longest time for which a transaction may be valid.
  */
-import type { Duration, View } from "@touchmark/core";
+import type { View } from "@touchmark/core";
 import type { Committee } from "./committee.ts";
 import type { Message, PrepareCertificate } from "./messages.ts";
 import type { Params } from "./params.ts";
@@ -39,8 +39,8 @@ export function mayBeSighted(
 }
 
 interface LaneRules {
-  /** S-7: how far the local clock is too fast, given its lead over peers' clocks and over lane heads. */
-  clockAhead(measured: Duration | undefined, sinceHeads: bigint): Duration | undefined;
+  /** S-7: whether the lane may sign. `sinceHeads` is the local clock's lead over the other lanes' heads. */
+  trustsClock(isConfirmed: boolean, sinceHeads: bigint): boolean;
   /** S-6: above this many pending sightings, a lane sights only what another lane has already sighted. */
   unsharedCapacity(liveMax: number): number;
   /** S-2 (a): the minimum and maximum validity of a transaction. */
@@ -49,7 +49,7 @@ interface LaneRules {
 
 const LANE_RULES: LaneRules = {
   // S-7: compare with peers' clocks only. Lane heads stop on an idle chain, so any clock would seem fast.
-  clockAhead: (measured) => measured,
+  trustsClock: (isConfirmed) => isConfirmed,
   // S-6: if each lane filled up with transactions that no other has, none would reach f + 1 lanes.
   unsharedCapacity: (liveMax) => liveMax / 2,
   validity: (params) => params,
@@ -126,6 +126,8 @@ export interface AgreementRules {
   isResent(kind: Message["kind"]): boolean;
   /** P-6: whether validators with a missing FINAL vote are sent the commit certificate. */
   readonly sendsCommitCertificates: boolean;
+  /** K-5: whether the commit certificate is durable before FINAL is sent. */
+  readonly persistsCommitCertificates: boolean;
   /** P-6: whether NEW-VIEW is retransmitted and forwarded to peers that are behind. */
   readonly repeatsNewView: boolean;
   /** P-6: whether a peer in a past epoch is sent that epoch's last certificate. */
@@ -153,6 +155,7 @@ const AGREEMENT_RULES: AgreementRules = {
   viewOnClaims: (claim) => claim,
   isResent: () => true,
   sendsCommitCertificates: true,
+  persistsCommitCertificates: true,
   repeatsNewView: true,
   respondsToPastEpochs: true,
   // P-8: a full block indicates overload, unless the leader proposed it late.

@@ -6,6 +6,7 @@ import {
   domainDigest,
   Epoch,
   encode,
+  equalBytes,
   type Hasher,
   type Height,
   type Nanos,
@@ -15,6 +16,7 @@ import {
   type View,
   withEncoded,
 } from "@touchmark/core";
+import { isValidatorSet, type ValidatorKey } from "./committee.ts";
 import {
   type Chosen,
   type Chunk,
@@ -38,6 +40,8 @@ import {
 export interface Chain {
   readonly chainId: string;
   readonly hasher: Hasher;
+  /** K-6: the fingerprints of the manifests that the user accepts although they lack a quorum. */
+  readonly forks?: readonly Uint8Array[];
 }
 
 /** Signs digests with the validator's key, locally or remotely. */
@@ -189,23 +193,40 @@ export function blockHash(
   return digestOf(chain, "block", epoch, concatBytes(digest, parent, root));
 }
 
-/** Cached because every FINAL vote in an epoch hashes the same list. */
-const setHashes = new WeakMap<
-  readonly Uint8Array[],
-  { readonly chain: Chain; readonly epoch: Epoch; readonly hash: Digest }
->();
-
-/** The hash with which FINAL commits to the next height's validator set. */
+/** The hash with which an epoch's last FINAL commits to the next validator set. */
 export function validatorsHash(chain: Chain, epoch: Epoch, keys: readonly Uint8Array[]): Digest {
-  const known = setHashes.get(keys);
-  if (known?.chain === chain && known.epoch === epoch) return known.hash;
-  const hash = digestOf(chain, "validators", epoch, concatBytes(u64(keys.length), ...keys));
-  setHashes.set(keys, { chain, epoch, hash });
-  return hash;
+  return digestOf(chain, "validators", epoch, concatBytes(u64(keys.length), ...keys));
 }
 
-/** Y-1: chunks are reused across epochs, so their digests use a fixed epoch. */
+/** E-1: whether the certificate ends its epoch, and names these keys as the next validator set. */
+export function namesNextSet(
+  chain: Chain,
+  { epoch, nextValidatorsHash }: Pick<FinalBody, "epoch" | "nextValidatorsHash">,
+  keys: readonly ValidatorKey[],
+): boolean {
+  if (nextValidatorsHash === undefined || !isValidatorSet(keys)) return false;
+  return equalBytes(nextValidatorsHash, validatorsHash(chain, epoch, keys));
+}
+
+/** For digests that are used across epochs. */
 const NO_EPOCH = Epoch.of(0);
+
+/** K-1: the digest with which a validator key names its recovery key. */
+export function endorsementDigest(chain: Chain, recoveryKey: Uint8Array): Digest {
+  return digestOf(chain, "endorsement", NO_EPOCH, recoveryKey);
+}
+
+export type RecoveryPhase = "prevote" | "precommit";
+
+/** K-4: the digest of an operator's vote for a manifest. */
+export function recoveryVoteDigest(chain: Chain, phase: RecoveryPhase, round: View, body: FinalBody): Digest {
+  return digestOf(chain, `recovery-${phase}`, body.epoch, concatBytes(u64(round), finalDigest(chain, body)));
+}
+
+/** Identifies a validator set to a person. It does not depend on the epoch. */
+export function setFingerprint(chain: Chain, keys: readonly Uint8Array[]): Digest {
+  return digestOf(chain, "fingerprint", NO_EPOCH, concatBytes(...keys));
+}
 
 export function chunkDigest(chain: Chain, entries: Chunk): Digest {
   return encodedChunkDigest(chain, encode(chunkSchema, entries));

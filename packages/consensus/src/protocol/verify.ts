@@ -2,13 +2,14 @@ import {
   type Digest,
   Epoch,
   equalBytes,
+  must,
   type Rejection,
   type Result,
   reject,
   type SignatureVerifier,
   type SignedItem,
 } from "@touchmark/core";
-import { Committee, isValidatorSet, type ValidatorIndex } from "./committee.ts";
+import { Committee, type ValidatorIndex } from "./committee.ts";
 import type {
   FinalityCertificate,
   LaneBatch,
@@ -26,11 +27,13 @@ import {
   complaintDigest,
   customDigest,
   cutDigest,
+  endorsementDigest,
   finalDigest,
   manifestDigest,
+  namesNextSet,
   newViewDigest,
   pongDigest,
-  validatorsHash,
+  recoveryVoteDigest,
   viewChangeDigest,
   voteDigest,
 } from "./signing.ts";
@@ -216,7 +219,31 @@ class SignatureCollector {
   }
 
   private finality(certificate: FinalityCertificate): Failure {
-    return this.signers(certificate.epoch, certificate.signers, finalDigest(this.chain, certificate));
+    const committee = this.committeeOf(certificate.epoch);
+    if (committee === undefined) return reject("UNKNOWN_EPOCH", { epoch: certificate.epoch });
+    return this.finalityOf(committee, certificate);
+  }
+
+  /** K-3: in a manifest, each signer's validator key endorses a recovery key, which signs the manifest. */
+  private finalityOf(committee: Committee, certificate: FinalityCertificate): Failure {
+    const { signers, recovery, height } = certificate;
+    const digest = finalDigest(this.chain, certificate);
+    if (recovery === undefined) return this.signersOf(committee, signers, digest);
+    if (certificate.nextValidatorsHash === undefined || recovery.keys.length !== signers.length)
+      return reject("CERTIFICATE_MISMATCH", { height });
+    const isPinned = this.chain.forks?.some((it) => equalBytes(it, digest)) === true;
+    if (signers.length < committee.quorum && !isPinned)
+      return reject("SHORT_QUORUM", { got: signers.length });
+    const vote = recoveryVoteDigest(this.chain, "precommit", recovery.round, certificate);
+    for (const [i, { validator, signature }] of signers.entries()) {
+      if (validator <= (signers[i - 1]?.validator ?? -1))
+        return reject("SIGNERS_NOT_ASCENDING", { validator });
+      if (!committee.isIndex(validator)) return reject("UNKNOWN_VALIDATOR", { index: validator });
+      const { key, endorsement } = must(recovery.keys[i], "a key for each signer");
+      this.signed(committee.keyOf(validator), endorsementDigest(this.chain, key), endorsement);
+      this.signed(key, vote, signature);
+    }
+    return undefined;
   }
 
   private prepared(prepared: Prepared): Failure {
@@ -296,12 +323,8 @@ class SignatureCollector {
     for (const change of changes) {
       const failure = this.laterFinality(committee, change.finality);
       if (failure !== undefined) return failure;
-      const { epoch, nextValidatorsHash } = change.finality;
-      const hashMatches = equalBytes(
-        nextValidatorsHash,
-        validatorsHash(this.chain, epoch, change.validators),
-      );
-      if (!hashMatches || !isValidatorSet(change.validators))
+      const { epoch } = change.finality;
+      if (!namesNextSet(this.chain, change.finality, change.validators))
         return reject("CERTIFICATE_MISMATCH", { epoch });
       committee = new Committee(Epoch.of(epoch + 1), change.validators);
     }
@@ -312,7 +335,7 @@ class SignatureCollector {
     const { epoch, height } = finality;
     if (epoch < known.epoch) return reject("CERTIFICATE_MISMATCH", { height });
     const committee = epoch === known.epoch ? known : new Committee(epoch, known.keys);
-    return this.signersOf(committee, finality.signers, finalDigest(this.chain, finality));
+    return this.finalityOf(committee, finality);
   }
 }
 

@@ -149,8 +149,9 @@ export class Inbox {
         break;
       case "pong":
         // S-7: a pong does not identify its recipient, so it is accepted only directly from its signer.
-        if (message.epoch === committee.epoch && committee.indexOf(from) === message.validator)
-          this.parts.clocks.onPong(from, message.nonce, message.time, this.state.now);
+        if (message.epoch !== committee.epoch || committee.indexOf(from) !== message.validator) break;
+        this.parts.clocks.onPong(from, message.nonce, message.time, this.state.now);
+        this.parts.reviewClock();
         break;
       default:
         break;

@@ -19,7 +19,7 @@ import { type Admission, checkExecutionResult } from "../protocol/block.ts";
 import type { MessageOf } from "../protocol/messages.ts";
 import { RULES, type Rules } from "../protocol/rules.ts";
 import type { FinalSnapshot } from "../protocol/snapshot.ts";
-import { minTime } from "../protocol/time.ts";
+import { maxTime, minTime } from "../protocol/time.ts";
 import { Epochs } from "../state/epochs.ts";
 import type { Effect, Input, ReplicaConfig, StateMachine } from "../state/io.ts";
 import { ReplicaState } from "../state/replica-state.ts";
@@ -120,6 +120,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
   /** The number of transactions delivered since pending transactions were last cleaned up. */
   private deliveredSinceCleanup = 0;
   private wakeAt: Nanos | undefined;
+  private wasClockConfirmed = false;
   /** Y-1: set when a snapshot has been fetched. The next incarnation starts from this checkpoint. */
   successor: Checkpoint | undefined;
 
@@ -166,6 +167,11 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     // Protocol time never goes backwards, even if the host's clock does.
     if (input.now > this.state.now) this.state.now = input.now;
     if (this.wakeAt !== undefined) this.state.lag.onWake(this.state.now, this.wakeAt);
+    // S-7: a late wake means that the host was suspended or that its clock jumped.
+    if (this.wakeAt !== undefined && input.now > this.wakeAt + this.state.params.clockAheadMax) {
+      this.clocks.reset();
+      this.reviewClock();
+    }
     const hasChanged = this.handle(input);
     if ((hasChanged || this.isDue) && !this.state.halted && this.successor === undefined) this.advance();
     return this.state.out.take();
@@ -187,6 +193,8 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
         this.sightings.setAdmission(input.recovered.admission);
         this.recovery.start(must(this.start, "starting point"));
         this.start = undefined;
+        this.state.out.observe({ kind: "clock", status: "starting" });
+        this.reviewClock();
         break;
       case "arrived":
         this.sightings.arrived(input.refs);
@@ -207,6 +215,26 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
         assertNever(input);
     }
     return true;
+  }
+
+  /** S-7: decides from the latest samples whether the local clock is confirmed, and reports a change. */
+  reviewClock(): void {
+    const { state, clocks } = this;
+    clocks.review(state.committee, state.committee.indexOf(state.ownKey) !== undefined, state.now);
+    const { isConfirmed } = clocks;
+    const status = isConfirmed ? "confirmed" : "unconfirmed";
+    if (isConfirmed !== this.wasClockConfirmed) state.out.observe({ kind: "clock", status });
+    this.wasClockConfirmed = isConfirmed;
+  }
+
+  /** S-7: a lane that is less than the TTL ahead soon becomes usable again by itself. */
+  private reportFutureLanes(): void {
+    const { state, lanes } = this;
+    const limit = maxTime(state.now, state.delivered.horizon) + state.params.ttl;
+    for (const key of state.roster) {
+      const head = lanes.get(key)?.newest.head;
+      if (head !== undefined && head > limit) state.out.observe({ kind: "laneInFuture", lane: key, head });
+    }
   }
 
   private persistCheckpoint(snapshot: FinalSnapshot): void {
@@ -315,6 +343,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
   private onEpoch(): void {
     this.delivery.epochStarted();
     this.clocks.keepOnly(this.state.committee.keys);
+    this.reviewClock();
     this.instances.clear();
     this.open.clear();
     this.views.reset();
@@ -345,7 +374,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
       state.out.broadcast({ kind: "batch", batch });
       state.lag.onBatchSent(batch.seq, state.now);
     }
-    this.resend.ping();
+    if (this.resend.ping() && (this.clocks.isConfirmed || !state.runsLane)) this.reportFutureLanes();
 
     const batches = this.sendsOffers ? this.inclusion.takeDueOffers() : [];
     if (batches.length === 0) return;

@@ -153,6 +153,7 @@ export class WalRecovery {
     const { epoch } = state.committee;
     switch (record.kind) {
       case "body":
+      case "committed":
         return true;
       case "custom":
         if (!state.halted) state.out.halt("The WAL was written by another consensus protocol.");

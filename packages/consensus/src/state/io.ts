@@ -1,4 +1,4 @@
-import type { Digest, Duration, Height, Nanos, Txid, View } from "@touchmark/core";
+import type { Digest, Height, Nanos, Txid, View } from "@touchmark/core";
 import type { ArchivedBlock, Block, ExecutionResult, TransactionMetadata } from "../protocol/block.ts";
 import type { ValidatorIndex, ValidatorKey } from "../protocol/committee.ts";
 import type { FinalityCertificate, Message, MessageOf, Verified } from "../protocol/messages.ts";
@@ -125,7 +125,10 @@ export type ReplicaEvent =
   /** P-3: two replicas computed different states for this height. Reported once per height. */
   | { readonly kind: "stateSplit"; readonly height: Height; readonly fields: readonly string[] }
   | { readonly kind: "equivocation"; readonly lane: ValidatorIndex | undefined }
-  | { readonly kind: "clockAhead"; readonly by: Duration }
+  /** S-7: the state of the local clock has changed. It is "starting" until its first confirmation. */
+  | { readonly kind: "clock"; readonly status: "starting" | "confirmed" | "unconfirmed" }
+  /** S-7: this lane's head is so far in the future that the lane can sight nothing. Repeated with each ping. */
+  | { readonly kind: "laneInFuture"; readonly lane: ValidatorKey; readonly head: Nanos }
   /** Y-1: every peer was repeatedly asked for the next block, and none served it. */
   | { readonly kind: "blockUnavailable"; readonly height: Height }
   | { readonly kind: "ignored"; readonly message: string; readonly reason: string };

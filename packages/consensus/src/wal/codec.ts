@@ -89,6 +89,10 @@ const entryKinds = {
   sent: [7, { message: messageOfKind((it): it is SignedOnce => SIGNED_ONCE.has(it.kind)) }],
   acceptedView: [8, { newView: messageOfKind((it): it is MessageOf<"newView"> => it.kind === "newView") }],
   custom: [10, { message: messageOfKind((it): it is MessageOf<"custom"> => it.kind === "custom") }],
+  committed: [
+    11,
+    { certificate: messageOfKind((it): it is MessageOf<"committed"> => it.kind === "committed") },
+  ],
 } as const;
 const storedRecord = variant({
   ...entryKinds,

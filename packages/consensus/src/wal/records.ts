@@ -24,6 +24,8 @@ export type WalEntry =
   | { readonly kind: "cut"; readonly epoch: Epoch; readonly cut: Cut }
   | { readonly kind: "certificate"; readonly certificate: PrepareCertificate }
   | { readonly kind: "finality"; readonly finality: FinalityCertificate }
+  /** K-5: only a recovery from the loss of a quorum reads this record. */
+  | { readonly kind: "committed"; readonly certificate: MessageOf<"committed"> }
   /** A message signed by this replica, which it may have to resend byte for byte. */
   | { readonly kind: "sent"; readonly message: SignedOnce }
   | { readonly kind: "acceptedView"; readonly newView: MessageOf<"newView"> }
@@ -140,6 +142,7 @@ export class Journal {
         case "cut":
           return record.cut.height > height;
         case "certificate":
+        case "committed":
           return record.certificate.height > height;
         case "finality":
           return record.finality.height > height;

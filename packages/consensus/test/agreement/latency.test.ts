@@ -24,7 +24,8 @@ function expectLatencies(all: readonly string[], delivered: bigint, final: bigin
   expect(all).toEqual(all.map(() => `${delivered} ${final}`));
 }
 
-const SENT_AT = T0 + 50n * MS;
+/** After the first round trip, in which the validators confirm their clocks (S-7). */
+const SENT_AT = T0 + 150n * MS;
 
 describe("an idle chain", () => {
   const cases = [4, 7].flatMap((n) =>

@@ -36,6 +36,7 @@ class Rig {
       forked: () => undefined,
     });
     this.context = { state, lanes, clocks: new PeerClocks(PARAMS) };
+    this.context.clocks.isConfirmed = true;
     this.open = new FakeChain(this.context);
     this.pacemaker = new Pacemaker(this.context, this.open, this.instances);
     this.complaints = new Complaints(this.context);
@@ -203,6 +204,7 @@ describe("pending work", () => {
     for (const signer of SIGNERS.slice(1)) {
       clocks.onPong(keyOf(signer), nonce, core.Nanos.of(state.now + offset), state.now);
     }
+    clocks.review(state.committee, true, state.now);
   };
 
   test("V-3, P-5 idle time is measured by the (f + 1)-th highest peer clock", () => {

@@ -49,6 +49,7 @@ export class Rig {
     });
     for (const key of validators) lanes.admit(key, Lane.genesisPosition(T0));
     this.context = { state, lanes, clocks: new PeerClocks(this.params) };
+    this.context.clocks.isConfirmed = true;
     this.sightings = new Sightings(this.context);
     this.sightings.setAdmission({ accepts: () => true });
   }

@@ -255,23 +255,24 @@ describe("batch timing", () => {
 });
 
 describe("clocks", () => {
-  test("S-7 a clock too far ahead pauses the lane, reports once and does not busy-loop", () => {
+  test("S-7 an unconfirmed clock pauses the lane and does not busy-loop", () => {
     const rig = new Rig().to(MS);
-    const { clocks, state } = rig.context;
-    rig.arrive("before");
-    rig.to(2n * MS);
-    expect(rig.batches.length).toBe(1);
-    const nonce = core.must(clocks.pingDue(state.now), "ping");
-    for (const i of [1, 2, 3])
-      clocks.onPong(keyOf(signer(i)), nonce, core.Nanos.of(T0 - 3_000n * MS), state.now);
+    rig.context.clocks.isConfirmed = false;
     rig.arrive("a");
-    rig.to(500n * MS);
-    expect(rig.batches.length).toBe(1);
-    const ahead = rig.effects.filter((it) => it.kind === "observe" && it.event.kind === "clockAhead");
-    expect(ahead.length).toBe(1);
-    // The clock samples expire after ten seconds.
     rig.to(11_000n * MS);
+    expect(rig.batches).toEqual([]);
+    rig.context.clocks.isConfirmed = true;
+    rig.to(11_100n * MS);
     expect(rig.has("a")).toBe(true);
+  });
+
+  test("S-7 f + 1 lanes in the future move the head by at most the clock tolerance", () => {
+    const rig = new Rig().to(MS);
+    rig.otherLanesAt = 3_600_000n * MS;
+    for (const lane of [1, 2]) rig.carried(lane, `x${lane}`);
+    rig.arrive("a");
+    rig.to(2n * MS);
+    expect(rig.batches.map((it) => it.head - T0)).toEqual([MS + rig.params.clockAheadMax]);
   });
 
   test("S-7 a new head is at least the (f + 1)-th highest foreign head", () => {

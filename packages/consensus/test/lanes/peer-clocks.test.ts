@@ -1,6 +1,7 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { PeerClocks } from "../../src/lanes/peer-clocks.ts";
+import { Committee } from "../../src/protocol/committee.ts";
 import { defaultParams } from "../../src/protocol/params.ts";
 import { at, keyOf, signerOf } from "./lane-world.ts";
 
@@ -48,14 +49,12 @@ describe("the reference clock", () => {
     clocks.onPong(peer(0), nonce, core.Nanos.of(end), at(0));
     clocks.onPong(peer(1), nonce, core.Nanos.of(0n), at(0));
     expect(clocks.reference(0, at(S))).toBe(end);
-    expect(clocks.ahead(0, at(S))).toBe(undefined);
     expect(clocks.reference(1, at(0))).toBe(0n);
   });
 
   test("S-7 needs f + 1 samples", () => {
     const clocks = measured([0n, 0n], 0n);
     expect(clocks.reference(2, at(0))).toBe(undefined);
-    expect(clocks.ahead(2, at(0))).toBe(undefined);
     expect(clocks.reference(1, at(0))).toBe(at(0));
   });
 
@@ -76,12 +75,11 @@ describe("the reference clock", () => {
     const nonce = core.must(clocks.pingDue(at(0)), "ping");
     clocks.onPong(peer(0), nonce, core.Nanos.of(0n), at(0));
     expect(clocks.reference(0, at(0))).toBe(0n);
-    expect(clocks.reference(0, core.Nanos.of(at(0) - 1n))).toBe(undefined);
   });
 });
 
 describe("pongs", () => {
-  test("S-7 ignores a pong that took over two seconds or does not match the latest ping", () => {
+  test("S-7 ignores a pong that took over two seconds or matches no recent ping", () => {
     const clocks = measured([9n * S], 0n, 2n * S + 1n);
     expect(clocks.reference(0, at(3n * S))).toBe(undefined);
     clocks.onPong(peer(0), at(12_345), at(0), at(3n * S));
@@ -107,20 +105,51 @@ describe("pongs", () => {
 });
 
 describe("the local clock", () => {
-  test("S-7 is ahead once it exceeds the reference by more than one second", () => {
-    const second = PARAMS.clockAheadMax;
-    const clocks = measured([-second, -second, -second, 60n * S, 60n * S, -90n * S], 0n);
-    expect(clocks.ahead(2, at(0))).toBe(undefined);
-    const further = measured([-second - 1n, -second - 1n, -second - 1n, 60n * S, 60n * S, -90n * S], 0n);
-    expect(further.ahead(2, at(0))).toBe(second + 1n);
+  const committee = new Committee(core.Epoch.of(0), [keyOf(signerOf(10)), ...PEERS].sort(core.compareBytes));
+  const isConfirmed = (clocks: PeerClocks, now = 0n, isMember = true) => {
+    clocks.review(committee, isMember, at(now));
+    return clocks.isConfirmed;
+  };
+  const MINUTE = 60n * S;
+
+  test("S-7 is confirmed once q − 1 peers are within one second of it, in either direction", () => {
+    expect(isConfirmed(measured([], 0n))).toBe(false);
+    expect(isConfirmed(measured([-S, S, 0n, 0n, MINUTE, -MINUTE], 0n))).toBe(true);
+    expect(isConfirmed(measured([-S - 1n, S, 0n, 0n], 0n))).toBe(false);
+    expect(isConfirmed(measured([-S, S + 1n, 0n, 0n], 0n))).toBe(false);
+  });
+
+  test("S-7 a joiner needs q validators, and a sole validator needs none", () => {
+    expect(isConfirmed(measured([0n, 0n, 0n, 0n], 0n), 0n, false)).toBe(false);
+    expect(isConfirmed(measured([0n, 0n, 0n, 0n, 0n], 0n), 0n, false)).toBe(true);
+    const sole = new PeerClocks(PARAMS);
+    sole.review(new Committee(core.Epoch.of(0), [peer(0)]), true, at(0));
+    expect(sole.isConfirmed).toBe(true);
+  });
+
+  test("S-7 stays confirmed while peers are silent or f lie, but not once f + 1 are behind it", () => {
+    const clocks = measured([0n, 0n, 0n, 0n], 0n);
+    expect(isConfirmed(clocks)).toBe(true);
+    expect(isConfirmed(clocks, 20n * S)).toBe(true);
+    expect(isConfirmed(measured([-MINUTE, -MINUTE], 20n * S, 0n, clocks), 20n * S)).toBe(true);
+    expect(isConfirmed(measured([-MINUTE, -MINUTE, -2n * S], 30n * S, 0n, clocks), 30n * S)).toBe(false);
+    expect(isConfirmed(clocks, 60n * S)).toBe(false);
+  });
+
+  test("S-7 a response to a ping from before a clock jump confirms nothing", () => {
+    const clocks = measured([0n, 0n, 0n, 0n], 0n);
+    expect(isConfirmed(clocks)).toBe(true);
+    clocks.reset();
+    for (const i of [0, 1, 2, 3]) clocks.onPong(peer(i), at(0), at(S), at(S));
+    expect(isConfirmed(clocks, S)).toBe(false);
   });
 
   test("S-7 pings are sent at the ping interval", () => {
     const clocks = new PeerClocks(PARAMS);
-    expect(clocks.nextPing).toBe(0n);
+    expect(clocks.nextPing()).toBe(0n);
     expect(clocks.pingDue(at(5))).toBe(at(5));
     expect(clocks.pingDue(at(5n + PARAMS.pingInterval - 1n))).toBe(undefined);
-    expect(clocks.nextPing).toBe(at(5n + PARAMS.pingInterval));
+    expect(clocks.nextPing()).toBe(at(5n + PARAMS.pingInterval));
     expect(clocks.pingDue(at(5n + PARAMS.pingInterval))).toBe(at(5n + PARAMS.pingInterval));
   });
 });

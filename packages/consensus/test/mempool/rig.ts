@@ -1,6 +1,8 @@
 import { bytesToKey, Height, MILLISECOND, MINUTE, must, Nanos, type Txid, toTxid } from "@touchmark/core";
 import { Mempool } from "../../src/mempool/mempool.ts";
 import type {
+  Charge,
+  Denial,
   IncomingTransaction,
   MempoolInput,
   MempoolPorts,
@@ -53,6 +55,10 @@ export class Rig {
   readonly unordered: { readonly txid: Txid; readonly at: number }[] = [];
   /** The transactions in the order of their timestamps. */
   readonly timestamped: TestBody[] = [];
+  readonly stored: TestBody[] = [];
+  /** The number of transactions that each sender may send, and has been charged for. */
+  budget = { client: Number.POSITIVE_INFINITY, peer: Number.POSITIVE_INFINITY };
+  readonly charged = new Map<number, number>();
   readonly bundles: { readonly at: number; readonly size: number }[] = [];
   readonly requested: Txid[] = [];
   readonly paused = new Set<PeerKey>();
@@ -120,6 +126,19 @@ export class Rig {
     this.now = until;
   }
 
+  private denialOf({ sender }: TestBody, source: "client" | "peer"): Denial | undefined {
+    const used = this.charged.get(sender) ?? 0;
+    return used < this.budget[source] ? undefined : { status: "rejected", code: "BUDGET_EXCEEDED" };
+  }
+
+  private charge(body: TestBody, source: "client" | "peer"): Charge | Denial {
+    const add = (count: number) =>
+      this.charged.set(body.sender, (this.charged.get(body.sender) ?? 0) + count);
+    const denial = this.denialOf(body, source);
+    if (denial === undefined) add(1);
+    return denial ?? { status: "charged", refund: () => add(-1) };
+  }
+
   private step(input: MempoolInput): void {
     for (const { transaction } of input.kind === "checked" ? input.bodies : [])
       if (transaction !== undefined) this.unordered.push({ txid: transaction.txid, at: this.now });
@@ -140,7 +159,11 @@ export class Rig {
         this.verificationMax = Math.max(this.verificationMax, this.verifierFreeAt - this.now);
         this.after(this.verifierFreeAt - this.now, () => onResults(bodies.map(verify)));
       },
-      storeBody: () => undefined,
+      budgets: {
+        check: (body) => this.denialOf(body, "client"),
+        charge: (body, source) => this.charge(body, source),
+      },
+      storeBody: (body) => this.stored.push(body),
       whenDurable: (run) => this.after(SYNC_MS, run),
       gossip: ({ length }) => this.bundles.push({ at: this.now, size: length }),
       request: (_, txids) => this.requested.push(...txids),

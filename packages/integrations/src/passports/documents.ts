@@ -89,7 +89,7 @@ export class PassportDocuments {
     if (unit === undefined) return undefined;
     if (equalBytes(unit.maker, organisation)) return "maker";
     const version = await client.get(designVersions, unit.version);
-    return version?.authors.some((it) => equalBytes(it.payee, organisation)) ? "designer" : undefined;
+    return version?.confirmedAuthors.some((it) => equalBytes(it, organisation)) ? "designer" : undefined;
   }
 
   private async credential(call: Call): Promise<string> {

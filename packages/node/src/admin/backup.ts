@@ -92,7 +92,7 @@ export async function createBackup(
     await copyFiles(paths, copy);
     copyFileSync(paths.config, copy.config);
     copyFileSync(paths.genesis, copy.genesis);
-    copyModules(paths, copy);
+    copyModulesAndForks(paths, copy);
     writeSecretFile(copy.secret, chain.secret);
     syncTree(tempPath);
     renameSync(tempPath, to);
@@ -104,8 +104,9 @@ export async function createBackup(
   }
 }
 
-function copyModules(from: HomePaths, to: HomePaths): void {
+function copyModulesAndForks(from: HomePaths, to: HomePaths): void {
   if (existsSync(from.modules)) cpSync(from.modules, to.modules, { recursive: true });
+  if (existsSync(from.forks)) copyFileSync(from.forks, to.forks);
 }
 
 function storeOf({ files }: HomePaths): string {
@@ -172,7 +173,7 @@ export async function restoreHome({ backup, home, passphrase }: RestoreOptions):
     const options = { genesisFile: from.genesis, secretFile, validatorKeyFile: undefined, passphrase, peers };
     const created = await createHome({ ...options, home: tempPath, settings: localSettings });
     cpSync(from.data, homePaths(tempPath).data, { recursive: true });
-    copyModules(from, homePaths(tempPath));
+    copyModulesAndForks(from, homePaths(tempPath));
     if (existsSync(from.blockedFiles)) copyFileSync(from.blockedFiles, homePaths(tempPath).blockedFiles);
     renameSync(tempPath, home);
     return { ...created, home };

@@ -5,7 +5,7 @@ import { type Chain, type Checkpoint, startingPoint } from "@touchmark/consensus
 import { equalBytes, type Height } from "@touchmark/core";
 import { chainSpace, SINGLETON_KEY, viewOf } from "@touchmark/state";
 import { ClassicLevel } from "classic-level";
-import { type HomePaths, homePaths, readGenesis } from "../config/home.ts";
+import { type HomePaths, homePaths, readForks, readGenesis } from "../config/home.ts";
 import { readSecretFile } from "../config/secret-file.ts";
 import { BlockHistory } from "../execution/block-history.ts";
 import { type ChainGenesis, readChainGenesis } from "../execution/chain-genesis.ts";
@@ -69,7 +69,9 @@ export class DatabaseSnapshot implements RecordSource {
 /** The initial state of a home directory's chain. Throws if the ledger secret is missing or wrong. */
 export function readHomeGenesis(paths: HomePaths): ChainGenesis {
   const genesis = readGenesis(paths.genesis);
-  return readChainGenesis(genesis.bytes, readSecretFile(paths.secret, genesis));
+  const start = readChainGenesis(genesis.bytes, readSecretFile(paths.secret, genesis));
+  const chain = { ...start.chain, forks: readForks(paths) };
+  return { ...start, chain };
 }
 
 export interface StoppedChain {

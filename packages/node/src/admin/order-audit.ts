@@ -10,12 +10,12 @@ import {
   type LaneAdvance,
   type LaneBatch,
   MessageVerifier,
+  namesNextSet,
   OrderEngine,
   type OrderPoint,
   type Params,
   TransactionTable,
   type ValidatorKey,
-  validatorsHash,
 } from "@touchmark/consensus";
 import {
   bytesToHex,
@@ -207,10 +207,11 @@ class OrderAudit {
     this.checkSignatures(stored);
     for (const error of errors) this.report(error);
     if (errors.length > 0) return undefined;
-    const point = this.extend(height, paths);
+    const point = this.extend(cut, paths);
     if (isRejection(point)) return this.report(`the cut does not define an order: ${point}`);
     if (point.horizon !== cut.horizon)
       return this.report(`the cut's horizon is ${cut.horizon}, but the lanes give ${point.horizon}`);
+    if (cut.recovery !== undefined) this.roster.endEpochAt(height);
     this.compare(stored, point, digest);
     this.checkFinality(stored, digest);
     this.engine.settle(point);
@@ -236,7 +237,7 @@ class OrderAudit {
     this.mismatches.push(detail);
   }
 
-  private extend(height: Height, paths: readonly LanePath[]) {
+  private extend({ height, recovery }: Cut, paths: readonly LanePath[]) {
     const used: TransactionRecord[] = [];
     const lanes = paths.map(({ batches, ...lane }) => {
       const sighted = batches.map(({ sightings }) => {
@@ -247,7 +248,7 @@ class OrderAudit {
       return { ...lane, batches: sighted };
     });
     const { f } = this.roster.committee;
-    const advance = { height, parentDigest: this.last.digest, f, lanes };
+    const advance = { height, parentDigest: this.last.digest, f, lanes, isRecovery: recovery !== undefined };
     const parent = this.engine.settled;
     let extension = this.engine.extend(parent, advance);
     while (!isRejection(extension) && "missing" in extension) {
@@ -332,9 +333,13 @@ class OrderAudit {
     if (finality === undefined || finality.height < height) this.report("no certificate covers this height");
     if (finality?.height !== height) return;
     const { chain } = this.start;
-    const nextValidatorsHash = validatorsHash(chain, finality.epoch, this.roster.nextSet(outcome));
-    const actual = { digest, blockHash: block.blockHash, stateRoot: outcome.stateRoot, nextValidatorsHash };
-    for (const name of ["digest", "blockHash", "stateRoot", "nextValidatorsHash"] as const)
+    const next = this.roster.nextSet(outcome);
+    const namesSet =
+      next === undefined ? finality.nextValidatorsHash === undefined : namesNextSet(chain, finality, next);
+    if (!namesSet)
+      this.report("the certificate does not name the next validator set, or not at the epoch's end");
+    const actual = { digest, blockHash: block.blockHash, stateRoot: outcome.stateRoot };
+    for (const name of ["digest", "blockHash", "stateRoot"] as const)
       if (!equalBytes(actual[name], finality[name]))
         this.report(
           `${name} is ${bytesToHex(actual[name])}, but the certificate signs ${bytesToHex(finality[name])}`,
@@ -464,8 +469,13 @@ export class LaneRoster {
   }
 
   /** The validator set that votes after this height. */
-  nextSet({ height, nextValidators }: OutcomeRecord): readonly ValidatorKey[] {
-    return (height === this.epochEnd ? nextValidators : undefined) ?? this.committee.keys;
+  nextSet({ height, nextValidators }: OutcomeRecord): readonly ValidatorKey[] | undefined {
+    return height === this.epochEnd ? (nextValidators ?? this.committee.keys) : undefined;
+  }
+
+  /** K-2: a recovery block ends its epoch. */
+  endEpochAt(height: Height): void {
+    this.epochEnd = height;
   }
 
   /** Applies the outcome of the next height. */

@@ -1,4 +1,4 @@
-/** `touchmark-node recover`. A checkpoint is a WAL record from which consensus can restart. */
+/** `touchmark-node recover key`. A checkpoint is a WAL record from which consensus can restart. */
 import { copyFileSync, existsSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { readPublicKey } from "@touchmark/client/native";
@@ -29,7 +29,7 @@ export interface RecoveredHome {
 async function findCheckpoint(reader: ChainReader, chain: Chain, walPaths: readonly string[]) {
   const { height, first } = reader;
   for (const walPath of walPaths) {
-    // Skip an unreadable WAL, since that is the usual reason for running `recover`.
+    // Skip an unreadable WAL, since that is the usual reason for running this command.
     const found = existsSync(walPath)
       ? await latestCheckpoint(walPath, chain, height).catch(() => undefined)
       : undefined;

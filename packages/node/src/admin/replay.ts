@@ -47,7 +47,7 @@ export class Replay {
     this.state = state;
     requireSupportedVersion(store, state.head.height, store.path);
     const { store: reader, commitment, recentList } = state;
-    this.engine = new Engine({ registry, chain, reader, commitment, recentList });
+    this.engine = new Engine({ registry, chain, reader, commitment, recentList, containsFaults: true });
   }
 
   /** Starts from the state in `chunks`, or from genesis. Empties `directory` first. */

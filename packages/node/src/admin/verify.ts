@@ -2,11 +2,19 @@
 
 import { availableParallelism } from "node:os";
 import { blockHash, Committee, type FinalityCertificate, MessageVerifier } from "@touchmark/consensus";
-import { bytesToHex, equalBytes, Height, isRejection, must } from "@touchmark/core";
+import { bytesToHex, encode, equalBytes, Height, isRejection, must } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { type AppliedBlock, SINGLETON_KEY } from "@touchmark/state";
+import { outcomeOf } from "../execution/block-executor.ts";
 import { type ChainGenesis, toValidatorKeys } from "../execution/chain-genesis.ts";
-import { type BlockRecord, readRecord, tableKey, tables } from "../execution/tables.ts";
+import {
+  type BlockRecord,
+  type OutcomeRecord,
+  outcomeRecord,
+  readRecord,
+  tableKey,
+  tables,
+} from "../execution/tables.ts";
 import { checkAllFiles } from "../storage/level-files/check-files.ts";
 import { openState } from "../storage/level-store.ts";
 import { readWalRecords } from "../storage/wal/offline-wal.ts";
@@ -163,6 +171,7 @@ class ChainVerifier {
       (receipt >= 0 || stored.length !== applied.encodedReceipts.length
         ? `receipt ${receipt} differs`
         : undefined) ??
+      compareOutcomes(outcome, outcomeOf(block, applied)) ??
       this.checkPastValues(applied) ??
       this.checkFinality(block, applied)
     );
@@ -218,6 +227,12 @@ class ChainVerifier {
     const result = verifier.verify({ kind: "finality", finality });
     return isRejection(result) ? `the certificate is not signed by the validator set: ${result}` : undefined;
   }
+}
+
+/** Consensus takes its validator sets from the stored outcomes. */
+function compareOutcomes(stored: OutcomeRecord, expected: OutcomeRecord): string | undefined {
+  const isSame = equalBytes(encode(outcomeRecord, stored), encode(outcomeRecord, expected));
+  return isSame ? undefined : "the stored execution outcome differs";
 }
 
 function compareDigests(label: string, stored: Uint8Array, expected: Uint8Array): string | undefined {

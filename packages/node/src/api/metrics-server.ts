@@ -35,9 +35,11 @@ const LAG_MAX = 4;
 const NO_RECENT_BLOCK = "the network's height is unknown: no peer has confirmed a recent block";
 
 /** A node is not ready if it is an isolated validator, or if it lags and would serve stale data. */
-function readiness({ halted, isValidator, validators, peers, finalHeight, networkHeight }: NodeStatus): Page {
+function readiness(status: NodeStatus): Page {
+  const { halted, clockFault, isValidator, validators, peers, finalHeight, networkHeight } = status;
   if (halted !== undefined) return statusPage(false, `halted: ${halted}`);
   if (isValidator && validators > 1 && peers === 0) return statusPage(false, "no validator is connected");
+  if (clockFault !== undefined) return statusPage(false, `clock not confirmed: ${clockFault}`);
   if (networkHeight === undefined)
     return statusPage(false, isValidator ? "too few validators have reported their height" : NO_RECENT_BLOCK);
   return finalHeight + LAG_MAX < networkHeight

@@ -31,6 +31,8 @@ export interface NodeStatus {
   readonly networkHeight: Height | undefined;
   /** The reason the node halted, if it has. */
   readonly halted: string | undefined;
+  /** S-7: why the node's clock cannot be used, and what to do. */
+  readonly clockFault: string | undefined;
 }
 
 /** N-23: the other validators' clocks, and how far each validator is behind this node. */

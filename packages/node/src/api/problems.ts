@@ -219,6 +219,14 @@ const SUBMIT_ADVICE: Readonly<Record<string, Advice>> = {
     "By this node's clock, `validUntil` is too near, past or too far ahead",
     "The transaction may still execute, so do not sign it again. Resend the same bytes until its status is ok, failed or expired, and check your clock.",
   ],
+  NODE_CLOCK_WRONG: [
+    "This node's clock differs from the validators' clocks",
+    "Resend the same bytes to another node. The node's operator must correct its clock; see /v1/status.",
+  ],
+  BUDGET_EXCEEDED: [
+    "The sender's daily storage budget is used up",
+    "The budget refills continuously, so resend the same bytes later. `touchmark participant storage` shows the budget, and the validators can raise it.",
+  ],
   OUTCOME_PRUNED: [
     "`validUntil` has passed, and this node has pruned the blocks that could contain the transaction",
     "The transaction may have executed, so do not sign it again. Resend the same bytes to a node that keeps all blocks.",
@@ -246,9 +254,11 @@ const SUBMIT_ADVICE: Readonly<Record<string, Advice>> = {
   CODEC_REFUSED: ["A value violates a constraint of its field", SEE_OPERATION_FIELDS],
 };
 
-/** Another node may have another clock, older blocks or a newer version, and so accept the same bytes. */
+/** Another node may have another clock, budget level, history or version, and so accept the same bytes. */
 const LOCAL_REJECTIONS: readonly string[] = [
   "OUTSIDE_WINDOW",
+  "NODE_CLOCK_WRONG",
+  "BUDGET_EXCEEDED",
   "OUTCOME_PRUNED",
   "CODEC_UNKNOWN_KIND",
   "CODEC_UNKNOWN_FIELD",

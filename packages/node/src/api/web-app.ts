@@ -8,7 +8,7 @@ import { WEB_CONFIG_PATH, type WebConfig, webConfig } from "@touchmark/client";
 import { isValidatorKey } from "@touchmark/consensus";
 import { Epoch, toJson } from "@touchmark/core";
 import type { FastifyReply, FastifyRequest } from "fastify";
-import type { OpenedHome } from "../config/home.ts";
+import { type OpenedHome, readForks } from "../config/home.ts";
 import { Problem } from "./problems.ts";
 
 /** The web package is next to the node package, in a clone and in an installation. */
@@ -54,10 +54,18 @@ export interface WebSettings {
 export function webSettingsOf({
   config,
   genesis,
-}: Pick<OpenedHome, "config" | "genesis">): WebSettings | undefined {
+  paths,
+}: Pick<OpenedHome, "config" | "genesis" | "paths">): WebSettings | undefined {
   if (!config["web.enabled"]) return undefined;
   const validators = genesis.validators.filter(isValidatorKey);
-  const trusted = { chainId: genesis.chainId, epoch: Epoch.of(0), validators };
+  const forks = readForks(paths);
+  // N-157: the trust has no expiry, because this node also supplies the code that would enforce it.
+  const trusted = {
+    chainId: genesis.chainId,
+    epoch: Epoch.of(0),
+    validators,
+    ...(forks.length > 0 && { forks }),
+  };
   const devnetService = config["web.devnet-service"] || undefined;
   const channel = genesis.channel && genesis.name;
   return { config: { trusted, access: config["api.access"], channel, devnetService } };

@@ -11,6 +11,7 @@ import {
 } from "@touchmark/consensus";
 import { bytesToHex, equalBytes, type Height, must, type Signer } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
+import { parkingOf } from "@touchmark/state";
 import { Admin, startAdminServer } from "../admin/admin-server.ts";
 import { ApiKeyStore } from "../admin/api-keys.ts";
 import { watchLedgerVersion } from "../admin/version-watch.ts";
@@ -48,6 +49,7 @@ import { NodeMetrics } from "../telemetry/node-metrics.ts";
 import { VerifierPool } from "../verify/verifier-pool.ts";
 import { peerRequester, withApiRequests } from "./api-requests.ts";
 import { logDamage } from "./damage-log.ts";
+import { logFault } from "./fault-log.ts";
 import type { Follower } from "./follower.ts";
 import { createPeerHandlers, createProtocol, type Protocol, REQUESTS } from "./protocol.ts";
 
@@ -152,6 +154,7 @@ export class TouchmarkNode {
       );
       const node = new TouchmarkNode(executor, key, log, resources);
       resources.add(logDamage(paths.data, log, node.metrics));
+      executor.onFault = (report) => logFault(report, log, node.metrics);
       await node.startServices(home, holder, options);
       return node;
     } catch (error) {
@@ -206,24 +209,26 @@ export class TouchmarkNode {
     const pool = resources.add(new VerifierPool({ ...chain, threads, activeVersion, onFailure }));
     executor.useVerifiers(pool.executorPorts);
     const transport = this.createTransport(home, chain, signer);
-    const allowed = splitList(config["p2p.allow-list"]);
-    const committee = () => this.loop?.committees.current;
-    const clockOptions = { now: () => clock.now(), tracking: queryChrony, committee, log: this.log };
-    const clocks = resources.add(new ClockMonitor(clockOptions));
-    this.clocks = clocks;
-    resources.add(watchLedgerVersion(executor.reader.view, this.log));
-    const telemetry = { log: this.log, metrics: this.metrics, now: Date.now };
-    const bans = previous?.peerManager?.report.bans ?? [];
-    const isListed = (peer: ValidatorKey) => this.membership?.isPermitted(peer) === true;
-    const peerOptions = { transport, allowed, bans, committee, isListed, ...telemetry };
-    const peerManager = resources.add(new PeerManager(peerOptions));
-    this.peerManager = peerManager;
     const params = paramsOf(home, options);
+    this.clocks = resources.add(this.createClockMonitor(clock, params));
+    resources.add(watchLedgerVersion(executor.reader.view, this.log));
+    const telemetry = { log: this.log, metrics: this.metrics };
+    const peerManager = resources.add(this.createPeerManager(home, transport, previous));
+    this.peerManager = peerManager;
     const archives = config["storage.archive"] ? { archives: true as const } : {};
     const replica: ReplicaConfig = { chain, params, genesis: executor.genesis, signer, ...archives };
     const listener = this.createListener(config);
     const stores = { wal, guardedWal, bodies, executor, outboxPath: paths.outbox };
-    const services = { clock, pool, transport, listener, stages: this.metrics.stages, ...telemetry };
+    const isClockWrong = () => this.clocks?.fault?.isWrong === true;
+    const services = {
+      clock,
+      isClockWrong,
+      pool,
+      transport,
+      listener,
+      stages: this.metrics.stages,
+      ...telemetry,
+    };
     const protocol = createProtocol({ replica, createReplica, key, ...stores, ...services });
     const { loop, mempool, rateLimiter, follower } = protocol;
     this.transport = transport;
@@ -253,6 +258,39 @@ export class TouchmarkNode {
     if (unfinished === undefined)
       void this.startConsensus(members, { records, stateHeight: executor.height, observeOnly: false });
     else executor.adopt(unfinished);
+  }
+
+  private createPeerManager(
+    home: OpenedHome,
+    transport: Libp2pTransport,
+    previous?: TouchmarkNode,
+  ): PeerManager {
+    return new PeerManager({
+      transport,
+      allowed: splitList(home.config["p2p.allow-list"]),
+      // Bans that a wrong clock has timed could last for years.
+      bans: previous?.clocks?.fault === undefined ? (previous?.peerManager?.report.bans ?? []) : [],
+      committee: () => this.loop?.committees.current,
+      isListed: (peer) => this.membership?.isPermitted(peer) === true,
+      log: this.log,
+      metrics: this.metrics,
+      now: Date.now,
+    });
+  }
+
+  private createClockMonitor(clock: NodeClock, params: Params): ClockMonitor {
+    return new ClockMonitor({
+      key: this.key,
+      params,
+      now: () => clock.now(),
+      tracking: queryChrony,
+      committee: () => (this.loop?.isRunning === true ? this.loop.committees.current : undefined),
+      log: this.log,
+      // N-20: timers assume that time never goes back, so a corrected clock needs new services.
+      onFault: () => {
+        if (clock.wasWallClockSet()) this.restart("the system clock was set; continuing with the new time");
+      },
+    });
   }
 
   private async startNetwork(protocol: Protocol, members: Membership, listener: LoopListener): Promise<void> {
@@ -350,7 +388,8 @@ export class TouchmarkNode {
     return {
       event: (event) => {
         metrics.replicaEvent(event);
-        if (event.kind === "clockAhead") this.clocks?.warnAhead(event.by);
+        if (event.kind === "clock") this.clocks?.setConfirmed(event.status === "confirmed");
+        if (event.kind === "laneInFuture") this.clocks?.reportFutureLane(event.lane, event.head);
         if (event.kind === "blockUnavailable" && config["storage.archive"])
           this.log.warn(BLOCK_UNAVAILABLE_WARNING, { height: event.height });
       },
@@ -415,7 +454,7 @@ export class TouchmarkNode {
       ledger: { chainId: genesis.chainId, secret },
       encryptionKeys,
       files: fileSettingsOf({ paths, config, genesis }, process.env),
-      web: webSettingsOf({ config, genesis }),
+      web: webSettingsOf({ config, genesis, paths }),
       readsPerSecond: config["api.reads-per-second"],
       transactionsPerSecond: config["api.transactions-per-second"],
       tls,
@@ -453,11 +492,14 @@ export class TouchmarkNode {
 
   private renderMetrics(): Promise<string> {
     const { executor, metrics, clocks, follower } = this;
-    if (clocks !== undefined)
-      metrics.updateClocks(clocks.report, (key) => this.loop?.committees.current.indexOf(key));
+    if (clocks !== undefined) {
+      const sample = { ...clocks.report, futureLanes: clocks.futureLaneCount };
+      metrics.updateClocks(sample, (key) => this.loop?.committees.current.indexOf(key));
+    }
     const { first, versions } = executor.reader;
     metrics.updateStatus(this.status(), first);
     metrics.updateVersions(versions);
+    metrics.updateParkedTimers(parkingOf(executor.reader.view).count);
     metrics.updateGossip(follower?.gossipPeers.length ?? 0, follower?.outbox.size ?? 0);
     return metrics.toText();
   }
@@ -484,6 +526,7 @@ export class TouchmarkNode {
       validators: keys.length,
       networkHeight: this.networkHeight,
       halted: this.halted,
+      clockFault: this.clocks?.fault?.message,
     };
   }
 

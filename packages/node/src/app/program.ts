@@ -1,8 +1,8 @@
 /** The `touchmark-node` command line. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { KeyFileError, ModuleError } from "@touchmark/client/native";
-import { Height } from "@touchmark/core";
+import { KeyFileError, ModuleError, readPublicKey } from "@touchmark/client/native";
+import { bytesToHex, Height } from "@touchmark/core";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { pino } from "pino";
 import { callRunningNode } from "../admin/admin-server.ts";
@@ -14,12 +14,15 @@ import { connectToPeers } from "../admin/repair/connect.ts";
 import { repairChain } from "../admin/repair/repair.ts";
 import { rollback } from "../admin/replay.ts";
 import { importSnapshot } from "../admin/snapshot.ts";
-import { formatVerifySummary, verifyChain } from "../admin/verify.ts";
+import { formatVerifySummary, type VerifyProgress, verifyChain } from "../admin/verify.ts";
 import { formatIndexSummary, verifyIndex } from "../admin/verify-index.ts";
 import { parsePeerFlag } from "../config/config.ts";
-import { createHome, openHome, resolveHome } from "../config/home.ts";
+import { createHome, generateKeyFile, openHome, resolveHome, toHomeError } from "../config/home.ts";
 import { loadHomeModules } from "../config/home-modules.ts";
 import { flagOf, SETTING_NAMES, SETTINGS, type SettingName } from "../config/settings.ts";
+import { importBackup } from "../recovery/import-backup.ts";
+import { recoverQuorum } from "../recovery/quorum.ts";
+import { RecoveryKey } from "../recovery/recovery-key.ts";
 import { categoryOf, causeOf, NodeError } from "../runtime/errors.ts";
 import { limitHeapGrowth } from "../runtime/heaps.ts";
 import { onParentExit } from "../runtime/parent-exit.ts";
@@ -46,7 +49,7 @@ const BASE_SNAPSHOT = [
 ] as const;
 
 /** These commands do not read the chain in the home directory, so they do not need its custom modules. */
-const WITHOUT_OWN_CHAIN = ["init", "signer", "restore", "diff"];
+const WITHOUT_OWN_CHAIN = ["init", "signer", "restore", "diff", "new-key"];
 
 type GlobalFlags = { readonly home?: string; readonly json?: true; readonly passphraseFile?: string };
 
@@ -76,7 +79,7 @@ class Invocation {
         "--passphrase-file <file>",
         "read the key passphrase from a file instead of $TOUCHMARK_PASSPHRASE",
       )
-      .option("--json", "print the results of verify, audit and diff as JSON")
+      .option("--json", "print the results of verify, audit, diff and recover as JSON")
       .configureOutput({ writeOut: io.out, writeErr: io.err })
       .configureHelp({ showGlobalOptions: true })
       .showHelpAfterError("Add --help for usage.")
@@ -123,12 +126,21 @@ class Invocation {
   private passphrase(): string | undefined {
     const file = this.flags.passphraseFile;
     if (file === undefined) return this.io.env["TOUCHMARK_PASSPHRASE"];
-    try {
-      return readFileSync(file, "utf8").replace(/\r?\n$/, "");
-    } catch (cause) {
-      throw new NodeError("HOME_IO", { at: file, cause });
-    }
+    return readPassphrase(file);
   }
+}
+
+function readPassphrase(file: string): string {
+  try {
+    return readFileSync(file, "utf8").replace(/\r?\n$/, "");
+  } catch (cause) {
+    throw new NodeError("HOME_IO", { at: file, cause });
+  }
+}
+
+function parseRound(text: string): number {
+  if (!/^[1-9]\d{0,5}$/.test(text)) throw new InvalidArgumentError("Expected a number from 1 to 999999.");
+  return Number(text);
 }
 
 function parseHeight(text: string): Height {
@@ -213,11 +225,94 @@ function addNodeCommands(run: Invocation, options: NodeOptions): void {
         onSignal: io.onSignal,
       }),
     );
-  program
-    .command("recover")
-    .description("replace the validator key after the WAL was lost or corrupted")
+}
+
+interface QuorumFlags extends NewKeyFlags {
+  readonly dir: string;
+  readonly key?: string;
+  readonly keyPassphraseFile?: string;
+  readonly retireKey?: true;
+  readonly withoutAbsent?: true;
+  readonly acceptLoss?: true;
+  readonly fork?: true;
+  readonly round?: number;
+}
+
+async function quorum(run: Invocation, flags: QuorumFlags, { params = {} }: NodeOptions): Promise<void> {
+  const { keyPassphraseFile: file } = flags;
+  const passphrase = () =>
+    file === undefined ? run.requirePassphrase() : Promise.resolve(readPassphrase(file));
+  const report = await recoverQuorum({
+    home: run.home,
+    directory: flags.dir,
+    key: flags.key === undefined ? undefined : await RecoveryKey.read(flags.key, passphrase),
+    retire: flags.retireKey && (() => run.newPassphrase(flags)),
+    withoutAbsent: flags.withoutAbsent === true,
+    acceptsLoss: flags.acceptLoss === true,
+    isFork: flags.fork === true,
+    round: flags.round,
+    params,
+  }).catch((error: unknown) => Promise.reject(toHomeError(error, flags.dir)));
+  run.print(report, report.toText());
+}
+
+function addRecoverCommands(run: Invocation, options: NodeOptions): void {
+  const recover = run.program.command("recover").description("recover from lost disks");
+  recover
+    .command("key")
+    .description(
+      "replace one validator's key after its WAL was lost or corrupted; the chain must still be running",
+    )
     .option(...PLAIN_KEYS)
     .action(async (flags: NewKeyFlags) => run.print(await recoverHome(run.home, run.newPassphrase(flags))));
+  recover
+    .command("new-key")
+    .description("create the offline key that `recover quorum` needs")
+    .requiredOption("--to <file>", "key file to create")
+    .option(...PLAIN_KEYS)
+    .action(async (flags: NewKeyFlags & Destination) => {
+      await generateKeyFile(flags.to, run.newPassphrase(flags));
+      const key = bytesToHex(await readPublicKey(flags.to));
+      const next = `Keep the file offline. To register the key, set this in the validator's config.toml and restart it:`;
+      run.print(
+        { file: resolve(flags.to), key },
+        `Created ${flags.to}. ${next}\n\n[recovery]\nkey = "${key}"`,
+      );
+    });
+  recover
+    .command("import")
+    .description("replace this home's data with another node's backup, after executing its blocks again")
+    .requiredOption("--backup <dir>", "backup directory")
+    .option(...BASE_SNAPSHOT)
+    .action(async ({ backup, snapshot }: { readonly backup: string; readonly snapshot?: string }) => {
+      const onProgress = ({ height, to }: VerifyProgress) =>
+        run.io.err(`import: height ${height} of ${to}\n`);
+      const height = await importBackup({ home: run.home, backup, snapshot, onProgress });
+      run.print(
+        { height },
+        `Imported and verified the blocks up to height ${height}. Next, run \`touchmark recover quorum\`.`,
+      );
+    });
+  recover
+    .command("quorum")
+    .description("restart a chain that has lost its quorum; each run says what to do next")
+    .requiredOption("--dir <dir>", "the directory whose files all operators share")
+    .option("--key <file>", "your recovery key; omit it on a follower")
+    .option(
+      "--key-passphrase-file <file>",
+      "the recovery key's passphrase, if it differs from the validator key's",
+    )
+    .option("--retire-key", "delete the validator key, and create a new one")
+    .option("--without-absent", "continue without the operators that have not retired their keys")
+    .option("--accept-loss", "continue although a later block is known or claimed")
+    .option(
+      "--round <number>",
+      "start this round of voting, after the votes of a round have split",
+      parseRound,
+    )
+    .option("--fork", "continue without a quorum of recovery keys; every client must then accept the fork")
+    .option(...PLAIN_KEYS)
+    .action((flags: QuorumFlags) => quorum(run, flags, options));
 }
 
 interface VerifyFlags {
@@ -392,6 +487,7 @@ export async function runNode(
 ): Promise<number> {
   const run = new Invocation(io);
   addNodeCommands(run, options);
+  addRecoverCommands(run, options);
   addChainCommands(run);
   addRepairCommand(run);
   addBackupCommands(run);

@@ -31,6 +31,8 @@ export interface ProtocolOptions
   readonly createReplica: ReplicaFactory | undefined;
   readonly key: PeerKey;
   readonly clock: Clock;
+  /** S-7: whether the validators contradict `clock`. */
+  isClockWrong(): boolean;
   readonly wal: Wal;
   /** The WAL as the replica sees it, with the checks that prevent double-signing. */
   readonly guardedWal: WalPort;
@@ -74,6 +76,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
         return missing;
       },
       bodyOf: (txid) => mempool.bodyOf(txid),
+      isWithinBudget: (txid) => mempool.core.isWithinBudget(txid),
       fetch: (txids, from) => mempool.core.fetch(txids, from),
       release: (txids) => mempool.core.release(txids),
       dropped: (refs) => mempool.core.dropped(refs),
@@ -126,6 +129,8 @@ export function createProtocol(options: ProtocolOptions): Protocol {
   const submit: Protocol["submit"] = (transactions, client) => {
     // N-64: until the replica runs, an accepted transaction would never enter a lane.
     if (!loop.isRunning) return Promise.resolve(transactions.map(() => ({ status: "busy" })));
+    if (options.isClockWrong())
+      return Promise.resolve(transactions.map(() => ({ status: "rejected", code: "NODE_CLOCK_WRONG" })));
     if (loop.committees.hasLane) return mempool.submitHashed(transactions, client);
     return follower.submit(transactions.map((it) => it.bytes));
   };
@@ -159,7 +164,7 @@ function createMempool(
       resume: (peer) => transport.resume(peer, "content"),
       fault: (from, fault) => listener.fault(from, fault),
     },
-    accepts: (sender) => executor.accepts(sender),
+    ledger: executor,
     step: (input) => loop().step(input),
     isReplicaRunning: () => loop().isRunning,
   });

@@ -1,6 +1,7 @@
 import { execFile } from "node:child_process";
-import type { Committee, PeerKey } from "@touchmark/consensus";
-import { bytesToHex, bytesToKey, Duration, must, type Nanos } from "@touchmark/core";
+import { durationInWords } from "@touchmark/client";
+import { type Committee, type Params, type PeerKey, ROUND_TRIP_MAX } from "@touchmark/consensus";
+import { bytesToHex, bytesToKey, Duration, equalBytes, must, type Nanos, SECOND } from "@touchmark/core";
 import type { Log, LogFields } from "../telemetry/log.ts";
 
 /** The state of the system clock according to chrony. */
@@ -49,18 +50,33 @@ export interface ClockReport {
   readonly lanes: readonly LaneClock[];
 }
 
+/** S-7: why the node's clock cannot be used. */
+export interface ClockFault {
+  /** True if f + 1 validators contradict the clock. False if too few have confirmed it. */
+  readonly isWrong: boolean;
+  readonly message: string;
+}
+
 export interface ClockMonitorOptions {
+  readonly key: PeerKey;
+  readonly params: Pick<Params, "clockAheadMax" | "clockSampleTtl">;
+  /** Called with each check while the clock has a fault. */
+  readonly onFault: () => void;
   readonly now: () => Nanos;
   readonly committee: () => Committee | undefined;
   readonly tracking: () => Promise<Tracking | undefined>;
   readonly log: Pick<Log, "warn">;
 }
 
-/** A slower round trip is too imprecise to measure a clock (S-7). */
-const ROUND_TRIP_MAX = 2_000_000_000n;
-const CHECK_INTERVAL_MS = 10_000;
+const CHECK_INTERVAL_MS = 1_000;
 /** Querying chrony starts a process, so it is done only every three minutes. */
-const CHECKS_PER_CHRONY_QUERY = 18;
+const CHECKS_PER_CHRONY_QUERY = 180;
+/** Peers need a moment to connect after a start, so a shorter wait for confirmation is not a fault. */
+const UNCONFIRMED_MAX = 5n * SECOND;
+/** The hex digits of a key that identify a validator in a message. */
+const KEY_DIGITS = 8;
+/** A message names at most this many validators. */
+const NAMED_MAX = 8;
 const WARNING_INTERVAL_MS = 600_000;
 /** A skew of 50 ms starts to affect timestamps (S-1, S-7). Synchronised clocks differ by about 50 µs. */
 const SKEW_WARNING_NANOS = 50_000_000;
@@ -68,13 +84,30 @@ const UNCERTAINTY_WARNING_SECONDS = 0.01;
 const NANOS_PER_SECOND = 1e9;
 const NANOS_PER_MS = 1e6;
 
+/** For example "1 hour ahead". Rounded to whole seconds. */
+function offsetInWords(offset: bigint): string {
+  const seconds = ((offset < 0n ? -offset : offset) + SECOND / 2n) / SECOND;
+  const duration = Duration.of(seconds * SECOND < Duration.max ? seconds * SECOND : Duration.max);
+  return `${durationInWords(duration)} ${offset < 0n ? "behind" : "ahead"}`;
+}
+
+interface Measurement extends LaneClock {
+  /** Unlike `offset`, this is not limited to the safe integers, which cover only 104 days. */
+  readonly exactOffset: bigint;
+}
+
 /** N-23: tracks this node's clock and the other validators' clocks, and logs warnings about skew. */
 export class ClockMonitor {
   private readonly options: ClockMonitorOptions;
-  private readonly clocks = new Map<string, LaneClock>();
+  private readonly clocks = new Map<string, Measurement>();
+  private readonly futureLanes = new Map<string, Nanos>();
   private readonly warnedAt = new Map<string, number>();
   private tracking: Tracking | undefined;
   private checkCount = 0;
+  /** Undefined unless the replica waits for its clock to be confirmed. */
+  private unconfirmedSince: Nanos | undefined;
+  /** The result of the latest check. */
+  fault: ClockFault | undefined;
   private readonly timer: NodeJS.Timeout;
 
   constructor(options: ClockMonitorOptions) {
@@ -92,12 +125,14 @@ export class ClockMonitor {
     const now = this.options.now();
     const roundTrip = now - nonce;
     if (roundTrip < 0n || roundTrip > ROUND_TRIP_MAX) return;
-    const offset = Number(time + roundTrip / 2n - now);
+    const exactOffset = time + roundTrip / 2n - now;
+    const offset = Number(exactOffset);
     // Clamp the offset, because a Byzantine validator can report any time.
     const bounded = Math.max(Number.MIN_SAFE_INTEGER, Math.min(Number.MAX_SAFE_INTEGER, offset));
     this.clocks.set(bytesToKey(key), {
       key,
       offset: bounded,
+      exactOffset,
       measuredAt: now,
       roundTrip: Duration.of(roundTrip),
     });
@@ -107,26 +142,81 @@ export class ClockMonitor {
     const { tracking } = this;
     return {
       uncertainty: tracking === undefined ? undefined : Math.ceil(tracking.uncertainty * NANOS_PER_SECOND),
-      lanes: this.lanes,
+      lanes: this.lanes.map(({ exactOffset: _, ...lane }) => lane),
     };
   }
 
-  /** S-7: this node's clock is so far ahead that the replica has stopped assigning timestamps. */
-  warnAhead(by: Duration): void {
-    this.warn("local clock is ahead of the other validators; timestamps are suspended", {
-      ms: Number(by) / NANOS_PER_MS,
+  setConfirmed(isConfirmed: boolean): void {
+    this.unconfirmedSince = isConfirmed ? undefined : this.options.now();
+  }
+
+  /** S-7: a lane's head can never move back, so only a new key gives its validator a usable lane. */
+  reportFutureLane(key: PeerKey, head: Nanos): void {
+    this.futureLanes.set(bytesToKey(key), head);
+    this.warn(
+      "a validator's lane is in the future and cannot order transactions; its operator must correct the clock, " +
+        "and replace the key with `touchmark recover key` and `touchmark validator replace`",
+      { key: bytesToHex(key), head: offsetInWords(head - this.options.now()) },
+    );
+  }
+
+  /** The number of current validators whose lanes are in the future. */
+  get futureLaneCount(): number {
+    const now = this.options.now();
+    const keys = this.options.committee()?.keys ?? [];
+    return keys.filter((key) => (this.futureLanes.get(bytesToKey(key)) ?? 0n) > now).length;
+  }
+
+  private findFault(committee: Committee): ClockFault | undefined {
+    const { key: ownKey, params } = this.options;
+    const now = this.options.now();
+    const fresh = this.lanes.filter((it) => now - it.measuredAt <= params.clockSampleTtl);
+    const tolerance = (it: Measurement) => params.clockAheadMax + it.roundTrip / 2n;
+    const ahead = fresh.filter((it) => it.exactOffset > tolerance(it));
+    const behind = fresh.filter((it) => it.exactOffset < -tolerance(it));
+    const isValidator = committee.indexOf(ownKey) !== undefined;
+    const isAgreed = fresh.length - ahead.length - behind.length + Number(isValidator) >= committee.quorum;
+    const others = [ahead, behind].find((it) => it.length > committee.f);
+    if (others !== undefined && !isAgreed) {
+      const sorted = others.toSorted((a, b) => Number(a.exactOffset - b.exactOffset));
+      const offset = offsetInWords(-must(sorted[sorted.length >> 1], "the median offset").exactOffset);
+      const fix = "Correct the system clock. The node then resumes by itself.";
+      return {
+        isWrong: true,
+        message: `This node's clock is ${offset}, according to ${others.length} of ${committee.n} validators. ${fix}`,
+      };
+    }
+    if (!isValidator || now - (this.unconfirmedSince ?? now) < UNCONFIRMED_MAX) return undefined;
+    const reasons = committee.keys.flatMap((key) => {
+      const name = `Validator ${bytesToHex(key).slice(0, KEY_DIGITS)}`;
+      const clock = fresh.find((it) => equalBytes(it.key, key));
+      if (clock === undefined) return equalBytes(key, ownKey) ? [] : `${name} does not respond.`;
+      const differs = ahead.includes(clock) || behind.includes(clock);
+      return differs ? `${name} has a clock that is ${offsetInWords(clock.exactOffset)}.` : [];
     });
+    const need = `This node signs no timestamps until ${committee.quorum - 1} other validators agree with its clock.`;
+    return { isWrong: false, message: [need, ...reasons.slice(0, NAMED_MAX)].join(" ") };
+  }
+
+  private checkFault(): void {
+    const committee = this.options.committee();
+    const { fault: before } = this;
+    this.fault = committee && this.findFault(committee);
+    if (this.fault === undefined) return;
+    if (this.fault.isWrong !== before?.isWrong) this.warnedAt.clear();
+    this.warn("clock not confirmed", { reason: this.fault.message });
+    this.options.onFault();
   }
 
   async check(): Promise<void> {
-    if (this.checkCount % CHECKS_PER_CHRONY_QUERY === 0) this.tracking = await this.options.tracking();
-    this.checkCount += 1;
+    this.checkFault();
+    if (this.checkCount++ % CHECKS_PER_CHRONY_QUERY === 0) this.tracking = await this.options.tracking();
     const { tracking, lanes } = this;
     if (tracking?.isSynchronised === false) this.warn("system clock is not synchronised (chrony)", {});
     else if (tracking !== undefined && tracking.uncertainty > UNCERTAINTY_WARNING_SECONDS) {
       this.warn("system clock error is high (chrony)", { ms: tracking.uncertainty * 1_000 });
     }
-    if (lanes.length < 2) return;
+    if (lanes.length < 2 || this.fault?.isWrong === true) return;
     // If a majority is honest, the median lies between two honest values.
     const offsets = lanes.map(({ offset }) => offset).sort((a, b) => a - b);
     const median = must(offsets[offsets.length >> 1], "the median offset");
@@ -144,7 +234,7 @@ export class ClockMonitor {
   }
 
   /** The clocks of the current validators. Former validators no longer influence consensus time. */
-  private get lanes(): readonly LaneClock[] {
+  private get lanes(): readonly Measurement[] {
     const keys = this.options.committee()?.keys ?? [];
     return keys.flatMap((key) => this.clocks.get(bytesToKey(key)) ?? []);
   }

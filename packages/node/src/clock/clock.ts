@@ -61,7 +61,7 @@ function initialWallOffset(sources: TimeSources): bigint {
 }
 
 export interface ClockListener {
-  /** The wall clock was stepped. The node's clock ignores the step until the next restart. */
+  /** The wall clock was stepped. The node's clock ignores the step. */
   jumped(by: bigint): void;
   /** The process or the whole host was suspended for this long. */
   suspended(nanos: bigint): void;
@@ -98,8 +98,10 @@ export class NodeClock implements Clock {
   /** The slew rate in use since the last check. It applies until `gap` nanoseconds have been corrected. */
   private slewRate = 0;
   private gap = 0;
+  /** Wall time minus node time, apart from drift. */
+  private ignored: bigint;
   /** The sum of the wall clock steps since startup. */
-  private ignored = 0n;
+  private steps = 0n;
   private checkedAt: bigint;
   private lastUptime: number;
   private last = 0n;
@@ -110,8 +112,8 @@ export class NodeClock implements Clock {
     this.sources = sources;
     const minOffset = notBefore - sources.monotonic();
     const wallOffset = initialWallOffset(sources);
-    // If wall time is before `notBefore`, start there instead. The next check logs the difference as a step.
     this.offset = wallOffset > minOffset ? wallOffset : minOffset;
+    this.ignored = wallOffset - this.offset;
     this.checkedAt = sources.monotonic();
     this.lastUptime = sources.uptime();
     this.timer = setInterval(() => this.check(), CHECK_EVERY_MS).unref();
@@ -128,8 +130,10 @@ export class NodeClock implements Clock {
   /** Starts a clock that logs steps and suspensions. */
   static startWithLog(log: Pick<Log, "warn">, notBefore: Nanos | undefined): NodeClock {
     const warn = (message: string) => (nanos: bigint) => log.warn(message, { nanos: String(nanos) });
-    const jumped = warn("system clock was stepped; the node's clock ignores the step");
-    return NodeClock.start({ jumped, suspended: warn("process was suspended") }, notBefore);
+    const jumped = warn("system clock was stepped; the node follows the step only if its own clock is wrong");
+    const clock = NodeClock.start({ jumped, suspended: warn("process was suspended") }, notBefore);
+    if (clock.ignored <= -SECOND) warn("system clock is behind the latest block; correct it")(-clock.ignored);
+    return clock;
   }
 
   close(): void {
@@ -142,6 +146,12 @@ export class NodeClock implements Clock {
     // Monotonic clocks have been seen to go backwards on some hosts.
     if (time > this.last) this.last = time;
     return Nanos.of(this.last);
+  }
+
+  /** Whether the wall clock has been set since startup, so that a new clock would show another time. */
+  wasWallClockSet(): boolean {
+    this.check();
+    return abs(this.steps) >= JUMP_MIN;
   }
 
   /** Corrects this clock against the wall clock. Busy-waits for the next millisecond boundary. */
@@ -160,6 +170,7 @@ export class NodeClock implements Clock {
     if (abs(step) >= JUMP_MIN) {
       this.offset += slept;
       this.ignored += step;
+      this.steps += step;
       this.listener.jumped(step);
     } else if (slept > 0n) this.offset += lag;
     else if (edge !== undefined && abs(lag) >= GAP_MIN) {

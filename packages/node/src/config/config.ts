@@ -279,9 +279,10 @@ export function renderConfig({ settings, peers }: ConfigOverrides): string {
     }
     lines.push("");
   }
-  for (const { key, addresses } of peers) {
-    const quoted = addresses.map((it) => JSON.stringify(it)).join(", ");
-    lines.push("[[peer]]", `key = "${bytesToHex(key)}"`, `addresses = [${quoted}]`, "");
-  }
-  return lines.join("\n");
+  return [...lines, ...peers.map(renderPeer)].join("\n");
+}
+
+export function renderPeer({ key, addresses }: ConfiguredPeer): string {
+  const quoted = addresses.map((it) => JSON.stringify(it)).join(", ");
+  return `[[peer]]\nkey = "${bytesToHex(key)}"\naddresses = [${quoted}]\n`;
 }

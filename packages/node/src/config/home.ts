@@ -24,11 +24,15 @@ import {
 } from "@touchmark/client/native";
 import {
   bytesToHex,
+  type Digest,
   encode,
   fromJson,
+  hexToBytes,
   isRejection,
+  must,
   type SecretKey,
   secretKeyFromSeed,
+  toDigest,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import {
@@ -62,6 +66,8 @@ export interface HomePaths {
   readonly apiKeys: string;
   /** N-188: The digests that this node neither stores nor serves. */
   readonly blockedFiles: string;
+  /** K-6: The fingerprints of the manifests that this node has accepted without a quorum, one per line. */
+  readonly forks: string;
   readonly data: string;
   readonly files: string;
   readonly chain: string;
@@ -89,6 +95,7 @@ export function homePaths(home: string): HomePaths {
     encryptionKeys: encryptionKeyPathOf(at("config", "validator_key.json")),
     apiKeys: at("config", "api_keys.json"),
     blockedFiles: at("config", "blocked_files.txt"),
+    forks: at("config", "forks.txt"),
     data: at("data"),
     files: at("data", "files"),
     chain: at("data", "chain"),
@@ -101,8 +108,8 @@ export function homePaths(home: string): HomePaths {
   };
 }
 
-/** The directory in which the CLI keeps user keys. */
-const USER_KEYS_DIRECTORY = "keys";
+/** The directories in which the CLI keeps user keys, and what it has verified. */
+const USER_DIRECTORIES = ["keys", "trust"];
 
 /** The home directory: the `--home` flag if given, else TOUCHMARK_HOME, else `~/.touchmark`. */
 export function resolveHome(flag: string | undefined, env: ConfigSources["env"]): string {
@@ -131,7 +138,7 @@ export interface CreatedHome {
 export async function createHome(options: CreateHomeOptions): Promise<CreatedHome> {
   const exists = existsSync(options.home);
   // The CLI may already have stored user keys here.
-  if (exists && readdirSync(options.home).some((name) => name !== USER_KEYS_DIRECTORY)) {
+  if (exists && readdirSync(options.home).some((name) => !USER_DIRECTORIES.includes(name))) {
     throw new NodeError("HOME_EXISTS", { at: options.home });
   }
   const { genesisFile, secretFile } = options;
@@ -193,6 +200,13 @@ async function installEncryptionKeys(validatorKeyFile: string | undefined, path:
 
 export async function generateKeyFile(path: string, passphrase: string | undefined): Promise<void> {
   await writeKeyFile(path, secretKeyFromSeed("ed25519", randomBytes(32)), passphrase);
+}
+
+export function readForks({ forks }: Pick<HomePaths, "forks">): readonly Digest[] {
+  const lines = existsSync(forks) ? readFileSync(forks, "utf8").split("\n") : [];
+  return lines.flatMap((it) =>
+    /^[0-9a-f]{64}$/.test(it) ? toDigest(must(hexToBytes(it), "hex digits")) : [],
+  );
 }
 
 export function toHomeError(error: unknown, at: string): unknown {

@@ -162,6 +162,13 @@ export const SETTINGS = {
     defaultValue: "",
     description: "A file that replaces the consensus protocol, for research. Every node needs the same one",
   },
+  "recovery.key": {
+    kind: "text",
+    pattern: /^(?:[0-9a-f]{64})?$/,
+    expected: "the 64 hex digits that `touchmark-node recover new-key` prints",
+    defaultValue: "",
+    description: "Public part of the offline key that restarts the chain after the loss of a quorum",
+  },
   "signer.socket": {
     kind: "text",
     pattern: /^.{0,107}$/,

@@ -34,7 +34,10 @@ export class CommitteeRegistry {
   update({ epoch, validators, nextValidators, joiners }: ExecutedReport): void {
     this.current = this.register(epoch, validators);
     this.register(Epoch.of(epoch + 1), nextValidators ?? validators);
-    const all = new Map([...validators, ...joiners].map((key) => [bytesToKey(key), key]));
+    // K-2: after a recovery, the next validators have never been joiners.
+    const all = new Map(
+      [...validators, ...joiners, ...(nextValidators ?? [])].map((key) => [bytesToKey(key), key]),
+    );
     this.setLaneOwners([...all.values()]);
   }
 

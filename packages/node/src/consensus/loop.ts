@@ -193,8 +193,8 @@ export class ConsensusLoop {
 
   /** S-2 (b): tells the replica which keys may send transactions in the latest executed state. */
   private get admission(): Admission {
-    const { executor } = this.options;
-    return { accepts: (sender) => executor.accepts(sender) };
+    const { executor, mempool } = this.options;
+    return { accepts: (sender, txid) => executor.accepts(sender) && mempool.isWithinBudget(txid) };
   }
 
   private reject(from: PeerKey, message: Message, code: string, currentEpoch: Epoch): void {

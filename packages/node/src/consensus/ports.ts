@@ -63,6 +63,8 @@ export interface MempoolPort {
   /** Loads the bodies that the WAL records refer to. Returns the txids of those already deleted. */
   restore(records: readonly WalEntry[]): ReadonlySet<string>;
   bodyOf(txid: Txid): Uint8Array | undefined;
+  /** N-650: charges a stored body to its sender's budget, once. Returns false if the budget is used up. */
+  isWithinBudget(txid: Txid): boolean;
   fetch(txids: readonly Txid[], from: readonly PeerKey[]): void;
   /** Takes effect once the earlier records are durable. */
   release(txids: readonly Txid[]): void;

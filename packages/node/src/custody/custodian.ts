@@ -36,6 +36,8 @@ export class Custodian {
     const share = custody?.shares.find((it) => equalBytes(it.custodian, custodian));
     const key = share && keys.find((it) => equalBytes(it.publicKey, share.key));
     if (file === undefined || share === undefined || key === undefined) return undefined;
+    // F-11: a request for the previous bytes must not open the new ones.
+    if (request.at < file.registeredAt) return undefined;
     if (!(await whenFinal()) || now() > request.until) return undefined;
     const binding = { chainId, registrant: file.registrant, digest: file.digest };
     const release = { binding, share, recipient: request.recipient };

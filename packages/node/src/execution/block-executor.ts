@@ -1,6 +1,7 @@
 import { randomInt } from "node:crypto";
+import { inspect } from "node:util";
 import type { FinalityCertificate } from "@touchmark/consensus";
-import { assert, type Digest, equalBytes, isRejection, must } from "@touchmark/core";
+import { assert, bytesToHex, type Digest, equalBytes, type Height, isRejection, must } from "@touchmark/core";
 import {
   type AppliedBlock,
   admissionChanges,
@@ -36,6 +37,25 @@ export interface BlockResult {
   readonly writeMs: number;
 }
 
+/** The faults of one handler in one block. `cause` and `stack` describe the first. */
+export interface FaultReport {
+  readonly height: Height;
+  readonly handler: string;
+  readonly count: number;
+  /** The txid or the timer's id, in hex. */
+  readonly cause: string;
+  readonly stack: string;
+}
+
+/** Grouped, because any sender can repeat a fault thousands of times in a block. */
+function faultReports({ height, faults }: AppliedBlock): readonly FaultReport[] {
+  return [...Map.groupBy(faults, (it) => it.handler)].map(([handler, all]) => {
+    const { cause, error } = must(all[0], "a fault");
+    const stack = error instanceof Error ? `${error.stack}` : inspect(error);
+    return { height, handler, count: all.length, cause: bytesToHex(cause), stack };
+  });
+}
+
 /** N-41: runs the state engine on the chain database. A result is durable after the next flush. */
 export class BlockExecutor {
   readonly start: ChainGenesis;
@@ -43,6 +63,8 @@ export class BlockExecutor {
   readonly snapshots: SnapshotServer;
   readonly verifier = new SharedVerifier();
   readonly pruner: Pruner;
+  /** L-50: called after a block in which handlers faulted, once for each handler. */
+  onFault: (report: FaultReport) => void = () => undefined;
   private readonly engine: Engine;
 
   private constructor(start: ChainGenesis, store: ChainStore, options: ExecutorOptions) {
@@ -58,6 +80,7 @@ export class BlockExecutor {
       reader,
       commitment,
       recentList,
+      containsFaults: true,
       hashSecret: [randomInt(SECRET_WORD_RANGE), randomInt(SECRET_WORD_RANGE)],
     });
   }
@@ -109,7 +132,15 @@ export class BlockExecutor {
     this.store.append({ block, encodedBlock, bodies, applied, outcome });
     const writeMs = performance.now() - executedAt;
     if (isCheckpoint) this.snapshots.pin(height);
+    for (const report of faultReports(applied)) this.onFault(report);
     return { outcome, admissionChanges: changes, writeMs };
+  }
+
+  /** K-5: executes the next block, which must be empty, without storing it. The executor can then only be closed. */
+  preview(block: BlockRecord): OutcomeRecord {
+    assert(block.transactions.length === 0, "a recovery block has no transactions");
+    this.store.flush();
+    return outcomeOf(block, this.engine.applyBlock({ ...block, transactions: [] }));
   }
 
   /** Y-1: returns the outcome of a final height, or undefined if this node does not have its state. */

@@ -11,7 +11,17 @@ import {
   laneBatch,
 } from "@touchmark/consensus";
 import { type Digest, encode, encodeEach, type Height, must, packList, unpackList } from "@touchmark/core";
-import { type StateProof, SUPPORTED_VERSION, stateProof } from "@touchmark/state";
+import {
+  type Allowance,
+  type BudgetId,
+  budgetUsage,
+  ledgerHead,
+  levelAt,
+  SINGLETON_KEY,
+  type StateProof,
+  SUPPORTED_VERSION,
+  stateProof,
+} from "@touchmark/state";
 import type { ExecutedReport, ExecutorPort } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
 import {
@@ -32,7 +42,7 @@ import {
   snapshotRequest,
   snapshotResponse,
 } from "../sync/snapshot-protocol.ts";
-import type { ExecutorOptions } from "./block-executor.ts";
+import type { ExecutorOptions, FaultReport } from "./block-executor.ts";
 import { ChainReader } from "./chain-reader.ts";
 import type {
   ExecutorApi,
@@ -79,6 +89,8 @@ export class ExecutorThread implements ExecutorPort {
    * that state from peers (state sync).
    */
   onStateMissing: (height: Height, needs: ImportNeeds) => void = ignore;
+  /** L-50: the block has been executed, and the node continues. */
+  onFault: (report: FaultReport) => void = ignore;
   /** Called at most once. Nothing is executed afterwards. */
   onFailure: (error: NodeError) => void = ignore;
   private readonly worker: Worker;
@@ -107,6 +119,7 @@ export class ExecutorThread implements ExecutorPort {
       handlers: {
         executed: (outcome, changedKeys, writeMs) => this.handleExecuted(outcome, changedKeys, writeMs),
         stateMissing: (height, needs) => this.onStateMissing(height, needs),
+        faulted: (report) => this.onFault(report),
         failed: (error) => this.fail(deserializeError(error)),
       },
     });
@@ -213,7 +226,21 @@ export class ExecutorThread implements ExecutorPort {
 
   /** S-2 (b): whether the latest executed state allows this key to send transactions. */
   accepts(sender: Uint8Array): boolean {
-    return this.senders.accepts(sender);
+    return this.allowanceOf(sender) !== undefined;
+  }
+
+  /** L-55: the budgets of a key in the latest executed state, or undefined if that state does not accept it. */
+  allowanceOf(sender: Uint8Array): Allowance | undefined {
+    return this.senders.allowanceOf(sender);
+  }
+
+  /** L-55: a budget's level at the time of the latest executed block. */
+  budgetLevel(id: BudgetId): bigint {
+    const { view } = this.reader;
+    const emptyAt = view.get(budgetUsage, id);
+    return emptyAt === undefined
+      ? 0n
+      : levelAt(emptyAt, view.get(ledgerHead, SINGLETON_KEY)?.header.time ?? 0n);
   }
 
   /** N-370: the ledger version of the latest executed block. */

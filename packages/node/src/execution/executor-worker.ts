@@ -28,7 +28,7 @@ import {
   snapshotRequest,
   snapshotResponse,
 } from "../sync/snapshot-protocol.ts";
-import { BlockExecutor, type BlockResult } from "./block-executor.ts";
+import { BlockExecutor, type BlockResult, type FaultReport } from "./block-executor.ts";
 import type { EntryProof } from "./executor-thread.ts";
 import { laneHeader } from "./lane-history.ts";
 import { StateImport } from "./state-import.ts";
@@ -57,6 +57,7 @@ export interface ExecutorEvents {
   /** `changedKeys` lists the changed state entries that can affect whether a sender is accepted (N-42). */
   executed(outcome: Uint8Array, changedKeys: Uint8Array, writeMs: number): void;
   stateMissing(height: Height, needs: ImportNeeds): void;
+  faulted(report: FaultReport): void;
   failed(error: SerializedError): void;
 }
 
@@ -95,6 +96,7 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
 
   constructor(executor: BlockExecutor) {
     this.executor = executor;
+    executor.onFault = (report) => this.rpc.notify("faulted", [report]);
   }
 
   useVerifiers(ports: readonly MessagePort[]): void {

@@ -1,17 +1,17 @@
 import { bytesToKey } from "@touchmark/core";
-import { acceptsSender, type StateView, storeKey } from "@touchmark/state";
+import { type Allowance, allowanceOfSender, type StateView, storeKey } from "@touchmark/state";
 
 /** The cache is cleared once its results depend on this many entry reads. */
-const DEPENDENCIES_MAX = 65_536;
+const DEPENDENCIES_MAX = 262_144;
 
 /**
- * N-42: caches on the main thread whether the state allows a key to send transactions. With each block, the
- * executor reports the changed state entries, and the results that depend on them are discarded. A miss costs
- * two or three database reads.
+ * N-42: caches on the main thread whether the state allows a key to send transactions, and its budgets.
+ * With each block, the executor reports the changed state entries, and the results that depend on them are
+ * discarded. A miss costs up to ten database reads.
  */
 export class SenderCache {
   private readonly view: StateView;
-  private readonly results = new Map<string, boolean>();
+  private readonly results = new Map<string, Allowance | undefined>();
   /** For each entry key, the senders whose results depend on it. */
   private readonly dependents = new Map<string, Set<string>>();
   private dependencyCount = 0;
@@ -20,12 +20,13 @@ export class SenderCache {
     this.view = view;
   }
 
-  accepts(sender: Uint8Array): boolean {
+  /** Undefined if the state does not accept the sender. */
+  allowanceOf(sender: Uint8Array): Allowance | undefined {
     const name = bytesToKey(sender);
     const cached = this.results.get(name);
-    if (cached !== undefined) return cached;
+    if (cached !== undefined || this.results.has(name)) return cached;
     if (this.dependencyCount >= DEPENDENCIES_MAX) this.clear();
-    const result = acceptsSender(this.trackingView(name), sender);
+    const result = allowanceOfSender(this.trackingView(name), sender);
     this.results.set(name, result);
     return result;
   }

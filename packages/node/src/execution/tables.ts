@@ -1,5 +1,11 @@
 /** The tables of the chain database, apart from the ledger state, and the records of a block. */
-import { finalityCertificate, LANES_MAX, VALIDATORS_MAX, validatorKey } from "@touchmark/consensus";
+import {
+  finalityCertificate,
+  keyChanges,
+  LANES_MAX,
+  VALIDATORS_MAX,
+  validatorKey,
+} from "@touchmark/consensus";
 import {
   assert,
   binary,
@@ -17,6 +23,7 @@ import {
   Nanos,
   optional,
   type Schema,
+  trailing,
   tuple,
   txidSchema,
   type ValueOf,
@@ -65,6 +72,7 @@ export const blockRecord = tuple({
     0,
     BLOCK_TRANSACTIONS_MAX,
   ),
+  keyChanges: trailing(keyChanges),
 });
 export type BlockRecord = ValueOf<typeof blockRecord>;
 

@@ -60,6 +60,9 @@ export class Changes {
   addBlock(height: Height, receipts: Iterable<Receipt>): void {
     let position = 0;
     for (const receipt of receipts) {
+      // L-54: a postponed timer changes its record without an event.
+      if (receipt.kind === "timer" && receipt.events.length === 0)
+        for (const it of idsIn(registry.timerSchema.shape, receipt.timer)) this.mention(it);
       for (const event of receipt.events) {
         this.counts.set(event.kind, (this.counts.get(event.kind) ?? 0) + 1);
         if (event.kind !== COUNTED_ONLY) this.addEvent(event, receipt, height, position);

@@ -14,7 +14,6 @@ import {
 } from "@touchmark/core";
 import {
   advances,
-  attachments,
   audits,
   bids,
   bills,
@@ -26,6 +25,7 @@ import {
   designOffers,
   designs,
   designVersions,
+  fileCustody,
   fileOwner,
   fileRequests,
   files,
@@ -91,6 +91,7 @@ export const DETAIL_TABLES = [
   ["unit_conditions", "unit"],
   ["warranties", "unit"],
   ["holds", "record"],
+  ["file_custody", "file"],
 ] as const satisfies readonly (readonly [TableName, string])[];
 
 type Details = { readonly [Table in (typeof DETAIL_TABLES)[number][0]]?: readonly NewRow[] };
@@ -216,14 +217,7 @@ const SPECIFICS = new Map([
           qty,
         })),
       },
-      // An upheld contest gives the version's files to the rightful author.
-      related: [
-        { kind: "dsgn", id: design },
-        ...(state.get(attachments, { kind: "version", id }) ?? []).map((it) => ({
-          kind: "file",
-          id: it.file,
-        })),
-      ],
+      related: [{ kind: "dsgn", id: design }],
     };
   }),
   specificsOf("kit", kits, ({ version }) => ({ version })),
@@ -339,10 +333,16 @@ const SPECIFICS = new Map([
       details: { contracts: [{ ...row, currency, paid, arrears, status }] },
     };
   }),
-  specificsOf("file", files, (file, { state }) => {
+  specificsOf("file", files, (file, { state, id, text }) => {
     const subject = file.attachedTo;
     const version = subject?.kind === "kit" ? state.get(kits, subject.id)?.version : subject?.id;
-    return { version, parties: { owner: fileOwner(state, file) } };
+    const custody = state.get(fileCustody, id);
+    const custodians = custody?.shares
+      .map((it) => accountText(it.custodian))
+      .sort()
+      .join(" ");
+    const rows = custody === undefined ? [] : [{ file: text, threshold: custody.threshold, custodians }];
+    return { version, parties: { owner: fileOwner(state, file) }, details: { file_custody: rows } };
   }),
   specificsOf("core", coreDeposits, ({ sold, hold }, { state }) => ({
     name: state.get(units, sold)?.serial,

@@ -2,7 +2,7 @@
 import type { Dialect, Sql } from "./database.ts";
 
 /** Increase this with any change to the tables or to their contents. Nodes then rebuild their index. */
-export const SCHEMA_VERSION = 4;
+export const SCHEMA_VERSION = 5;
 
 const TABLES = {
   index_state: `chain_id TEXT NOT NULL, schema_version INTEGER NOT NULL, height INTEGER NOT NULL,
@@ -49,6 +49,7 @@ const TABLES = {
     version TEXT NOT NULL, parent TEXT, market TEXT, recalled_parts INTEGER NOT NULL`,
   job_machines: "job TEXT PRIMARY KEY, machine TEXT NOT NULL",
   recycled_lots: "lot TEXT PRIMARY KEY, unit TEXT NOT NULL",
+  file_custody: "file TEXT PRIMARY KEY, threshold INTEGER NOT NULL, custodians TEXT NOT NULL",
   recall_marks: "subject TEXT NOT NULL, recall TEXT NOT NULL, PRIMARY KEY (subject, recall)",
   remedies: "unit TEXT NOT NULL, recall TEXT NOT NULL, kind TEXT NOT NULL, PRIMARY KEY (unit, recall)",
   unit_locations: `height INTEGER NOT NULL, position INTEGER NOT NULL, time INTEGER NOT NULL, unit TEXT NOT NULL,

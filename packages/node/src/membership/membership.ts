@@ -36,7 +36,7 @@ export const MEMBER_REQUESTS: readonly string[] = [
 
 const SLOW_CHECK_MS = 60_000;
 const STILL_WAITING =
-  "this validator is not signing yet: too few validators have reported how much of its lane they know. If most validator keys have changed since it last ran, use `recover` to get a new key";
+  "this validator is not signing yet: too few validators have reported how much of its lane they know. If most validator keys have changed since it last ran, use `recover key` to get a new key";
 
 export interface MembershipOptions extends Pick<FollowerSetOptions, "isBanned" | "fault" | "isCutOff"> {
   readonly home: OpenedHome;
@@ -126,7 +126,9 @@ export class Membership {
     void this.check.passed.then(cancelWarning, cancelWarning);
     const signing = { chainId, hasher, signer, view, clock };
     const encryptionKey = home.encryptionKeys.at(-1)?.publicKey;
-    this.duties = new ValidatorDuties({ ...signing, encryptionKey, isCaughtUp, submit, log });
+    const recoveryKey =
+      home.config["recovery.key"] === "" ? undefined : hexToBytes(home.config["recovery.key"]);
+    this.duties = new ValidatorDuties({ ...signing, encryptionKey, recoveryKey, isCaughtUp, submit, log });
   }
 
   /** Publishes this node's addresses to its peers. Call once the transport is listening. */

@@ -1,4 +1,4 @@
-import type { MessageOf, PeerKey } from "@touchmark/consensus";
+import { endorsementDigest, type MessageOf, type PeerKey } from "@touchmark/consensus";
 import {
   addNanos,
   bytesToKey,
@@ -54,6 +54,8 @@ export interface ValidatorDutiesOptions {
   readonly view: StateView;
   /** The newest public encryption key in the node's home. */
   readonly encryptionKey?: Uint8Array | undefined;
+  /** K-1: the configured public recovery key. */
+  readonly recoveryKey?: Uint8Array | undefined;
   readonly clock: Clock;
   /** Whether this node has reached the height that its peers report. */
   isCaughtUp(): boolean;
@@ -63,7 +65,7 @@ export interface ValidatorDutiesOptions {
 
 /**
  * The transactions that a node submits on its own with its validator key: the declaration that it is ready to
- * validate (E-2), its encryption key (N-191), and evidence of equivocation (S-5).
+ * validate (E-2), its encryption key (N-191), its recovery key (K-1), and evidence of equivocation (S-5).
  */
 export class ValidatorDuties {
   private readonly options: ValidatorDutiesOptions;
@@ -71,6 +73,7 @@ export class ValidatorDuties {
   private readonly pendingEvidence = new Map<string, PendingEvidence>();
   private nextReadyAt = 0n;
   private nextKeyAt = 0n;
+  private nextRecoveryKeyAt = 0n;
 
   constructor(options: ValidatorDutiesOptions) {
     this.options = options;
@@ -106,6 +109,7 @@ export class ValidatorDuties {
     }
     // An operator has one active validator, so two of its nodes never replace each other's key.
     if (record.status === "ACTIVE") this.registerEncryptionKey(record.participant, now);
+    if (record.recovery === undefined) this.registerRecoveryKey(record.formerRecoveryKey, now);
     for (const [name, pending] of this.pendingEvidence) this.submitEvidence(name, pending, now);
   }
 
@@ -115,6 +119,16 @@ export class ValidatorDuties {
     if (key === undefined || now < this.nextKeyAt || (registered && equalBytes(registered, key))) return;
     this.nextKeyAt = now + RESUBMIT_AFTER;
     this.submitOperation("submitted this node's encryption key", { kind: "custodian.setKey", key });
+  }
+
+  private registerRecoveryKey(former: Uint8Array | undefined, now: Nanos): void {
+    const { recoveryKey = former, signer } = this.options;
+    if (recoveryKey === undefined || now < this.nextRecoveryKeyAt) return;
+    this.nextRecoveryKeyAt = now + RESUBMIT_AFTER;
+    const endorsement = trySign(() => signer.sign(endorsementDigest(this.options, recoveryKey)));
+    if (endorsement === undefined) return;
+    const op = { kind: "validator.setRecoveryKey", recoveryKey, endorsement } as const;
+    this.submitOperation("submitted this validator's recovery key", op);
   }
 
   private submitEvidence(name: string, pending: PendingEvidence, now: Nanos): void {

@@ -35,6 +35,7 @@ import {
   type StageTracker,
   type TransactionVerifier,
 } from "./ports.ts";
+import { type BudgetLedger, SenderBudgets } from "./sender-budgets.ts";
 
 export interface NodeMempoolOptions {
   readonly chainId: string;
@@ -46,8 +47,7 @@ export interface NodeMempoolOptions {
   readonly peers: MempoolPeers;
   readonly blocks: BlockBodies;
   readonly stages: StageTracker;
-  /** S-2 (b): whether the latest executed state allows this key to send transactions. */
-  accepts(sender: Uint8Array): boolean;
+  readonly ledger: BudgetLedger;
   /** Passes an input to the replica and performs the resulting effects. */
   step(input: MempoolInput): void;
   /** False once the replica has stopped or halted. It then ignores its inputs. */
@@ -207,12 +207,13 @@ export class NodeMempool {
   }
 
   private createPorts(): MempoolPorts<Uint8Array> {
-    const { clock, wal, peers, stages, accepts, step } = this.options;
+    const { chainId, params, clock, wal, peers, stages, ledger, step } = this.options;
+    const clocks = { now: () => clock.now(), elapsed: () => process.hrtime.bigint() };
     return {
-      accepts,
+      ...clocks,
       step,
-      now: () => clock.now(),
-      elapsed: () => process.hrtime.bigint(),
+      accepts: (sender) => ledger.allowanceOf(sender) !== undefined,
+      budgets: new SenderBudgets({ chainId, params, ledger, ...clocks }),
       after: (delay, run) => this.after(delay, run),
       verify: (bodies, onResults) => void this.verify(bodies, onResults),
       storeBody: (body) => wal.storeBody(body),

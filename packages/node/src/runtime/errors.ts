@@ -35,7 +35,8 @@ const SETUP_ERRORS = {
   CHAIN_NOT_ARCHIVED:
     "The requested heights are not archived. Request fewer heights, or audit a node that has always run with storage.archive.",
   WAL_LOST:
-    "This validator has signed messages that are missing from its WAL. Its key must not sign again. Run `touchmark-node recover` to create a new key.",
+    "This validator has signed messages that are missing from its WAL. Its key must not sign again. Run `touchmark-node recover key` to create a new key.",
+  RECOVERY_REFUSED: "The recovery cannot continue. See docs/guide/quorum-recovery.md.",
   WAL_CHAIN_MISMATCH: "The WAL belongs to a different chain. Check the home directory and its genesis file.",
   REPLAY_BASE_MISSING:
     "No state is available to replay blocks from. Pass a snapshot within the stored block range with --snapshot.",
@@ -71,7 +72,7 @@ const SETUP_ERRORS = {
 
 const DISK_ERRORS = {
   WAL_CORRUPT:
-    "The WAL is corrupt. Signed messages may be lost. Run `touchmark-node recover` to create a new key.",
+    "The WAL is corrupt. Signed messages may be lost. Run `touchmark-node recover key` to create a new key.",
   STORE_LOCKED: "The database is already open. Stop the process that is using it.",
   STORE_FORMAT_UNKNOWN:
     "The directory is not a database that this version can read. Check the path and the binary version.",
@@ -101,8 +102,6 @@ const NETWORK_ERRORS = {
 const HALTED_ERRORS = {
   STATE_DIVERGED:
     "Local execution differs from the agreed result. Keep the data directory and investigate before restarting.",
-  MODULE_FAILED:
-    'A custom module threw an exception. Restarting will not help, because every node of the channel stops at this block. Tell the other members and the module\'s author, and see "If a module fails" in docs/guide/custom-modules.md.',
   UPGRADE_REQUIRED:
     "The chain has activated a ledger version that this binary does not support. Upgrade the binary and restart the node.",
 };

@@ -7,7 +7,6 @@
 import { parentPort, setEnvironmentData, type Transferable, Worker } from "node:worker_threads";
 import { loadedModules, type ModulePackage } from "@touchmark/client/native";
 import { assert, decode, isRejection, must, type Schema } from "@touchmark/core";
-import { moduleFailureOf } from "@touchmark/state";
 import { NodeError, type NodeErrorCode } from "./errors.ts";
 
 /** A `Worker` or a `MessagePort`. */
@@ -68,9 +67,6 @@ export interface SerializedError extends ErrorOrigin {
 export function serializeError(error: unknown, origin: ErrorOrigin): SerializedError {
   const cause = error instanceof Error ? `${error.stack}` : String(error);
   if (error instanceof NodeError) return { code: error.code, at: error.at, detail: error.detail, cause };
-  // N-478: this comes second, so that a storage error within a module's operation keeps its code.
-  const failure = moduleFailureOf(error);
-  if (failure !== undefined) return { code: "MODULE_FAILED", at: failure, detail: undefined, cause };
   return { ...origin, detail: undefined, cause };
 }
 

@@ -31,7 +31,7 @@ export interface SigningSlot {
 
 /**
  * Types that may be signed any number of times. Including transactions is safe: from a validator key, the
- * ledger accepts only readiness, encryption key and evidence operations (L-7).
+ * ledger accepts only readiness, key registration and evidence operations (L-7).
  */
 const UNSLOTTED_TYPES: ReadonlySet<string> = new Set([
   "complaint",
@@ -40,6 +40,7 @@ const UNSLOTTED_TYPES: ReadonlySet<string> = new Set([
   "hello-answer",
   "address",
   "transaction",
+  "endorsement",
 ]);
 const EPOCH_BYTES = 8;
 const NUMBER_BYTES = 8;

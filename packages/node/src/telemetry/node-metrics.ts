@@ -9,6 +9,7 @@ import { type DeliveredBlock, StageTimes } from "./stages.ts";
 interface StatusSample {
   readonly peers: number;
   readonly halted: string | undefined;
+  readonly clockFault: string | undefined;
   readonly finalHeight: Height;
   readonly networkHeight: Height | undefined;
 }
@@ -16,6 +17,7 @@ interface StatusSample {
 /** N-23: Clock measurements, in nanoseconds. */
 interface ClockSample {
   readonly uncertainty: number | undefined;
+  readonly futureLanes: number;
   readonly lanes: readonly { readonly key: Uint8Array; readonly offset: number }[];
 }
 
@@ -48,6 +50,14 @@ export class NodeMetrics {
     ["validator"],
   );
   private readonly uncertainty = this.metrics.gauge("clock_uncertainty_seconds", "Error bound from chrony");
+  private readonly clockFault = this.metrics.gauge(
+    "clock_fault",
+    "1 if the validators do not confirm the clock",
+  );
+  private readonly futureLanes = this.metrics.gauge(
+    "future_lanes",
+    "Validators whose lanes are in the future",
+  );
   private readonly stateFetched = this.metrics.gauge("state_fetched_ratio", "State sync progress, 0 to 1");
   private readonly peers = this.metrics.gauge("peers", "Connected peers");
   private readonly gossipPeers = this.metrics.gauge("gossip_peers", "Connected followers that gossip");
@@ -59,6 +69,14 @@ export class NodeMetrics {
   private readonly outbox = this.metrics.gauge("outbox_transactions", "Transactions in a follower's outbox");
   private readonly halted = this.metrics.gauge("halted", "1 if the node has halted");
   private readonly damagedReads = this.metrics.counter("damaged_reads_total", "Reads of damaged stored data");
+  private readonly faultyRuns = this.metrics.counter(
+    "handler_faults_total",
+    "Operations and timers that hit a bug",
+  );
+  private readonly parkedTimers = this.metrics.gauge(
+    "parked_timers",
+    "Timers that wait for a retry or a refund",
+  );
   private readonly upgradeHeight = this.metrics.gauge("upgrade_height", "Height that needs a newer binary");
   private readonly ledgerVersion = this.metrics.gauge("ledger_version", "Ledger version by stage", ["stage"]);
   private readonly activationHeight = this.metrics.gauge(
@@ -98,11 +116,21 @@ export class NodeMetrics {
     this.damagedReads.inc();
   }
 
+  handlerFaults(count: number): void {
+    this.faultyRuns.inc(count);
+  }
+
+  updateParkedTimers(count: number): void {
+    this.parkedTimers.set(count);
+  }
+
   messageRejected(code: string): void {
     this.rejections.inc({ code });
   }
 
-  updateClocks({ uncertainty, lanes }: ClockSample, indexOf: (key: Uint8Array) => number | undefined): void {
+  updateClocks(sample: ClockSample, indexOf: (key: Uint8Array) => number | undefined): void {
+    const { uncertainty, lanes, futureLanes } = sample;
+    this.futureLanes.set(futureLanes);
     this.offsets.reset();
     for (const { key, offset } of lanes)
       this.offsets.set({ validator: `${indexOf(key)}` }, offset / NANOS_PER_SECOND);
@@ -112,6 +140,7 @@ export class NodeMetrics {
   updateStatus(status: StatusSample, earliestHeight: Height): void {
     this.peers.set(status.peers);
     this.halted.set(status.halted === undefined ? 0 : 1);
+    this.clockFault.set(status.clockFault === undefined ? 0 : 1);
     this.heights.set({ stage: "earliest" }, earliestHeight);
     this.heights.set({ stage: "final" }, status.finalHeight);
     if (status.networkHeight !== undefined) this.heights.set({ stage: "network" }, status.networkHeight);

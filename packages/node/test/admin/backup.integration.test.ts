@@ -132,7 +132,8 @@ test("N-66 recover keeps the latest checkpoint, and sets aside a pruned chain th
   const { home, genesis } = await copyOfSignedHome();
   const paths = homePaths(home);
   await writeKeyFile(paths.validatorKey, secretKeyFromSeed("ed25519", new Uint8Array(32).fill(9)), undefined);
-  const recover = async () => expect(await run("recover", "--home", home, PLAIN)).toMatchObject({ code: 0 });
+  const recover = async () =>
+    expect(await run("recover", "key", "--home", home, PLAIN)).toMatchObject({ code: 0 });
   await recover();
   const walRecords = await readWalRecords(paths.wal, readChainGenesis(genesis).chain);
   expect(walRecords).toEqual([expect.objectContaining({ kind: "checkpoint" })]);

@@ -98,6 +98,7 @@ export class TestLoop implements NodeLink {
       validators: 4,
       networkHeight: Height.of(0),
       halted: undefined,
+      clockFault: undefined,
       ...this.statusOverrides,
     });
   }

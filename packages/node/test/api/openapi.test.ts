@@ -186,6 +186,7 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
       ),
     ),
     get("/v1/diversions", `/v1/diversions?participant=${ada}`),
+    get("/v1/custody", `/v1/custody?without=${idToText("acct", toId("acct", new Uint8Array(20)))}`),
     get("/v1/search/makers", "/v1/search/makers?process=fdm&region=EU"),
     get("/v1/rfqs/{id}/makers", `/v1/rfqs/${idToText("rfq", toId("rfq", new Uint8Array(20)))}/makers`, 404),
     get(

@@ -1,4 +1,5 @@
-import { Nanos } from "@touchmark/core";
+import { defaultParams } from "@touchmark/consensus";
+import { bytesToHex, Nanos } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
 import { ClockMonitor, parseTracking, type Tracking } from "../../src/clock/clock-monitor.ts";
 import { committeeOf, keyOf } from "../p2p/nodes.ts";
@@ -19,6 +20,9 @@ class Rig {
     this.tracking = tracking;
     const committee = committeeOf(1, 2, 3, 4);
     this.monitor = new ClockMonitor({
+      key: keyOf(1),
+      params: defaultParams(4),
+      onFault: () => undefined,
       now: () => Nanos.of(this.now),
       committee: () => committee,
       tracking: () => Promise.resolve(this.tracking),
@@ -52,6 +56,44 @@ test("N-23 offsets are measured from signed pongs and reported for current valid
   // The maximum time from a Byzantine validator still gives a safe integer.
   rig.monitor.recordPong(keyOf(4), { nonce: Nanos.of(rig.now), time: Nanos.of(0xffff_ffff_ffff_ffffn) });
   expect(offsetsOf(rig).at(-1)).toBe(Number.MAX_SAFE_INTEGER);
+});
+
+test("S-7 a clock that f + 1 validators contradict is reported as wrong, with the offset", async () => {
+  const rig = new Rig();
+  const years = 3_650n * 86_400_000n;
+  rig.pong(2, -years);
+  await rig.monitor.check();
+  expect(rig.monitor.fault).toBe(undefined);
+  rig.pong(3, -years);
+  await rig.monitor.check();
+  expect(rig.monitor.fault?.isWrong).toBe(true);
+  expect(rig.monitor.fault?.message).toContain("is 3650 days ahead, according to 2 of 4 validators");
+});
+
+test("S-7 an unconfirmed validator names the silent peer and the clock to correct", async () => {
+  const rig = new Rig();
+  rig.monitor.setConfirmed(false);
+  rig.now += 6_000n * MS;
+  rig.pong(2, 0n);
+  rig.pong(3, -3_600_000n);
+  await rig.monitor.check();
+  const name = (validator: number) => `Validator ${bytesToHex(keyOf(validator)).slice(0, 8)}`;
+  expect(rig.monitor.fault?.isWrong).toBe(false);
+  expect(rig.monitor.fault?.message).toContain(`${name(3)} has a clock that is 1 hour behind.`);
+  expect(rig.monitor.fault?.message).toContain(`${name(4)} does not respond.`);
+  expect(rig.monitor.fault?.message).not.toContain(name(2));
+  rig.monitor.setConfirmed(true);
+  await rig.monitor.check();
+  expect(rig.monitor.fault).toBe(undefined);
+});
+
+test("S-7 a lane in the future is logged with the command that replaces its key, and counted until its time", () => {
+  const rig = new Rig();
+  rig.monitor.reportFutureLane(keyOf(2), Nanos.of(rig.now + 3_600_000n * MS));
+  expect(rig.warnings).toEqual([expect.stringContaining("touchmark validator replace")]);
+  expect(rig.monitor.futureLaneCount).toBe(1);
+  rig.now += 3_600_000n * MS;
+  expect(rig.monitor.futureLaneCount).toBe(0);
 });
 
 test("N-23 skew is logged once, for the local clock if the others agree and otherwise for the outlier", async () => {

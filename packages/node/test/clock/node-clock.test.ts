@@ -50,7 +50,7 @@ test("N-20 starts within a microsecond of wall time although the wall clock has 
   }
 });
 
-test("N-20 starts at the chain's time if the wall clock is earlier, and reports the difference", () => {
+test("N-20 starts at the chain's time if the wall clock is earlier, and detects the correction", () => {
   const time = new FakeTime(new Prng(1), 60);
   const jumps: bigint[] = [];
   const genesisTime = time.trueTime + HOUR;
@@ -58,8 +58,10 @@ test("N-20 starts at the chain's time if the wall clock is earlier, and reports 
   opened.push(clock);
   expect(abs(clock.now() - genesisTime)).toBeLessThan(SECOND);
   time.pass(CHECK);
-  clock.check();
-  expect(jumps.map((by) => abs(by + HOUR) < SECOND)).toEqual([true]);
+  expect(clock.wasWallClockSet()).toBe(false);
+  time.wallError += HOUR;
+  expect(clock.wasWallClockSet()).toBe(true);
+  expect(jumps.map((by) => abs(by - HOUR) < SECOND)).toEqual([true]);
   expect(abs(clock.now() - genesisTime - CHECK)).toBeLessThan(SECOND);
 });
 

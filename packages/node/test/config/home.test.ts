@@ -181,7 +181,7 @@ describe("touchmark-node", () => {
 });
 
 describe("N-66 recover", () => {
-  const recover = (...flags: readonly string[]) => run("recover", "--home", at("home"), ...flags);
+  const recover = (...flags: readonly string[]) => run("recover", "key", "--home", at("home"), ...flags);
 
   beforeEach(async () => {
     await writeKeyFile(at("key.json"), keyOf(2), undefined);

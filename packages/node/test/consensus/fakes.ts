@@ -175,6 +175,10 @@ export class FakeMempool implements MempoolPort {
     return this.stored.get(bytesToKey(txid));
   }
 
+  isWithinBudget(): boolean {
+    return true;
+  }
+
   fetch(txids: readonly Txid[], _from: readonly PeerKey[]): void {
     setImmediate(() => this.onFetch(txids));
   }

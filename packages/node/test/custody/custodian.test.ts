@@ -64,6 +64,7 @@ async function custodianNode() {
       plainDigest: ZERO_DIGEST,
     },
     ...{ attachedTo: undefined, restriction: undefined, fee: undefined, pending: 0, registeredAt: at },
+    challenged: 0,
     status: "LIVE",
   };
   const request: FileRequest = {
@@ -77,12 +78,18 @@ async function custodianNode() {
     },
     ...{ until: minutesFromNow(10), fee: undefined, hold: undefined, challenge: undefined },
     reason: { kind: "owner" },
+    isMachineOnly: false,
     status: "OPEN",
   };
   put(files, FILE, file);
   put(fileRequests, REQUEST, request);
   const held = shares.map((it, index) => ({ ...it, custodian: index === 0 ? OWN : OTHER }));
-  put(fileCustody, FILE, { threshold: 2, shares: held, sharedAt: at });
+  put(fileCustody, FILE, {
+    threshold: 2,
+    shares: held,
+    ownerCopies: [{ key: keyOf(3), encrypted: keyOf(3) }],
+    sharedAt: at,
+  });
   const members = [1, 2].map(keyOf).sort(compareBytes);
   put(validatorSet, SINGLETON_KEY, { epoch: Epoch.of(0), current: members, members });
   const unset = { since: at, runsSince: undefined, replaces: undefined, suspendedAt: undefined };
@@ -139,6 +146,12 @@ test("N-193 F-4 a custodian declines a request for a record that copies another 
   const { put, file, release, outcome } = await custodianNode();
   put(files, FILE, { ...file, registrant: OTHER });
   expect(await outcome({ ...release, binding: { ...release.binding, registrant: OTHER } })).toBe("declined");
+});
+
+test("N-193 F-11 attack: a request that is still open does not get the key of the file's new bytes", async () => {
+  const { put, file, request, outcome } = await custodianNode();
+  put(files, FILE, { ...file, registeredAt: addNanos(request.at, MINUTE) });
+  expect(await outcome()).toBe("missing");
 });
 
 test("N-195 a peer's malformed, unknown or misdirected request gets no response and is not forwarded", async () => {

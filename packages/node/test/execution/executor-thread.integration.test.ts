@@ -254,6 +254,9 @@ test("N-42 sender acceptance follows the latest state, and is cached until a rel
   expect(await run(grant(builder.nextTime))).toEqual([true, true, true]);
   // Spending from the session's limit does not change whether it is accepted.
   expect(await run(builder.transfer("session", "Ben", 10, builder.nextTime))).toEqual([true, true, false]);
+  // L-55: the mempool reads the level to which the ledger has charged a budget.
+  const { regular, reserve } = must(thread.allowanceOf(key), "the session's budgets");
+  expect([...regular, reserve].map(({ id }) => thread.budgetLevel(id) > 0n)).toEqual([true, true, false]);
   expect(await run(revoke(builder.nextTime, idOfSession(thread)))).toEqual([true, false, true]);
 });
 
@@ -267,11 +270,11 @@ test("N-42 the sender cache is cleared at its size limit and refilled", () => {
   };
   const cache = new SenderCache(view);
   const senderOf = (i: number) => new Uint8Array(32).map((_, byteIndex) => (i >> (8 * byteIndex)) & 255);
-  const senders = Array.from({ length: 40_000 }, (_, i) => senderOf(i));
-  expect([...senders, ...senders].some((it) => cache.accepts(it))).toBe(false);
-  expect(reads).toBe(160_000);
-  expect(cache.accepts(senderOf(39_999))).toBe(false);
-  expect(reads).toBe(160_000);
+  const senders = Array.from({ length: 140_000 }, (_, i) => senderOf(i));
+  expect([...senders, ...senders].some((it) => cache.allowanceOf(it) !== undefined)).toBe(false);
+  expect(reads).toBe(560_000);
+  expect(cache.allowanceOf(senderOf(139_999))).toBeUndefined();
+  expect(reads).toBe(560_000);
 });
 
 test("N-43 the database stays readable after the thread has exited, until the last reader closes", async () => {

@@ -40,6 +40,7 @@ import {
   type LedgerSecret,
   MemoryStore,
   type Op,
+  PARAMETERS,
   type Role,
   registry,
   StateStore,
@@ -69,6 +70,12 @@ const FUNDS = 1_000_000;
 
 const envelope = envelopeSchema(registry);
 const signers = new Map<string, Signer>();
+
+/** L-54: tests skip days with one block. On a chain with this parameter, that is not an outage. */
+const NO_OUTAGES = {
+  number: PARAMETERS.outageGap.number,
+  value: { kind: "duration", value: PARAMETERS.outageGap.max },
+} as const;
 
 export function digestOf(text: string): Digest {
   return nativeHasher.sha256(utf8ToBytes(text));
@@ -109,10 +116,10 @@ export function genesisOf(changes: Partial<GenesisBody> = {}): Uint8Array {
     currencies: [{ code: "EUR", decimals: 2, issuer: keyOf("Iss"), attestor: keyOf("Att") }],
     fund: keyOf("Fund"),
     arbiters: [],
-    parameters: [],
     secretDigest: undefined,
     ledgerVersion: 1,
     ...changes,
+    parameters: [...(changes.parameters ?? []), NO_OUTAGES],
   };
   const ports = { hasher: nativeHasher };
   const proofs = [

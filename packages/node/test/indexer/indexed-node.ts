@@ -8,10 +8,13 @@ import { Viewer } from "../../src/api/viewer.ts";
 import { Indexer, type IndexSettings } from "../../src/indexer/indexer.ts";
 import type { MemoryChain } from "./memory-chain.ts";
 
+export { Changes } from "../../src/indexer/changes.ts";
 export { compareIndex } from "../../src/indexer/compare.ts";
 export type { Row, Sql } from "../../src/indexer/database.ts";
 export { IndexWriter } from "../../src/indexer/index-writer.ts";
 export { type IndexSettings, openDatabase } from "../../src/indexer/indexer.ts";
+export { createTables } from "../../src/indexer/schema.ts";
+export { openSqlite } from "../../src/indexer/sqlite.ts";
 
 export interface Answer<Item> {
   readonly items: readonly Item[];

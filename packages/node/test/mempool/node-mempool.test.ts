@@ -43,6 +43,9 @@ function peerOf(seed: number): PeerKey {
   return key;
 }
 
+const BUDGET = { id: { payer: undefined, isReserve: false, key: undefined }, bytesPerDay: 2 ** 40 };
+const ALLOWANCE = { regular: [BUDGET], reserve: BUDGET, overhead: 0 };
+
 const [EVE, BOB] = [peerOf(8), peerOf(9)];
 
 function transactionOf(number: number, { validFor = 60_000_000_000n, chainId = CHAIN_ID } = {}): Uint8Array {
@@ -113,7 +116,7 @@ class Rig {
         passed: (_, stage) => this.stages.push(stage),
         forget: () => this.stages.push("forget"),
       },
-      accepts: () => true,
+      ledger: { allowanceOf: () => ALLOWANCE, budgetLevel: () => 0n },
       isReplicaRunning: () => this.isReplicaRunning,
       step: (input) => {
         this.inputs.push(input);

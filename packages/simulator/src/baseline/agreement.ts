@@ -15,7 +15,6 @@ import {
   type SignedOnce,
   type ValidatorIndex,
   type ValidatorKey,
-  validatorsHash,
   voteDigest,
 } from "@touchmark/consensus";
 import { Ballot, FinalBallot, type Outbox } from "@touchmark/consensus/internal";
@@ -290,7 +289,6 @@ export class LeaderAgreement {
   private sendFinal(block: Block, executed: ExecutionResult, validator: ValidatorIndex): void {
     const { chain, signer } = this.parts.config;
     const { digest, height, blockHash } = block;
-    const nextValidatorsHash = validatorsHash(chain, EPOCH, this.parts.committee.keys);
     const { stateRoot } = executed;
     const body = {
       epoch: EPOCH,
@@ -298,7 +296,7 @@ export class LeaderAgreement {
       digest,
       blockHash,
       stateRoot,
-      nextValidatorsHash,
+      nextValidatorsHash: undefined,
       liveHash: undefined,
     };
     this.broadcastSigned({

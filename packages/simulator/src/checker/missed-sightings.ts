@@ -24,7 +24,7 @@ interface SightingBounds {
 /**
  * S-2 (a): once one correct lane has sighted a transaction, all correct lanes must sight it, even under high
  * load. A host is exempt if it declined for lack of capacity or because of the sender (S-2 b, S-6), or if it
- * paused its lane because its clock was ahead (S-7). It is also exempt if the transaction was about to expire
+ * paused its lane because of its clock (S-7). It is also exempt if the transaction was about to expire
  * when its body or the other lane's batch arrived.
  */
 export function findMissedSightings(

@@ -88,7 +88,7 @@ type OwnBatch = SeenBatch & { readonly own: OwnSend };
  * - it was lost in a crash before it became durable (S-3);
  * - it was outside the transaction's validity window (S-2 a);
  * - the host declined the transaction and sighted it later (S-2 b, S-6);
- * - the host had paused its lane because its clock was ahead (S-7);
+ * - the host had paused its lane because its clock was no longer confirmed (S-7);
  * - verification took too long and the body was dropped (S-1).
  */
 export function arrivalTimestamps(log: RunLog): TimestampOf {

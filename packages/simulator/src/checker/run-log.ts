@@ -244,6 +244,7 @@ export class RunLog {
   private recordReplicaEvent(host: number, replicaEvent: ReplicaEvent): void {
     if (replicaEvent.kind === "declined")
       this.transactions.declined(host, replicaEvent.txid, replicaEvent.reason, this.order);
-    else if (replicaEvent.kind === "clockAhead") this.transactions.clockStopped(host, this.order);
+    else if (replicaEvent.kind === "clock" && replicaEvent.status === "unconfirmed")
+      this.transactions.clockStopped(host, this.order);
   }
 }

@@ -30,14 +30,10 @@ export function voteStatement(
 /** A validator signs one FINAL per height, regardless of epoch. */
 export function finalStatement(body: FinalBody): Statement {
   const { epoch, height, digest, blockHash, stateRoot, nextValidatorsHash, liveHash } = body;
-  const hashes = [
-    digest,
-    blockHash,
-    stateRoot,
-    nextValidatorsHash,
-    ...(liveHash === undefined ? [] : [liveHash]),
-  ];
-  return { slot: `final of height ${height}`, value: `${epoch} ${hashes.map(bytesToKey).join("")}` };
+  const hashes = [digest, blockHash, stateRoot, nextValidatorsHash, liveHash].map(
+    (it) => it && bytesToKey(it),
+  );
+  return { slot: `final of height ${height}`, value: `${epoch} ${hashes.join(" ")}` };
 }
 
 /** The signature covers the contents of the certificates, but not who signed them. */

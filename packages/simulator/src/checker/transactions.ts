@@ -125,7 +125,7 @@ export class Transactions {
     declined.set(host, orders);
   }
 
-  /** S-7: the host paused its lane because its clock was ahead. */
+  /** S-7: the host paused its lane because its clock was no longer confirmed. */
   clockStopped(host: number, order: number): void {
     const orders = this.clockStops.get(host) ?? [];
     orders.push(order);

@@ -127,7 +127,9 @@ export class Fixture {
   create(index: number): Replica {
     const { chain, params, genesis } = this;
     const config: ReplicaConfig = { chain, params, genesis, signer: this.signerOf(index) };
-    return new Replica(config, this.plantedFault?.rules ?? RULES);
+    const rules = this.plantedFault?.rules ?? RULES;
+    // The explored schedules contain no pings, so no clock would be confirmed.
+    return new Replica(config, { ...rules, lanes: { ...rules.lanes, trustsClock: () => true } });
   }
 
   /** The cut of height 2 that extends `parent` with the same tips. */

@@ -113,10 +113,6 @@ function withLanes(lanes: Partial<Rules["lanes"]>): Rules {
   return { ...RULES, lanes: { ...RULES.lanes, ...lanes } };
 }
 
-function aheadOfHeads(sinceHeads: bigint): Duration | undefined {
-  return sinceHeads > SECOND ? Duration.of(sinceHeads) : undefined;
-}
-
 /**
  * All planted faults by name. Random runs detect those that break safety; scenarios also detect those that
  * only stall the chain.
@@ -326,7 +322,21 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map<string,
     "clock-compared-with-heads",
     {
       description: "S-7: the local clock is compared with lane heads instead of peer clocks",
-      rules: withLanes({ clockAhead: (_measured, sinceHeads) => aheadOfHeads(sinceHeads) }),
+      rules: withLanes({ trustsClock: (_isConfirmed, sinceHeads) => sinceHeads <= SECOND }),
+    },
+  ],
+  [
+    "commits-not-persisted",
+    {
+      description: "K-5: a replica signs FINAL without storing the commit certificate",
+      rules: withAgreement({ persistsCommitCertificates: false }),
+    },
+  ],
+  [
+    "unconfirmed-clock",
+    {
+      description: "S-7: a lane signs before peers have confirmed its clock",
+      rules: withLanes({ trustsClock: () => true }),
     },
   ],
   [

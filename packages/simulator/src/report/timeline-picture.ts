@@ -70,7 +70,7 @@ function chooseLines(messages: readonly MessageLine[]): readonly MessageLine[] {
 function chooseMarks(marks: readonly Mark[]): readonly Mark[] {
   let dots = 0;
   return marks.filter(({ css }) => {
-    if (!SYMBOLS.has(css)) return css === "adopted" || css === "equivocation" || css === "clockAhead";
+    if (!SYMBOLS.has(css)) return css === "adopted" || css === "equivocation";
     if (css !== "arrived" && css !== "sighted") return true;
     dots += 1;
     return dots <= DOTS_MAX;

@@ -80,13 +80,17 @@ const PPM = 1_000_000;
 /** An unfinished run continues this long past the liveness deadline, so that the checker sees the miss. */
 const AFTER_BOUND = 5 * SECONDS;
 
-/** The largest possible error of a correct host's clock up to `until`. */
+/** S-7: peers never confirm a clock that is this wrong, so the error must not affect the chain. */
+const UNCONFIRMED_JUMP_MIN = 30 * SECONDS;
+
+/** The largest possible error of a correct host's confirmed clock up to `until`. */
 function largestClockError(plan: Plan, until: SimTime): SimTime {
   const errors = plan.hosts.map(({ adversary, clock }, host) => {
     if (adversary !== undefined) return 0;
     let jumped = 0;
     for (const fault of plan.faults) {
-      if (fault.kind === "clockJump" && fault.host === host) jumped += Math.abs(fault.by);
+      if (fault.kind !== "clockJump" || fault.host !== host) continue;
+      if (Math.abs(fault.by) < UNCONFIRMED_JUMP_MIN) jumped += Math.abs(fault.by);
     }
     return Math.abs(clock.offset) + jumped + Math.ceil((Math.abs(clock.driftPpm) * until) / PPM);
   });

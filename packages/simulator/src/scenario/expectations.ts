@@ -104,6 +104,8 @@ export interface Observations {
   readonly hosts: readonly number[];
   /** The txids submitted under a name, as map keys. */
   readonly keysOf: (name: string) => readonly string[];
+  /** K-5: a final block that a recovery from the hosts' disks would lose. */
+  readonly lostBlock: () => string | undefined;
 }
 
 function isMet({ number, orMore }: ExpectedNumber, actual: number): boolean {
@@ -117,6 +119,7 @@ export function findMismatch(expectation: Expectation, observations: Observation
     const height = observer.forkedAt;
     return height === undefined ? undefined : `two blocks at height ${height}`;
   }
+  if (expectation.of === "recoverable") return observations.lostBlock();
   if (hosts.length === 0) return "no correct host is running";
   const mismatches = hosts.flatMap((host) => {
     const reason = mismatchAt(expectation, observer.at(host), observations);
@@ -150,6 +153,7 @@ function mismatchAt(
     case "no complaint":
       return seen.complaints === 0 ? undefined : "complained";
     case "no fork":
+    case "recoverable":
       return undefined;
   }
 }

@@ -198,7 +198,7 @@ function parseAt(tokens: Tokens, maxHost: number): readonly number[] | undefined
 
 /** Parses the text between `expect` and `within`. */
 function parseExpectation(tokens: Tokens, maxHost: number): Expectation {
-  for (const label of ["no fork", "no view change", "no complaint"] as const) {
+  for (const label of ["no fork", "no view change", "no complaint", "recoverable"] as const) {
     if (tokens.accept(label)) return { of: label, at: parseAt(tokens, maxHost) };
   }
   for (const label of ["height", "final", "view", "epoch"] as const) {

@@ -13,6 +13,7 @@ import { MICROS, SECONDS, type SimTime, toSimTime } from "../world/time.ts";
 import type { SimTransaction } from "../world/transactions.ts";
 import { findMismatch, ScenarioObserver } from "./expectations.ts";
 import { paramsOf } from "./parse.ts";
+import { findLostBlock } from "./recoverable.ts";
 import type { Range, Scenario, Step } from "./scenario.ts";
 import { matches, ScriptedGate } from "./traffic-rules.ts";
 
@@ -297,6 +298,7 @@ export class ScenarioRun {
       observer: this.observer,
       hosts: expectation.at ?? correct,
       keysOf: (name: string) => (this.transactions.get(name) ?? []).map((it) => it.key),
+      lostBlock: () => findLostBlock(this.cluster, this.observer, expectation.at ?? correct),
     };
     let version = -1;
     let mismatch = findMismatch(expectation, observations);

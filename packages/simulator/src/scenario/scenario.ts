@@ -32,7 +32,7 @@ export type Expectation = { readonly at: readonly number[] | undefined } & (
   | { readonly of: "height" | "final" | "view" | "epoch"; readonly expected: ExpectedNumber }
   | { readonly of: "delivered" | "undelivered" | "order"; readonly names: readonly string[] }
   | { readonly of: "evidence"; readonly against: number }
-  | { readonly of: "no fork" | "no view change" | "no complaint" }
+  | { readonly of: "no fork" | "no view change" | "no complaint" | "recoverable" }
 );
 
 /** How far a message has come. */

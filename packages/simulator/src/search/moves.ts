@@ -2,7 +2,8 @@
  * The moves of a random scenario. A move yields statements, and each is executed before the move continues. A
  * move can therefore wait for a protocol event, and then attack the host at which it happened.
  */
-import type { Prng } from "@touchmark/core";
+import { Committee } from "@touchmark/consensus";
+import { Epoch, type Prng } from "@touchmark/core";
 import type { ScenarioRun } from "../scenario/run.ts";
 import type { Host } from "../world/host.ts";
 import { MILLIS, toSimTime } from "../world/time.ts";
@@ -69,6 +70,7 @@ export class Moves {
       [1, () => this.slowDown()],
       [1, () => this.oddTransactions()],
       [this.prng.chance(0.3) ? 1 : 0, () => this.jumpClock()],
+      [this.prng.chance(0.3) ? 2 : 0, () => this.restartWithWrongClock()],
       [this.prng.chance(0.3) ? 1 : 0, () => this.loseDisk()],
       [isLong ? 1 : 0, () => this.outage()],
       [isLong ? 1 : 0, () => this.flood()],
@@ -339,10 +341,36 @@ export class Moves {
     yield `clock of ${host} ${second} ${by} ms`;
   }
 
-  /** S-3: a host without its WAL never signs again, so it counts as faulty. */
-  private *loseDisk(): Statements {
-    const { plan } = this.run.cluster;
+  /** S-7: a node also starts its replica again when its clock is corrected (N-20). */
+  private *restartWithWrongClock(): Statements {
     const host = this.prng.pick(this.correct);
+    const by = this.prng.pick([1, 60, 10_000]);
+    for (const direction of this.prng.shuffle(["forward", "back"])) {
+      yield `crash ${host}, clock of ${host} ${direction} ${by} min, restart ${host}`;
+      yield* this.load();
+      yield* this.pause();
+    }
+  }
+
+  /** K-5: every quorum includes one of any n − q + 1 validators, so their disks hold every final block. */
+  *loseQuorum(): Statements {
+    const { plan } = this.run.cluster;
+    const needed =
+      plan.validators - new Committee(Epoch.min, this.run.cluster.world.genesis.validators).quorum + 1;
+    const intact = this.hostsWhere((it) => it.isCorrect && !it.hasLostWal);
+    if (plan.setChanges.length === 0 && intact.length >= needed)
+      yield `expect recoverable at ${this.prng.shuffle(intact).slice(0, needed).join(" ")}`;
+  }
+
+  /** Ends the faults with one that never heals, so that the recovery needs every other validator. */
+  *loseValidator(): Statements {
+    const byzantine = this.hostsWhere((it) => !it.isCorrect);
+    yield* this.loseDisk(this.prng.pick(byzantine.length > 0 ? byzantine : this.correct));
+  }
+
+  /** S-3: a host without its WAL never signs again, so it counts as faulty. */
+  private *loseDisk(host = this.prng.pick(this.correct)): Statements {
+    const { plan } = this.run.cluster;
     const faulty = [host, ...this.hostsWhere((it) => !it.isCorrect || it.hasLostWal)];
     if (!staysWithinFaultBound(plan.setChanges, plan.validators, new Set(faulty))) return;
     yield `crash ${host}, wipe ${host}${this.prng.chance(0.6) ? "" : ` keeping ${this.prng.below(200)}`}`;

@@ -23,6 +23,8 @@ const LONG_RUN_HEIGHTS = 20;
 const SHORT_RUN_HEIGHTS = 2;
 /** The share of runs that continue an earlier run from a rare state. */
 const CONTINUED_SHARE = 0.5;
+const LOST_QUORUM_SHARE = 0.2;
+const LOST_VALIDATOR_SHARE = 0.3;
 /** Longer beginnings are too expensive to repeat. */
 const BEGINNING_LINES_MAX = 45;
 const BEGINNING_ENTRIES_MAX = 15_000;
@@ -62,6 +64,9 @@ function continueRun(
   else if (scenario.steps.length === 0 && prng.chance(0.5)) play([...moves.load(), "run 200 ms"]);
   const count = prng.between(1, isLong ? 10 : scenario.steps.length > 0 ? 3 : 6);
   for (let move = 0; move < count; move++) play(prng.pick(kept.length > 0 ? kept : all)());
+  // Only protocols that use Touchmark's WAL can be recovered from it.
+  if (options.protocol.hasSnapshots && prng.chance(LOST_QUORUM_SHARE)) play(moves.loseQuorum());
+  if (prng.chance(LOST_VALIDATOR_SHARE)) play(moves.loseValidator());
   play([`expect recovery with ${isLong ? LONG_RUN_HEIGHTS : SHORT_RUN_HEIGHTS} more heights`]);
   return { ...run.finish(), lines, states };
 }

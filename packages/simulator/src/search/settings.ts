@@ -72,6 +72,7 @@ function* drawLimits(prng: Prng, window: number, hasShortLanes: boolean, prunes:
   if (prng.chance(0.7)) yield `set batchInterval ${prng.between(15, 40)} ms`;
   yield* maybe("blockTransactionsMax", 2, 16);
   yield* maybe("laneAheadBatches", 8, 64);
+  if (prng.chance(share)) yield `set batchBytesMax 1024, set laneAheadBytes ${prng.between(1_024, 4_096)}`;
   yield* maybe("backoffDecayHeights", 5, 20);
   yield* maybe("snapshotBytes", 4_096, 32_768);
   if (prng.chance(0.5)) yield `set resendInterval ${prng.pick([100, 250, 500])} ms`;

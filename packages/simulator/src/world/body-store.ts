@@ -154,6 +154,8 @@ export class BodyStore {
       now,
       accepts,
       whenDurable,
+      // The model ledger has no storage budgets.
+      budgets: { check: () => undefined, charge: () => ({ status: "charged", refund: () => undefined }) },
       elapsed: () => toDuration(ports.elapsed()),
       after: (delay, run) => ports.after(Number(delay), run),
       step: (input) => this.step(input),

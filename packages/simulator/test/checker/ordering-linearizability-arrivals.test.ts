@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { duration, ms, RunBuilder, txid } from "./run-builder.ts";
+import { ms, RunBuilder, txid } from "./run-builder.ts";
 
 const ARRIVALS = "ordering-linearizability-arrivals";
 
@@ -49,7 +49,7 @@ test("S-2 a declined transaction may be timestamped when it is later sighted", (
 
 test("S-7 a transaction that arrives while the lane is paused may be timestamped when it resumes", () => {
   const stop = (run: RunBuilder): void => {
-    for (const lane of [0, 1, 2, 3]) run.replicaEvent(lane, { kind: "clockAhead", by: duration(1) });
+    for (const lane of [0, 1, 2, 3]) run.replicaEvent(lane, { kind: "clock", status: "unconfirmed" });
   };
   expect(lateTimestamps(stop, false).violated()).toEqual([]);
 });

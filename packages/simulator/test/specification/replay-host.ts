@@ -12,6 +12,7 @@ import {
   ownMessage,
   type Params,
   Replica,
+  RULES,
   type Rules,
   type Sighting,
   type Tip,
@@ -118,7 +119,10 @@ export class ReplayHost {
   restart(): void {
     const { params, options } = this;
     const signer = signatures.signerOf(keyOf(this.id));
-    this.replica = new Replica({ chain: CHAIN, params, genesis: GENESIS, signer }, options.rules);
+    const { rules = RULES } = options;
+    // These specifications have no pings, so no clock would be confirmed.
+    const lanes = { ...rules.lanes, trustsClock: () => true };
+    this.replica = new Replica({ chain: CHAIN, params, genesis: GENESIS, signer }, { ...rules, lanes });
     this.delivered = [];
     const records = options.recover?.(this.records) ?? [...this.records];
     this.step({

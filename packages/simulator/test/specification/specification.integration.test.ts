@@ -63,3 +63,11 @@ describe("order.qnt", () => {
     expect((await simulate("order.qnt", { seed: 1, traces: 100, steps: 25, change })).isSafe).toBe(false);
   });
 });
+
+test.each([
+  ["S-7", "clock.qnt", 30, ["    isConfirmed.get(v),\n", ""]],
+  ["K-4", "recovery.qnt", 120, [" and isUnlocked(vote)", ""]],
+] as const)("%s the invariant of %s holds, and fails without the rule", async (_, name, steps, change) => {
+  expect((await simulate(name, { seed: 1, traces: 30, steps })).isSafe).toBe(true);
+  expect((await simulate(name, { seed: 1, traces: 300, steps, change })).isSafe).toBe(false);
+});

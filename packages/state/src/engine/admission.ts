@@ -8,7 +8,8 @@ import { parameterOf, parameters } from "../records/parameters.ts";
 import { decodeStored, type Keyspace, numberOfKey, type StateView } from "../store/keyspace.ts";
 import type { Reader, Write } from "../store/store.ts";
 import { payerOf } from "./actor.ts";
-import { validators } from "./validators.ts";
+import { type Allowance, allowanceOf, storageLimits } from "./budgets.ts";
+import { validatorSet, validators } from "./validators.ts";
 
 const ENABLED = 1;
 
@@ -17,6 +18,11 @@ export function acceptsSender(state: StateView, sender: Uint8Array): boolean {
   if (state.get(keys, sender) !== undefined) return payerOf(state, sender) !== undefined;
   const { number, defaultValue } = parameterOf("selfRegistration");
   return (state.get(parameters, number)?.value ?? defaultValue) === ENABLED;
+}
+
+/** L-55: the budgets of a key, or undefined if the state does not accept it. */
+export function allowanceOfSender(state: StateView, sender: Uint8Array): Allowance | undefined {
+  return acceptsSender(state, sender) ? allowanceOf(state, payerOf(state, sender), sender) : undefined;
 }
 
 type Field = Uint8Array | number | boolean | string | undefined;
@@ -36,11 +42,14 @@ function fingerprintOf<V>(
   ];
 }
 
-/** The fields that `acceptsSender` reads, by keyspace number. Most writes change other fields. */
+/** The fields that `allowanceOfSender` reads, by keyspace number. Most writes change other fields. */
 const FINGERPRINTS: ReadonlyMap<number, (value: Uint8Array) => string> = new Map([
   [keys.number, bytesToKey],
   [parameters.number, bytesToKey],
-  fingerprintOf(participants, ({ key, recoveryKey, previousKey, sessionGeneration }) => [
+  [storageLimits.number, bytesToKey],
+  fingerprintOf(validatorSet, ({ current }) => [current.length]),
+  fingerprintOf(participants, ({ status, key, recoveryKey, previousKey, sessionGeneration }) => [
+    status,
     key,
     recoveryKey,
     previousKey,
@@ -51,7 +60,7 @@ const FINGERPRINTS: ReadonlyMap<number, (value: Uint8Array) => string> = new Map
   fingerprintOf(sessions, ({ grantor, generation, revoked }) => [grantor, generation, revoked]),
 ]);
 
-/** The store keys whose writes can change `acceptsSender`. `before` is the state without the writes. */
+/** The store keys whose writes can change `allowanceOfSender`. `before` is the state without the writes. */
 export function admissionChanges(before: Reader, writes: readonly Write[]): readonly Uint8Array[] {
   return writes.flatMap(({ key, value }) => {
     const fingerprint = FINGERPRINTS.get(numberOfKey(key));

@@ -11,13 +11,19 @@ import {
   list,
   optional,
   SIGNATURE_BYTES,
+  trailing,
   tuple,
   type ValueOf,
+  View,
 } from "@touchmark/core";
 import { VALIDATORS_MAX } from "../records/engine.ts";
+import { publicKey } from "../records/identity.ts";
 
 /** `validator` is an index into the validator set. */
 const signer = tuple({ validator: integer(0, VALIDATORS_MAX - 1), signature: binary(SIGNATURE_BYTES) });
+
+/** K-1: a recovery key, and the signature with which a validator key has named it. */
+export const endorsedKey = tuple({ key: publicKey, endorsement: binary(SIGNATURE_BYTES) });
 
 export const chainCertificate = tuple({
   epoch: Epoch.schema,
@@ -25,9 +31,11 @@ export const chainCertificate = tuple({
   digest: digestSchema,
   blockHash: digestSchema,
   stateRoot: digestSchema,
-  nextValidatorsHash: digestSchema,
+  nextValidatorsHash: optional(digestSchema),
   liveHash: optional(digestSchema),
   signers: list(signer, 1, VALIDATORS_MAX),
+  /** K-3: present in a recovery manifest. */
+  recovery: trailing(tuple({ round: View.schema, keys: list(endorsedKey, 1, VALIDATORS_MAX) })),
 });
 export type ChainCertificate = ValueOf<typeof chainCertificate>;
 
@@ -40,6 +48,6 @@ export interface ChainValidators {
 export interface CertificateVerifier {
   /** Whether the signers are a quorum of distinct validators of the set, and all signatures are valid. */
   isSigned(set: ChainValidators, certificate: ChainCertificate): boolean;
-  /** Whether the set is well-formed, and the certificate names it as the next validator set. */
+  /** Whether the set is well-formed, and the certificate ends an epoch and names it as the next set. */
   isNextSet(set: ChainValidators, certificate: ChainCertificate): boolean;
 }

@@ -69,7 +69,7 @@ export function firstAnchor(
   time: Nanos,
 ): ChannelAnchor {
   const height = Height.of(0);
-  return { chainId, epoch, validators, changeHeight: height, height, stateRoot: ZERO_DIGEST, time };
+  return { chainId, epoch, validators, provenHeight: height, height, stateRoot: ZERO_DIGEST, time };
 }
 
 export function isAscending(keys: readonly Uint8Array[]): boolean {

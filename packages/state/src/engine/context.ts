@@ -1,7 +1,9 @@
 /** The engine's implementation of `Context`. One instance is reused for every transaction and timer. */
 import {
   AssertionFailed,
+  DIGEST_BYTES,
   type Digest,
+  type Duration,
   deriveId,
   Epoch,
   encode,
@@ -12,9 +14,12 @@ import {
   must,
   Nanos,
   type TupleOf,
+  toDigest,
   u64ToBytes,
   versionOf,
 } from "@touchmark/core";
+import { REFUSALS } from "../records/all.ts";
+import { isCustomNumber } from "../records/custom.ts";
 import { delegations, type Scope, sessions } from "../records/identity.ts";
 import {
   PARAMETER_NAMES,
@@ -26,18 +31,22 @@ import {
 import type { Keyspace } from "../store/keyspace.ts";
 import type { Overlay } from "../store/overlay.ts";
 import type { Actor } from "./actor.ts";
+import { FatalError, type HandlerFault, isFatal } from "./fault.ts";
 import {
   type Chain,
   type Context,
   chainDigestOfParts,
   type EventDefinition,
   type Operation,
+  type TimerDefinition,
   type TimerName,
   type Via,
 } from "./module.ts";
-import { EVENTS_MAX } from "./receipt.ts";
-import { catchRefusal, type Refusal, refuse } from "./refusal.ts";
-import type { Named, Registry, TimerKey } from "./registry.ts";
+import { outageBefore, totalOutage } from "./outages.ts";
+import { parkedTimers, removeTimer } from "./parked-timers.ts";
+import { EVENTS_MAX, refusalSchema, toRefusalRecord } from "./receipt.ts";
+import { COMMON_CODES, catchRefusal, Refusal, refuse } from "./refusal.ts";
+import type { Named, Registry, TimerEntry, TimerKey } from "./registry.ts";
 import { latestVersion, versionOfNumber } from "./version-numbers.ts";
 
 /** Timer changes made by a transaction or timer. They reach the timer queue only if it succeeds. */
@@ -46,16 +55,25 @@ export interface TimerChanges {
   readonly removed: number;
 }
 
+type Handler = Pick<Operation, "name" | "codes">;
+
 export class RunContext implements Context {
   readonly chain: Chain;
   height: Height = Height.of(0);
   epoch: Epoch = Epoch.of(0);
+  blockHash: Digest = toDigest(new Uint8Array(DIGEST_BYTES));
   version = 1;
   now: Nanos = Nanos.of(0n);
   opIndex = 0;
   events: Named[] = [];
   /** L-9: the quota cost so far. An operation adds its base cost, or 1 per id it created if that is more. */
   cost = 0;
+  /** L-50: whether a fault becomes a refusal instead of an exception. */
+  containsFaults = false;
+  /** L-50: whether every record, event and refusal is encoded at once, so that an invalid one is a fault. */
+  validatesOutput = false;
+  /** The faults of the current block. */
+  faults: HandlerFault[] = [];
   /** L-9: the number of state reads so far. */
   reads = 0;
   private readonly overlay: Overlay;
@@ -68,6 +86,7 @@ export class RunContext implements Context {
   private timersSet: TimerKey[] = [];
   private timersRemoved = 0;
   private isDryRun = false;
+  private lateBy: Duration | undefined;
 
   constructor(overlay: Overlay, registry: Registry, chain: Chain) {
     this.overlay = overlay;
@@ -76,8 +95,9 @@ export class RunContext implements Context {
     this.parameters = new ParameterCache(overlay);
   }
 
-  /** Resets the context for a new transaction, or for a timer if `actor` is undefined. */
-  begin(cause: Digest, now: Nanos, actor: Actor | undefined): void {
+  /** Resets the context for a new transaction, or for a timer if `actor` is undefined. `lateBy` marks a retry. */
+  begin(cause: Digest, now: Nanos, actor: Actor | undefined, lateBy?: Duration): void {
+    this.lateBy = lateBy;
     this.currentCause = cause;
     this.now = now;
     this.actor = actor;
@@ -100,6 +120,39 @@ export class RunContext implements Context {
 
   takeTimerChanges(): TimerChanges {
     return { set: this.timersSet, removed: this.timersRemoved };
+  }
+
+  /** L-6, L-50: returns the handler's refusal, which is HANDLER_FAULT if it throws or does not declare the code. */
+  runHandler({ name, codes }: Handler, run: () => void, common = COMMON_CODES): Refusal | undefined {
+    try {
+      const refusal = catchRefusal(run);
+      this.overlay.rethrowReadFailure();
+      if (refusal === undefined) return undefined;
+      const { code } = refusal;
+      const isDeclared = codes.includes(code) || common.includes(code);
+      if (!isDeclared) throw new AssertionFailed(`${name} refused with ${code}, which it does not declare`);
+      if (this.validatesOutput) encode(refusalSchema, toRefusalRecord(refusal, undefined));
+      if (this.isBeforeLatestVersion) {
+        const { number } = must(
+          REFUSALS.find((it) => it.code === code),
+          "the number of a refusal code",
+        );
+        this.assertActive(code, "handler", number);
+      }
+      return refusal;
+    } catch (error) {
+      this.overlay.rethrowReadFailure();
+      if (!this.containsFaults || isFatal(error)) throw error;
+      this.faults.push({ handler: name, cause: this.cause, error });
+      return new Refusal("HANDLER_FAULT", {});
+    }
+  }
+
+  /** L-52: nobody can repeat a refused timer, so even a common code is a fault unless the timer declares it. */
+  runTimerHandler(timer: TimerDefinition, run: () => void): Refusal | undefined {
+    const refusal = this.runHandler(timer, run, []);
+    if (timer.isCritical === true && refusal?.code === "HANDLER_FAULT") throw this.faults.at(-1)?.error;
+    return refusal;
   }
 
   get cause(): Digest {
@@ -141,6 +194,10 @@ export class RunContext implements Context {
       const format = Math.max(versionOf(keyspace.key, key), versionOf(keyspace.value, value));
       this.assertActive(keyspace.name, "record", keyspace.number, format);
     }
+    if (this.validatesOutput) {
+      encode(keyspace.value, value);
+      keyspace.projection?.encode(value);
+    }
     this.overlay.put(keyspace, key, value);
   }
 
@@ -166,28 +223,60 @@ export class RunContext implements Context {
       const format = versionOf(event.schema, value);
       this.assertActive(event.name, "handler", event.number, format);
     }
+    if (this.validatesOutput) encode(this.registry.eventSchema, value);
     this.events.push(value);
   }
 
   setTimer<const F extends Fields>(timer: TimerName<F>, due: Nanos, fields: TupleOf<F>): void {
     // L-10: a timer in the past would have to run before the transaction that set it.
-    if (due <= this.now) refuse("DEADLINE_PASSED", { due, now: this.now });
-    const { key, value } = this.timerEntry(timer.name, due, fields);
-    if (this.isBeforeLatestVersion) {
-      const { number } = this.registry.timer(timer.name);
-      const format = versionOf(this.registry.timerSchema, value);
-      this.assertActive(timer.name, "handler", number, format);
-    }
+    const isPast = due <= this.now;
+    if (isPast && this.lateBy === undefined) refuse("DEADLINE_PASSED", { due, now: this.now });
+    const value = { kind: timer.name, ...fields };
+    const { number, postpone } = this.registry.timer(timer.name);
+    if (this.isBeforeLatestVersion)
+      this.assertActive(timer.name, "handler", number, versionOf(this.registry.timerSchema, value));
+    this.addTimer(due, {
+      timer: value,
+      outageBefore: postpone && outageBefore(this.overlay, this.now),
+      lateBy: isPast ? this.lateBy : undefined,
+      parked: undefined,
+    });
+  }
+
+  /** L-54: sets a timer again that has been postponed for all outages so far. */
+  moveTimer(timer: Named, due: Nanos): void {
+    this.addTimer(due, {
+      timer,
+      outageBefore: totalOutage(this.overlay),
+      lateBy: undefined,
+      parked: undefined,
+    });
+  }
+
+  private addTimer(due: Nanos, entry: TimerEntry): void {
+    const key = this.timerKey(entry.timer, due);
     if (this.overlay.get(this.registry.timerSpace, key) !== undefined) return;
-    this.overlay.put(this.registry.timerSpace, key, value);
+    this.overlay.put(this.registry.timerSpace, key, entry);
     this.timersSet.push(key);
   }
 
   cancelTimer<const F extends Fields>(timer: TimerName<F>, due: Nanos, fields: TupleOf<F>): void {
-    const { key } = this.timerEntry(timer.name, due, fields);
+    const key = this.timerKey({ kind: timer.name, ...fields }, due);
     if (this.overlay.get(this.registry.timerSpace, key) === undefined) return;
-    this.overlay.remove(this.registry.timerSpace, key);
-    this.timersRemoved++;
+    if (removeTimer(this.overlay, this.registry, key).parked === undefined) this.timersRemoved++;
+  }
+
+  endParkedTimer(number: number): boolean {
+    const { timer } = removeTimer(this.overlay, this.registry, this.require(parkedTimers, number).key);
+    const { name, number: kind, events, refund } = this.registry.timer(timer.kind);
+    if (isCustomNumber(kind)) return false;
+    if (refund === undefined) refuse("WRONG_STATUS", { reason: "the timer has no money to refund" });
+    const { declaredEvents } = this;
+    this.declaredEvents = events;
+    // L-51: contained here, because a fault in the governance timer that calls this would stop the node.
+    const refusal = this.runHandler({ name, codes: [] }, () => refund(this, timer), []);
+    this.declaredEvents = declaredEvents;
+    return refusal === undefined || refuse("HANDLER_FAULT");
   }
 
   parameter<Name extends ParameterName>(name: Name): ParameterValue<Name> {
@@ -211,15 +300,21 @@ export class RunContext implements Context {
     const { overlay, idCount, timersRemoved, isDryRun } = this;
     const [mark, events, timers] = [overlay.mark(), this.events.length, this.timersSet.length];
     this.isDryRun ||= mode === "dryRun";
-    const refusal = catchRefusal(run);
-    this.isDryRun = isDryRun;
-    if (refusal === undefined && mode === "apply") return undefined;
-    overlay.revert(mark);
-    this.events.length = events;
-    this.timersSet.length = timers;
-    this.timersRemoved = timersRemoved;
-    this.idCount = idCount;
-    return refusal;
+    let isApplied = false;
+    try {
+      const refusal = catchRefusal(run);
+      isApplied = refusal === undefined && mode === "apply";
+      return refusal;
+    } finally {
+      this.isDryRun = isDryRun;
+      if (!isApplied) {
+        overlay.revert(mark);
+        this.events.length = events;
+        this.timersSet.length = timers;
+        this.timersRemoved = timersRemoved;
+        this.idCount = idCount;
+      }
+    }
   }
 
   operationOf(number: number): Operation | undefined {
@@ -232,26 +327,25 @@ export class RunContext implements Context {
   }
 
   /** The checks of L-42 encode each value a second time, so a chain at the latest version skips them. */
-  get isBeforeLatestVersion(): boolean {
+  private get isBeforeLatestVersion(): boolean {
     return this.version < latestVersion(this.registry.laterVersions);
   }
 
   /** L-42: older binaries would compute another state root, so stopping is safer than continuing. */
-  assertActive(name: string, range: "handler" | "record", number: number, formatVersion = 1): void {
+  private assertActive(name: string, range: "handler" | "record", number: number, formatVersion = 1): void {
     const since = Math.max(versionOfNumber(range, number, this.registry.laterVersions), formatVersion);
     if (since > this.version)
-      throw new AssertionFailed(`${name} needs ledger version ${since}, but ${this.version} is active`);
+      throw new FatalError(`${name} needs ledger version ${since}, but ${this.version} is active`);
   }
 
   /**
    * L-10: the id depends only on the due time and the fields, so `cancelTimer` can compute it again.
    * L-32: ids are public and the fields are easy to guess, so the digest also covers the ledger secret.
    */
-  private timerEntry(name: string, due: Nanos, fields: object): { key: TimerKey; value: Named } {
-    const value = { kind: name, ...fields };
+  private timerKey(value: Named, due: Nanos): TimerKey {
     const bytes = encode(this.registry.timerSchema, value);
     const id = chainDigestOfParts(this.chain, "timer", [u64ToBytes(due), bytes, this.chain.secret]);
-    return { key: { due, id }, value };
+    return { due, id };
   }
 }
 

@@ -10,7 +10,6 @@ import {
 } from "../records/custom.ts";
 import { type Entity, isLinked, isListed, type Manifest } from "../records/manifest.ts";
 import type { EventDefinition, Module, Operation, TimerDefinition } from "./module.ts";
-import { withFailureReport } from "./module-failure.ts";
 
 /** The default export of a custom module's package. */
 export interface CustomModule extends Module {
@@ -29,12 +28,11 @@ export function customModule({ manifest, operations, timers = [] }: CustomModule
   const { name } = manifest;
   const names = operations.map((it) => it.name);
   assertUnique("operation name", names);
-  const byName = Object.fromEntries(operations.map((it) => [it.name, withFailureReport(name, it)]));
   const module = {
     name,
     manifest,
-    operations: byName,
-    timers: timers.map((it) => withFailureReport(name, it)),
+    operations: Object.fromEntries(operations.map((it) => [it.name, it])),
+    timers,
   };
   defined.add(module);
   return module;
@@ -87,6 +85,14 @@ function checkBehaviour(module: CustomModule, builtInEvents: ReadonlySet<EventDe
     assert(isOwn, `${name} must have the form NOUN.verb, with a noun from the manifest's commands`);
     checkNumber(name, number);
   }
+  // L-50, L-53: these run outside the engine's protection, or would make a refund depend on the module's code.
+  for (const { name, signatures } of Object.values(module.operations))
+    assert(signatures === undefined, `operation ${name} must not define signatures`);
+  for (const { name, refund, isCritical } of module.timers)
+    assert(
+      refund === undefined && isCritical === undefined,
+      `timer ${name} must not define refund or isCritical`,
+    );
   for (const { name, fields, schema } of events) {
     assert(
       schema.maxBytes <= CUSTOM_EVENT_BYTES_MAX,

@@ -7,8 +7,8 @@
  * 4. records the block's transaction list (L-4), its hash (L-16) and its ledger header (L-34);
  * 5. returns one batch of writes and the new state root.
  *
- * No input from a sender can stop the engine: every transaction and timer produces a receipt. A failed
- * assertion is a bug, and halting is safer than producing a wrong root.
+ * No input from a sender can stop the engine: every transaction and timer produces a receipt, even if its
+ * handler has a bug (L-50). After any other failed assertion, halting is safer than producing a wrong root.
  */
 import {
   assert,
@@ -32,21 +32,24 @@ import { type Reader, readAll, type Write } from "../store/store.ts";
 import { acceptsSender } from "./admission.ts";
 import { BlockRing } from "./block-ring.ts";
 import { RunContext } from "./context.ts";
+import { type HandlerFault, isFatal } from "./fault.ts";
 import { type LedgerHead, ledgerHead, nextHead, txidsDigest } from "./ledger-header.ts";
 import type { Chain } from "./module.ts";
 import { encodeReceipts, type Receipt, receiptSchema } from "./receipt.ts";
 import { receiptDigests, receiptsRoot } from "./receipt-digest.ts";
 import { RecentTransactions, recent } from "./recent-transactions.ts";
-import type { Registry, TimerKey } from "./registry.ts";
+import type { Registry } from "./registry.ts";
 import { costOfEvents, Runner } from "./runner.ts";
-import { TimerQueue } from "./timer-queue.ts";
+import { TimerRunner } from "./timer-runner.ts";
 import { decodeTransaction, type Envelope, envelopeSchema, type Transaction } from "./transaction.ts";
 import {
   advanceEpoch,
   assignJoinerSlots,
   joinersOf,
+  type KeyChange,
   nextValidatorSet,
   readValidatorSet,
+  recoverValidators,
   suspendedOf,
   suspendsAt,
 } from "./validators.ts";
@@ -63,6 +66,8 @@ export interface BlockInput {
     readonly time: Nanos;
     readonly body: Uint8Array | Transaction;
   }[];
+  /** K-2: present in a recovery block. */
+  readonly keyChanges?: readonly KeyChange[] | undefined;
 }
 
 /** Tells the mempool whether the state accepts transactions from a key. */
@@ -98,6 +103,8 @@ export interface AppliedBlock extends ConsensusState {
   readonly recentList: Uint8Array | undefined;
   /** Heights whose recent-transaction lists can be deleted. */
   readonly expiredRecent: readonly Height[];
+  /** L-50: the caller must alert its operator to these. */
+  readonly faults: readonly HandlerFault[];
 }
 
 export interface EngineOptions {
@@ -117,6 +124,8 @@ export interface EngineOptions {
   readonly preverify?: (items: readonly SignedItem[]) => void;
   /** L-11: the timer budget per block. Must be the same on every node of a chain. */
   readonly blockTimersMax?: number;
+  /** L-50: set by nodes. Without it, a fault in a handler throws, so that a test or fuzzer fails. */
+  readonly containsFaults?: boolean;
 }
 
 /** L-11: the default timer budget per block. Timers beyond it run first in the next block. */
@@ -133,13 +142,50 @@ interface TimedTransaction {
   readonly transaction: Transaction;
 }
 
+/** A handler wrote a record, event or refusal that does not match its schema. */
+class InvalidOutput extends Error {}
+
 export class Engine {
+  private readonly options: EngineOptions;
+  private execution: Execution;
+
+  constructor(options: EngineOptions) {
+    this.options = options;
+    this.execution = new Execution(options);
+  }
+
+  /** The last executed height, or 0 after genesis. */
+  get height(): Height {
+    return this.execution.height;
+  }
+
+  /** The consensus-relevant state at the last executed height. Used at startup. */
+  consensusState(): ConsensusState {
+    return this.execution.consensusStateAt(this.height);
+  }
+
+  /** Executes the next block. The writes of the previous block must already be in the store. */
+  applyBlock(block: BlockInput): AppliedBlock {
+    try {
+      return this.execution.applyBlock(block, false);
+    } catch (error) {
+      if (!(error instanceof InvalidOutput)) throw error;
+      // L-50: output is encoded once per block, for speed. Only a second run can tell which handler is at fault.
+      this.execution = new Execution(this.options);
+      return this.execution.applyBlock(block, true);
+    }
+  }
+}
+
+/** The in-memory state of an engine, all of which is loaded from the store. */
+class Execution {
   private readonly options: EngineOptions;
   private readonly overlay: Overlay;
   private readonly runner: Runner;
   private readonly recent: RecentTransactions;
   private readonly ring: BlockRing;
-  private readonly timers = new TimerQueue();
+  private readonly context: RunContext;
+  private readonly timers: TimerRunner;
   private readonly envelope: Schema<Envelope>;
   private readonly receipt: Schema<Receipt>;
   /** The remaining timer budget of the current block, in timers and in state reads. */
@@ -153,7 +199,11 @@ export class Engine {
     this.overlay = new Overlay(reader, cacheSize, hashSecret);
     this.recent = new RecentTransactions(chain, hashSecret);
     const context = new RunContext(this.overlay, registry, chain);
+    context.containsFaults = options.containsFaults === true;
+    this.context = context;
+    this.timers = new TimerRunner({ overlay: this.overlay, registry, context }, reader);
     this.runner = new Runner({
+      encodeOutput: (encode) => this.encodeOutput(encode),
       overlay: this.overlay,
       registry,
       context,
@@ -163,25 +213,17 @@ export class Engine {
     this.ring = new BlockRing(this.overlay, reader);
     this.envelope = envelopeSchema(registry);
     this.receipt = receiptSchema(registry);
-    for (const [key] of readAll(reader, registry.timerSpace)) this.timers.push(key);
     for (const [height, digest] of readAll(reader, recent)) {
       const bytes = must(options.recentList(height), `the recent-transaction list of height ${height}`);
       this.recent.restore(height, bytes, digest);
     }
   }
 
-  /** The last executed height, or 0 after genesis. */
   get height(): Height {
     return this.ring.height;
   }
 
-  /** The consensus-relevant state at the last executed height. Used at startup. */
-  consensusState(): ConsensusState {
-    return this.consensusStateAt(this.height);
-  }
-
-  /** Executes the next block. The writes of the previous block must already be in the store. */
-  applyBlock(block: BlockInput): AppliedBlock {
+  applyBlock(block: BlockInput, validatesOutput: boolean): AppliedBlock {
     const { height, epoch } = block;
     assert(
       height === this.height + 1,
@@ -192,7 +234,9 @@ export class Engine {
     this.readsLeft = TIMER_READS_MAX;
     this.overlay.evict();
     advanceEpoch(this.overlay, epoch);
-    this.runner.beginBlock(height, epoch);
+    this.runner.beginBlock(height, epoch, block.blockHash);
+    this.context.validatesOutput = validatesOutput;
+    this.timers.beginBlock(block.timersUntil);
     let clock = Nanos.of(0n);
     for (const { transaction, time } of this.withLookahead(block.transactions)) {
       assert(time >= clock, "transactions must be in timestamp order");
@@ -203,6 +247,7 @@ export class Engine {
     }
     if (block.timersUntil > clock) clock = block.timersUntil;
     this.runTimers((due) => due <= block.timersUntil);
+    if (block.keyChanges !== undefined) recoverValidators(this.overlay, block.keyChanges);
     return this.endBlock(block, clock);
   }
 
@@ -236,27 +281,33 @@ export class Engine {
     return transaction;
   }
 
-  private isLive(key: TimerKey): boolean {
-    return this.overlay.get(this.options.registry.timerSpace, key) !== undefined;
-  }
-
   /** L-10, L-11: runs due timers in order of due time and id until the block's budget is spent. */
   private runTimers(isDue: (due: Nanos) => boolean): void {
     while (this.timersLeft > 0 && this.readsLeft > 0) {
-      const next = this.timers.peek((key) => this.isLive(key));
-      if (next === undefined || !isDue(next.due)) return;
-      this.timers.pop();
-      const receipt = this.runner.runTimer(next);
-      this.timersLeft -= Math.max(1, costOfEvents(receipt.events));
+      const step = this.timers.step(isDue);
+      if (step === undefined) return;
+      const { receipt } = step;
+      this.timersLeft -= Math.max(1, costOfEvents(receipt?.events ?? []));
+      if (receipt === undefined) continue;
       this.readsLeft -= this.runner.reads;
       this.receipts.push(receipt);
+    }
+  }
+
+  private encodeOutput<T>(encode: () => T): T {
+    try {
+      return encode();
+    } catch (error) {
+      this.overlay.rethrowReadFailure();
+      const { containsFaults, validatesOutput } = this.context;
+      throw containsFaults && !validatesOutput && !isFatal(error) ? new InvalidOutput() : error;
     }
   }
 
   private endBlock({ height, blockHash, transactions }: BlockInput, clock: Nanos): AppliedBlock {
     const { chain, commitment, registry } = this.options;
     const { overlay, receipts } = this;
-    const encodedReceipts = encodeReceipts(this.receipt, receipts);
+    const encodedReceipts = this.encodeOutput(() => encodeReceipts(this.receipt, receipts));
     const digests = receiptDigests(chain, registry, receipts);
     const root = receiptsRoot(chain, digests);
     const list = this.recent.endBlock(height);
@@ -274,7 +325,7 @@ export class Engine {
     overlay.put(ledgerHead, SINGLETON_KEY, head);
     overlay.commit();
     const consensus = this.consensusStateAt(height);
-    const writes = overlay.takeChanges();
+    const writes = this.encodeOutput(() => overlay.takeChanges());
     const stateRoot = commitment.update(writes);
     return {
       height,
@@ -287,18 +338,19 @@ export class Engine {
       stateRoot,
       recentList: list?.bytes,
       expiredRecent,
+      faults: this.context.faults,
       ...consensus,
     };
   }
 
-  private consensusStateAt(height: Height): ConsensusState {
+  consensusStateAt(height: Height): ConsensusState {
     const { overlay } = this;
-    this.timers.compact((key) => this.isLive(key));
-    const next = nextValidatorSet(overlay);
-    const { current } = readValidatorSet(overlay);
+    const set = readValidatorSet(overlay);
+    const current = set.retired ?? set.current;
+    const next = set.retired === undefined ? nextValidatorSet(overlay) : set.current;
     const isUnchanged = equalBytes(concatBytes(...next), concatBytes(...current));
     return {
-      nextTimerDue: this.timers.peek((key) => this.isLive(key))?.due,
+      nextTimerDue: this.timers.nextDue(overlay.get(ledgerHead, SINGLETON_KEY)?.header.time),
       validators: current,
       nextValidators: isUnchanged ? undefined : next,
       joiners: joinersOf(overlay),

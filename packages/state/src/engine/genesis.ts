@@ -12,6 +12,7 @@ import {
   compareBytes,
   copyBytes,
   type Digest,
+  type Duration,
   decode,
   deriveId,
   digestSchema,
@@ -56,6 +57,7 @@ import {
   findParameterConflict,
   isParameterValue,
   PARAMETER_NAMES,
+  PARAMETERS,
   type ParameterValue,
   parameterOf,
   parameters,
@@ -196,6 +198,7 @@ export interface InitialState extends Pick<GenesisBody, "name" | "secretDigest" 
   readonly chainId: string;
   readonly digest: Digest;
   readonly time: Nanos;
+  readonly trustPeriod: Duration;
   /** In ascending key order. */
   readonly validators: readonly Uint8Array[];
   readonly writes: readonly Write[];
@@ -221,9 +224,16 @@ export function initialStateOf(ports: GenesisPorts, bytes: Uint8Array): Result<I
     channel: body.channel,
     digest,
     time: body.time,
+    trustPeriod: trustPeriodOf(body),
     validators: body.validators.map((it) => it.key).sort(compareBytes),
     writes: overlay.takeChanges(),
   };
+}
+
+function trustPeriodOf({ parameters: overrides }: GenesisBody): Duration {
+  const { number, defaultValue } = PARAMETERS.trustPeriod;
+  const stored = overrides.find((it) => it.number === number)?.value;
+  return stored?.kind === "duration" ? stored.value : defaultValue;
 }
 
 function validateGenesis(ports: GenesisPorts, genesis: Genesis): GenesisCode | undefined {

@@ -7,6 +7,7 @@
  */
 import {
   type Digest,
+  type Duration,
   domainDigest,
   domainDigestOfParts,
   Epoch,
@@ -85,9 +86,11 @@ export interface Context {
   readonly chain: Chain;
   readonly height: Height;
   readonly epoch: Epoch;
+  /** The hash of the block that is being executed. Its leader can influence it. */
+  readonly blockHash: Digest;
   /** L-18: the ledger version of this block. A changed rule applies only from the version that changes it. */
   readonly version: number;
-  /** The transaction's consensus timestamp. In a timer, the due time, even if the timer runs late (L-10). */
+  /** The transaction's consensus timestamp. In a timer, its due time (L-10) or the time of its retry (L-52). */
   readonly now: Nanos;
   /** The id of the running transaction or timer. */
   readonly cause: Digest;
@@ -121,6 +124,8 @@ export interface Context {
   setTimer<const F extends Fields>(timer: TimerName<F>, due: Nanos, fields: TupleOf<F>): void;
   /** Cancels the timer that was set with the same arguments, if there is one. */
   cancelTimer<const F extends Fields>(timer: TimerName<F>, due: Nanos, fields: TupleOf<F>): void;
+  /** L-53: for governance. Removes a parked timer and runs its `refund`. Returns false for a custom timer. */
+  endParkedTimer(number: number): boolean;
   parameter<Name extends ParameterName>(name: Name): ParameterValue<Name>;
   /**
    * L-8: deducts `amount` from the spending limit of the session or delegation in use, if any. Refuses if the
@@ -191,7 +196,17 @@ export interface Operation<F extends Fields = Fields> extends Handler<F> {
 }
 
 export interface TimerDefinition<F extends Fields = Fields> extends Handler<F> {
+  /** L-51: a fault stops the node. Governance needs its own timers to repair any other fault. */
+  readonly isCritical?: boolean;
+  /** L-52: a refusal that is not listed in `codes`, even a common one, parks the timer. */
   run(ctx: Context, fields: TupleOf<F>): void;
+  /**
+   * L-54: makes this a period for a response, which pauses during an outage. It adds `by` to the deadline in the
+   * timer's record and returns the new deadline. The engine then moves the timer there. See `postponeUntil`.
+   */
+  postpone?(ctx: Context, fields: TupleOf<F>, by: Duration): Nanos;
+  /** L-53: ends the record of the parked timer and returns its money to the payers, with the timer's `events`. */
+  refund?(ctx: Context, fields: TupleOf<F>): void;
 }
 
 /** Enough to set a timer without importing its implementation. */

@@ -23,12 +23,12 @@ export const chargedSchema = optional(payer);
 export type Charged = Payer | undefined;
 
 /** A participant can have many sessions and machines. The keys of each kind share one quota. */
-function isShared({ by }: Payer): boolean {
+export function isShared({ by }: Payer): boolean {
   return by === "session" || by === "machine";
 }
 
 /** How many keys it takes to use up a shared quota. */
-const KEYS_PER_SHARED_QUOTA = 2;
+export const KEYS_PER_SHARED_QUOTA = 2;
 
 /** The cost charged within the window to a quota, or to one key of a shared quota. */
 interface Total {

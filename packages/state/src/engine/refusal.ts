@@ -38,7 +38,7 @@ export function check(
   if (!condition) refuse(code, data);
 }
 
-/** Runs `run` and returns its refusal, if any. Any other exception is a bug and propagates. */
+/** Runs `run` and returns its refusal, if any. Any other exception propagates (L-50). */
 export function catchRefusal(run: () => void): Refusal | undefined {
   try {
     run();

@@ -6,16 +6,19 @@ import {
   AssertionFailed,
   assert,
   type Digest,
+  Duration,
   digestSchema,
   type Fields,
   type Kinds,
   Nanos,
+  optional,
   type Schema,
   tuple,
   variant,
 } from "@touchmark/core";
 import { assertUnique } from "../records/all.ts";
 import { ENGINE_KEYSPACES } from "../records/engine.ts";
+import { countSchema } from "../records/fields.ts";
 import { type Keyspace, keyspace } from "../store/keyspace.ts";
 import type { EventDefinition, Module, Operation, TimerDefinition } from "./module.ts";
 import { LATER_VERSIONS, type VersionStart } from "./version-numbers.ts";
@@ -27,6 +30,16 @@ export interface TimerKey {
   readonly due: Nanos;
   /** L-10: the digest of the timer's due time, kind and fields. */
   readonly id: Digest;
+}
+
+export interface TimerEntry {
+  readonly timer: Named;
+  /** L-54: the total length of outages when the timer was set. Undefined if the timer does not pause. */
+  readonly outageBefore: Duration | undefined;
+  /** L-52: if a retried timer set this one in the past, how late that timer ran. */
+  readonly lateBy: Duration | undefined;
+  /** L-52: the timer's number in `parkedTimers`. */
+  readonly parked: number | undefined;
 }
 
 export interface Registry {
@@ -44,7 +57,7 @@ export interface Registry {
   readonly timerSchema: Schema<Named>;
   readonly eventSchema: Schema<Named>;
   /** L-10: timers are state entries, so the state root commits to them. */
-  readonly timerSpace: Keyspace<TimerKey, Named>;
+  readonly timerSpace: Keyspace<TimerKey, TimerEntry>;
 }
 
 const timerKey = tuple({ due: Nanos.schema, id: digestSchema });
@@ -105,6 +118,12 @@ export function createRegistry(modules: readonly Module[], laterVersions = LATER
   assertDistinct(timers, "timer");
   assertDistinct(events, "event");
   const timerSchema = schemaOf(timers);
+  const timerEntry = tuple({
+    timer: timerSchema,
+    outageBefore: optional(Duration.schema),
+    lateBy: optional(Duration.schema),
+    parked: optional(countSchema),
+  });
   return {
     laterVersions,
     operations,
@@ -116,7 +135,7 @@ export function createRegistry(modules: readonly Module[], laterVersions = LATER
     extendedOperations: new Set(operations.filter(isExtended).map((it) => it.name)),
     timerSchema,
     eventSchema: schemaOf(events),
-    timerSpace: keyspace("timers", ENGINE_KEYSPACES.timers, timerKey, timerSchema, "operator"),
+    timerSpace: keyspace("timers", ENGINE_KEYSPACES.timers, timerKey, timerEntry, "operator"),
   };
 }
 

@@ -1,27 +1,27 @@
-/** Runs one transaction or timer: checks it, executes it, charges its quota and builds its receipt. */
+/** Runs one transaction: checks it, executes it, charges its quota and builds its receipt. */
 import {
   addNanos,
-  assert,
+  type Digest,
   type Epoch,
   type Height,
   isRejection,
-  must,
   type Nanos,
   type SignedItem,
   subtractNanos,
 } from "@touchmark/core";
-import { REFUSALS, type RefusalCode } from "../records/all.ts";
+import type { RefusalCode } from "../records/all.ts";
 import { keys } from "../records/identity.ts";
 import type { Overlay } from "../store/overlay.ts";
 import { type Actor, checkPermission, payerOf, resolveActor } from "./actor.ts";
 import { RunContext } from "./context.ts";
-import type { Chain, Operation, TimerDefinition } from "./module.ts";
+import type { Chain, Operation } from "./module.ts";
 import type { Charged } from "./quota.ts";
 import { type Receipt, toRefusalRecord } from "./receipt.ts";
 import { COST_MAX, type RecentTransactions } from "./recent-transactions.ts";
-import { COMMON_CODES, catchRefusal, Refusal, refuse } from "./refusal.ts";
-import type { Named, Registry, TimerKey } from "./registry.ts";
-import type { TimerQueue } from "./timer-queue.ts";
+import { Refusal, refuse } from "./refusal.ts";
+import type { Named, Registry } from "./registry.ts";
+import { StorageMeter } from "./storage-meter.ts";
+import type { TimerRunner } from "./timer-runner.ts";
 import type { Transaction } from "./transaction.ts";
 import { isWithdrawn, requiredVersion, versionAt } from "./versions.ts";
 
@@ -30,7 +30,9 @@ interface RunnerDependencies {
   readonly registry: Registry;
   readonly context: RunContext;
   readonly recent: RecentTransactions;
-  readonly timers: TimerQueue;
+  readonly timers: TimerRunner;
+  /** L-50: contains the fault if a handler wrote a record or an event that cannot be encoded. */
+  readonly encodeOutput: <T>(encode: () => T) => T;
 }
 
 /** L-9: verifying a chip signature takes about as long as ten transfers. */
@@ -71,18 +73,25 @@ class SignatureCollector {
       verifier: { verify, verifyBatch: (items) => Uint8Array.from(items, verify) },
     };
     this.context = new RunContext(overlay, registry, chain);
+    // L-50: the real run reports a fault.
+    this.context.containsFaults = true;
   }
 
-  collect(operation: Operation, op: Named, opIndex: number): readonly SignedItem[] {
+  collect(
+    operation: Operation,
+    op: Named,
+    opIndex: number,
+    isPermitted: () => boolean,
+  ): readonly SignedItem[] {
     const { context } = this;
     this.signatures = [];
     context.beginOperation(opIndex, operation.events);
-    context.attempt(() => operation.run(context, op), "dryRun");
+    context.runHandler(operation, () => {
+      if (isPermitted()) context.attempt(() => operation.run(context, op), "dryRun");
+    });
     return this.signatures;
   }
 }
-
-const COMMON: ReadonlySet<RefusalCode> = new Set(COMMON_CODES);
 
 export class Runner {
   private readonly deps: RunnerDependencies;
@@ -93,11 +102,13 @@ export class Runner {
     this.collector = new SignatureCollector(deps);
   }
 
-  beginBlock(height: Height, epoch: Epoch): void {
+  beginBlock(height: Height, epoch: Epoch, blockHash: Digest): void {
     const { context, overlay } = this.deps;
     for (const it of [context, this.collector.context]) {
       it.height = height;
       it.epoch = epoch;
+      it.blockHash = blockHash;
+      it.faults = [];
       // L-18: the version is fixed for the whole block.
       it.version = versionAt(overlay, height);
     }
@@ -116,11 +127,13 @@ export class Runner {
       return refusedReceipt(transaction, time, new Refusal("WRONG_CHAIN", {}));
     recent.quotas.advance(time);
     const charged = payerOf(overlay, sender);
-    const actor = this.admit(transaction, time, charged);
+    const meter = new StorageMeter(this.deps, transaction, charged, time);
+    const admitted = this.admit(transaction, time, charged);
+    const actor = admitted instanceof Refusal ? admitted : (meter.checkBudget() ?? admitted);
     const isRefused = actor instanceof Refusal;
     const receipt = isRefused
       ? refusedReceipt(transaction, time, actor)
-      : this.runOperations(transaction, time, actor);
+      : this.runOperations(transaction, time, actor, meter);
     // L-9: work is charged even if it was rolled back.
     const readCost = Math.floor(this.reads / READS_PER_COST_UNIT);
     const workCost = isRefused ? 0 : Math.max(context.cost, costOfEvents(context.events), readCost);
@@ -128,7 +141,9 @@ export class Runner {
     const cost = Math.min(COST_MAX, Math.max(workCost, minCost));
     // A revoked key runs nothing. Charging it would let its thief use up the quota of unregistered keys.
     const isInactive = isRefused && charged === undefined && overlay.get(keys, sender) !== undefined;
-    const spent = isInactive || (isRefused && actor.code === "QUOTA") ? 0 : cost;
+    const spent =
+      isInactive || (isRefused && (actor.code === "QUOTA" || actor.code === "RESUMING")) ? 0 : cost;
+    if (!isInactive) meter.finish();
     // L-4: refused transactions also leave a replay marker.
     recent.add({ txid, sender, at, validUntil, charged, cost: spent, time });
     return receipt;
@@ -146,9 +161,10 @@ export class Runner {
     this.collector.context.begin(txid, time, actor);
     return ops.flatMap((op, opIndex) => {
       const operation = registry.operation(op.kind);
-      const willVerify =
-        operation.verifiesChip === true && this.checkOperation(operation, op, actor) === undefined;
-      return willVerify ? this.collector.collect(operation, op, opIndex) : NO_SIGNATURES;
+      const isPermitted = () => this.checkOperation(operation, op, actor) === undefined;
+      return operation.verifiesChip === true
+        ? this.collector.collect(operation, op, opIndex, isPermitted)
+        : NO_SIGNATURES;
     });
   }
 
@@ -161,6 +177,8 @@ export class Runner {
     if (validUntil > addNanos(at, context.parameter("window")))
       return new Refusal("VALID_TOO_LONG", { validUntil });
     if (now > validUntil) return new Refusal("EXPIRED", { validUntil });
+    // L-54: otherwise a party could act on a deadline that is about to move.
+    if (this.deps.timers.isPostponing) return new Refusal("RESUMING", {});
     const actor = resolveActor(overlay, now, sender, transaction.for);
     if (isRejection(actor)) return new Refusal(actor.code, {});
     const max = context.parameter(charged === undefined ? "unregisteredOps" : "quotaOps");
@@ -174,7 +192,7 @@ export class Runner {
   }
 
   /** L-5: runs all operations atomically. */
-  private runOperations(transaction: Transaction, time: Nanos, actor: Actor): Receipt {
+  private runOperations(transaction: Transaction, time: Nanos, actor: Actor, meter: StorageMeter): Receipt {
     const { context, overlay } = this.deps;
     const { txid, ops } = transaction;
     const mark = overlay.mark();
@@ -185,18 +203,28 @@ export class Runner {
       overlay.revert(mark);
       return refusedReceipt(transaction, time, refusal, opIndex);
     }
+    const newTimers = context.takeTimerChanges().set.length;
+    const overQuota = this.deps.encodeOutput(() => meter.addResults(mark, context.events, newTimers));
+    if (overQuota !== undefined) {
+      overlay.revert(mark);
+      return refusedReceipt(transaction, time, overQuota);
+    }
     overlay.commit();
-    this.applyTimerChanges();
+    this.deps.timers.applyChanges();
     return { kind: "transaction", txid, time, refusal: undefined, events: context.events };
   }
 
   private runOperation(op: Named, opIndex: number, actor: Actor): Refusal | undefined {
     const { context, registry } = this.deps;
     const operation = registry.operation(op.kind);
-    const code = this.checkOperation(operation, op, actor);
-    if (code !== undefined) return new Refusal(code, {});
+    let code: RefusalCode | undefined;
     context.beginOperation(opIndex, operation.events);
-    const refusal = runHandler(context, operation, () => operation.run(context, op));
+    // L-50: the permission check calls the operation's `objects`, which can fault too.
+    const refusal = context.runHandler(operation, () => {
+      code = this.checkOperation(operation, op, actor);
+      if (code === undefined) operation.run(context, op);
+    });
+    if (code !== undefined) return new Refusal(code, {});
     context.endOperation(baseCost(operation, op));
     return refusal;
   }
@@ -208,53 +236,6 @@ export class Runner {
     if (operation.alwaysAllowed !== true && isWithdrawn(overlay, operation.number)) return "KIND_WITHDRAWN";
     return checkPermission(overlay, actor, operation, op);
   }
-
-  /** L-10: runs and removes a timer. A refusal goes into its receipt and does not stop the block. */
-  runTimer(key: TimerKey): Receipt {
-    const { context, overlay, registry, timers } = this.deps;
-    const value = must(overlay.get(registry.timerSpace, key), "the state entry of a due timer");
-    overlay.remove(registry.timerSpace, key);
-    timers.markRemoved();
-    const definition = registry.timer(value.kind);
-    const mark = overlay.mark();
-    context.begin(key.id, key.due, undefined);
-    context.beginOperation(0, definition.events);
-    const refusal = runHandler(context, definition, () => definition.run(context, value));
-    if (refusal === undefined) this.applyTimerChanges();
-    else overlay.revert(mark);
-    overlay.commit();
-    const { id, due } = key;
-    const events = refusal === undefined ? context.events : [];
-    const record = refusal && toRefusalRecord(refusal, undefined);
-    return { kind: "timer", id, due, timer: value, refusal: record, events };
-  }
-
-  private applyTimerChanges(): void {
-    const { context, timers } = this.deps;
-    const { set, removed } = context.takeTimerChanges();
-    for (const key of set) timers.push(key);
-    for (let i = 0; i < removed; i++) timers.markRemoved();
-  }
-}
-
-/** L-6: runs a handler and returns its refusal, which must be one that the handler declares. */
-function runHandler(
-  context: RunContext,
-  { name, codes }: Pick<Operation | TimerDefinition, "name" | "codes">,
-  run: () => void,
-): Refusal | undefined {
-  const refusal = catchRefusal(run);
-  if (refusal === undefined) return undefined;
-  const { code } = refusal;
-  assert(COMMON.has(code) || codes.includes(code), `${name} refused with ${code}, which it does not declare`);
-  if (context.isBeforeLatestVersion) {
-    const { number } = must(
-      REFUSALS.find((it) => it.code === code),
-      "the number of a refusal code",
-    );
-    context.assertActive(code, "handler", number);
-  }
-  return refusal;
 }
 
 function refusedReceipt(transaction: Transaction, time: Nanos, refusal: Refusal, opIndex?: number): Receipt {

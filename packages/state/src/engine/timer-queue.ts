@@ -2,7 +2,7 @@
  * L-10: an in-memory min-heap over the timers in the state, ordered by due time and then id. It is rebuilt at
  * startup.
  *
- * Cancelled timers stay in the heap and are skipped when they reach the top. Timers are pushed only after
+ * Removed timers stay in the heap and are skipped when they reach the top. Timers are pushed only after
  * their transaction succeeds, so a rollback never touches the heap.
  */
 import { bytesToKey, copyBytes, keyToBytes, must, Nanos, toDigest } from "@touchmark/core";
@@ -44,6 +44,13 @@ export class TimerQueue {
     this.insert(toHeapKey(key));
   }
 
+  copy(): TimerQueue {
+    const copy = new TimerQueue();
+    copy.heap = [...this.heap];
+    copy.live = this.live;
+    return copy;
+  }
+
   /** Records that a timer ran or was cancelled. */
   markRemoved(): void {
     this.live--;
@@ -83,7 +90,7 @@ export class TimerQueue {
   }
 
   /** Removes the top entry. */
-  pop(): void {
+  private pop(): void {
     const { heap } = this;
     const last = must(heap.pop(), "an entry in the heap");
     if (heap.length === 0) return;

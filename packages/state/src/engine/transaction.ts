@@ -137,6 +137,27 @@ export function validUntilOf(bytes: Uint8Array): Nanos | undefined {
   return isRejection(validUntil) ? undefined : validUntil;
 }
 
+export interface OperationsHeader {
+  readonly count: number;
+  /** The wire number of the first operation. */
+  readonly first: number;
+}
+
+const operationsHeaderReader: Pick<Schema<OperationsHeader>, "read"> = {
+  read(reader) {
+    validUntilReader.read(reader);
+    const count = reader.listLength();
+    reader.listLength();
+    return { count, first: reader.integer() };
+  },
+};
+
+/** Reads the start of the operations in constant time, without validating them. */
+export function operationsHeaderOf(bytes: Uint8Array): OperationsHeader | undefined {
+  const header = decodeFirst(operationsHeaderReader, bytes);
+  return isRejection(header) ? undefined : header;
+}
+
 export function toMetadata({ txid, sender, validUntil, bytes }: Transaction): TransactionMetadata {
   return { txid, sender, validUntil, bytes };
 }

@@ -22,12 +22,13 @@ import {
   must,
   Nanos,
   optional,
+  trailing,
   tuple,
   type ValueOf,
 } from "@touchmark/core";
 import { ENGINE_KEYSPACES, VALIDATORS_MAX } from "../records/engine.ts";
 import { choice } from "../records/fields.ts";
-import { acct, publicKey } from "../records/identity.ts";
+import { acct, keys, publicKey } from "../records/identity.ts";
 import { joiningPeriod } from "../records/parameters.ts";
 import {
   type Keyspace,
@@ -36,6 +37,7 @@ import {
   SINGLETON_SCHEMA,
   type StateView,
 } from "../store/keyspace.ts";
+import { endorsedKey } from "./certificates.ts";
 import { includesId, isSameId, withoutId } from "./checks.ts";
 import { check, refuse } from "./refusal.ts";
 
@@ -52,6 +54,10 @@ const validatorRecord = tuple({
   /** The key that leaves the set when this one joins. */
   replaces: optional(publicKey),
   suspendedAt: optional(Height.schema),
+  /** K-1: the offline key that signs for this validator after the loss of a quorum. It never changes. */
+  recovery: trailing(endorsedKey),
+  /** K-1: the recovery key of the key that this one replaces. The node endorses it, unless it has another. */
+  formerRecoveryKey: trailing(publicKey),
 });
 type ValidatorRecord = ValueOf<typeof validatorRecord>;
 export const validators = keyspace(
@@ -67,6 +73,8 @@ const setRecord = tuple({
   epoch: Epoch.schema,
   current: list(publicKey, 1, VALIDATORS_MAX),
   members: list(publicKey, 1, MEMBERS_MAX),
+  /** K-2: after a recovery block, the set of the epoch that it ends. `current` is then already the next set. */
+  retired: trailing(list(publicKey, 1, VALIDATORS_MAX)),
 });
 type SetRecord = ValueOf<typeof setRecord>;
 export const validatorSet = keyspace(
@@ -189,6 +197,10 @@ export function advanceEpoch(state: StateWriter, epoch: Epoch): void {
   const set = readValidatorSet(state);
   assert(epoch >= set.epoch, "the epoch must not decrease");
   if (epoch === set.epoch) return;
+  if (set.retired !== undefined) {
+    state.put(validatorSet, SINGLETON_KEY, { epoch, current: set.current, members: set.members });
+    return;
+  }
   const current = nextValidatorSet(state);
   const members: Uint8Array[] = [];
   for (const { key, ...record } of readMembers(state)) {
@@ -202,6 +214,41 @@ export function advanceEpoch(state: StateWriter, epoch: Epoch): void {
     if (hasJoined) state.put(validators, key, { ...record, status: "ACTIVE", replaces: undefined });
   }
   state.put(validatorSet, SINGLETON_KEY, { epoch, current, members });
+}
+
+/** K-2: a validator key that a recovery retires. A key without a successor leaves the set. */
+export interface KeyChange {
+  readonly previous: Uint8Array;
+  readonly next: Uint8Array | undefined;
+}
+
+/** K-2: gives validators new keys. Each keeps its operator and status, so a recovery ends no suspension. */
+export function recoverValidators(state: StateWriter, changes: readonly KeyChange[]): void {
+  const retired = readValidatorSet(state).current;
+  for (const { previous, next } of changes) {
+    const record = state.get(validators, previous);
+    assert(record !== undefined && includesId(retired, previous), "K-2: only a current key can be retired");
+    dropReplacement(state, previous);
+    state.remove(validators, previous);
+    const { current, members, epoch } = readValidatorSet(state);
+    const replaced = (all: readonly Uint8Array[]) =>
+      [...withoutId(all, previous), ...(next === undefined ? [] : [next])].sort(compareBytes);
+    state.put(validatorSet, SINGLETON_KEY, {
+      epoch,
+      current: replaced(current),
+      members: replaced(members),
+      retired,
+    });
+    if (next === undefined) continue;
+    assert(state.get(keys, next) === undefined, "K-2: a new validator key must be unused");
+    state.put(keys, next, { kind: "validator", id: record.participant });
+    state.put(validators, next, { ...record, recovery: undefined, formerRecoveryKey: recoveryKeyOf(record) });
+  }
+}
+
+/** K-1: the validator's recovery key, even if its current validator key has not endorsed it yet. */
+function recoveryKeyOf(record: ValidatorRecord | undefined): Uint8Array | undefined {
+  return record?.recovery?.key ?? record?.formerRecoveryKey;
 }
 
 interface Admission {
@@ -226,6 +273,7 @@ export function admitValidator(state: StateWriter, { key, participant, now, repl
     runsSince: undefined,
     replaces,
     suspendedAt: undefined,
+    formerRecoveryKey: recoveryKeyOf(replaces && state.get(validators, replaces)),
   });
   state.put(validatorSet, SINGLETON_KEY, { ...set, members: [...set.members, key].sort(compareBytes) });
 }

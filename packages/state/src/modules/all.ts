@@ -1,9 +1,12 @@
 import type { VariantOf } from "@touchmark/core";
 import { blocks } from "../engine/block-ring.ts";
+import { budgetUsage, stateUsage, storageLimits } from "../engine/budgets.ts";
 import { type CustomModule, checkCustomModules } from "../engine/custom-module.ts";
 import { chainSpace } from "../engine/genesis.ts";
 import { ledgerHead } from "../engine/ledger-header.ts";
 import type { Module, Operation } from "../engine/module.ts";
+import { lastOutage } from "../engine/outages.ts";
+import { parkedTimers, parking } from "../engine/parked-timers.ts";
 import { recent } from "../engine/recent-transactions.ts";
 import { createRegistry, type Registry, updateRegistry } from "../engine/registry.ts";
 import { validatorSet, validators } from "../engine/validators.ts";
@@ -11,6 +14,7 @@ import { versions, withdrawn } from "../engine/versions.ts";
 import { KEYSPACES, setCustomManifests } from "../records/all.ts";
 import { parameters } from "../records/parameters.ts";
 import type { Keyspace } from "../store/keyspace.ts";
+import { arbitrationModule } from "./arbitration/module.ts";
 import { certificationModule } from "./certification/module.ts";
 import { channelsModule } from "./channels/module.ts";
 import { contractsModule } from "./contracts/module.ts";
@@ -38,9 +42,9 @@ import { warrantiesModule } from "./warranties/module.ts";
 /**
  * Every module of the ledger. A directory under `modules/` may import only the ones listed before it here:
  *
- * identity, payments, unit-lifecycle, certification, materials, designs, kits, licences, files, reputation,
- * job-lifecycle, invoice-lifecycle, orders, rfqs, finance, fabrication, units, gtins, meters, seals, recalls,
- * remanufacture, warranties, contracts, rewards, channels, governance.
+ * identity, payments, unit-lifecycle, file-lifecycle, certification, materials, arbitration, designs, kits,
+ * licences, files, reputation, job-lifecycle, invoice-lifecycle, orders, rfqs, finance, fabrication, units,
+ * gtins, meters, seals, recalls, remanufacture, warranties, contracts, rewards, channels, governance.
  *
  * The `-lifecycle` directories and `reputation` have no operations. They hold the transitions that several
  * modules trigger. Any module may import any file in `records/`.
@@ -49,6 +53,7 @@ export const MODULES = [
   identityModule,
   certificationModule,
   materialsModule,
+  arbitrationModule,
   designsModule,
   kitsModule,
   licencesModule,
@@ -94,6 +99,12 @@ function keyspaceDefinitions(): readonly Keyspace<unknown, unknown>[] {
     validators,
     validatorSet,
     ledgerHead,
+    budgetUsage,
+    stateUsage,
+    storageLimits,
+    lastOutage,
+    parkedTimers,
+    parking,
     ...KEYSPACES.filter((it): it is Keyspace<unknown, unknown> => "visibility" in it),
   ];
 }

@@ -1,6 +1,7 @@
 /** Lists every module's manifest and derives the ledger-wide tables. Conflicts fail at startup. */
 
 import { assert } from "@touchmark/core";
+import { arbitrationManifest } from "./arbitration.ts";
 import { billsManifest } from "./bills.ts";
 import { certificationManifest } from "./certification.ts";
 import { channelsManifest } from "./channels.ts";
@@ -30,6 +31,7 @@ import { sealsManifest } from "./seals.ts";
 import { unitsManifest } from "./units.ts";
 import { warrantiesManifest } from "./warranties.ts";
 
+export * from "./arbitration.ts";
 export * from "./bills.ts";
 export * from "./certification.ts";
 export * from "./channels.ts";
@@ -61,6 +63,7 @@ const ALL = [
   identityManifest,
   certificationManifest,
   materialsManifest,
+  arbitrationManifest,
   designsManifest,
   kitsManifest,
   licencesManifest,

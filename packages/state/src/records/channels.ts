@@ -17,6 +17,7 @@ import {
   Nanos,
   optional,
   text,
+  trailing,
   tuple,
   type ValueOf,
   variant,
@@ -196,16 +197,18 @@ export const disclosedFiles = keyspace("disclosedFiles", 405, fileId, boolean, "
 const anchor = tuple({
   /** The other chain. */
   chainId: text(1, 64),
-  /** The first epoch of the trusted validator set. H-5: it can be one too high. */
+  /** The first epoch of the trusted validator set. */
   epoch: Epoch.schema,
   validators: validatorKeys,
-  /** The height of the certificate that named this set, or 0 for the first set. */
-  changeHeight: Height.schema,
+  /** The highest height of any certificate that this chain has accepted. */
+  provenHeight: Height.schema,
   /** The latest anchored block. The height is 0 until the first anchor. */
   height: Height.schema,
   stateRoot: digestSchema,
   /** H-5: the anchored block's time. Until the first anchor, the time at which the channel opened. */
   time: Nanos.schema,
+  /** K-7: the members that have confirmed a recovery of the main chain, each with the next set's hash. */
+  confirmations: trailing(list(tuple({ member: acct, next: digestSchema }), 1, VALIDATORS_MAX)),
 });
 export type ChannelAnchor = ValueOf<typeof anchor>;
 export const channelAnchors = keyspace("channelAnchors", 410, channelId, anchor, "public");
@@ -327,5 +330,10 @@ export const channelsManifest = {
     STILL_WAITING: [2010, "A waiting period has not ended", "Try again after the time in the error details."],
     NO_FORK: [2011, "Certificates do not conflict", "Submit two different results for one height."],
     PAYOUTS_INVALID: [2012, "Payouts do not divide the pool", "See `reason` in the error details."],
+    RECOVERY_CONFLICT: [
+      2013,
+      "The main chain's recovery omits a block that this channel has relied on",
+      "The channel cannot follow this recovery. Close the channel, and divide its pool by agreement.",
+    ],
   },
 } as const satisfies Manifest;

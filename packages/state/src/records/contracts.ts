@@ -99,7 +99,7 @@ const account = tuple({
 });
 export type ContractAccount = ValueOf<typeof account>;
 
-export const closingReason = choice(["accepted", "unanswered", "ruled", "undecided"]);
+export const closingReason = choice(["accepted", "unanswered", "ruled", "undecided", "refunded"]);
 
 /** SC-11: how the contract was closed, and where the money in escrow went. */
 const outcome = tuple({

@@ -79,7 +79,7 @@ export const designOffers = keyspace(
   "designOffers",
   79,
   designId,
-  tuple({ to: acct, price: priceSchema, until: Nanos.schema }),
+  tuple({ to: acct, price: priceSchema, offeredAt: Nanos.schema, until: Nanos.schema }),
   {
     who: "The design's owner and the recipient",
     includes: (member, { key, value }) => isAmong(member, [member.state.get(designs, key)?.owner, value?.to]),
@@ -152,6 +152,8 @@ const version = tuple({
   /** The same content in other formats. A machine may fabricate from any of them. */
   representations: list(digestSchema, 0, REPRESENTATIONS_MAX),
   ...termsFields,
+  /** D-11: the participants that agreed to be shown as authors. `authors` only says who is paid. */
+  confirmedAuthors: list(acct, 0, AUTHORS_MAX),
   parents: list(versionParent, 0, VERSION_PARENTS_MAX),
   ...remixFields,
   /**
@@ -168,7 +170,7 @@ const version = tuple({
   ...specificationFields,
   /** Number of dismissed contests. Each doubles the bond required for the next contest. */
   dismissals: countSchema,
-  /** Set when the arbiter upholds a contest. The rightful author may then register the same content. */
+  /** Set when an upheld contest takes effect. The rightful author may then register the same content. */
   wrongful: boolean,
   status: choice(["LIVE", "CONTESTED", "RETIRED"]),
   /** BM-1: set if the version has an entry in `bills`. */
@@ -190,9 +192,13 @@ const contest = tuple({
   contester: acct,
   /** The digest of the contester's evidence. */
   reason: digestSchema,
-  arbiter: acct,
-  /** Whether `arbiter` replaced a first arbiter that did not decide in time. */
+  /** Absent while an arbiter is being drawn, and during the appeal period. */
+  arbiter: optional(acct),
+  /** Whether an arbiter of the current instance, the contest or its appeal, did not decide in time. */
   isReassigned: boolean,
+  /** The first ruling. It takes effect at `until`, unless it is appealed. */
+  ruling: optional(tuple({ by: acct, upheld: boolean, reason: digestSchema })),
+  appeal: optional(tuple({ by: acct, reason: digestSchema })),
   bond: idSchema("hold"),
   royalties: optional(idSchema("hold")),
   /** Whether the version was LIVE before the contest. If so, it can still be made meanwhile. */

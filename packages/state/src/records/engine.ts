@@ -15,6 +15,12 @@ export const ENGINE_KEYSPACES = {
   validators: 8,
   validatorSet: 9,
   ledgerHead: 10,
+  budgetUsage: 15,
+  stateUsage: 16,
+  storageLimits: 17,
+  lastOutage: 690,
+  parkedTimers: 691,
+  parking: 692,
 } as const;
 
 export const engineManifest = {
@@ -34,7 +40,11 @@ export const engineManifest = {
       "Transaction is not valid yet",
       "Correct the sender's clock, then sign a new transaction.",
     ],
-    EXPIRED: [4, "Transaction was ordered after `validUntil`", "Sign a new transaction."],
+    EXPIRED: [
+      4,
+      "Transaction was ordered after `validUntil`",
+      "Sign a new transaction. If that one also expires, compare your clock with the chain's time in `touchmark status`.",
+    ],
     VALID_TOO_LONG: [5, "Validity period is too long", "Move `validUntil` closer to `at`."],
     QUOTA: [6, "Sender's quota is used up", "Wait up to 20 seconds and sign a new transaction."],
     UNKNOWN_SENDER: [
@@ -48,6 +58,21 @@ export const engineManifest = {
     SESSION_OVER: [11, "Session has expired or was revoked", "Grant a new session."],
     KIND_NOT_ACTIVE: [12, "Operation is not active yet", "Wait for the ledger version that adds it."],
     KIND_WITHDRAWN: [13, "Operation was disabled by a vote", "Wait until a proposal enables it again."],
+    DAILY_BUDGET: [
+      18,
+      "Sender's daily storage budget is used up",
+      "The budget refills continuously, so wait and sign a new transaction. See `touchmark participant storage`.",
+    ],
+    STATE_QUOTA: [
+      19,
+      "Participant's quota of ledger state is full",
+      "Ask the validators to raise it with `touchmark proposal open set-storage`.",
+    ],
+    RESUMING: [
+      98,
+      "Chain is still extending deadlines after an outage",
+      "Wait a few seconds and sign a new transaction.",
+    ],
     // Common codes, which any operation can use without declaring them.
     NOT_PERMITTED: [20, "This kind of key cannot sign the operation", "Use a key that the operation allows."],
     OUT_OF_SCOPE: [21, "Session or delegation does not cover this request", "Ask for a wider scope."],
@@ -82,5 +107,10 @@ export const engineManifest = {
     KEY_USED: [34, "Key has already been registered", "Generate a new key. Keys cannot be reused."],
     KEY_INVALID: [35, "Key is not a valid public key", "Generate a new key with the required algorithm."],
     POSSESSION_UNPROVEN: [36, "Proof of possession is invalid", "Sign the proof with the new key."],
+    HANDLER_FAULT: [
+      99,
+      "Operation or timer failed because of a bug in the ledger, and changed nothing",
+      "Tell a validator's operator, whose log has the details. Sending the same operation again will probably fail too.",
+    ],
   },
 } as const satisfies Manifest;

@@ -27,7 +27,7 @@ import { standardId } from "./certification.ts";
 import { designs, designVersions, versionId } from "./designs.ts";
 import { VALIDATORS_MAX } from "./engine.ts";
 import { choice, countSchema, encryptionKeySchema } from "./fields.ts";
-import { acct } from "./identity.ts";
+import { acct, publicKey } from "./identity.ts";
 import { kits } from "./kits.ts";
 import { licenceId, licenceSubject } from "./licences.ts";
 import { entity, type Manifest } from "./manifest.ts";
@@ -81,6 +81,9 @@ const fileSchema = tuple({
   fee: accessFee,
   /** The number of requests that are PENDING or CHALLENGED. The file cannot be removed while there are any. */
   pending: countSchema,
+  /** The number of requests that are CHALLENGED. The file keeps its bytes while there are any. */
+  challenged: countSchema,
+  /** When the current bytes were registered, or replaced the previous ones. Older requests do not open them. */
   registeredAt: Nanos.schema,
   status: choice(["LIVE", "REMOVED"]),
   /** F-9: the machine that registered the file for its owner, if one did. */
@@ -88,12 +91,11 @@ const fileSchema = tuple({
 });
 export type FileRecord = ValueOf<typeof fileSchema>;
 
-/** F-1: who controls the files of a version or kit. After an upheld contest, that is the rightful author. */
+/** F-1: who controls the files of a version or kit. A contest never changes this. */
 export function subjectOwner(state: StateView, subject: FileSubject): Id<"acct"> | undefined {
   if (subject.kind === "kit") return state.get(kits, subject.id)?.author;
   const version = state.get(designVersions, subject.id);
-  if (version === undefined) return undefined;
-  return version.wrongful ? version.authors[0]?.payee : state.get(designs, version.design)?.owner;
+  return version && state.get(designs, version.design)?.owner;
 }
 
 /** F-1: the participant that controls the file now. */
@@ -151,13 +153,25 @@ const keyShare = tuple({
 });
 export type KeyShare = ValueOf<typeof keyShare>;
 
+/** F-10: the file's whole key, encrypted to the participant key `key`. The ledger does not interpret it. */
+const ownerCopy = tuple({ key: publicKey, encrypted: binary(1, ENCRYPTED_SHARE_BYTES_MAX) });
+export type OwnerCopy = ValueOf<typeof ownerCopy>;
+/** One for the owner, and one for a buyer of the design. */
+const OWNER_COPIES_MAX = 2;
+
 /** Any `threshold` of the shares recover the file's key. */
 export const custodyFields = {
   threshold: integer(1, CUSTODIANS_MAX),
   shares: list(keyShare, 1, CUSTODIANS_MAX),
+  ownerCopies: list(ownerCopy, 1, OWNER_COPIES_MAX),
 } as const;
 const custody = tuple({ ...custodyFields, sharedAt: Nanos.schema });
 export type FileCustody = ValueOf<typeof custody>;
+
+/** F-8: the shares that a file needs among `validators` current validators, so that k answer while f are faulty. */
+export function safeShareCount(threshold: number, validators: number): number {
+  return threshold + Math.floor(Math.max(0, validators - 1) / 3);
+}
 
 /** The key shares of each live encrypted file. They are large, so they are not in the file's record. */
 export const fileCustody = keyspace("fileCustody", 171, fileId, custody, {
@@ -278,8 +292,12 @@ const fileRequest = tuple({
   /** The fee that this request paid, and the hold that has it while the request is PENDING or CHALLENGED. */
   fee: accessFee,
   hold: optional(idSchema("hold")),
-  /** `isExamined` is set once the arbiter has requested the file. */
-  challenge: optional(tuple({ arbiter: acct, digest: digestSchema, isExamined: boolean })),
+  /** F-6: whether the key could go only to a certified machine, so that the requester could not read the file. */
+  isMachineOnly: boolean,
+  /** `arbiter` is absent until one has been drawn. `isExamined` is set once it has requested the file. */
+  challenge: optional(
+    tuple({ owner: acct, arbiter: optional(acct), digest: digestSchema, isExamined: boolean }),
+  ),
   /** When the current status ends or, if the status is final, when it began. */
   statusAt: Nanos.schema,
   /**
@@ -360,11 +378,16 @@ export const filesManifest = {
       "File is not the one that the version or kit names for this role",
       "Attach the file with the digest on record. Metadata and images must not be encrypted.",
     ],
+    REPLACEMENT_MISMATCH: [
+      1112,
+      "Replacement is not another encrypted copy of the file",
+      "Register the same contents again under a new key, and do not attach that file.",
+    ],
     NOT_ENCRYPTED: [1105, "File is not encrypted", "Download it directly. It needs no key."],
     NOT_ENTITLED: [
       1106,
       "Not entitled to read this file",
-      "Get an active licence for its design or kit, or ask the file's owner to grant you access.",
+      "Get an active licence for its design or kit, or ask the file's owner to grant you access. An arbiter needs a grant unless the parties can read the file.",
     ],
     RESTRICTION_UNMET: [
       1107,

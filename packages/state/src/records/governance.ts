@@ -31,7 +31,7 @@ import { VALIDATORS_MAX } from "./engine.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct, publicKey, roleSchema } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { type ParameterName, parameterValueSchema } from "./parameters.ts";
+import { type ParameterName, parameterValueSchema, STORAGE_LIMIT_FIELDS } from "./parameters.ts";
 
 // G-2, G-5: the actions that can be proposed, with the threshold, delay and veto rule of each. Action numbers
 // are part of the wire format: never change or reuse one.
@@ -39,6 +39,7 @@ import { type ParameterName, parameterValueSchema } from "./parameters.ts";
 const participant = { participant: acct } as const;
 const currency = { currency: currencyCode } as const;
 const operation = { operation: integer(1, 65_535) } as const;
+const parkedNumber = integer(1, Number.MAX_SAFE_INTEGER);
 
 export const ACTION_KINDS = {
   /** `proof` is the key holder's proof of possession for this participant. */
@@ -69,6 +70,11 @@ export const ACTION_KINDS = {
     { request: memberRequest, proof: binary(SIGNATURE_BYTES), validatorProof: binary(SIGNATURE_BYTES) },
   ],
   "member.remove": [21, participant],
+  "storage.set": [32, { ...participant, ...STORAGE_LIMIT_FIELDS }],
+  /** L-52: runs every parked timer again. */
+  "timer.retry": [30, {}],
+  /** L-53: `parked` is the number of a parked timer. */
+  "timer.refund": [31, { parked: parkedNumber }],
 } as const satisfies Kinds;
 
 export const actionSchema = variant(ACTION_KINDS);
@@ -95,6 +101,7 @@ export const ACTION_RULES: Readonly<Record<ActionKind, ActionRule>> = {
   "member.add": QUORUM_RULE,
   "member.remove": QUORUM_RULE,
   "params.set": { threshold: "quorum", delay: "parametersDelay", veto: false },
+  "storage.set": { threshold: "quorum", delay: "roleDelay", veto: false },
   "role.grant": RIGHTS_RULE,
   "role.withdraw": RIGHTS_RULE,
   "currency.license": RIGHTS_RULE,
@@ -111,6 +118,8 @@ export const ACTION_RULES: Readonly<Record<ActionKind, ActionRule>> = {
   fundBps: VETOABLE_RULE,
   "arbiter.add": VETOABLE_RULE,
   "arbiter.remove": VETOABLE_RULE,
+  "timer.retry": URGENT_RULE,
+  "timer.refund": QUORUM_RULE,
 };
 
 const NO_TARGET = new Uint8Array(0);
@@ -136,6 +145,9 @@ function targetOf(action: Action): Uint8Array {
       return action.recall;
     case "member.add":
       return action.request.account;
+    case "timer.refund":
+      return encode(parkedNumber, action.parked);
+    case "timer.retry":
     case "version.activate":
     case "fundBps":
       return NO_TARGET;

@@ -236,7 +236,15 @@ export const orderDocuments = keyspace(
   orderReaders,
 );
 
-const cancellationReason = choice(["declined", "withdrawn", "unanswered", "agreed", "left", "defaulted"]);
+const cancellationReason = choice([
+  "declined",
+  "withdrawn",
+  "unanswered",
+  "agreed",
+  "left",
+  "defaulted",
+  "refunded",
+]);
 export type CancellationReason = ValueOf<typeof cancellationReason>;
 
 const orderOutcome = variant({

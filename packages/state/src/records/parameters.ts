@@ -49,6 +49,12 @@ export const TIMESTAMP_TTL: Duration = Duration.of(5n * MINUTE);
 /** L-9: the length of the sliding window over which quotas are counted. */
 export const QUOTA_PERIOD: Duration = Duration.of(20n * SECOND);
 
+/** L-55, L-56: the highest daily budget and state quota, 16 TiB. */
+export const STORAGE_LIMIT_MIB_MAX = 16_777_216;
+const storageLimit = integer(0, STORAGE_LIMIT_MIB_MAX);
+/** The parameters that governance can raise for one participant. */
+export const STORAGE_LIMIT_FIELDS = { dailyBudgetMiB: storageLimit, stateQuotaMiB: storageLimit } as const;
+
 export const PARAMETERS = {
   // Transactions: 1 to 19.
   /** The maximum time from a transaction's `at` to its `validUntil`. */
@@ -64,6 +70,14 @@ export const PARAMETERS = {
   openObjectsMax: count(7, 10_000, [100, 1_000_000]),
   /** L-39: 1 on a test chain, where a waiting period may be as short as FAST_PERIOD_MIN. */
   fastPeriods: count(8, 0, [0, 1], "genesis"),
+  /** N-157: how long a light client trusts a validator set that it has not seen sign a new block. */
+  trustPeriod: duration(16, 30n * DAY, [HOUR, 3_650n * DAY], "genesis"),
+  /** L-55: the bytes per day that a participant's key may add to a node. So may its sessions, and its machines. */
+  dailyBudgetMiB: count(18, 192, [16, STORAGE_LIMIT_MIB_MAX]),
+  /** L-56: the total size of the state entries that a participant may create. */
+  stateQuotaMiB: count(17, 1_024, [1, STORAGE_LIMIT_MIB_MAX]),
+  /** L-54: a longer gap between two blocks is an outage. An idle chain makes a block every minute. */
+  outageGap: duration(19, 5n * MINUTE, [3n * MINUTE, 36_500n * DAY], "genesis"),
   // Identity: 20 to 39.
   rotationObjection: duration(20, 72n * HOUR, [HOUR, 30n * DAY]),
   suspensionTerm: duration(21, 30n * DAY, [DAY, 90n * DAY]),
@@ -84,10 +98,14 @@ export const PARAMETERS = {
   redemptionTerm: duration(61, 5n * DAY, [DAY, 30n * DAY]),
   attestationMax: duration(62, 90n * DAY, [DAY, 365n * DAY]),
   fundBps: count(63, 150, [0, 2_000], "fundBps"),
-  // Designs: 80 to 89.
+  // Designs and drawn arbiters: 80 to 89.
   claimTerm: duration(80, 30n * DAY, [DAY, 90n * DAY]),
   contestTerm: duration(81, 30n * DAY, [DAY, 90n * DAY]),
   contestBond: count(82, 1_000, [1, 1_000_000_000]),
+  appealTerm: duration(83, 14n * DAY, [DAY, 60n * DAY]),
+  /** AR-1: the time from filing a case to drawing its arbiter. */
+  caseAnswerTerm: duration(84, 3n * DAY, [HOUR, 30n * DAY]),
+  drawRejectionTerm: duration(85, 3n * DAY, [DAY, 30n * DAY]),
   // Orders and RFQs: 90 to 119.
   deadlineMax: duration(90, 730n * DAY, [DAY, 1_460n * DAY]),
   windowMin: duration(91, 48n * HOUR, [HOUR, 7n * DAY]),
@@ -192,6 +210,9 @@ export const WAITING_PERIODS: readonly DurationName[] = [
   "applicationTerm",
   "redemptionTerm",
   "contestTerm",
+  "appealTerm",
+  "caseAnswerTerm",
+  "drawRejectionTerm",
   "windowMin",
   "rulingTerm",
   "settlementDelay",

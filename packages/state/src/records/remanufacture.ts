@@ -71,8 +71,8 @@ const coreDeposit = tuple({
   hold: optional(idSchema("hold")),
   /** The unit that the buyer returned. */
   core: optional(unitId),
-  /** `digest` identifies the seller's reasons. */
-  dispute: optional(tuple({ arbiter: acct, digest: digestSchema })),
+  /** `digest` identifies the seller's reasons. `arbiter` is absent until one has been drawn. */
+  dispute: optional(tuple({ arbiter: optional(acct), digest: digestSchema })),
   /** When the current status ends. Absent once the status is final. */
   until: optional(Nanos.schema),
   status: choice(["HELD", "RETURNED", "DISPUTED", "REFUNDED", "FORFEITED"]),

@@ -109,6 +109,8 @@ const rfq = tuple({
   bonus: trailing(rfqBonus),
   /** BM-4: the buyer's own order, for which these units are parts. */
   parent: trailing(orderId),
+  /** L-54: how long outages have delayed the award. The winner's quoted delivery date moves by as much. */
+  postponedBy: trailing(Duration.schema),
 });
 export type Rfq = ValueOf<typeof rfq>;
 export const rfqs = entity(

@@ -22,7 +22,7 @@ import { unitId } from "./units.ts";
 
 export const UNIT_WARRANTIES_MAX = 4;
 /** An arbiter and a backup. */
-export const WARRANTY_ARBITERS_MAX = 2;
+const WARRANTY_ARBITERS_MAX = 2;
 
 const arbiters = list(acct, 0, WARRANTY_ARBITERS_MAX);
 
@@ -86,8 +86,10 @@ const warrantyClaim = tuple({
   warranty: countSchema,
   claimant: acct,
   warrantor: acct,
-  /** While the claim is DISPUTED, the first of these is the one that may rule. */
+  /** While the claim is DISPUTED, the first of these is the one that may rule. Empty during a draw. */
   arbiters,
+  /** Whether a backup is drawn if the drawn arbiter does not rule in time. */
+  drawsBackup: boolean,
   fee: priceSchema,
   /** Identifies the claimant's description of the defect. */
   digest: digestSchema,

@@ -14,7 +14,7 @@ export interface Change {
 }
 
 /** The writes in ascending key order, including those to projections (L-36). `reader` is the old state. */
-export function encodeChanges(changes: readonly Change[], reader: Reader): readonly Write[] {
+export function encodeChanges(changes: readonly Change[], reader: Pick<Reader, "get">): readonly Write[] {
   const keys = encodeEach(changes, (writer, it) => it.keys.write(writer, it.index));
   const values = encodeEach(changes, (writer, { space, value }) => {
     if (value !== undefined) space.value.write(writer, value);
@@ -41,7 +41,7 @@ export function encodeChanges(changes: readonly Change[], reader: Reader): reado
   return sorted;
 }
 
-function isStored(reader: Reader, { key, value }: Write): boolean {
+function isStored(reader: Pick<Reader, "get">, { key, value }: Write): boolean {
   const stored = reader.get(key);
   return stored === undefined || value === undefined ? stored === value : equalBytes(stored, value);
 }

@@ -1,4 +1,4 @@
-import { assert, must } from "@touchmark/core";
+import { assert, must, Writer } from "@touchmark/core";
 import { type Change, encodeChanges } from "./changes.ts";
 import { type HashSecret, KeyBytes, KeyCache, NO_SECRET } from "./key-table.ts";
 import { decodeStored, type Keyspace, type StateView } from "./keyspace.ts";
@@ -18,6 +18,8 @@ interface UndoRecord {
   readonly table: Table;
   readonly index: number;
   readonly value: unknown;
+  /** The value that replaced `value`. */
+  readonly written: unknown;
   readonly wasChanged: boolean;
   /** The journal is a linked list, because emptying an array after each transaction would reallocate it. */
   readonly previous: UndoRecord | undefined;
@@ -45,6 +47,21 @@ class Table {
   }
 }
 
+/** L-56: what an entry takes in the Merkle tree and the database, apart from its key and value. */
+const ENTRY_OVERHEAD_BYTES = 64;
+
+const sizeWriter = new Writer();
+
+function entryBytes({ space, entries }: Table, index: number, value: unknown): number {
+  if (value === undefined) return 0;
+  sizeWriter.reset();
+  entries.keys.write(sizeWriter, index);
+  const base = ENTRY_OVERHEAD_BYTES + sizeWriter.offset;
+  const projected = space.projection === undefined ? 0 : base + space.projection.encode(value).length;
+  space.value.write(sizeWriter, value);
+  return ENTRY_OVERHEAD_BYTES + sizeWriter.offset + projected;
+}
+
 /** The number of decoded entries to keep. Each takes up to about 1 kB of the JavaScript heap. */
 export const DEFAULT_CACHE_SIZE = 50_000;
 
@@ -57,6 +74,7 @@ export class Overlay implements StateView {
   private journalLength = 0;
   private readonly lookupKey: KeyBytes;
   private hasBeenFull = false;
+  private readFailure: { readonly error: unknown } | undefined;
 
   constructor(reader: Reader, cacheSize: number = DEFAULT_CACHE_SIZE, secret: HashSecret = NO_SECRET) {
     this.reader = reader;
@@ -85,6 +103,11 @@ export class Overlay implements StateView {
     return this.tableOf(keyspace).revision;
   }
 
+  /** L-51: throws the error of a failed read again, also if a handler has caught or replaced it. */
+  rethrowReadFailure(): void {
+    if (this.readFailure !== undefined) throw this.readFailure.error;
+  }
+
   /** Returns a savepoint for `revert`. Savepoints can be nested. */
   mark(): number {
     return this.journalLength;
@@ -100,6 +123,20 @@ export class Overlay implements StateView {
       table.revision++;
       if (!wasChanged) table.changed.delete(index);
     }
+  }
+
+  /** L-56: the bytes that the writes since the savepoint added to the state. Negative if they freed bytes. */
+  growthSince(mark: number, ignored: Pick<Keyspace<unknown, unknown>, "number">): number {
+    const ignoredTable = this.tableByNumber[ignored.number];
+    let growth = 0;
+    let record = this.journal;
+    for (let length = this.journalLength; length > mark; length--) {
+      const { table, index, value, written, previous } = must(record, "a journal entry");
+      if (table !== ignoredTable)
+        growth += entryBytes(table, index, written) - entryBytes(table, index, value);
+      record = previous;
+    }
+    return growth;
   }
 
   /** Makes all writes so far permanent and discards the savepoints. */
@@ -127,7 +164,7 @@ export class Overlay implements StateView {
       });
       changed.clear();
     }
-    return encodeChanges(changes, this.reader);
+    return encodeChanges(changes, { get: (key) => this.read(() => this.reader.get(key)) });
   }
 
   /**
@@ -156,7 +193,7 @@ export class Overlay implements StateView {
     const { values } = table.entries;
     const before = values[index];
     const wasChanged = table.changed.has(index);
-    this.journal = { table, index, value: before, wasChanged, previous: this.journal };
+    this.journal = { table, index, value: before, written: value, wasChanged, previous: this.journal };
     this.journalLength++;
     // Before its first write in this block, the cached value is the stored value.
     if (!wasChanged) table.changed.set(index, before !== undefined);
@@ -189,7 +226,18 @@ export class Overlay implements StateView {
   }
 
   private load(keyspace: Pick<Keyspace<unknown, unknown>, "name" | "value">): unknown {
-    const bytes = this.reader.get(this.lookupKey.copy());
-    return bytes === undefined ? undefined : decodeStored(keyspace.value, bytes, keyspace.name);
+    return this.read(() => {
+      const bytes = this.reader.get(this.lookupKey.copy());
+      return bytes === undefined ? undefined : decodeStored(keyspace.value, bytes, keyspace.name);
+    });
+  }
+
+  private read<T>(fromStore: () => T): T {
+    try {
+      return fromStore();
+    } catch (error) {
+      this.readFailure ??= { error };
+      throw error;
+    }
   }
 }

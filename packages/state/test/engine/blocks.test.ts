@@ -99,7 +99,10 @@ test("L-17 defaults are within bounds and not stored, and values out of bounds o
       expect(isParameterValue(name, { kind: "duration", value: above })).toBe(false);
     }
   }
-  expect([...readAll(new Ledger().store, parameters)]).toEqual([]);
+  // The test genesis overrides only this one.
+  expect([...readAll(new Ledger().store, parameters)].map(([it]) => it)).toEqual([
+    PARAMETERS.outageGap.number,
+  ]);
   expect(PARAMETERS.window.max + PARAMETERS.skew.max <= TIMESTAMP_TTL).toBe(true);
 });
 

@@ -179,8 +179,8 @@ test("L-5 a refused transaction leaves only its receipt, its replay marker and i
   expect(ledger.view.get(rings, 1)).toEqual(before);
   const applied = must(ledger.blocks.at(-1), "a block");
   expect(applied.nextTimerDue).toBeUndefined();
-  // Only the block's own entries: its transaction list, its ring record and the ledger head.
-  expect(applied.writes.map((it) => it.key[1])).toEqual([3, 4, 10]);
+  // Only the block's transaction list, its ring record, the ledger head and the sender's budget.
+  expect(applied.writes.map((it) => it.key[1])).toEqual([3, 4, 10, 15]);
 });
 
 test("L-6 refusing with an undeclared code throws", () => {

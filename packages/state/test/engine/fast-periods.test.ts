@@ -16,6 +16,8 @@ import { codeOf, Ledger } from "../support/ledger.ts";
 const UPPER_LIMITS: readonly DurationName[] = [
   "window",
   "skew",
+  "outageGap",
+  "trustPeriod",
   "sessionMax",
   "calibrationMax",
   "programmeMax",

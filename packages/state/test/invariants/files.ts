@@ -73,6 +73,10 @@ function* checkIndexes(reader: Reader): Iterable<string> {
       live.map(([id, it]) => [[id], it.pending]),
       requests.map(([, it]) => [[it.file], Number(it.status === "PENDING" || it.status === "CHALLENGED")]),
     ],
+    challenged: [
+      live.map(([id, it]) => [[id], it.challenged]),
+      requests.map(([, it]) => [[it.file], Number(it.status === "CHALLENGED")]),
+    ],
     firstRequests: [
       [...readAll(reader, firstRequests)].map(([key, id]) => [[key.file, key.requester, id], 1]),
       requests.map(([id, it]) => [

@@ -64,12 +64,18 @@ function timerText(kind: string, due: Nanos, ids: readonly Uint8Array[]): string
 }
 
 function timersOf(reader: Reader, { timerSpace }: Registry): ReadonlySet<string> {
-  const texts = [...readAll(reader, timerSpace)].map(([{ due }, { kind, ...fields }]) =>
-    timerText(
-      kind,
-      due,
-      Object.values(fields).filter((it) => it instanceof Uint8Array),
-    ),
+  const texts = [...readAll(reader, timerSpace)].map(
+    ([
+      { due },
+      {
+        timer: { kind, ...fields },
+      },
+    ]) =>
+      timerText(
+        kind,
+        due,
+        Object.values(fields).filter((it) => it instanceof Uint8Array),
+      ),
   );
   return new Set(texts);
 }

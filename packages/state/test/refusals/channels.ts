@@ -169,6 +169,10 @@ const WHILE_PROPOSED = casesOf((options) => new MainFixture({ ...options, isOpen
 
 const IN_CHANNEL = casesOf((options) => new ChannelFixture(options), {
   "channel.withdraw": { ...SENDING, WRONG_STATUS: (it) => [it.relay(it.closureOp()), SENDING.ok(it)] },
+  "channel.anchor": {
+    NOT_A_MEMBER: (it) => it.relay(it.ops.follow(it.ops.recovery(["v5"], { height: 50 }))),
+    RECOVERY_CONFLICT: (it) => it.code("Reg", it.ops.follow(it.ops.recovery(["v5"], { height: 1 }))),
+  },
   "channel.payOut": {
     ok: (it) => [it.remove("Cert2"), it.pay("Reg", "Cert2", 5), it.relay(it.payOutOp("Cert2"))],
     NOT_A_MEMBER: (it) => it.relay(it.payOutOp("Cy")),

@@ -1,4 +1,5 @@
 import { DAY, type Id, must, SECOND, toId } from "@touchmark/core";
+import { AUTHORS_MAX, designVersions } from "../../src/records/designs.ts";
 import { currencies } from "../../src/records/payments.ts";
 import { type Draft, SALT } from "../modules/designs/design-fixture.ts";
 import { RoyaltyFixture } from "../modules/designs/royalty-fixture.ts";
@@ -268,6 +269,30 @@ const CONTESTS = casesOf(setUp, {
     CURRENCY_PAUSED: (it) => [pause(it), contest(it)],
   },
   "design.contestLapses": { ok: (it) => [contest(it), it.ledger.wait(61n * DAY)] },
+  "design.appeal": {
+    ok: (it) => {
+      const version = it.register("Ada");
+      it.code(it.contest(version), it.resolveOp(version, true));
+      it.code("Ada", it.appealOp(version));
+    },
+    WRONG_STATUS: (it) => {
+      const version = it.register("Ada");
+      it.contest(version);
+      it.code("Ada", it.appealOp(version));
+    },
+  },
+  "design.confirm": {
+    ok: (it) =>
+      it.code("Ben", { kind: "design.confirm", version: it.register("Ada", { authors: { Ben: 10_000 } }) }),
+    NOT_YOURS: (it) => it.code("Ben", { kind: "design.confirm", version: it.register("Ada") }),
+    DUPLICATE: (it) => it.code("Ada", { kind: "design.confirm", version: it.register("Ada") }),
+    LIST_FULL: (it) => {
+      const version = it.register("Ada", { authors: { Ben: 10_000 } });
+      const confirmedAuthors = Array.from({ length: AUTHORS_MAX }, () => it.ledger.id("Ada"));
+      it.ledger.plant(designVersions, version, { ...it.version(version), confirmedAuthors });
+      it.code("Ben", { kind: "design.confirm", version });
+    },
+  },
   "design.resolve": {
     ok: (it) => {
       const version = it.register("Ada");

@@ -1,5 +1,6 @@
 import { DAY, MINUTE, must, Nanos, toId } from "@touchmark/core";
 import { isDelegable } from "../../src/engine/actor.ts";
+import { budgetUsage, stateUsage } from "../../src/engine/budgets.ts";
 import { DEFAULT_VIA, type Module, type Operation, type Via } from "../../src/engine/module.ts";
 import { createRegistry, type Named } from "../../src/engine/registry.ts";
 import { SUPPORTED_VERSION, withdrawn } from "../../src/engine/versions.ts";
@@ -47,6 +48,16 @@ const TRANSACTIONS: Readonly<Record<string, (ledger: Ledger) => Partial<Sent>>> 
     const ops = Array.from({ length: 60 }, () => ANY);
     it.sendAny({ by: "Mia", ops });
     return { ops };
+  },
+  DAILY_BUDGET: (it) => {
+    const payer = { account: it.id("Mia"), by: "key" } as const;
+    for (const isReserve of [false, true])
+      it.plant(budgetUsage, { payer, isReserve, key: undefined }, later(it, DAY));
+    return {};
+  },
+  STATE_QUOTA: (it) => {
+    it.plant(stateUsage, { account: it.id("Mia") }, Number.MAX_SAFE_INTEGER);
+    return { ops: [machineRegistration(it, "Mia", "printer")] };
   },
 };
 

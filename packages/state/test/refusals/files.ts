@@ -1,6 +1,5 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
 import type { Op } from "../../src/modules/all.ts";
-import { jobs } from "../../src/records/fabrication.ts";
 import {
   FILE_BYTES_MAX,
   FILE_GRANTS_MAX,
@@ -9,11 +8,11 @@ import {
   VERSION_IMAGES_MAX,
 } from "../../src/records/files.ts";
 import { balances, currencies } from "../../src/records/payments.ts";
-import { idIn } from "../modules/certification/world.ts";
 import { FEE, FileFixture } from "../modules/files/file-fixture.ts";
 import { machineRegistration } from "../modules/identity/world.ts";
+import { endDrawPeriod } from "../support/draws.ts";
 import { amount } from "../support/money.ts";
-import { digestOf, keyOf } from "../support/parties.ts";
+import { digestOf } from "../support/parties.ts";
 import { type Case, casesOf, change, exhaustOpenObjects, mergeLegalEntities, unverify } from "./cases.ts";
 
 const digest = digestOf("document");
@@ -31,37 +30,6 @@ function storeTelemetry(
   ledger.send("logger", ...stored.map((it) => ({ ...it, kind: "file.registerTelemetry" }) as const));
 }
 
-/** Restricts the file to machines, and returns Mia's request with a certificate that names another key. */
-function restrictedRequest(it: FileFixture) {
-  const { ledger, file, licence } = it;
-  const published = ledger.send("Std", {
-    kind: "standard.publish",
-    code: "S",
-    version: 1,
-    digest,
-    auditMaxAge: DAY,
-  });
-  const standard = idIn(published, "standard.published", "stnd", "standard");
-  ledger.send("Std", {
-    kind: "accreditation.grant",
-    standard,
-    holder: ledger.id("Cy"),
-    office: "lab",
-    until: it.after(DAY),
-  });
-  const { machine } = must(ledger.view.get(jobs, it.testJob("Mia", it.subject.id, digest)), "a job");
-  const statement = { standard, verdict: "PASS", values: [], digest, until: undefined } as const;
-  const issued = ledger.send("Cy", {
-    kind: "certificate.issue",
-    subject: { kind: "machine", id: machine },
-    ...statement,
-    encryptionKey: keyOf("machine"),
-  });
-  it.code("Ada", { kind: "file.restrict", file, restriction: { kind: "machine", standard } });
-  const certificate = idIn(issued, "certificate.issued", "cert", "certificate");
-  return it.requestOp({ kind: "licence", licence, certificate });
-}
-
 function setBalance(it: FileFixture, free: number, frozen?: typeof digest): void {
   const key = { account: it.ledger.id("Mia"), currency: "EUR" };
   it.ledger.plant(balances, key, { free: amount(free), held: amount(0), frozen });
@@ -70,6 +38,17 @@ function setBalance(it: FileFixture, free: number, frozen?: typeof digest): void
 function rule(it: FileFixture, upheld: boolean, by?: string): string {
   const { request, arbiter } = it.challenge();
   return it.code(by ?? arbiter, { kind: "file.rule", request, upheld, digest });
+}
+
+function replace(it: FileFixture, replacement: Id<"file">): string {
+  return it.code("Ada", { kind: "file.replace", file: it.file, replacement });
+}
+
+function reject(it: FileFixture, isDrawn: boolean): string {
+  const key = { kind: "challenge", id: it.request() } as const;
+  it.code("Mia", { kind: "file.challenge", request: key.id, digest });
+  if (isDrawn) endDrawPeriod(it.ledger, key);
+  return it.code("Ada", { kind: "arbiter.reject", case: key });
 }
 
 function grant(it: FileFixture, file = it.file): string {
@@ -123,6 +102,15 @@ export const FILES: readonly Case[] = casesOf((options) => new FileFixture(optio
     THRESHOLD_INVALID: (it) => it.code("Ada", { kind: "file.rekey", file: it.file, ...it.custody(3) }),
     NOT_A_CUSTODIAN: (it) => it.code("Ada", { kind: "file.rekey", file: it.file, ...it.custody(1, ["Cy"]) }),
   },
+  "file.replace": {
+    ok: (it) => replace(it, it.store("Ada", it.version(it.subject.id).contentDigest)),
+    NOT_ENCRYPTED: (it) => replace(it, publicFile(it)),
+    REPLACEMENT_MISMATCH: (it) => replace(it, it.file),
+  },
+  "arbiter.reject": {
+    ok: (it) => reject(it, true),
+    WRONG_STATUS: (it) => reject(it, false),
+  },
   "file.grant": {
     ok: (it) => grant(it),
     NOT_ENCRYPTED: (it) => grant(it, publicFile(it)),
@@ -138,7 +126,7 @@ export const FILES: readonly Case[] = casesOf((options) => new FileFixture(optio
   },
   "file.revoke": { ok: (it) => [grant(it), revoke(it)], NOT_FOUND: revoke },
   "file.restrict": {
-    ok: restrictedRequest,
+    ok: (it) => it.restrictedRequest(),
     NOT_ENCRYPTED: (it) =>
       it.code("Ada", { kind: "file.restrict", file: publicFile(it), restriction: undefined }),
   },
@@ -153,8 +141,8 @@ export const FILES: readonly Case[] = casesOf((options) => new FileFixture(optio
     NOT_ENCRYPTED: (it) => it.code("Ada", { ...it.requestOp({ kind: "owner" }), file: publicFile(it) }),
     NOT_ENTITLED: (it) => it.code("Max", it.requestOp()),
     KEY_INVALID: (it) => it.code("Mia", { ...it.requestOp(), recipient: SMALL_ORDER_KEY }),
-    RESTRICTION_UNMET: (it) => [restrictedRequest(it), it.code("Mia", it.requestOp())],
-    RECIPIENT_MISMATCH: (it) => it.code("Mia", restrictedRequest(it)),
+    RESTRICTION_UNMET: (it) => [it.restrictedRequest(), it.code("Mia", it.requestOp())],
+    RECIPIENT_MISMATCH: (it) => it.code("Mia", it.restrictedRequest()),
     FEE_NOT_AGREED: (it) => it.code("Mia", { ...it.requestOp(), fee: { ...FEE, amount: amount(29) } }),
     TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it.ledger, "Mia"), it.code("Mia", it.requestOp())],
     INSUFFICIENT_FUNDS: (it) => [setBalance(it, 29), it.code("Mia", it.requestOp())],

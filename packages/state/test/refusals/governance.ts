@@ -11,6 +11,7 @@ import {
   proofOf,
   READY_AFTER,
   ready,
+  recoveryKeyOp,
   rotate,
   signedBatch,
   validatedBy,
@@ -269,6 +270,13 @@ const VALIDATORS = casesOf(setup, {
     NOT_YOURS: (it) => ready(it, "Reg2", REG),
     WRONG_STATUS: (it) => ready(it, "Reg", REG),
     NOT_YET_VALID: (it) => [rotate(it, "Reg", "newer"), ready(it, "Reg", "newer")],
+  },
+  "validator.setRecoveryKey": {
+    ok: (it) => code(it, REG, recoveryKeyOp(it, REG, keyOf("offline"))),
+    DUPLICATE: (it) =>
+      code(it, REG, recoveryKeyOp(it, REG, keyOf("offline")), recoveryKeyOp(it, REG, keyOf("other"))),
+    KEY_INVALID: (it) => code(it, REG, recoveryKeyOp(it, REG, new Uint8Array(32))),
+    POSSESSION_UNPROVEN: (it) => code(it, REG, recoveryKeyOp(it, "Cy", keyOf("offline"))),
   },
   "validator.rotate": {
     ok: (it) => rotate(it, "Reg", "newer"),

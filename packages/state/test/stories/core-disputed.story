@@ -11,8 +11,9 @@ when  | who    | action                                                         
 +1 s  | Cy     | core.return deposit=first unit=b1                                                          | ok
 # Backup is now the only arbiter that is independent of Mia.
 +1 s  | Mia    | participant.affiliate participant=Mia other=Arb consent={until=@2 d signature=consent(Mia, Arb, @2 d)} | ok
-+1 s  | Mia    | core.dispute deposit=first digest=digest(an empty box)                                     | ok; core.disputed arbiter=Backup
++1 s  | Mia    | core.dispute deposit=first digest=digest(an empty box)                                     | ok; core.disputed
+@3 d  | clock  | waits                                                                  | runs core.depositEnds deposit=second; core.depositEnded amount=50
++2 d  | clock  | waits                                                                  | runs core.depositEnds deposit=first; arbiter.appointed arbiter=Backup
 +1 s  | Backup | core.rule deposit=first upheld=yes digest=digest(ruling)                                   | ok; core.depositEnded outcome=FORFEITED
-@3 d  | clock  | waits                                                                                      | runs core.depositEnds deposit=second; core.depositEnded amount=50
       | expect | coreDeposit second status=FORFEITED                                                        |
       | expect | balance Mia EUR free=910                                                                   |

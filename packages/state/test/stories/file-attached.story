@@ -17,7 +17,7 @@ when  | who    | action                                                         
 +1 s  | Std    | custodian.setKey key=key(Std box)                                                | ok; custodian.keySet custodian=Std
 =     | Aud    | custodian.setKey key=key(Aud box)                                                | ok
 +1 s  | Ada    | file.register size=5000 mediaType=model/3mf digest=digest(ciphertext) encryption={plainDigest=digest(bracket) threshold=2
-                 ... shares=[{custodian=Std key=key(Std box) encrypted=key(share of Std) digest=digest(share of Std)},
+                 ... ownerCopies=[{key=key(owner) encrypted=key(copy)}] shares=[{custodian=Std key=key(Std box) encrypted=key(share of Std) digest=digest(share of Std)},
                  ... {custodian=Aud key=key(Aud box) encrypted=key(share of Aud) digest=digest(share of Aud)}]}
                  ... -> file plan | ok; file.registered registrant=Ada
 +1 s  | Ada    | file.setFee file=plan fee={currency=EUR amount=300}                              | ok

@@ -1,4 +1,4 @@
-The current arbiter of a disputed order can read the design, unless the maker never had a licence
+The current arbiter of a disputed order can read the design only if both sides can
 rules: F-6, A-11
 after: file-attached.story
 
@@ -19,4 +19,9 @@ when  | who    | action                                                         
 @40 d | clock  | waits                                                                            | runs order.productionEnds; runs order.productionEnds
 +1 s  | Arb    | file.request file=plan reason={dispute order=staged} recipient=key(laptop)       | NOT_ENTITLED
 +1 s  | Backup | file.request file=plan reason={dispute order=licensed} recipient=key(laptop)     | NOT_ENTITLED
++1 s  | Mia    | file.request file=plan reason={licence licence=five} recipient=key(laptop) fee={currency=EUR amount=300} | ok
++1 s  | Arb    | file.request file=plan reason={dispute order=licensed} recipient=key(laptop) | NOT_ENTITLED
++1 s  | Ada    | file.grant file=plan grantee=Cy                                        | ok
++1 s  | Arb    | file.request file=plan reason={dispute order=staged} recipient=key(laptop) | NOT_ENTITLED
++1 s  | Backup | file.request file=plan reason={dispute order=licensed} recipient=key(laptop) | NOT_ENTITLED
 +1 s  | Arb    | file.request file=plan reason={dispute order=licensed} recipient=key(laptop)     | ok; file.requested fee=none

@@ -16,7 +16,8 @@ when  | who    | action                                                         
                  ... -> ordr later | ok
 +1 s  | Mia    | order.accept order=one licence=five                                              | ok
 +1 s  | Mia    | file.request file=plan reason={licence licence=five} recipient=key(laptop) fee={currency=EUR amount=300} -> freq mias | ok
-+1 s  | Mia    | file.challenge request=mias digest=digest(garbage)                               | ok; file.challenged arbiter=Arb
++1 s  | Mia    | file.challenge request=mias digest=digest(garbage)                               | ok; file.challenged
++3 d  | clock  | waits                                                                  | runs file.requestEnds request=mias; arbiter.appointed arbiter=Arb
 +1 s  | Backup | file.request file=plan reason={challenge request=mias} recipient=key(laptop)     | NOT_ENTITLED
 +1 s  | Arb    | file.request file=plan reason={challenge request=mias} recipient=key(laptop)     | ok; file.requested fee=none
 +1 s  | Arb    | file.rule request=mias upheld=yes digest=digest(it does not decrypt)             | ok; file.accessRefunded requester=Mia
@@ -25,7 +26,7 @@ when  | who    | action                                                         
       | expect | balance Mia EUR free=2000 held=0                                                 |
       | expect | balance Cy EUR free=24900 held=5100                                              |
 # Ada repairs the shares, and the next request pays again.
-+1 s  | Ada    | file.rekey file=plan threshold=2 shares=[{custodian=Aud key=key(Aud box) encrypted=key(share of Aud) digest=digest(share of Aud)},
++1 s  | Ada    | file.rekey file=plan threshold=2 ownerCopies=[{key=key(owner) encrypted=key(copy)}] shares=[{custodian=Aud key=key(Aud box) encrypted=key(share of Aud) digest=digest(share of Aud)},
                  ... {custodian=Std key=key(Std box) encrypted=key(share of Std) digest=digest(share of Std)}]
                  ... | ok; file.rekeyed by=Ada
 +1 s  | Mia    | order.accept order=later licence=five                                            | ok

@@ -19,6 +19,8 @@ when  | who    | action                                                         
                  ... -> ordr challenged | ok
 +1 s  | Max    | order.accept order=challenged licence=maxs                                       | ok
 +1 s  | Max    | file.challenge request=his digest=digest(garbage)                                | ok
-@11 d | clock  | waits                                                                            | runs file.requestEnds request=mias;
-                 ... runs order.productionEnds order=late; order.disputed
++3 d  | clock  | waits                                                                  | runs file.requestEnds request=mias;
+                 ... runs file.requestEnds request=his; arbiter.drawn
++3 d  | clock  | waits                                                                  | runs file.requestEnds request=his; arbiter.appointed
+@11 d | clock  | waits                                                                            | runs order.productionEnds order=late; order.disputed
 @12 d | clock  | waits                                                                            | runs order.productionEnds order=challenged; order.disputed

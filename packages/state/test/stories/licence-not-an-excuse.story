@@ -6,7 +6,7 @@ when  | who    | action                                                         
 +1 s  | Mia    | machine.register type=fabricator model="Jet 5" serial=M1 site="" region="" tags=[] key=key(press)
                  ... proof=possession(machine, press, Mia) -> mach press | ok
 +1 s  | Ben    | file.register size=5000 mediaType=model/3mf digest=digest(locked) encryption={plainDigest=digest(stronger bracket) threshold=2
-                 ... shares=[{custodian=Std key=key(Std box) encrypted=key(share of Std) digest=digest(share of Std)},
+                 ... ownerCopies=[{key=key(owner) encrypted=key(copy)}] shares=[{custodian=Std key=key(Std box) encrypted=key(share of Std) digest=digest(share of Std)},
                  ... {custodian=Aud key=key(Aud box) encrypted=key(share of Aud) digest=digest(share of Aud)}]}
                  ... -> file part | ok
 +1 s  | Ben    | file.attach file=part subject={version id=d2} role=content               | ok

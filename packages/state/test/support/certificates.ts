@@ -23,7 +23,7 @@ const finalBody = tuple({
   digest: digestSchema,
   blockHash: digestSchema,
   stateRoot: digestSchema,
-  nextValidatorsHash: digestSchema,
+  nextValidatorsHash: optional(digestSchema),
   liveHash: optional(digestSchema),
 });
 
@@ -37,6 +37,15 @@ export function validatorsHash({ chainId, validators }: ChainValidators, epoch: 
   return domainDigest(nativeHasher, { type: "validators", chainId, epoch }, fields);
 }
 
+export function endorsementDigest(chainId: string, recoveryKey: Uint8Array): Digest {
+  return domainDigest(nativeHasher, { type: "endorsement", chainId, epoch: Epoch.of(0) }, recoveryKey);
+}
+
+export function precommitDigest(chainId: string, epoch: Epoch, round: number, manifest: Digest): Digest {
+  const fields = concatBytes(u64ToBytes(BigInt(round)), manifest);
+  return domainDigest(nativeHasher, { type: "recovery-precommit", chainId, epoch }, fields);
+}
+
 export function quorumOf(validators: number): number {
   const faults = Math.floor((validators - 1) / 3);
   return Math.ceil((validators + faults + 1) / 2);
@@ -48,24 +57,31 @@ function isAscending<T>(items: readonly T[], compare: (a: T, b: T) => number): b
 
 export const referenceCertificates: CertificateVerifier = {
   isSigned({ chainId, validators }, certificate) {
-    const { signers } = certificate;
+    const { signers, recovery, epoch } = certificate;
     const message = finalDigest(chainId, certificate);
+    const isValid = (publicKey: Uint8Array, message: Digest, signature: Uint8Array) =>
+      nativeVerifier.verify({ algorithm: "ed25519", publicKey, message, signature });
     return (
       isAscending(validators, compareBytes) &&
       isAscending(signers, (a, b) => a.validator - b.validator) &&
       signers.length >= quorumOf(validators.length) &&
-      signers.every(({ validator, signature }) => {
-        const publicKey = validators[validator];
+      signers.every(({ validator, signature }, i) => {
+        const [publicKey, endorsed] = [validators[validator], recovery?.keys[i]];
+        if (publicKey === undefined) return false;
+        if (recovery === undefined) return isValid(publicKey, message, signature);
         return (
-          publicKey !== undefined &&
-          nativeVerifier.verify({ algorithm: "ed25519", publicKey, message, signature })
+          endorsed !== undefined &&
+          isValid(publicKey, endorsementDigest(chainId, endorsed.key), endorsed.endorsement) &&
+          isValid(endorsed.key, precommitDigest(chainId, epoch, recovery.round, message), signature)
         );
       })
     );
   },
   isNextSet(set, { epoch, nextValidatorsHash }) {
     return (
-      isAscending(set.validators, compareBytes) && equalBytes(validatorsHash(set, epoch), nextValidatorsHash)
+      nextValidatorsHash !== undefined &&
+      isAscending(set.validators, compareBytes) &&
+      equalBytes(validatorsHash(set, epoch), nextValidatorsHash)
     );
   },
 };

@@ -1,5 +1,14 @@
 /** The other chain of a channel. A test chooses its state, and its validators certify a real Merkle root. */
-import { compareBytes, Epoch, encode, equalBytes, Height, type Nanos, ZERO_DIGEST } from "@touchmark/core";
+import {
+  compareBytes,
+  Epoch,
+  encode,
+  equalBytes,
+  Height,
+  type Nanos,
+  View,
+  ZERO_DIGEST,
+} from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import type { ChainCertificate } from "../../src/engine/certificates.ts";
 import { type LedgerHead, ledgerHead } from "../../src/engine/ledger-header.ts";
@@ -8,7 +17,7 @@ import { keyHashOf, valueHashOf } from "../../src/merkle/digest.ts";
 import type { StateProof } from "../../src/merkle/proof.ts";
 import { StateTree } from "../../src/merkle/tree.ts";
 import { type Keyspace, SINGLETON_KEY, storeKey } from "../../src/store/keyspace.ts";
-import { finalDigest, quorumOf, validatorsHash } from "./certificates.ts";
+import { endorsementDigest, finalDigest, precommitDigest, quorumOf, validatorsHash } from "./certificates.ts";
 import { digestOf, keyOf, signerOf } from "./parties.ts";
 
 export interface ForeignEntry {
@@ -29,7 +38,7 @@ export interface ForeignBlock {
   readonly epoch?: number;
   /** The whole state, apart from the ledger head. */
   readonly entries?: readonly ForeignEntry[];
-  /** The validators of the next epoch. The default is the same set. */
+  /** The validators of the next epoch, if the block ends its epoch. */
   readonly next?: readonly string[];
   /** The validators that sign. The default is the smallest quorum. */
   readonly signers?: readonly string[];
@@ -64,8 +73,32 @@ function treeOf(entries: readonly ForeignEntry[]): StateTree {
   return StateTree.fromLeaves(nativeHasher, leaves);
 }
 
+/** K-3: the same block as a manifest, which the signers' recovery keys sign. */
+export function certifyRecovery(block: ForeignBlock): CertifiedBlock {
+  const certified = certify(block);
+  const { certificate } = certified;
+  const names = block.validators.toSorted((a, b) => compareBytes(keyOf(a), keyOf(b)));
+  const round = View.of(1);
+  const vote = precommitDigest(
+    block.chainId,
+    certificate.epoch,
+    round,
+    finalDigest(block.chainId, certificate),
+  );
+  const voters = certificate.signers.map(({ validator }) => ({ validator, name: names[validator] ?? "" }));
+  const signers = voters.map(({ validator, name }) => ({
+    validator,
+    signature: signerOf(`${name} offline`).sign(vote),
+  }));
+  const keys = voters.map(({ name }) => {
+    const key = keyOf(`${name} offline`);
+    return { key, endorsement: signerOf(name).sign(endorsementDigest(block.chainId, key)) };
+  });
+  return { ...certified, certificate: { ...certificate, signers, recovery: { round, keys } } };
+}
+
 export function certify(block: ForeignBlock): CertifiedBlock {
-  const { chainId, time, entries = [], next = block.validators } = block;
+  const { chainId, time, entries = [], next } = block;
   const [epoch, height] = [Epoch.of(block.epoch ?? 0), Height.of(block.height)];
   const blockHash = digestOf(`block ${height} of ${chainId}`);
   const digests = { receiptsRoot: ZERO_DIGEST, txidsDigest: ZERO_DIGEST, parent: ZERO_DIGEST };
@@ -78,7 +111,7 @@ export function certify(block: ForeignBlock): CertifiedBlock {
     digest: digestOf(`cut ${height} of ${chainId}`),
     blockHash,
     stateRoot: tree.root,
-    nextValidatorsHash: validatorsHash({ chainId, validators: validatorSetOf(next) }, epoch),
+    nextValidatorsHash: next && validatorsHash({ chainId, validators: validatorSetOf(next) }, epoch),
     liveHash: undefined,
   };
   const message = finalDigest(chainId, body);

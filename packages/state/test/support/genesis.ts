@@ -8,6 +8,7 @@ import {
 import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
 import { toLedgerSecret } from "../../src/merkle/ledger-secret.ts";
 import type { Role } from "../../src/records/identity.ts";
+import { PARAMETERS } from "../../src/records/parameters.ts";
 import { digestOf, keyOf, signerOf } from "./parties.ts";
 
 const GENESIS_TIME = Nanos.of(1_790_000_000_000_000_000n);
@@ -44,6 +45,17 @@ export const VALIDATORS = ["Reg", "Reg2", "Cert", "Cert2"] as const;
 /** A ledger secret for tests. */
 export const SECRET = toLedgerSecret(new Uint8Array(32).fill(0x53));
 
+/** L-54: tests skip days with one block. On a chain with this parameter, that is not an outage. */
+const NO_OUTAGES = {
+  number: PARAMETERS.outageGap.number,
+  value: { kind: "duration", value: PARAMETERS.outageGap.max },
+} as const;
+
+/** Adds NO_OUTAGES, unless the parameters set `outageGap` themselves. */
+export function testParameters(parameters: GenesisBody["parameters"] = []): GenesisBody["parameters"] {
+  return parameters.some((it) => it.number === NO_OUTAGES.number) ? parameters : [...parameters, NO_OUTAGES];
+}
+
 export function genesisBodyOf(changes: Partial<GenesisBody> = {}): GenesisBody {
   return {
     name: "story",
@@ -64,10 +76,10 @@ export function genesisBodyOf(changes: Partial<GenesisBody> = {}): GenesisBody {
     currencies: [{ code: "EUR", decimals: 2, issuer: keyOf("Iss"), attestor: keyOf("Att") }],
     fund: keyOf("Fund"),
     arbiters: [keyOf("Arb"), keyOf("Backup")],
-    parameters: [],
     secretDigest: undefined,
     ledgerVersion: SUPPORTED_VERSION,
     ...changes,
+    parameters: testParameters(changes.parameters),
   };
 }
 

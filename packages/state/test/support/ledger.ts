@@ -15,7 +15,7 @@ import {
   toTxid,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import { type AppliedBlock, Engine } from "../../src/engine/engine.ts";
+import { type AppliedBlock, type BlockInput, Engine } from "../../src/engine/engine.ts";
 import { type GenesisBody, initialStateOf } from "../../src/engine/genesis.ts";
 import type { Chain } from "../../src/engine/module.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
@@ -38,6 +38,8 @@ export interface LedgerOptions {
   readonly registry?: Registry;
   readonly cacheSize?: number;
   readonly blockTimersMax?: number;
+  /** L-50: by default, a fault in a handler throws and so fails the test. */
+  readonly containsFaults?: boolean;
   /** L-24: whether the engine reports upcoming signatures. Defaults to true. */
   readonly preverifies?: boolean;
   /** Counts successes and refusals per operation. */
@@ -53,6 +55,8 @@ export interface Sent {
   readonly at?: Nanos;
   readonly validUntil?: Nanos;
   readonly chainId?: string;
+  /** The encoded size that the engine is told. */
+  readonly bytes?: number;
 }
 
 const STEP = SECOND;
@@ -89,7 +93,8 @@ export class Ledger {
   private sent = 0;
   private readonly coverage: Coverage | undefined;
   private readonly preverifies: boolean;
-  private readonly limits: Pick<LedgerOptions, "cacheSize" | "blockTimersMax">;
+  /** A change applies from the next restart. */
+  limits: Pick<LedgerOptions, "cacheSize" | "blockTimersMax" | "containsFaults">;
 
   constructor({
     genesis = {},
@@ -158,7 +163,16 @@ export class Ledger {
     return viewOf(this.store);
   }
 
-  transaction({ by, ops, time, for: actsFor, at = time, validUntil, chainId }: Sent): Transaction {
+  transaction({
+    by,
+    ops,
+    time,
+    for: actsFor,
+    at = time,
+    validUntil,
+    chainId,
+    bytes = 300,
+  }: Sent): Transaction {
     this.sent++;
     return {
       txid: toTxid(digestOf(`transaction ${this.sent}`)),
@@ -169,12 +183,16 @@ export class Ledger {
       validUntil: validUntil ?? addNanos(at, VALID_FOR),
       ops,
       signature: new Uint8Array(SIGNATURE_BYTES),
-      bytes: 300,
+      bytes,
     };
   }
 
   /** Applies one block. The transactions must be in timestamp order. */
-  block(sent: readonly Sent[], timersUntil: Nanos = this.now): AppliedBlock {
+  block(
+    sent: readonly Sent[],
+    timersUntil: Nanos = this.now,
+    keyChanges?: BlockInput["keyChanges"],
+  ): AppliedBlock {
     const height = Height.of(this.engine.height + 1);
     const last = sent.at(-1)?.time ?? this.now;
     const until = timersUntil > last ? timersUntil : last;
@@ -183,6 +201,7 @@ export class Ledger {
       epoch: this.epoch,
       blockHash: blockHashOf(height),
       timersUntil: until,
+      keyChanges,
       transactions: sent.map((it) => {
         const body = this.transaction(it);
         return { txid: body.txid, time: it.time, body };

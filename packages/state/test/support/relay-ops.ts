@@ -14,6 +14,7 @@ import { type StateView, storeKey } from "../../src/store/keyspace.ts";
 import {
   type CertifiedBlock,
   certify,
+  certifyRecovery,
   entryOf,
   type ForeignBlock,
   type ForeignEntry,
@@ -55,14 +56,28 @@ export class RelayOps {
     return { certificate: this.block({ next, ...changes }).certificate, validators: validatorSetOf(next) };
   }
 
+  /** K-3: a recovery manifest, with the validator set that it hands over to. */
+  recovery(next: readonly string[], changes: BlockChanges = {}) {
+    const { certificate } = certifyRecovery({ ...this.defaults, next, ...changes });
+    return { certificate, validators: validatorSetOf(next) };
+  }
+
   follow(...changes: readonly ReturnType<RelayOps["change"]>[]) {
     return { kind: "channel.anchor", channel: this.channel, update: { kind: "changes", changes } } as const;
   }
 
   receive(seq: number, transfer: Omit<SentTransfer, "status">, changes: BlockChanges = {}) {
     const key = { channel: this.channel, seq };
-    const entry = entryOf(sentTransfers, key, { ...transfer, status: "PENDING" });
-    return { kind: "channel.receive", ...key, transfer, ...this.proven(entry, changes) } as const;
+    return {
+      kind: "channel.receive",
+      ...key,
+      transfer,
+      ...this.proven(this.sentEntry(seq, transfer), changes),
+    } as const;
+  }
+
+  sentEntry(seq: number, transfer: Omit<SentTransfer, "status">): ForeignEntry {
+    return entryOf(sentTransfers, { channel: this.channel, seq }, { ...transfer, status: "PENDING" });
   }
 
   acknowledge(seq: number, changes: BlockChanges = {}) {

@@ -1,6 +1,7 @@
 import { must, Nanos } from "@touchmark/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { storageLimits } from "../../src/engine/budgets.ts";
 import { BLOCK_TIMERS_MAX } from "../../src/engine/engine.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named } from "../../src/engine/registry.ts";
@@ -166,6 +167,7 @@ test("L-10 timers survive a restart", () => {
 
 test("L-11 a block runs at most 10,000 timers and the next block runs the rest", () => {
   const ledger = new Ledger({ registry: toyRegistry });
+  ledger.plant(storageLimits, ledger.id("Cy"), { dailyBudgetMiB: 10_000, stateQuotaMiB: 0 });
   const due = Nanos.of(ledger.now + 60_000_000_000n);
   const extra = 5;
   const timers = Array.from({ length: BLOCK_TIMERS_MAX + extra }, (_, i) => ({

@@ -317,7 +317,8 @@ function* expectedTimers(store: WalkStore): Iterable<string> {
 function timerViolations(store: WalkStore, { timerSpace }: Registry): readonly string[] {
   const actual = new Set<string>();
   const joining = new Set<string>();
-  for (const [{ due }, { kind, ...fields }] of store.all(timerSpace)) {
+  for (const [{ due }, { timer }] of store.all(timerSpace)) {
+    const { kind, ...fields } = timer;
     const ids = Object.values(fields).filter((it) => it instanceof Uint8Array);
     // This timer is not cancelled when a validator finishes joining or is dropped.
     if (kind === JOINING_ENDS) for (const id of ids) joining.add(bytesToHex(id));

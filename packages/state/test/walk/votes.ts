@@ -10,6 +10,7 @@ const BY_QUORUM: ReadonlySet<string> = new Set([
   "validator.remove",
   "member.add",
   "member.remove",
+  "storage.set",
   "params.set",
   "version.activate",
   "kind.withdraw",

@@ -120,7 +120,7 @@ describe("golden bytes", () => {
       cost: 1,
       time: SAMPLE_TIME,
     };
-    const body = genesisBodyOf();
+    const body = { ...genesisBodyOf(), parameters: [] };
     const digest = genesisDigest(chain, body);
     const digests = receiptDigests({ ...chain, secret: ZERO_SECRET }, registry, [succeeded, refusal, ran]);
     const sent = signTransaction(envelopeSchema(registry), portableHasher, signerOf("Ada"), unsigned);

@@ -110,6 +110,11 @@ export function OverviewPage() {
           {status.halted}
         </Notice>
       )}
+      {status?.clockFault && (
+        <Notice tone="danger" title="This node's clock is not confirmed">
+          {status.clockFault}
+        </Notice>
+      )}
       <ActivationNotice versions={versions} />
       <div class="row-between">
         <div class="row">

@@ -10,6 +10,7 @@ import {
   idToText,
   mayReadFile,
   readFileDetails,
+  reencryptFile,
   removeFile,
   shortId,
   type WorkflowClient,
@@ -117,6 +118,15 @@ function Actions({ file, isOwner }: { readonly file: FileView; readonly isOwner:
           onDone={() => route("/files")}
         >
           Remove
+        </ActionButton>
+      )}
+      {isOwner && file.record.plainDigest !== undefined && (
+        <ActionButton
+          title="Encrypt the file under a new key"
+          success="The file has a new key. Anyone who kept the old bytes and their key can still read them."
+          run={(client) => reencryptFile(client, { file: file.id })}
+        >
+          Encrypt again
         </ActionButton>
       )}
       {canRead && (

@@ -4,12 +4,14 @@ import {
   formatSize,
   idToText,
   listFilesOf,
+  rekeyAllFiles,
   shortId,
   storageUsage,
 } from "@touchmark/client";
 import { Files } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import { type Me, useClient, useMe } from "../account/account.ts";
+import { ActionButton } from "../account/action-controls.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
@@ -144,7 +146,20 @@ export function FilesPage() {
     <Page
       title="Files"
       description="Choose who may read your files, and see who has opened them."
-      actions={useMe() && <StorePrompt />}
+      actions={
+        useMe() && (
+          <>
+            <ActionButton
+              title="Share your file keys with the current validators"
+              success="The current validators hold the keys of your files."
+              run={rekeyAllFiles}
+            >
+              Renew key shares
+            </ActionButton>
+            <StorePrompt />
+          </>
+        )
+      }
     >
       <SignedIn to="see your files">{(me) => <FileList me={me} />}</SignedIn>
     </Page>

@@ -16,6 +16,7 @@ import {
   type Role,
   resolveParticipant,
   resolveRecall,
+  STORAGE_LIMIT_MIB_MAX,
   VERSION_MAX,
   validatorAction,
   type WorkflowClient,
@@ -42,8 +43,11 @@ export interface Draft {
   readonly amount: string;
   readonly operation: string;
   readonly recall: string;
+  readonly parked: string;
   readonly version: string;
   readonly height: string;
+  readonly dailyBudget: string;
+  readonly stateQuota: string;
   readonly file: File | undefined;
   readonly votingPeriod: DurationText;
 }
@@ -62,14 +66,18 @@ export function emptyDraft(kind: ProposalKind): Draft {
     value: "",
     operation: "",
     recall: "",
+    parked: "",
     version: "",
     height: "",
+    dailyBudget: "",
+    stateQuota: "",
   } as const;
   return { kind, ...people, ...money, ...ledger, file: undefined, votingPeriod: inDays("") };
 }
 
 export const KIND_LABELS: Readonly<Record<ProposalKind, string>> = {
   "params.set": "Change a parameter",
+  "storage.set": "Raise a participant's storage limits",
   "fund.spend": "Pay from the community fund",
   "role.grant": "Grant a role",
   "role.withdraw": "Withdraw a role",
@@ -87,6 +95,8 @@ export const KIND_LABELS: Readonly<Record<ProposalKind, string>> = {
   "kind.withdraw": "Disable an operation",
   "kind.restore": "Enable an operation",
   "version.activate": "Activate a ledger version",
+  "timer.retry": "Retry the parked timers",
+  "timer.refund": "Refund a parked timer",
 };
 
 const DECIMALS_MAX = 9;
@@ -96,6 +106,11 @@ function integerOf(label: string, text: string, min: number, max: number): numbe
   const value = /^\d+$/.test(text.trim()) ? Number(text) : Number.NaN;
   if (value >= min && value <= max) return value;
   throw new InputError(`${label} is ${JSON.stringify(text)}`, `Enter a whole number from ${min} to ${max}.`);
+}
+
+/** An empty field means the parameter's value. */
+function storageLimitOf(label: string, text: string): number {
+  return text.trim() === "" ? 0 : integerOf(label, text, 0, STORAGE_LIMIT_MIB_MAX);
 }
 
 function fileOf({ file }: Draft): File {
@@ -120,6 +135,13 @@ async function actionOf(
   switch (kind) {
     case "params.set":
       return await parameterAction(client, { name: draft.parameter, value: draft.value.trim() });
+    case "storage.set":
+      return {
+        kind,
+        participant: await find(draft.participant),
+        dailyBudgetMiB: storageLimitOf("the daily budget", draft.dailyBudget),
+        stateQuotaMiB: storageLimitOf("the state quota", draft.stateQuota),
+      };
     case "role.grant": {
       const validFor = parseOptionalDuration("Valid for", draft.validFor);
       return { kind, participant: await find(draft.participant), role: draft.role, validFor };
@@ -141,6 +163,10 @@ async function actionOf(
       return { kind, operation: operationNamed(draft.operation) };
     case "recall.withdraw":
       return { kind, recall: await resolveRecall(client, draft.recall.trim()) };
+    case "timer.retry":
+      return { kind };
+    case "timer.refund":
+      return { kind, parked: integerOf("the timer", draft.parked, 1, Number.MAX_SAFE_INTEGER) };
     case "version.activate": {
       const height =
         draft.height.trim() === ""

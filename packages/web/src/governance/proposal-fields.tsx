@@ -1,8 +1,10 @@
 /** The fields that each kind of proposal needs. */
 import {
   disableableOperations,
+  listParkedTimers,
   PARAMETER_NAMES,
   parameterOf,
+  parkedSubjects,
   ROLES,
   readParameter,
   TRADING_ROLES,
@@ -234,14 +236,68 @@ function VersionFields({ draft, change }: FieldsProps) {
   );
 }
 
+function StorageFields({ draft, change }: FieldsProps) {
+  const hint = "Leave it empty for the limit that applies to everyone.";
+  return (
+    <>
+      <Participant draft={draft} change={change} />
+      <TextField
+        label="Daily budget in MiB"
+        inputMode="numeric"
+        hint={hint}
+        value={draft.dailyBudget}
+        onChange={(dailyBudget) => change({ dailyBudget })}
+      />
+      <TextField
+        label="State quota in MiB"
+        inputMode="numeric"
+        hint={hint}
+        value={draft.stateQuota}
+        onChange={(stateQuota) => change({ stateQuota })}
+      />
+    </>
+  );
+}
+
 function RecallField({ draft, change }: FieldsProps) {
   return (
     <TextField label="Recall id" required value={draft.recall} onChange={(recall) => change({ recall })} />
   );
 }
 
+function useParkedTimers() {
+  const client = useClient();
+  return valueOfLoad(useLoad(() => listParkedTimers(client), [client]));
+}
+
+function ParkedTimerCount() {
+  const page = useParkedTimers();
+  return <p>A timer is parked if it fails because of a bug. {page && `Parked now: ${page.count}.`}</p>;
+}
+
+function ParkedTimerField({ draft, change }: FieldsProps) {
+  const page = useParkedTimers();
+  const options = (page?.timers ?? []).map((it) => ({
+    value: `${it.number}`,
+    label: `${it.number}: ${it.name} of ${parkedSubjects(it)}`,
+  }));
+  return (
+    <Select
+      label="Parked timer"
+      required
+      hint={
+        page?.count === 0 ? "No timers are parked." : "The record ends, and its money returns to the payers."
+      }
+      options={[{ value: "", label: "Choose one" }, ...options]}
+      value={draft.parked}
+      onChange={(parked) => change({ parked })}
+    />
+  );
+}
+
 export const PROPOSAL_FIELDS: Readonly<Record<ProposalKind, ComponentType<FieldsProps>>> = {
   "params.set": ParameterFields,
+  "storage.set": StorageFields,
   "fund.spend": SpendingFields,
   "role.grant": RoleFields,
   "role.withdraw": RoleFields,
@@ -259,4 +315,6 @@ export const PROPOSAL_FIELDS: Readonly<Record<ProposalKind, ComponentType<Fields
   "kind.withdraw": Operation,
   "kind.restore": Operation,
   "version.activate": VersionFields,
+  "timer.retry": ParkedTimerCount,
+  "timer.refund": ParkedTimerField,
 };

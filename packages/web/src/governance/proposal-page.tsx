@@ -2,6 +2,7 @@ import {
   ballotsOf,
   bytesToHex,
   describeAction,
+  describeCustodyImpact,
   fileDigests,
   getIfReadable,
   idToText,
@@ -47,7 +48,7 @@ async function readView(client: WorkflowClient, text: string | undefined, isSign
   const record = await client.require(proposals, id);
   const { action, proposer } = record;
   const parameter = parameterChangeOf(action)?.name;
-  const [title, effect, tally, current, document] = await Promise.all([
+  const [title, effect, tally, current, document, custody] = await Promise.all([
     proposalTitle(client, action),
     describeAction(client, action),
     tallyProposal(client, record),
@@ -55,9 +56,10 @@ async function readView(client: WorkflowClient, text: string | undefined, isSign
     action.kind === "fund.spend"
       ? getIfReadable(client, fileDigests, { registrant: proposer, digest: action.digest })
       : undefined,
+    describeCustodyImpact(client, record),
   ]);
   const ballots = isSignedIn ? await ballotsOf(client, { id, record }, tally) : undefined;
-  return { id, record, title, effect, tally, current, document, ballots };
+  return { id, record, title, effect, tally, current, document, custody, ballots };
 }
 
 type View = Awaited<ReturnType<typeof readView>>;
@@ -82,6 +84,7 @@ function About({ view }: { readonly view: View }) {
         items={[
           ["Exact effect", effect !== title && <bdi>{effect}</bdi>],
           ["Current value", current && parameterValueText(current.name, current.value)],
+          ["Effect on files", view.custody],
           ["Concerns", subject && <ParticipantLink id={subject} />],
           ["Justification", action.kind === "fund.spend" && <Justification view={view} />],
           ["Proposed by", <ParticipantLink id={proposer} />],

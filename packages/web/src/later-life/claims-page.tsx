@@ -16,6 +16,7 @@ import { useState } from "preact/hooks";
 import type { Me } from "../account/account.ts";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { isMe, useProven } from "../production/own-records.tsx";
+import { ArbiterDraw } from "../records/arbiter-draw.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { usePriceField } from "../records/price-field.tsx";
@@ -129,6 +130,7 @@ function Claim(props: Row & { readonly me: Me }) {
           ["Deadline", until === undefined ? undefined : <Time value={until} relative />],
         ]}
       />
+      {status === "DISPUTED" && <ArbiterDraw of={{ kind: "warranty", id: props.id }} />}
       {until !== undefined && (
         <div class="row">
           <ClaimActions {...props} />

@@ -16,6 +16,7 @@ import { useState } from "preact/hooks";
 import type { Me } from "../account/account.ts";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { isMe, useProven } from "../production/own-records.tsx";
+import { ArbiterDraw } from "../records/arbiter-draw.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
@@ -94,14 +95,15 @@ function Deposit({ id: deposit, record, me }: Row & { readonly me: Me }) {
           ["Buyer", <ParticipantLink id={buyer} />],
           ["Seller", <ParticipantLink id={seller} />],
           ["Returned unit", core && <UnitLink id={core} />],
-          ["Arbiter", dispute && <ParticipantLink id={dispute.arbiter} />],
+          ["Arbiter", dispute?.arbiter && <ParticipantLink id={dispute.arbiter} />],
           ["Dispute", dispute && <DocumentLink by={seller} digest={dispute.digest} />],
           [
-            status === "HELD" ? "Return by" : "Automatic refund",
+            status === "HELD" ? "Return by" : status === "DISPUTED" ? "Deadline" : "Automatic refund",
             until === undefined ? undefined : <Time value={until} />,
           ],
         ]}
       />
+      {status === "DISPUTED" && <ArbiterDraw of={{ kind: "core", id: deposit }} />}
       {until !== undefined && (
         <div class="row">
           {status === "HELD" && isMe(me, buyer) && <Return id={deposit} />}

@@ -30,6 +30,7 @@ import { Loaded } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { LoadingModel, ModelViewer } from "../viewer/model-viewer.tsx";
+import { Authorship } from "./authorship.tsx";
 import { DesignFile } from "./design-file.tsx";
 import { Lineage } from "./design-lineage.tsx";
 import { Offers, OrderCard, useOffers } from "./design-offers.tsx";
@@ -86,7 +87,8 @@ function Sections(view: DesignView) {
   );
 }
 
-function StatusNotices({ page: { version, design } }: DesignView) {
+function StatusNotices(view: DesignView) {
+  const { version, design } = view.page;
   return (
     <>
       {version.status === "RETIRED" && (
@@ -94,11 +96,7 @@ function StatusNotices({ page: { version, design } }: DesignView) {
           It can no longer be ordered or remixed.
         </Notice>
       )}
-      {version.status === "CONTESTED" && (
-        <Notice tone="warning" title="Another participant claims to be the author">
-          Royalties are held until an arbiter decides.
-        </Notice>
-      )}
+      <Authorship {...view} />
       {version.seq < design.seq && (
         <Notice>
           This is version {version.seq} of {design.seq}.{" "}
@@ -206,7 +204,12 @@ function Specification({ id, idText, page: { version, metadata } }: DesignView) 
     </div>
   ));
   const lines = (texts: readonly string[]) => texts.length > 0 && texts.map((it) => <div>{it}</div>);
-  const authors = version.authors.map(({ payee, bps }) => (
+  const authors = version.confirmedAuthors.map((it) => (
+    <div>
+      <ParticipantLink id={it} />
+    </div>
+  ));
+  const shares = version.authors.map(({ payee, bps }) => (
     <div>
       <ParticipantLink id={payee} /> ({formatShare(bps)})
     </div>
@@ -230,7 +233,8 @@ function Specification({ id, idText, page: { version, metadata } }: DesignView) 
           ],
           ["Required steps", lines(version.requiredSteps.map(capitalize))],
           ["Certified to", certified !== undefined && certified.length > 0 && certified],
-          ["Authors", authors.length > 1 && authors],
+          ["Authors", shares.length > 1 && authors.length > 0 && authors],
+          ["Royalty shares", shares.length > 1 && shares],
           ["Published", <Time value={version.claimedAt} />],
           [`Version ${version.seq}`, <Copyable text={idText} shown={shortId("vers", id)} />],
         ]}

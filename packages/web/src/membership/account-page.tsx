@@ -17,6 +17,7 @@ import { RemoveKeyButton } from "./remove-key.tsx";
 import { RoleBadges, StatusBadge } from "./roles.tsx";
 import { SessionForm } from "./session-form.tsx";
 import { SessionList } from "./session-list.tsx";
+import { StorageCard } from "./storage-card.tsx";
 import { TestMoneyButton } from "./test-money.tsx";
 import "./membership.css";
 
@@ -77,6 +78,7 @@ function Account({ me }: { readonly me: Me }) {
         <SessionList ownKey={signInOf(stored, chain).session?.publicKey} />
       </Card>
       {stored && <KeyCards stored={stored} />}
+      <StorageCard me={me} />
     </>
   );
 }

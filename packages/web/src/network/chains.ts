@@ -11,6 +11,7 @@ import {
   type WebConfig,
 } from "@touchmark/client";
 import { network } from "./network.ts";
+import { withTrustStore } from "./trust-store.ts";
 
 export interface Chain extends Pick<WebConfig, "trusted" | "access"> {
   /** The origin of the chain's node. */
@@ -29,7 +30,7 @@ function storageKey(): string {
 function readSavedNodes(): readonly ChannelNode[] {
   try {
     const nodes = fromJson(channelNodes, JSON.parse(localStorage.getItem(storageKey()) ?? "[]"));
-    return isRejection(nodes) ? [] : nodes;
+    return isRejection(nodes) ? [] : nodes.map((it) => ({ ...it, trusted: withTrustStore(it.trusted) }));
   } catch {
     // The main chain's pages must work even if the browser denies storage.
     return [];

@@ -6,6 +6,7 @@ import {
   type WebConfig,
   webConfig,
 } from "@touchmark/client";
+import { withTrustStore } from "./trust-store.ts";
 
 let loaded: WebConfig | undefined;
 
@@ -19,7 +20,7 @@ export async function loadNetwork(): Promise<void> {
       "Reload the page in a moment.",
       "NO_CONFIG",
     );
-  loaded = config;
+  loaded = { ...config, trusted: withTrustStore(config.trusted) };
 }
 
 export function network(): WebConfig {

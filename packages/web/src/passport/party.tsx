@@ -17,5 +17,6 @@ export function Party({ party: { name, country, isSuspended } }: { readonly part
 }
 
 export function Parties({ parties }: { readonly parties: readonly PassportParty[] }) {
+  if (parties.length === 0) return <>an unnamed author</>;
   return <>{parties.map((it, at) => [at > 0 && ", ", <Party party={it} />])}</>;
 }

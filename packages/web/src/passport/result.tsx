@@ -42,6 +42,12 @@ const FAILURES: Readonly<Record<string, string>> = {
   FILE_CORRUPT: UNPROVEN,
   RESPONSE_MALFORMED: UNPROVEN,
   STALE: "The node's records are out of date, or the clock of this device is wrong.",
+  TRUST_EXPIRED:
+    "The signatures match, but this page's list of validators is too old to rely on. Ask its publisher for a new page.",
+  WITNESSES_DISAGREE:
+    "Too few independent nodes confirm the validators. Check your connection, and reload the page.",
+  SIGNERS_RETIRED: "The records are signed by former validators. Get a new proof, or check the item online.",
+  TRUST_CONFLICT: "The records contradict those that this browser has verified before. Do not rely on them.",
 };
 
 interface BannerProps {

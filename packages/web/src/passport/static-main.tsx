@@ -11,6 +11,7 @@ import {
 import { serialisedGtinIn, unitUrl } from "@touchmark/standards";
 import { render } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
+import { withTrustStore } from "../network/trust-store.ts";
 import { Notice } from "../ui/notice.tsx";
 import { applyTheme } from "../ui/theme.tsx";
 import { Frame } from "./frame.tsx";
@@ -70,7 +71,7 @@ render(
     {isRejection(pinned) ? (
       <Notice tone="danger" title="This file has no valid genesis, so it cannot verify a passport." />
     ) : (
-      <StaticPassport config={pinned} />
+      <StaticPassport config={{ ...pinned, trusted: withTrustStore(pinned.trusted) }} />
     )}
   </Frame>,
   document.getElementById("root") ?? document.body,

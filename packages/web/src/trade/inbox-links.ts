@@ -32,10 +32,20 @@ const PAGES: Readonly<Partial<Record<InboxAction, string>>> = {
   "warranty.rule": "/warranties",
   "unit.recalled": "/units",
   "unit.partRecalled": "/units",
+  "contest.appeal": "/designs/ID",
+  "file.answer": "/files/ID",
+  "file.rekey": "/files",
   "recall.extend": "/recalls/ID",
   "participant.verify": "/registrar",
   "proposal.vote": "/governance/ID",
   "proposal.memberVote": "/governance/ID",
+};
+
+/** By the kind of the record whose arbiter is drawn. */
+const CASE_PAGES: Readonly<Record<string, string>> = {
+  vers: "/designs/ID",
+  core: "/warranties/cores",
+  wclm: "/warranties",
 };
 
 /** The page on which an item can be resolved. Undefined if only the CLI can resolve it. */
@@ -46,6 +56,8 @@ export async function inboxLink(
   if (action.startsWith("order.")) return `/orders/${record}`;
   if (action.startsWith("rfq.")) return `/rfqs/${record}`;
   if (action.startsWith("contract.")) return `/contracts/${record}`;
+  if (action === "arbiter.reject")
+    return CASE_PAGES[record.slice(0, record.indexOf("1"))]?.replace("ID", record);
   if (action === "reward.decide") {
     const read = () => client.require(rewardClaims, parseId("rwcl", record));
     return `/rewards/${idToText("rwrd", (await cached(client, `claim ${record}`, read)).reward)}`;

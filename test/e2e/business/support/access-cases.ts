@@ -255,6 +255,10 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
       "GET /v1/units/{id}/maintenance",
       caseOf(ANYONE, `/v1/units/${firstOf(world, "units")}/maintenance`, { evidence: "isComplete" }),
     ],
+    [
+      "GET /v1/custody",
+      caseOf(MEMBERS, `/v1/custody?without=${world.account("mia")}`, { evidence: "unreadable" }),
+    ],
     ["GET /v1/search/makers", caseOf(MEMBERS, "/v1/search/makers", { evidence: world.account("mia") })],
     [
       "GET /v1/rfqs/{id}/makers",

@@ -1,16 +1,21 @@
 /** Inbox rules for designs, contests and files. */
-import { bytesToKey, type Id } from "@touchmark/core";
+import { bytesToKey, equalBytes, type Id } from "@touchmark/core";
 import {
   contests,
   currentValidators,
   type Design,
   designOffers,
+  designVersions,
   type FileRecord,
   type FileRequest,
   fileCustody,
   fileOwner,
+  hasFileGrant,
+  participants,
+  safeShareCount,
   subjectOwner,
 } from "@touchmark/state";
+import { drawTasks } from "./draws.ts";
 import { about, type InboxContext, isMe, type Task, task } from "./rule.ts";
 
 export function* designTasks(ctx: InboxContext, { head }: Design, id: Id<"dsgn">): Iterable<Task> {
@@ -22,16 +27,36 @@ export function* designTasks(ctx: InboxContext, { head }: Design, id: Id<"dsgn">
 export function* contestTasks(ctx: InboxContext, id: Id<"vers">): Iterable<Task> {
   const contest = ctx.get(contests, id);
   if (contest === undefined) return;
-  const otherwise = contest.isReassigned
-    ? "Without a decision, the contest ends."
-    : "Without a decision, the contest passes to a second arbiter, if there is one.";
-  if (isMe(ctx, contest.arbiter)) yield task("contest.resolve", contest.until, otherwise);
-  else if (isMe(ctx, subjectOwner(ctx, { kind: "version", id })))
-    yield task("contest.answer", contest.until, otherwise);
+  yield* drawTasks(ctx, { kind: "contest", id });
+  const { arbiter, ruling, appeal, contester, until } = contest;
+  const owner = subjectOwner(ctx, { kind: "version", id });
+  if (ruling !== undefined && appeal === undefined) {
+    const authors = ctx.get(designVersions, id)?.authors.map((it) => it.payee) ?? [];
+    const hasLost = ruling.upheld
+      ? isMe(ctx, owner, ...authors) && !isMe(ctx, contester)
+      : isMe(ctx, contester);
+    if (hasLost) yield task("contest.appeal", until, "The ruling takes effect.");
+  } else if (isMe(ctx, arbiter)) {
+    const next = contest.isReassigned ? "ends" : "passes to another arbiter, if there is one";
+    yield task("contest.resolve", until, `Without a decision, the contest ${next}.`);
+  } else if (isMe(ctx, owner))
+    yield task(
+      "contest.answer",
+      undefined,
+      "The arbiter decides without your evidence, and may not be able to read your file.",
+    );
 }
 
-export function* requestTasks(ctx: InboxContext, request: FileRequest): Iterable<Task> {
-  const { status, statusAt, challenge, requester, fee, file } = request;
+export function* requestTasks(ctx: InboxContext, request: FileRequest, id: Id<"freq">): Iterable<Task> {
+  const { status, statusAt, challenge, requester, fee, file, isMachineOnly } = request;
+  yield* drawTasks(ctx, { kind: "challenge", id });
+  const needsGrant = status === "CHALLENGED" && isMachineOnly && isMe(ctx, challenge?.owner);
+  if (needsGrant && challenge?.arbiter !== undefined && !hasFileGrant(ctx, file, challenge.arbiter))
+    yield about(
+      "file",
+      file,
+      task("file.answer", undefined, "The arbiter can rule against you without reading it."),
+    );
   if (status === "CHALLENGED" && isMe(ctx, challenge?.arbiter))
     yield task("file.rule", statusAt, "The challenge is dismissed.");
   if (status === "PENDING" && fee !== undefined && isMe(ctx, requester))
@@ -48,8 +73,17 @@ export function* fileTasks(ctx: InboxContext, file: FileRecord, id: Id<"file">):
   const operators = currentValidators(ctx).map((it) => bytesToKey(it.participant));
   const left = custody.shares.filter((it) => operators.includes(bytesToKey(it.custodian))).length;
   const { threshold } = custody;
-  if (left >= threshold + Math.floor((operators.length - 1) / 3)) return;
-  const risk = left < threshold ? "Nobody can get the key" : "The key is lost if more of them fail or leave";
-  const otherwise = `Custodians that are still validators: ${left}. Needed: ${threshold}. ${risk}.`;
-  yield task("file.rekey", undefined, otherwise);
+  const own = ctx.get(participants, ctx.acting)?.key;
+  const hasCopy = own !== undefined && custody.ownerCopies.some((it) => equalBytes(it.key, own));
+  if (left < safeShareCount(threshold, operators.length)) {
+    const risk =
+      left < threshold ? "Readers cannot get the key" : "Readers lose access if more of them fail or leave";
+    const otherwise = `Custodians that are still validators: ${left}. Needed: ${threshold}. ${risk}.`;
+    yield task("file.rekey", undefined, otherwise);
+  } else if (!hasCopy)
+    yield task(
+      "file.rekey",
+      undefined,
+      "Your current key has no copy of the file's key, so you depend on the custodians.",
+    );
 }

@@ -1,10 +1,14 @@
 /** Inbox rules for core deposits and warranty claims. */
+
+import type { Id } from "@touchmark/core";
 import type { CoreDeposit, WarrantyClaim } from "@touchmark/state";
+import { drawTasks } from "./draws.ts";
 import { type InboxContext, isMe, type Task, task } from "./rule.ts";
 
 const REFUNDED = "The buyer gets the deposit back.";
 
-export function* coreTasks(ctx: InboxContext, deposit: CoreDeposit): Iterable<Task> {
+export function* coreTasks(ctx: InboxContext, deposit: CoreDeposit, id: Id<"core">): Iterable<Task> {
+  yield* drawTasks(ctx, { kind: "core", id });
   const { status, buyer, seller, dispute, until } = deposit;
   if (status === "HELD" && isMe(ctx, buyer))
     yield task("core.return", until, "The seller keeps your deposit.");
@@ -12,7 +16,8 @@ export function* coreTasks(ctx: InboxContext, deposit: CoreDeposit): Iterable<Ta
   if (status === "DISPUTED" && isMe(ctx, dispute?.arbiter)) yield task("core.rule", until, REFUNDED);
 }
 
-export function* warrantyTasks(ctx: InboxContext, claim: WarrantyClaim): Iterable<Task> {
+export function* warrantyTasks(ctx: InboxContext, claim: WarrantyClaim, id: Id<"wclm">): Iterable<Task> {
+  yield* drawTasks(ctx, { kind: "warranty", id });
   const { status, claimant, warrantor, arbiters, until } = claim;
   if (status === "OPEN" && isMe(ctx, warrantor))
     yield task("warranty.answer", until, "Your warranty is publicly recorded as not honoured.");
@@ -22,6 +27,8 @@ export function* warrantyTasks(ctx: InboxContext, claim: WarrantyClaim): Iterabl
     yield task(
       "warranty.rule",
       until,
-      arbiters.length > 1 ? "The claim passes to the backup arbiter." : "The claim ends undecided.",
+      arbiters.length > 1 || claim.drawsBackup
+        ? "The claim passes to the backup arbiter."
+        : "The claim ends undecided.",
     );
 }

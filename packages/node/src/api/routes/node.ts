@@ -75,6 +75,7 @@ export const NODE_ROUTES: readonly Route[] = [
         peers,
         fastPeriods: hasFastPeriods(chain.view) || undefined,
         halted: tracker.halted,
+        clockFault: status.clockFault,
       });
     },
   }),

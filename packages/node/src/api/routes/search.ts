@@ -1,5 +1,6 @@
 /** The routes that query the index. */
 import {
+  custodyOutlook,
   DESIGN_SORTS,
   designsFound,
   inboxResponse,
@@ -24,6 +25,7 @@ import {
 } from "../parameters.ts";
 import { Problem } from "../problems.ts";
 import { json, type Route, reply, route, visibilityOf } from "../router.ts";
+import { countCustody } from "../search/custody.ts";
 import { DESIGN_CURSOR, findDesigns } from "../search/designs.ts";
 import { currentIndex, INDEX_PROBLEMS } from "../search/index-access.ts";
 import { derivedLots, unitsOfLot } from "../search/lot-trace.ts";
@@ -101,6 +103,18 @@ export const SEARCH_ROUTES: readonly Route[] = [
         await collectInbox(await currentIndex(service), presentOf(service), participant),
       );
     },
+  }),
+  route({
+    method: "GET",
+    path: "/v1/custody",
+    visibility: "members",
+    description:
+      "Counts the encrypted files that would have too few key shares among the validators if one validator left.",
+    query: { without: idParameter("acct") },
+    responses: { 200: json("The numbers of files.", custodyOutlook) },
+    problems: INDEX_PROBLEMS,
+    handle: async (service, { query: { without } }) =>
+      reply(custodyOutlook, await countCustody(await currentIndex(service), service.chain.view, without)),
   }),
   route({
     method: "GET",

@@ -10,13 +10,17 @@ import {
   tuple,
   type ValueOf,
   variant,
+  ZERO_DIGEST,
 } from "@touchmark/core";
 import { type ChainCertificate, chainCertificate } from "../../engine/certificates.ts";
+import { includesId } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { check, refuse } from "../../engine/refusal.ts";
 import { channelAnchors, channelId, validatorKeys } from "../../records/channels.ts";
+import { countSchema } from "../../records/fields.ts";
+import { acct } from "../../records/identity.ts";
 import { cancelCloseRequest, closeRequestCancelled } from "./closing.ts";
-import { requireSide } from "./guards.ts";
+import { requireSide, type Side } from "./guards.ts";
 import { CertifiedState, headProof, PROOF_CODES, requireSignedBy, signaturesIn } from "./proofs.ts";
 import { MEMBER_EVENTS, updateMembers } from "./registration.ts";
 
@@ -35,6 +39,13 @@ const validatorsChanged = event(
   "public",
 );
 
+const recoveryConfirmed = event(
+  "channel.recoveryConfirmed",
+  2012,
+  { channel: channelId, member: acct, height: Height.schema, count: countSchema, needed: countSchema },
+  "public",
+);
+
 const setChange = tuple({ certificate: chainCertificate, validators: validatorKeys });
 
 function anchorBlock(
@@ -50,26 +61,55 @@ function anchorBlock(
   const blockTime = new CertifiedState(ctx, channel, certificate).requireTime(head);
   const capped = blockTime < ctx.now ? blockTime : ctx.now;
   const time = capped > before.time ? capped : before.time;
-  // The set change may have been proven with a certificate that did not end its epoch.
-  const epoch = certificate.epoch < before.epoch ? certificate.epoch : before.epoch;
-  ctx.put(channelAnchors, channel, { ...before, epoch, height, stateRoot, time });
+  ctx.put(channelAnchors, channel, { ...ctx.require(channelAnchors, channel), height, stateRoot, time });
   ctx.emit(anchored, { channel, height, stateRoot });
+}
+
+/**
+ * K-7: records that the sender accepts a recovery of the main chain. Returns true once more than two thirds of
+ * the members do. Until then the channel accepts nothing from the recovered chain, so the bridge is paused.
+ */
+function confirmRecovery(
+  ctx: Context,
+  channel: Id<"chan">,
+  side: Side,
+  certificate: ChainCertificate,
+): boolean {
+  // A failed channel is closed instead (H-11).
+  if (side.kind === "main") return refuse("CERTIFICATE_INVALID");
+  const before = ctx.require(channelAnchors, channel);
+  const { height, nextValidatorsHash: next = ZERO_DIGEST } = certificate;
+  check(height > before.provenHeight, "RECOVERY_CONFLICT", { height, provenHeight: before.provenHeight });
+  const members = side.link.members.filter((it) => !it.isRemoved).map((it) => it.participant);
+  check(includesId(members, ctx.acting), "NOT_A_MEMBER");
+  const others = (before.confirmations ?? []).filter(
+    ({ member }) => includesId(members, member) && !equalBytes(member, ctx.acting),
+  );
+  const confirmations = [...others, { member: ctx.acting, next }];
+  ctx.put(channelAnchors, channel, { ...before, confirmations });
+  const count = confirmations.filter((it) => equalBytes(it.next, next)).length;
+  const needed = Math.floor((2 * members.length) / 3) + 1;
+  ctx.emit(recoveryConfirmed, { channel, member: ctx.acting, height, count, needed });
+  return count >= needed;
 }
 
 function followChange(
   ctx: Context,
   channel: Id<"chan">,
+  side: Side,
   { certificate, validators }: ValueOf<typeof setChange>,
 ): void {
-  const before = ctx.require(channelAnchors, channel);
-  // Every certificate names a next set. Accepting an unchanged one would invalidate all earlier certificates.
+  const { confirmations: _, ...before } = ctx.require(channelAnchors, channel);
+  // Accepting an unchanged set would only invalidate its earlier certificates.
   const isUnchanged = equalBytes(concatBytes(...validators), concatBytes(...before.validators));
   check(!isUnchanged, "ANCHOR_NOT_NEW");
   requireSignedBy(ctx, before, certificate);
   const isNext = ctx.chain.certificates.isNextSet({ chainId: before.chainId, validators }, certificate);
   check(isNext && certificate.epoch < Epoch.max, "CERTIFICATE_INVALID");
+  if (certificate.recovery !== undefined && !confirmRecovery(ctx, channel, side, certificate)) return;
   const epoch = Epoch.of(certificate.epoch + 1);
-  ctx.put(channelAnchors, channel, { ...before, epoch, validators, changeHeight: certificate.height });
+  const provenHeight = certificate.height > before.provenHeight ? certificate.height : before.provenHeight;
+  ctx.put(channelAnchors, channel, { ...before, epoch, validators, provenHeight });
   ctx.emit(validatorsChanged, { channel, epoch, validators });
 }
 
@@ -85,9 +125,9 @@ export const anchor = operation({
   },
   who: "Any participant, on either chain",
   description:
-    "Record a later final block of the other chain, or up to eight changes of its validator set. On the main chain, a recent block cancels a request to close the channel.",
-  codes: [...PROOF_CODES, "ANCHOR_NOT_NEW"],
-  events: [anchored, validatorsChanged, closeRequestCancelled, ...MEMBER_EVENTS],
+    "Record a later final block of the other chain, or up to eight changes of its validator set. On the main chain, a recent block cancels a request to close the channel. A recovery of the main chain takes effect once more than two thirds of the members have sent it.",
+  codes: [...PROOF_CODES, "ANCHOR_NOT_NEW", "RECOVERY_CONFLICT", "NOT_A_MEMBER"],
+  events: [anchored, validatorsChanged, recoveryConfirmed, closeRequestCancelled, ...MEMBER_EVENTS],
   alwaysAllowed: true,
   signatures: ({ update }) =>
     update.kind === "block"
@@ -102,7 +142,7 @@ export const anchor = operation({
       return;
     }
     for (const change of update.changes) {
-      followChange(ctx, channel, change);
+      followChange(ctx, channel, side, change);
       if (side.kind === "main") updateMembers(ctx, channel);
     }
   },

@@ -1,5 +1,5 @@
 /** H-11, H-12, H-14: a channel closes by agreement, by timeout or on proof of a fork. */
-import { addNanos, boolean, equalBytes, type Id, Nanos, optional } from "@touchmark/core";
+import { addNanos, boolean, equalBytes, type Id, must, Nanos, optional } from "@touchmark/core";
 import { chainCertificate } from "../../engine/certificates.ts";
 import { fromNow, includesId, withoutId } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
@@ -97,6 +97,12 @@ export const graceEnds = timer({
   events: CLOSING_EVENTS,
   run(ctx, { channel }) {
     closeChannel(ctx, channel, "timeout");
+  },
+  postpone(ctx, { channel: id }, by) {
+    const channel = ctx.require(channels, id);
+    const closesAt = addNanos(must(channel.closesAt, "the end of a grace period"), by);
+    ctx.put(channels, id, { ...channel, closesAt });
+    return closesAt;
   },
 });
 

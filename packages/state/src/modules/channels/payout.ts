@@ -1,5 +1,5 @@
 /** H-13: the pool of a closed channel is divided by agreement, by the arbiter, or by net deposits. */
-import { compareBytes, encode, equalBytes, type Id, type Nanos } from "@touchmark/core";
+import { addNanos, compareBytes, encode, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
 import { includesId, requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -83,6 +83,17 @@ export const payoutDue = timer({
   run(ctx, { channel }) {
     payPool(ctx, channel, defaultPayouts(ctx, channel), "deposits");
   },
+  postpone(ctx, { channel: id }, by) {
+    const channel = ctx.require(channels, id);
+    const { reason, agreeBy, ruleBy } = must(
+      channel.closure,
+      "the closure of a channel that awaits its payout",
+    );
+    const closure = { reason, agreeBy: addNanos(agreeBy, by), ruleBy: addNanos(ruleBy, by) };
+    ctx.put(channels, id, { ...channel, closure });
+    return closure.ruleBy;
+  },
+  refund: (ctx, { channel }) => payPool(ctx, channel, defaultPayouts(ctx, channel), "deposits"),
 });
 
 export function startPayout(ctx: Context, channel: Id<"chan">, ruleBy: Nanos): void {

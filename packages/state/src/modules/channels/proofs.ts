@@ -13,23 +13,11 @@ import { type Keyspace, SINGLETON_KEY, storeKey } from "../../store/keyspace.ts"
 export const PROOF_CODES: readonly RefusalCode[] = ["CERTIFICATE_INVALID", "STATE_PROOF_INVALID"];
 
 export function signaturesIn({ certificate }: { readonly certificate: ChainCertificate }): number {
-  return certificate.signers.length;
-}
-
-/**
- * H-6: whether a certificate is recent enough to be the anchored set's. The epoch alone cannot decide this. Sets
- * overlap, so a certificate from the middle of the new set's epoch also passes as the change to that set.
- */
-export function isAfterSetChange(
-  anchor: ChannelAnchor,
-  { epoch, height }: Pick<ChainCertificate, "epoch" | "height">,
-): boolean {
-  return epoch >= anchor.epoch || (anchor.changeHeight > 0 && height > anchor.changeHeight);
+  return certificate.signers.length + (certificate.recovery?.keys.length ?? 0);
 }
 
 export function requireSignedBy(ctx: Context, anchor: ChannelAnchor, certificate: ChainCertificate): void {
-  const isValid =
-    isAfterSetChange(anchor, certificate) && ctx.chain.certificates.isSigned(anchor, certificate);
+  const isValid = certificate.epoch >= anchor.epoch && ctx.chain.certificates.isSigned(anchor, certificate);
   check(isValid, "CERTIFICATE_INVALID", { epoch: certificate.epoch, anchoredEpoch: anchor.epoch });
 }
 
@@ -46,7 +34,11 @@ export class CertifiedState {
     this.ctx = ctx;
     this.certificate = certificate;
     this.anchor = ctx.require(channelAnchors, channel);
+    // K-7: a manifest proves nothing until the members have confirmed it.
+    check(certificate.recovery === undefined, "CERTIFICATE_INVALID");
     requireSignedBy(ctx, this.anchor, certificate);
+    if (certificate.height > this.anchor.provenHeight)
+      ctx.put(channelAnchors, channel, { ...this.anchor, provenHeight: certificate.height });
   }
 
   requireClaim(claim: Claim, proof: StateProof): void {

@@ -165,6 +165,7 @@ export const offerExpires = timer({
   description: "Cancel a contract that the customer did not accept in time.",
   events: [statusChanged],
   run: (ctx, { contract }) => cancelOffer(ctx, contract),
+  refund: (ctx, { contract }) => cancelOffer(ctx, contract),
 });
 
 function newAccount(start: Nanos, periods: number, total: number, funds: Amount): ContractAccount {

@@ -2,8 +2,9 @@
 import { Amount, boolean, type Digest, digestSchema, type Id, must } from "@touchmark/core";
 import { fromNow, requireActing } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
+import { postponeUntil } from "../../engine/outages.ts";
 import { check } from "../../engine/refusal.ts";
-import { type Contract, type ContractOutcome, contracts } from "../../records/contracts.ts";
+import { type Contract, type ContractOutcome, contracts, rightsOfUse } from "../../records/contracts.ts";
 import { choice } from "../../records/fields.ts";
 import { units } from "../../records/units.ts";
 import { postHold, releaseHold } from "../payments/money.ts";
@@ -25,7 +26,7 @@ import {
   statusChanged,
   TIMERS,
 } from "./lifecycle.ts";
-import { requireRecentReading, writeStatement } from "./periods.ts";
+import { periodEnds, requireRecentReading, writeStatement } from "./periods.ts";
 
 const CLOSING_EVENTS = [statusChanged, closed, contractEnded] as const;
 
@@ -72,6 +73,19 @@ function closeContract(ctx: Context, id: ContractId, closing: Closing): void {
   }
   emitUnitEvent(ctx, contractEnded, { unit, contract: id });
 }
+
+/** L-53: the `refund` of an accepted contract. The provider still receives the arrears. */
+function refundContract(ctx: Context, { contract: id }: { readonly contract: ContractId }): void {
+  ctx.remove(rightsOfUse, ctx.require(contracts, id).terms.unit);
+  closeContract(ctx, id, { reason: "refunded", award: Amount.of(0), isReturned: false });
+}
+
+/** The handler is in periods.ts, which cannot import this file. */
+export const refundablePeriodEnds = timer({
+  ...periodEnds,
+  events: [billed, ...CLOSING_EVENTS],
+  refund: refundContract,
+});
 
 // SC-9: the deposit returns only after a final reading and a return that the provider does not dispute.
 
@@ -125,6 +139,8 @@ export const reviewEnds = timer({
   run(ctx, { contract: id }) {
     closeContract(ctx, id, { reason: "unanswered", award: Amount.of(0), isReturned: true });
   },
+  postpone: (ctx, { contract }, by) => postponeUntil(ctx, contracts, contract, by),
+  refund: refundContract,
 });
 
 // SC-10: disputes.
@@ -158,8 +174,10 @@ export const returnEnds = timer({
   ...TIMERS.returnEnds,
   number: 1502,
   description: "Open a dispute if the customer has not returned the unit with a final reading in time.",
-  events: [billed, statusChanged],
+  events: [billed, ...CLOSING_EVENTS],
   run: (ctx, { contract }) => openDispute(ctx, contract),
+  postpone: (ctx, { contract }, by) => postponeUntil(ctx, contracts, contract, by),
+  refund: refundContract,
 });
 
 /** SC-10: the deposit, and the cap for every period that no reading covers. */
@@ -206,4 +224,6 @@ export const rulingTermEnds = timer({
     // The provider has not agreed that it has the unit, so custody stays where it is.
     closeContract(ctx, id, { reason: "undecided", award, isReturned: false });
   },
+  postpone: (ctx, { contract }, by) => postponeUntil(ctx, contracts, contract, by),
+  refund: refundContract,
 });

@@ -4,13 +4,14 @@ import { accept, cancel, offer, offerExpires } from "./agreement.ts";
 import {
   acceptReturn,
   dispute,
+  refundablePeriodEnds,
   returnEnds,
   returnUnit,
   reviewEnds,
   rule,
   rulingTermEnds,
 } from "./closing.ts";
-import { fund, periodEnds, reportOutage, restore, terminate } from "./periods.ts";
+import { fund, reportOutage, restore, terminate } from "./periods.ts";
 
 export const contractsModule = {
   name: "contracts",
@@ -27,5 +28,5 @@ export const contractsModule = {
     "contract.dispute": dispute,
     "contract.rule": rule,
   },
-  timers: [offerExpires, periodEnds, returnEnds, reviewEnds, rulingTermEnds],
+  timers: [offerExpires, refundablePeriodEnds, returnEnds, reviewEnds, rulingTermEnds],
 } as const satisfies Module;

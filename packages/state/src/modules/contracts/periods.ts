@@ -125,10 +125,12 @@ export function writeStatement(ctx: Context, id: ContractId): ContractAccount {
   const { billed: before, settled, periods } = account;
   const isPeriod = settled < periods;
   const reading = readingOf(ctx, terms) ?? before;
+  // L-52: a retried timer runs after the end of its period.
+  const end = isPeriod ? periodEnd(terms, account, settled + 1) : ctx.now;
   // No statement follows the final one, so it also covers a device clock that runs ahead.
-  const to = isPeriod || reading.at < ctx.now ? ctx.now : reading.at;
+  const to = isPeriod || reading.at < end ? end : reading.at;
   const bill = billUsage(terms, account, before, reading, to);
-  const downtime = isPeriod ? downtimeAt(terms, account, ctx.now) : NO_DOWNTIME;
+  const downtime = isPeriod ? downtimeAt(terms, account, end) : NO_DOWNTIME;
   const credit = downtimeCredit(terms, downtime);
   const charge = BigInt(isPeriod ? terms.minimum : 0) + bill.current.surcharge;
   const number = settled + 1;

@@ -1,12 +1,14 @@
 /**
  * Contests (D-8): a participant challenges the authorship of a version and deposits a bond.
  *
- *   LIVE, RETIRED → contest → CONTESTED → upheld → RETIRED, with the contester as sole author
- *                                       → dismissed, or not decided by two arbiters → previous status
+ *   LIVE, RETIRED → contest → CONTESTED → draw → ruling → appeal period → the ruling takes effect
+ *                                                       → appeal → draw → final ruling
+ *
+ * An upheld contest retires the version and makes the contester its sole author. It never changes who owns the
+ * design or its files. Any other outcome restores the previous status.
  *
  * The royalties of the version's authors are withheld meanwhile, but the authors of its ancestors are still
- * paid. The arbiter is drawn from the roster (the arbiters that governance appointed), so neither side can
- * choose a friend. Each dismissal doubles the next bond, so a rival cannot freeze royalties indefinitely.
+ * paid. Each dismissal doubles the next bond, so a rival cannot freeze royalties indefinitely.
  *
  * A lost bond goes to the community fund, not to the design's owner. Otherwise the owner's friends could lose
  * contests on purpose, get their money back from the owner, and so raise the bond for real challengers.
@@ -16,8 +18,9 @@
  */
 
 import { Amount, boolean, type Digest, digestSchema, type Id, Nanos } from "@touchmark/core";
-import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
+import { fromNow, requireActing, withoutId } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { postponeUntil } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import {
   BPS,
@@ -33,11 +36,20 @@ import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
 import { named } from "../../store/visibility.ts";
-import { drawArbiters } from "../identity/arbiters.ts";
+import {
+  advanceDraw,
+  cancelDraw,
+  DRAW_EVENTS,
+  type DrawTerms,
+  drawStarted,
+  hasEligibleArbiter,
+  postponeDraw,
+  requireEligibleArbiter,
+  startDraw,
+} from "../arbitration/draws.ts";
 import {
   addDependent,
   closeObject,
-  isIndependent,
   openObject,
   removeDependent,
   requireIndependent,
@@ -61,7 +73,6 @@ const contested = event(
   {
     version: versionId,
     contester: acct,
-    arbiter: acct,
     currency: currencyCode,
     bond: Amount.schema,
     reason: digestSchema,
@@ -96,11 +107,17 @@ const contestDismissed = event(
   },
   "members",
 );
-/** The first arbiter did not decide in time. `arbiter` replaces it. */
-const contestReassigned = event(
-  "design.contestReassigned",
+/** The first ruling. It takes effect at `until`, unless it is appealed. */
+const contestRuled = event(
+  "design.contestRuled",
   415,
-  { version: versionId, arbiter: acct, until: Nanos.schema },
+  { version: versionId, by: acct, upheld: boolean, reason: digestSchema, until: Nanos.schema },
+  "members",
+);
+const contestAppealed = event(
+  "design.contestAppealed",
+  417,
+  { version: versionId, by: acct, reason: digestSchema },
   "members",
 );
 /** No arbiter decided. The bond returns to the contester. */
@@ -120,28 +137,76 @@ export function minContestBond(baseBond: number, failures: number): number {
   return baseBond * (1 << Math.min(failures, BOND_DOUBLINGS_MAX));
 }
 
+function drawTermsOf(
+  ctx: Context,
+  id: Id<"vers">,
+  record: Pick<Contest, "contester" | "reason" | "ruling" | "appeal">,
+): DrawTerms {
+  const { contester, reason, ruling, appeal } = record;
+  const { design, authors } = ctx.require(designVersions, id);
+  const { owner } = ctx.require(designs, design);
+  const terms = {
+    case: { kind: "contest", id },
+    filer: contester,
+    respondent: owner,
+    interested: authors.filter((it) => it.bps >= MAJOR_AUTHOR_BPS).map((it) => it.payee),
+    documents: [[contester, reason]],
+  } as const;
+  if (ruling === undefined || appeal === undefined) return terms;
+  return {
+    ...terms,
+    ...(ruling.upheld && { filer: appeal.by, respondent: contester }),
+    involved: [owner, ruling.by],
+    documents: [...terms.documents, [ruling.by, ruling.reason], [appeal.by, appeal.reason]],
+  };
+}
+
+/** A contest has exactly one timer, at its `until`. */
+function putContest(ctx: Context, id: Id<"vers">, record: Contest): void {
+  ctx.put(contests, id, record);
+  ctx.setTimer(contestLapses, record.until, { version: id });
+}
+
+function leavePeriod(ctx: Context, id: Id<"vers">, { until }: Contest): void {
+  check(ctx.now <= until, "DEADLINE_PASSED");
+  ctx.cancelTimer(contestLapses, until, { version: id });
+}
+
 export const contestLapses = timer({
   name: "design.contestLapses",
   number: 402,
   fields: { version: versionId },
   description:
-    "Pass a contest that its arbiter did not decide in time (the `contestTerm` parameter) to a second arbiter. If there is none, or it does not decide in time either, end the contest: the authors receive the withheld royalties and the contester gets the bond back.",
-  events: [contestReassigned, contestLapsed, royaltiesPaid],
+    "End the current period of a contest. Draw its arbiter, or apply a ruling that was not appealed. Replace an arbiter that did not decide in time (the `contestTerm` parameter), once. If no arbiter decides, the authors receive the withheld royalties and the contester gets the bond back, unless the first ruling dismissed the contest.",
+  events: [drawStarted, ...DRAW_EVENTS, contestUpheld, contestDismissed, contestLapsed, royaltiesPaid],
   run(ctx, { version: id }) {
     const record = ctx.require(contests, id);
-    const arbiter = record.isReassigned
-      ? undefined
-      : drawArbiter(ctx, ctx.require(designVersions, id), record.contester, record.arbiter);
-    if (arbiter === undefined) {
-      lapse(ctx, id, record);
-      return;
-    }
-    const until = fromNow(ctx, "contestTerm");
-    ctx.setTimer(contestLapses, until, { version: id });
-    ctx.put(contests, id, { ...record, arbiter, isReassigned: true, until });
-    ctx.emit(contestReassigned, { version: id, arbiter, until });
+    const { ruling } = record;
+    if (ruling !== undefined && record.appeal === undefined) return applyRuling(ctx, id, record, ruling);
+    const next = nextPeriod(ctx, id, record);
+    if (next !== undefined) putContest(ctx, id, { ...record, ...next });
+    // An appealed ruling never retires a version by default, because one arbiter would then be enough.
+    else if (ruling?.upheld === false) applyRuling(ctx, id, record, ruling);
+    else lapse(ctx, id, record);
+  },
+  postpone(ctx, { version }, by) {
+    postponeDraw(ctx, { kind: "contest", id: version }, by);
+    return postponeUntil(ctx, contests, version, by);
+  },
+  refund(ctx, { version }) {
+    cancelDraw(ctx, { kind: "contest", id: version });
+    lapse(ctx, version, ctx.require(contests, version));
   },
 });
+
+/** Undefined if no arbiter is left to decide. */
+function nextPeriod(ctx: Context, id: Id<"vers">, record: Contest): Partial<Contest> | undefined {
+  const terms = drawTermsOf(ctx, id, record);
+  const { arbiter, isReassigned } = record;
+  if (arbiter === undefined) return advanceDraw(ctx, terms, "contestTerm");
+  if (isReassigned || !hasEligibleArbiter(ctx, terms, arbiter)) return undefined;
+  return { arbiter: undefined, isReassigned: true, until: startDraw(ctx, terms, arbiter) };
+}
 
 export const contest = operation({
   name: "design.contest",
@@ -149,9 +214,9 @@ export const contest = operation({
   fields: { version: versionId, bond: Amount.schema, reason: digestSchema },
   who: "Any verified participant",
   description:
-    "Challenge the authorship of a version. Its royalties are withheld until an arbiter decides. The contester must be independent of the design's owner. `bond` must be at least the `contestBond` parameter, doubled for each dismissed contest of the version and for each of your own that no arbiter decided.",
+    "Challenge the authorship of a version. Its royalties are withheld until the contest ends. An arbiter is drawn after the `caseAnswerTerm` parameter. The contester must be independent of the design's owner. `bond` must be at least the `contestBond` parameter, doubled for each dismissed contest of the version and for each of your own that no arbiter decided.",
   codes: [...HOLDING_CODES, "BOND_TOO_LOW"],
-  events: [contested],
+  events: [contested, drawStarted],
   objects: (fields) => [fields.version],
   run(ctx, { version: id, bond: amount, reason }) {
     const contester = ctx.acting;
@@ -163,17 +228,17 @@ export const contest = operation({
     const lapses = ctx.get(lapsedContests, { version: id, contester }) ?? 0;
     const min = minContestBond(ctx.parameter("contestBond"), version.dismissals + lapses);
     check(amount >= min, "BOND_TOO_LOW", { min, currency: version.currency });
-    const arbiter = drawArbiter(ctx, version, contester) ?? refuse("NOT_INDEPENDENT");
+    const filed = { contester, reason, ruling: undefined, appeal: undefined };
+    const terms = drawTermsOf(ctx, id, filed);
+    requireEligibleArbiter(ctx, terms);
     openObject(ctx, contester);
     const { currency } = version;
     const bond = takeHold(ctx, { payer: contester, currency, amount, owner: { kind: "object", id } });
-    const until = fromNow(ctx, "contestTerm");
-    ctx.setTimer(contestLapses, until, { version: id });
+    const until = startDraw(ctx, terms);
     const wasLive = version.status === "LIVE";
-    ctx.put(contests, id, {
-      contester,
-      reason,
-      arbiter,
+    putContest(ctx, id, {
+      ...filed,
+      arbiter: undefined,
       isReassigned: false,
       bond,
       royalties: undefined,
@@ -181,31 +246,9 @@ export const contest = operation({
       until,
     });
     ctx.put(designVersions, id, { ...version, status: "CONTESTED" });
-    ctx.emit(contested, { version: id, contester, arbiter, currency, bond: amount, reason, until });
+    ctx.emit(contested, { version: id, contester, currency, bond: amount, reason, until });
   },
 });
-
-/**
- * Picks the first eligible arbiter, starting at a roster position that the contester cannot predict. Arbiters
- * that are not independent of a major author are skipped, unless that would exclude more than half of the
- * candidates. This limit is needed because an owner can name anyone as an author, and could choose authors
- * that rule out every arbiter except a friend.
- */
-function drawArbiter(
-  ctx: Context,
-  { design, authors }: Version,
-  contester: Id<"acct">,
-  replaced?: Id<"acct">,
-): Id<"acct"> | undefined {
-  const sides = [contester, ctx.require(designs, design).owner];
-  const eligible = drawArbiters(ctx, sides).filter((it) => !isSameId(it, replaced));
-  const majorAuthors = authors.filter((it) => it.bps >= MAJOR_AUTHOR_BPS).map((it) => it.payee);
-  const impartial = eligible.filter((it) =>
-    majorAuthors.every((author) => isIndependent(ctx, it, author, ctx.now)),
-  );
-  const [arbiter] = 2 * impartial.length >= eligible.length ? impartial : eligible;
-  return arbiter;
-}
 
 export const resolve = operation({
   name: "design.resolve",
@@ -213,19 +256,54 @@ export const resolve = operation({
   fields: { version: versionId, upheld: boolean, reason: digestSchema },
   who: "The contest's arbiter",
   description:
-    "Decide a contest before its deadline. If it is upheld, the version is retired and the contester receives its authorship, the withheld royalties and the bond.",
-  events: [contestUpheld, contestDismissed, royaltiesPaid],
+    "Decide a contest or its appeal before the deadline. A first ruling takes effect after the `appealTerm` parameter, and a ruling on an appeal at once. An upheld contest retires the version, and the contester receives its authorship, the withheld royalties and the bond, but none of its files.",
+  events: [contestRuled, contestUpheld, contestDismissed, royaltiesPaid],
   objects: (fields) => [fields.version],
   run(ctx, { version: id, upheld, reason }) {
     const record = ctx.require(contests, id);
     requireActing(ctx, record.arbiter);
     requireRole(ctx, ctx.acting, "arbiter");
-    check(ctx.now <= record.until, "DEADLINE_PASSED");
-    ctx.cancelTimer(contestLapses, record.until, { version: id });
-    if (upheld) uphold(ctx, id, record, reason);
-    else dismiss(ctx, id, record, reason);
+    leavePeriod(ctx, id, record);
+    const ruling = { by: ctx.acting, upheld, reason };
+    if (record.appeal !== undefined) return applyRuling(ctx, id, record, ruling);
+    const until = fromNow(ctx, "appealTerm");
+    putContest(ctx, id, { ...record, arbiter: undefined, isReassigned: false, ruling, until });
+    ctx.emit(contestRuled, { version: id, ...ruling, until });
   },
 });
+
+export const appeal = operation({
+  name: "design.appeal",
+  number: 413,
+  fields: { version: versionId, reason: digestSchema },
+  who: "The contester if the contest was dismissed, and otherwise the design's owner or an author",
+  description:
+    "Appeal the first ruling on a contest, within the `appealTerm` parameter. An arbiter that is independent of the first one is drawn, and its ruling is final.",
+  events: [contestAppealed, drawStarted],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.version],
+  run(ctx, { version: id, reason }) {
+    const record = ctx.require(contests, id);
+    const { ruling } = record;
+    if (ruling === undefined || record.appeal !== undefined)
+      refuse("WRONG_STATUS", { reason: "there is no ruling to appeal" });
+    const { design, authors } = ctx.require(designVersions, id);
+    const defendants = [ctx.require(designs, design).owner, ...authors.map((it) => it.payee)];
+    // A contester with a share could otherwise take the defendants' only appeal.
+    requireActing(ctx, ...(ruling.upheld ? withoutId(defendants, record.contester) : [record.contester]));
+    leavePeriod(ctx, id, record);
+    const appealed = { ...record, appeal: { by: ctx.acting, reason } };
+    putContest(ctx, id, { ...appealed, until: startDraw(ctx, drawTermsOf(ctx, id, appealed)) });
+    ctx.emit(contestAppealed, { version: id, ...appealed.appeal });
+  },
+});
+
+type Ruling = NonNullable<Contest["ruling"]>;
+
+function applyRuling(ctx: Context, id: Id<"vers">, record: Contest, ruling: Ruling): void {
+  if (ruling.upheld) uphold(ctx, id, record, ruling.reason);
+  else dismiss(ctx, id, record, ruling);
+}
 
 function endContest(ctx: Context, id: Id<"vers">, { contester }: Contest): void {
   ctx.remove(contests, id);
@@ -240,7 +318,13 @@ function uphold(ctx: Context, id: Id<"vers">, record: Contest, reason: Digest): 
   addDependent(ctx, contester);
   for (const { payee } of version.authors) removeDependent(ctx, payee);
   const authors = [{ payee: contester, bps: BPS }];
-  ctx.put(designVersions, id, { ...version, authors, wrongful: true, status: "RETIRED" });
+  ctx.put(designVersions, id, {
+    ...version,
+    authors,
+    confirmedAuthors: [contester],
+    wrongful: true,
+    status: "RETIRED",
+  });
   const earned = payWithheldRoyalties(ctx, id, royalties);
   if (wasLive) adjustAvailableVersions(ctx, version.design, -1);
   endContest(ctx, id, record);
@@ -248,12 +332,12 @@ function uphold(ctx: Context, id: Id<"vers">, record: Contest, reason: Digest): 
   ctx.emit(contestUpheld, { version: id, contester, currency: version.currency, amount, reason });
 }
 
-function dismiss(ctx: Context, id: Id<"vers">, record: Contest, reason: Digest): void {
+function dismiss(ctx: Context, id: Id<"vers">, record: Contest, { by, reason }: Ruling): void {
   const { currency, left: bond } = ctx.require(holds, record.bond);
   postHold(ctx, record.bond, fundAccount(ctx), bond);
   const version = ctx.require(designVersions, id);
   restore(ctx, id, record, { ...version, dismissals: version.dismissals + 1 });
-  const { arbiter: by, contester } = record;
+  const { contester } = record;
   ctx.emit(contestDismissed, { version: id, by, contester, currency, bond, reason });
 }
 

@@ -1,6 +1,6 @@
 import type { Module } from "../../engine/module.ts";
-import { contest, contestLapses, resolve } from "./contests.ts";
-import { accept, assign, offer, rescind } from "./transfers.ts";
+import { appeal, contest, contestLapses, resolve } from "./contests.ts";
+import { accept, assign, confirmAuthorship, offer, rescind } from "./transfers.ts";
 import {
   addRepresentation,
   approveRemix,
@@ -30,6 +30,8 @@ export const designsModule = {
     "design.retire": retire,
     "design.contest": contest,
     "design.resolve": resolve,
+    "design.appeal": appeal,
+    "design.confirm": confirmAuthorship,
   },
   timers: [claimLapses, offerExpires, contestLapses],
 } as const satisfies Module;

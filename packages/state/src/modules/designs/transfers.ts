@@ -1,13 +1,14 @@
 /**
- * Transfers of a design's ownership (D-7) and of an author's share (D-6). The two are independent: the owner
- * revises, prices, licenses and retires versions, while the authors receive the royalties.
+ * Transfers of a design's ownership (D-7) and of an author's share (D-6), and consent to be shown as an author
+ * (D-11). The owner revises, prices, licenses and retires versions, while the authors receive the royalties.
  */
 
-import { compareBytes, equalBytes, type Id, Nanos } from "@touchmark/core";
-import { requireActing } from "../../engine/checks.ts";
+import { compareBytes, equalBytes, type Id, Nanos, trailing } from "@touchmark/core";
+import { includesId, requireActing } from "../../engine/checks.ts";
 import { event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import {
+  AUTHORS_MAX,
   bps,
   designId,
   designOffers,
@@ -66,7 +67,7 @@ export const offer = operation({
     const design = requireOwnDesign(ctx, id);
     checkTransferOffer(ctx, to, price, until);
     ctx.setTimer(offerExpires, until, { design: id });
-    ctx.put(designOffers, id, { to, price, until });
+    ctx.put(designOffers, id, { to, price, offeredAt: ctx.now, until });
     ctx.emit(offered, { design: id, owner: design.owner, to, price, until });
   },
 });
@@ -74,15 +75,21 @@ export const offer = operation({
 export const accept = operation({
   name: "design.accept",
   number: 408,
-  fields: { design: designId, head: versionId, current: countSchema, price: priceSchema },
+  fields: {
+    design: designId,
+    head: versionId,
+    current: countSchema,
+    price: priceSchema,
+    offeredAt: trailing(Nanos.schema),
+  },
   who: "The offer's receiver",
   description:
-    "Accept an offered design and pay for it in one step. `head` (the newest version), `current` (the number of available versions) and `price` must match the design and the offer.",
+    "Accept an offered design and pay for it in one step. `head` (the newest version), `current` (the number of available versions) and `price` must match the design and the offer. With `offeredAt`, the offer must be the one made at that time, so its files are unchanged.",
   // AMOUNT_ZERO is not listed, because `design.offer` refuses a price of zero.
   codes: ["TERMS_CHANGED", ...HOLDING_CODES],
   events: [accepted, transferred, offerLapsed],
   objects: (fields) => [fields.design],
-  run(ctx, { design: id, head, current, price }) {
+  run(ctx, { design: id, head, current, price, offeredAt }) {
     const design = requireDesign(ctx, id);
     const from = design.owner;
     const terms = ctx.get(designOffers, id);
@@ -90,7 +97,8 @@ export const accept = operation({
     const to = ctx.acting;
     requireActing(ctx, terms.to);
     const isSame = equalBytes(head, design.head) && current === design.current;
-    check(isSame && isSamePrice(price, terms.price), "TERMS_CHANGED");
+    const isSameOffer = offeredAt === undefined || offeredAt === terms.offeredAt;
+    check(isSame && isSameOffer && isSamePrice(price, terms.price), "TERMS_CHANGED");
     payPrice(ctx, from, price);
     if (design.current > 0) {
       closeObject(ctx, from);
@@ -147,6 +155,29 @@ export const assign = operation({
     removeDependent(ctx, from);
     ctx.put(designVersions, id, { ...version, authors });
     ctx.emit(shareAssigned, { version: id, from, to, bps: share.bps });
+  },
+});
+
+const authorConfirmed = event("design.authorConfirmed", 408, { version: versionId, author: acct }, "public");
+
+export const confirmAuthorship = operation({
+  name: "design.confirm",
+  number: 414,
+  fields: { version: versionId },
+  who: "A participant with a share of the version",
+  description:
+    "Agree to be shown as an author of a version, for example in passports. Royalties are paid without this.",
+  codes: ["LIST_FULL"],
+  events: [authorConfirmed],
+  objects: (fields) => [fields.version],
+  run(ctx, { version: id }) {
+    const version = ctx.require(designVersions, id);
+    const { authors, confirmedAuthors } = version;
+    requireActing(ctx, ...authors.map((it) => it.payee));
+    check(!includesId(confirmedAuthors, ctx.acting), "DUPLICATE");
+    check(confirmedAuthors.length < AUTHORS_MAX, "LIST_FULL");
+    ctx.put(designVersions, id, { ...version, confirmedAuthors: [...confirmedAuthors, ctx.acting] });
+    ctx.emit(authorConfirmed, { version: id, author: ctx.acting });
   },
 });
 

@@ -25,6 +25,7 @@ import {
 } from "@touchmark/core";
 import { fromNow, requireActing, requireDistinct } from "../../engine/checks.ts";
 import { type ChainHasher, type Context, chainDigest, event, operation, timer } from "../../engine/module.ts";
+import { postponeUntil } from "../../engine/outages.ts";
 import { check } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { billLines } from "../../records/bills.ts";
@@ -183,6 +184,7 @@ function addVersion(ctx: Context, design: Id<"dsgn">, id: Id<"vers">, fields: Ve
   ctx.put(designVersions, id, {
     ...submittedFields(fields),
     ...{ design, seq, previous, claimedAt, authors, parents, depth, table },
+    confirmedAuthors: authors.map((it) => it.payee).filter((it) => equalBytes(it, owner)),
     representations: [],
     minIn: Amount.of(Math.max(remixFloor, parentsMinIn)),
     priceSeq: 1,
@@ -366,6 +368,7 @@ export const claimLapses = timer({
     closeObject(ctx, by);
     ctx.emit(claimLapsed, key);
   },
+  postpone: (ctx, { by, claim: digest }, delay) => postponeUntil(ctx, claims, { by, claim: digest }, delay),
 });
 
 export const claim = operation({

@@ -7,6 +7,7 @@
 
 import {
   Amount,
+  addNanos,
   bytesToKey,
   type Digest,
   digestSchema,
@@ -303,6 +304,13 @@ const overdue = timer({
     const job = ctx.require(jobs, id);
     finishJob(ctx, id, job, job.made === job.qty ? "COMPLETED" : "ABORTED");
   },
+  postpone(ctx, { job: id }, by) {
+    const job = ctx.require(jobs, id);
+    const dueBy = addNanos(job.dueBy, by);
+    ctx.put(jobs, id, { ...job, dueBy });
+    return dueBy;
+  },
+  refund: (ctx, { job }) => finishJob(ctx, job, ctx.require(jobs, job), "ABORTED"),
 });
 
 const close = operation({

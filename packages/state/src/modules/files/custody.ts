@@ -37,7 +37,7 @@ export const CUSTODY_CODES: readonly RefusalCode[] = ["THRESHOLD_INVALID", "NOT_
 export function putCustody(
   ctx: Context,
   id: Id<"file">,
-  { threshold, shares }: TupleOf<typeof custodyFields>,
+  { threshold, shares, ownerCopies }: TupleOf<typeof custodyFields>,
 ): void {
   const custodians = shares.length;
   const isValid = threshold <= custodians && (threshold > 1 || custodians === 1);
@@ -45,5 +45,5 @@ export function putCustody(
   requireDistinct(shares.map((it) => bytesToKey(it.custodian)));
   for (const { custodian } of shares)
     check(ctx.get(encryptionKeys, custodian) !== undefined, "NOT_A_CUSTODIAN", { custodian });
-  ctx.put(fileCustody, id, { threshold, shares, sharedAt: ctx.now });
+  ctx.put(fileCustody, id, { threshold, shares, ownerCopies, sharedAt: ctx.now });
 }

@@ -5,19 +5,19 @@ import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
-import { contests, designVersions } from "../../records/designs.ts";
+import { contests } from "../../records/designs.ts";
 import {
   type AccessReason,
   type FileRecord,
   fileOwner,
   fileRequests,
+  firstRequests,
   hasFileGrant,
 } from "../../records/files.ts";
 import { licences } from "../../records/licences.ts";
 import { currentArbiter, orders } from "../../records/orders.ts";
 import { ownMachineCertificate } from "../certification/standing.ts";
 import { requireRole } from "../identity/guards.ts";
-import { isLicenceFree } from "../licences/module.ts";
 
 export const ENTITLEMENT_CODES: readonly RefusalCode[] = [
   "NOT_ENTITLED",
@@ -49,18 +49,20 @@ function isEntitled(ctx: Context, file: FileRecord, { file: id, reason }: Access
     case "licence":
       return holdsLicence(ctx, file, reason.licence);
     case "dispute":
-      return arbitratesDispute(ctx, file, reason.order);
+      return arbitratesDispute(ctx, id, file, reason.order);
     case "contest": {
       const contest = ctx.get(contests, reason.version);
-      const isOpen = contest !== undefined && ctx.now <= contest.until;
+      if (contest === undefined || ctx.now > contest.until || !isSameId(contest.arbiter, ctx.acting))
+        return false;
       return (
-        isOpen && isSameId(file.attachedTo?.id, reason.version) && equalBytes(contest.arbiter, ctx.acting)
+        isSameId(file.attachedTo?.id, reason.version) && canReadPlaintext(ctx, id, file, contest.contester)
       );
     }
     case "challenge": {
       const request = ctx.require(fileRequests, reason.request);
       const isOpen = request.status === "CHALLENGED" && ctx.now <= request.statusAt;
-      return isOpen && equalBytes(request.file, id) && isSameId(request.challenge?.arbiter, ctx.acting);
+      const isArbiter = equalBytes(request.file, id) && isSameId(request.challenge?.arbiter, ctx.acting);
+      return isOpen && isArbiter && !request.isMachineOnly;
     }
   }
 }
@@ -76,18 +78,23 @@ function holdsLicence(ctx: Context, { attachedTo }: FileRecord, id: Id<"licn">):
 }
 
 /**
- * Buyer and maker choose their arbiter and can provoke a dispute. The arbiter therefore gets a design only if
- * the maker was licensed to make it, and a kit's settings only if units were made with the kit.
+ * A case gives its arbiter only a file that the complaining party can read itself. A party could otherwise stage
+ * a case before a friend. A licence counts once its holder has paid for the key and received it.
  */
-function arbitratesDispute(ctx: Context, { attachedTo }: FileRecord, id: Id<"ordr">): boolean {
-  const order = ctx.require(orders, id);
-  const { terms, status, until, licence, units } = order;
+function canReadPlaintext(ctx: Context, id: Id<"file">, file: FileRecord, party: Id<"acct">): boolean {
+  if (equalBytes(fileOwner(ctx, file), party) || hasFileGrant(ctx, id, party)) return true;
+  const first = ctx.get(firstRequests, { file: id, requester: party });
+  return first !== undefined && !ctx.require(fileRequests, first).isMachineOnly;
+}
+
+/** Either side can have proposed the order's arbiter, and can provoke a dispute, so both count as complaining. */
+function arbitratesDispute(ctx: Context, id: Id<"file">, file: FileRecord, orderId: Id<"ordr">): boolean {
+  const order = ctx.require(orders, orderId);
+  const { terms, status, until } = order;
   const isOpen = status === "DISPUTED" && until !== undefined && ctx.now <= until;
-  if (!isOpen || !equalBytes(currentArbiter(order), ctx.acting)) return false;
-  if (attachedTo?.kind === "kit") return isSameId(terms.kit, attachedTo.id) && units.length > 0;
-  const isLicensed =
-    licence !== undefined || units.length > 0 || isLicenceFree(ctx.require(designVersions, terms.version));
-  return isLicensed && isSameId(attachedTo?.id, terms.version);
+  const isAbout = [terms.version, terms.kit].some((it) => isSameId(it, file.attachedTo?.id));
+  if (!isOpen || !isAbout || !equalBytes(currentArbiter(order), ctx.acting)) return false;
+  return [terms.buyer, terms.maker].every((it) => canReadPlaintext(ctx, id, file, it));
 }
 
 function requireRestrictionMet(

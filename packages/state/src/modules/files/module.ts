@@ -2,7 +2,7 @@ import type { Module } from "../../engine/module.ts";
 import { setKey } from "./custody.ts";
 import { grant, restrict, revoke, setFee } from "./permissions.ts";
 import { challenge, request, requestEnds, rule } from "./requests.ts";
-import { attach, register, registerTelemetry, rekey, remove } from "./storage.ts";
+import { attach, register, registerTelemetry, rekey, remove, replace } from "./storage.ts";
 
 /** File records, key custody and access. See docs/spec/modules/files.md. */
 export const filesModule = {
@@ -13,6 +13,7 @@ export const filesModule = {
     "file.remove": remove,
     "file.attach": attach,
     "file.rekey": rekey,
+    "file.replace": replace,
     "file.grant": grant,
     "file.revoke": revoke,
     "file.restrict": restrict,

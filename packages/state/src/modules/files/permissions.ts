@@ -1,7 +1,7 @@
 /** The owner's control over who may read an encrypted file: grants and restrictions (F-6), and the fee (F-7). */
 
 import { type Id, optional } from "@touchmark/core";
-import { includesId, requireActing, withoutId } from "../../engine/checks.ts";
+import { requireActing, withoutId } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { standards } from "../../records/certification.ts";
@@ -15,16 +15,13 @@ import {
   fileOwner,
   fileRestriction,
   files,
-  hasFileGrant,
   ownerOfFile,
 } from "../../records/files.ts";
-import { acct } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
+import { addGrant, granted, grantFields, keepGrantees } from "../file-lifecycle/grants.ts";
 import { requireNotClosed } from "../identity/guards.ts";
 
-const grantFields = { file: fileId, grantee: acct } as const;
-const granted = event("file.granted", 1104, grantFields, either(named("grantee"), ownerOfFile));
 const revoked = event("file.revoked", 1105, grantFields, either(named("grantee"), ownerOfFile));
 const restrictionFields = { file: fileId, restriction: optional(fileRestriction) } as const;
 const restricted = event("file.restricted", 1106, restrictionFields, readersOf(files, "file"));
@@ -44,19 +41,6 @@ export function requireOwnEncryptedFile(ctx: Context, id: Id<"file">): FileRecor
   return file;
 }
 
-/** Makes `kept` the file's list of grantees, and deletes the grants of all others. */
-function keepGrantees(ctx: Context, file: Id<"file">, kept: readonly Id<"acct">[]): void {
-  const before = ctx.get(fileGrantees, file);
-  for (const grantee of before ?? [])
-    if (!includesId(kept, grantee)) ctx.remove(fileGrants, { file, grantee });
-  if (kept.length > 0) ctx.put(fileGrantees, file, kept);
-  else if (before !== undefined) ctx.remove(fileGrantees, file);
-}
-
-export function removeGrants(ctx: Context, file: Id<"file">): void {
-  keepGrantees(ctx, file, []);
-}
-
 export const grant = operation({
   name: "file.grant",
   number: 1104,
@@ -70,13 +54,7 @@ export const grant = operation({
   run(ctx, { file, grantee }) {
     requireOwnEncryptedFile(ctx, file);
     requireNotClosed(ctx, grantee);
-    // A previous owner's grants are dropped, so that they cannot fill the list.
-    const listed = withoutId(ctx.get(fileGrantees, file) ?? [], grantee);
-    const others = listed.filter((it) => hasFileGrant(ctx, file, it));
-    check(others.length < FILE_GRANTS_MAX, "LIST_FULL", { max: FILE_GRANTS_MAX });
-    keepGrantees(ctx, file, [...others, grantee]);
-    ctx.put(fileGrants, { file, grantee }, { by: ctx.acting });
-    ctx.emit(granted, { file, grantee });
+    check(addGrant(ctx, file, ctx.acting, grantee), "LIST_FULL", { max: FILE_GRANTS_MAX });
   },
 });
 

@@ -12,7 +12,7 @@
 import { addNanos, boolean, type Digest, digestSchema, type Id, Nanos, optional } from "@touchmark/core";
 import { fromNow, requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
+import { check } from "../../engine/refusal.ts";
 import { encryptionKeySchema, isUsableEncryptionKey } from "../../records/fields.ts";
 import {
   accessFee,
@@ -30,7 +30,16 @@ import {
 import { acct } from "../../records/identity.ts";
 import { licences } from "../../records/licences.ts";
 import { readersOf } from "../../store/visibility.ts";
-import { drawArbiters } from "../identity/arbiters.ts";
+import {
+  advanceDraw,
+  cancelDraw,
+  DRAW_EVENTS,
+  type DrawTerms,
+  drawStarted,
+  postponeDraw,
+  requireEligibleArbiter,
+  startDraw,
+} from "../arbitration/draws.ts";
 import { closeObject, openObject, requireRole } from "../identity/guards.ts";
 import { isSamePrice } from "../materials/module.ts";
 import { HOLDING_CODES, payeeOrFund, postHold, releaseHold, takeHold } from "../payments/money.ts";
@@ -49,7 +58,7 @@ const requested = event(
 const challenged = event(
   "file.challenged",
   1111,
-  { ...about, arbiter: acct, digest: digestSchema, until: Nanos.schema },
+  { ...about, digest: digestSchema, until: Nanos.schema },
   readers,
 );
 /** `digest` identifies the arbiter's ruling. It is absent if a deadline passed. */
@@ -63,18 +72,50 @@ export const requestEnds = timer({
   number: 1100,
   fields: { request: fileRequestId },
   description:
-    "End a request. If it was not challenged in time, or the arbiter did not rule in time, the file's owner receives the access fee.",
-  events: [expired, confirmed],
+    "Draw the arbiter of a challenge, or end a request. If it was not challenged in time, or no arbiter ruled in time, the file's owner receives the access fee.",
+  events: [expired, confirmed, refunded, ...DRAW_EVENTS],
   run(ctx, { request: id }) {
     const record = ctx.require(fileRequests, id);
-    if (record.status !== "OPEN") return confirm(ctx, id, record, undefined);
+    if (record.status === "OPEN") return ctx.emit(expired, endRequest(ctx, id, record, "EXPIRED"));
+    const { challenge } = record;
+    const isDrawing = challenge !== undefined && challenge.arbiter === undefined;
+    const terms = isDrawing && drawTermsOf(ctx, id, record, challenge.digest);
+    const step = terms && advanceDraw(ctx, terms, "rulingTerm");
+    if (!step) return confirm(ctx, id, record, undefined);
+    const drawn = { ...challenge, owner: terms.respondent, arbiter: step.arbiter };
+    ctx.put(fileRequests, id, { ...record, challenge: drawn, statusAt: step.until });
+    ctx.setTimer(requestEnds, step.until, { request: id });
+  },
+  postpone(ctx, { request: id }, by) {
+    const record = ctx.require(fileRequests, id);
+    // The time for which custodians answer never moves.
+    if (record.status === "OPEN") return record.statusAt;
+    postponeDraw(ctx, { kind: "challenge", id }, by);
+    const statusAt = addNanos(record.statusAt, by);
+    ctx.put(fileRequests, id, { ...record, statusAt });
+    return statusAt;
+  },
+  refund(ctx, { request: id }) {
+    const record = ctx.require(fileRequests, id);
+    cancelDraw(ctx, { kind: "challenge", id });
+    if (record.status !== "OPEN") return refund(ctx, id, record, undefined);
     ctx.emit(expired, endRequest(ctx, id, record, "EXPIRED"));
   },
 });
 
-function changePending(ctx: Context, id: Id<"file">, change: 1 | -1): void {
+function drawTermsOf(
+  ctx: Context,
+  id: Id<"freq">,
+  { file, requester }: FileRequest,
+  digest: Digest,
+): DrawTerms {
+  const respondent = fileOwner(ctx, ctx.require(files, file));
+  return { case: { kind: "challenge", id }, filer: requester, respondent, documents: [[requester, digest]] };
+}
+
+function changeCount(ctx: Context, id: Id<"file">, count: "pending" | "challenged", change: 1 | -1): void {
   const file = ctx.require(files, id);
-  ctx.put(files, id, { ...file, pending: file.pending + change });
+  ctx.put(files, id, { ...file, [count]: file[count] + change });
 }
 
 /** Stores the final status, and returns the fields that every event about a request has. */
@@ -82,11 +123,12 @@ function endRequest(ctx: Context, id: Id<"freq">, record: FileRequest, status: F
   const { file, requester } = record;
   ctx.put(fileRequests, id, { ...record, hold: undefined, statusAt: ctx.now, status });
   closeObject(ctx, requester);
-  if (record.status !== "OPEN") changePending(ctx, file, -1);
+  if (record.status !== "OPEN") changeCount(ctx, file, "pending", -1);
+  if (record.status === "CHALLENGED") changeCount(ctx, file, "challenged", -1);
   return { request: id, file, requester };
 }
 
-/** The fee goes to the owner at this time, so that the loser of a contest does not collect it. */
+/** The fee goes to the file's owner at this time. */
 function confirm(ctx: Context, id: Id<"freq">, record: FileRequest, digest: Digest | undefined): void {
   const { fee, hold } = record;
   const payee = payeeOrFund(ctx, fileOwner(ctx, ctx.require(files, record.file)));
@@ -116,7 +158,7 @@ function startChallengePeriod(
   if (fee !== undefined) check(ctx.via !== "machine" && isSamePrice(agreed, fee), "FEE_NOT_AGREED", fee);
   const hold = fee && takeHold(ctx, { payer: ctx.acting, ...fee, owner: { kind: "object", id } });
   ctx.put(firstRequests, { file, requester: ctx.acting }, id);
-  changePending(ctx, file, 1);
+  changeCount(ctx, file, "pending", 1);
   return { fee, hold, statusAt: fromNow(ctx, "challengeTerm"), status: "PENDING" };
 }
 
@@ -148,7 +190,8 @@ export const request = operation({
     if (reason.kind === "challenge") markExamined(ctx, reason.request);
     const limit = reason.kind === "licence" ? ctx.require(licences, reason.licence).until : expiry;
     const summary = { file, requester, reason, until: limit < expiry ? limit : expiry };
-    const details = { machine: ctx.machine, recipient, at: ctx.now, challenge: undefined };
+    const isMachineOnly = reason.kind === "licence" && record.restriction?.kind === "machine";
+    const details = { machine: ctx.machine, recipient, isMachineOnly, at: ctx.now, challenge: undefined };
     ctx.put(fileRequests, id, { ...summary, ...details, ...phase });
     ctx.setTimer(requestEnds, phase.statusAt, { request: id });
     ctx.emit(requested, { request: id, ...summary, owner: fileOwner(ctx, record), fee: phase.fee });
@@ -174,8 +217,8 @@ export const challenge = operation({
   fields: { request: fileRequestId, digest: digestSchema },
   who: "The participant that made the request",
   description:
-    "Claim, before the challenge period of your first request ends, that the file is unavailable or differs from its digest. The ledger picks an arbiter that is independent of you and the owner. It has the `rulingTerm` parameter to rule.",
-  events: [challenged],
+    "Claim, before the challenge period of your first request ends, that the file is unavailable or differs from its digest. An arbiter that is independent of you and the owner is drawn after the `caseAnswerTerm` parameter. It has the `rulingTerm` parameter to rule.",
+  events: [challenged, drawStarted],
   alwaysAllowed: true,
   objects: (fields) => [fields.request],
   run(ctx, { request: id, digest }) {
@@ -183,13 +226,14 @@ export const challenge = operation({
     const { file, requester } = record;
     requireActing(ctx, requester);
     leaveStatus(ctx, id, record, "PENDING");
-    const sides = [requester, fileOwner(ctx, ctx.require(files, file))];
-    const arbiter = drawArbiters(ctx, sides)[0] ?? refuse("NOT_INDEPENDENT");
-    const until = fromNow(ctx, "rulingTerm");
+    const terms = drawTermsOf(ctx, id, record, digest);
+    requireEligibleArbiter(ctx, terms);
+    const until = startDraw(ctx, terms);
+    changeCount(ctx, file, "challenged", 1);
     ctx.setTimer(requestEnds, until, { request: id });
-    const opened = { arbiter, digest, isExamined: false };
+    const opened = { owner: terms.respondent, arbiter: undefined, digest, isExamined: false };
     ctx.put(fileRequests, id, { ...record, challenge: opened, statusAt: until, status: "CHALLENGED" });
-    ctx.emit(challenged, { request: id, file, requester, arbiter, digest, until });
+    ctx.emit(challenged, { request: id, file, requester, digest, until });
   },
 });
 
@@ -199,7 +243,7 @@ export const rule = operation({
   fields: { request: fileRequestId, upheld: boolean, digest: digestSchema },
   who: "The challenge's arbiter",
   description:
-    "Decide a challenge before its deadline. To uphold it you must first have requested the file. The requester then gets the fee back and may leave its orders with `order.leave`. Otherwise the file's owner receives the fee.",
+    "Decide a challenge before its deadline. To uphold it you must first have requested the file, unless it was released only to a certified machine. The requester then gets the fee back and may leave its orders with `order.leave`. Otherwise the file's owner receives the fee.",
   codes: ["NOT_EXAMINED"],
   events: [confirmed, refunded],
   objects: (fields) => [fields.request],
@@ -209,7 +253,8 @@ export const rule = operation({
     requireRole(ctx, ctx.acting, "arbiter");
     leaveStatus(ctx, id, record, "CHALLENGED");
     if (!upheld) return confirm(ctx, id, record, digest);
-    check(record.challenge?.isExamined === true, "NOT_EXAMINED");
+    // F-6: such a file needs a grant, and an owner must not win by withholding it.
+    check(record.isMachineOnly || record.challenge?.isExamined === true, "NOT_EXAMINED");
     refund(ctx, id, record, digest);
   },
 });

@@ -1,6 +1,15 @@
-/** Registering, attaching, rekeying and removing files (F-1, F-8). */
+/** Registering, attaching, rekeying, replacing and removing files (F-1, F-8, F-11). */
 
-import { type Digest, digestSchema, equalBytes, must, optional, type TupleOf, tuple } from "@touchmark/core";
+import {
+  type Digest,
+  digestSchema,
+  equalBytes,
+  type Id,
+  must,
+  optional,
+  type TupleOf,
+  tuple,
+} from "@touchmark/core";
 import { isSameId, requireActing } from "../../engine/checks.ts";
 import { addToCounter } from "../../engine/counter.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
@@ -32,9 +41,10 @@ import {
 import { acct } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
 import { readersOf } from "../../store/visibility.ts";
+import { keepGrantees } from "../file-lifecycle/grants.ts";
 import { requireVerified } from "../identity/guards.ts";
 import { CUSTODY_CODES, putCustody } from "./custody.ts";
-import { removeGrants, requireOwnEncryptedFile, requireOwnFile } from "./permissions.ts";
+import { requireOwnEncryptedFile, requireOwnFile } from "./permissions.ts";
 
 const MIB = 1024 * 1024;
 
@@ -54,6 +64,7 @@ const attached = event(
   "public",
 );
 const rekeyed = event("file.rekeyed", 1103, { file: fileId, by: acct }, readersOf(files, "file"));
+const replaced = event("file.replaced", 1108, { ...stored, by: acct }, readersOf(files, "file"));
 
 function chargeFor(size: number): number {
   return Math.max(size, FILE_CHARGE_BYTES_MIN);
@@ -78,7 +89,7 @@ function addFile(
     putCustody(ctx, id, encryption);
   }
   const summary = { registrant, size, digest, plainDigest: encryption?.plainDigest };
-  const unset = { attachedTo: undefined, restriction: undefined, fee: undefined, pending: 0 };
+  const unset = { attachedTo: undefined, restriction: undefined, fee: undefined, pending: 0, challenged: 0 };
   const record: FileRecord = { ...summary, ...unset, mediaType, registeredAt: ctx.now, status: "LIVE" };
   ctx.put(files, id, machine === undefined ? record : { ...record, machine });
   // F-9: a stolen machine key could otherwise redirect the lookup of one of its owner's documents.
@@ -94,7 +105,7 @@ export const register = operation({
   fields: registrationFields,
   who: "Any verified participant",
   description:
-    "Register a file, so that nodes accept its bytes. `size` and `digest` describe the stored bytes. The size counts against the `storageQuotaMiB` parameter. An encrypted file also has the digest of its plaintext and one key share per custodian.",
+    "Register a file, so that nodes accept its bytes. `size` and `digest` describe the stored bytes. The size counts against the `storageQuotaMiB` parameter. An encrypted file also has the digest of its plaintext and one key share per custodian, and a copy of the key for its owner.",
   codes: ["STORAGE_QUOTA", ...CUSTODY_CODES],
   events: [registered],
   run(ctx, fields) {
@@ -147,35 +158,47 @@ export const remove = operation({
   objects: (fields) => [fields.file],
   run(ctx, { file: id }) {
     const file = requireOwnFile(ctx, id);
-    const { registrant, size, digest, attachedTo, pending, machine } = file;
+    const { attachedTo, pending } = file;
     const isAttached = attachedTo && ctx.get(attachments, attachedTo)?.some((it) => equalBytes(it.file, id));
     check(isAttached !== true && pending === 0, "FILE_IN_USE");
-    ctx.put(files, id, { ...file, status: "REMOVED" });
-    if (file.plainDigest !== undefined) {
-      ctx.remove(fileCustody, id);
-      ctx.remove(ciphertexts, { registrant, digest });
-    }
-    const lookup = { registrant, digest: contentDigestOf(file) };
-    if (isSameId(ctx.get(fileDigests, lookup), id)) ctx.remove(fileDigests, lookup);
-    removeGrants(ctx, id);
-    addToCounter(ctx, storageUsage, registrant, -chargeFor(size));
-    if (machine !== undefined)
-      addToCounter(ctx, machineStorageUsage, { machine, owner: registrant }, -chargeFor(size));
-    addToCounter(ctx, storedFiles, { digest, size }, -1);
-    ctx.emit(removed, { file: id, size, digest });
+    removeFile(ctx, id, file);
   },
 });
 
-/**
- * Refuses while a version is contested or its design is on offer. The owner could otherwise make the file
- * unreadable just before the arbiter or the buyer needs it.
- */
-function requireUndisputedOwnership(ctx: Context, subject: FileSubject | undefined): void {
+function removeFile(ctx: Context, id: Id<"file">, file: FileRecord): void {
+  const { registrant, size, digest, machine } = file;
+  ctx.put(files, id, { ...file, status: "REMOVED" });
+  if (file.plainDigest !== undefined) {
+    ctx.remove(fileCustody, id);
+    ctx.remove(ciphertexts, { registrant, digest });
+  }
+  removeLookup(ctx, id, file);
+  keepGrantees(ctx, id, []);
+  addToCounter(ctx, storageUsage, registrant, -chargeFor(size));
+  if (machine !== undefined)
+    addToCounter(ctx, machineStorageUsage, { machine, owner: registrant }, -chargeFor(size));
+  addToCounter(ctx, storedFiles, { digest, size }, -1);
+  ctx.emit(removed, { file: id, size, digest });
+}
+
+function removeLookup(ctx: Context, id: Id<"file">, file: FileRecord): void {
+  const lookup = { registrant: file.registrant, digest: contentDigestOf(file) };
+  if (isSameId(ctx.get(fileDigests, lookup), id)) ctx.remove(fileDigests, lookup);
+}
+
+/** The owner could otherwise make the file unreadable after the buyer has checked it. */
+function requireNotOnOffer(ctx: Context, subject: FileSubject | undefined): void {
   if (subject?.kind !== "version") return;
-  const { status, design, wrongful } = ctx.require(designVersions, subject.id);
-  // After an upheld contest, a sale of the design no longer includes this version's files.
-  const offer = wrongful ? undefined : ctx.get(designOffers, design);
-  check(status !== "CONTESTED" && (offer === undefined || ctx.now > offer.until), "WRONG_STATUS");
+  const offer = ctx.get(designOffers, ctx.require(designVersions, subject.id).design);
+  check(offer === undefined || ctx.now > offer.until, "WRONG_STATUS", { reason: "the design is on offer" });
+}
+
+/** A version keeps the bytes of its files while it is contested or on offer. */
+function requireUndisputedOwnership(ctx: Context, subject: FileSubject | undefined): void {
+  requireNotOnOffer(ctx, subject);
+  const isContested =
+    subject?.kind === "version" && ctx.require(designVersions, subject.id).status === "CONTESTED";
+  check(!isContested, "WRONG_STATUS", { reason: "the version is contested" });
 }
 
 /** The content digests that the subject allows in each role. Only the metadata file names the images. */
@@ -234,13 +257,46 @@ export const rekey = operation({
   fields: { file: fileId, ...custodyFields },
   who: "The file's owner",
   description:
-    "Replace the key shares of an encrypted file, for example after the validators changed. The key and the stored bytes stay the same. The file's version must not be contested or on offer.",
+    "Replace the key shares and the owner's copy of the key of an encrypted file, for example after the validators changed. The key and the stored bytes stay the same. The file's design must not be on offer.",
   codes: ["NOT_ENCRYPTED", ...CUSTODY_CODES],
   events: [rekeyed],
   objects: (fields) => [fields.file],
-  run(ctx, { file: id, threshold, shares }) {
-    requireUndisputedOwnership(ctx, requireOwnEncryptedFile(ctx, id).attachedTo);
-    putCustody(ctx, id, { threshold, shares });
+  run(ctx, { file: id, ...custody }) {
+    requireNotOnOffer(ctx, requireOwnEncryptedFile(ctx, id).attachedTo);
+    putCustody(ctx, id, custody);
     ctx.emit(rekeyed, { file: id, by: ctx.acting });
+  },
+});
+
+/** The fields of a record that describe its stored bytes and who pays for them. */
+function storageOf({ registrant, size, digest, machine }: FileRecord) {
+  return { registrant, size, digest, machine };
+}
+
+/** F-11: the new bytes are a file of their own until now, so the old ones outlive an interrupted upload. */
+export const replace = operation({
+  name: "file.replace",
+  number: 1108,
+  fields: { file: fileId, replacement: fileId },
+  who: "The owner of both files",
+  description:
+    "Give an encrypted file the bytes and the key of `replacement`, which has the same contents under another key. The file keeps its id, grants, fee and access log. `replacement` is removed, and nodes delete the old bytes. The file must not be challenged, contested or on offer.",
+  codes: ["NOT_ENCRYPTED", "REPLACEMENT_MISMATCH"],
+  events: [replaced, removed],
+  objects: ({ file, replacement }) => [file, replacement],
+  run(ctx, { file: id, replacement }) {
+    const [old, fresh] = [requireOwnEncryptedFile(ctx, id), requireOwnEncryptedFile(ctx, replacement)];
+    const isCopy = !equalBytes(id, replacement) && isSameId(old.plainDigest, fresh.plainDigest);
+    check(isCopy && fresh.attachedTo === undefined, "REPLACEMENT_MISMATCH");
+    requireUndisputedOwnership(ctx, old.attachedTo);
+    check(old.challenged === 0, "WRONG_STATUS", { reason: "the file is challenged" });
+    const { registrant, size, digest } = fresh;
+    removeLookup(ctx, id, old);
+    ctx.put(files, id, { ...old, ...storageOf(fresh), registeredAt: ctx.now });
+    ctx.put(fileCustody, id, ctx.require(fileCustody, replacement));
+    ctx.put(ciphertexts, { registrant, digest }, id);
+    ctx.put(fileDigests, { registrant, digest: contentDigestOf(fresh) }, id);
+    removeFile(ctx, replacement, { ...fresh, ...storageOf(old) });
+    ctx.emit(replaced, { file: id, size, digest, by: ctx.acting });
   },
 });

@@ -2,7 +2,7 @@
  * FI-7 to FI-9: paying an invoice. The debtor pays into one pool and never deals with the holders. The pool is
  * paid out as soon as it covers the invoice, at maturity, and after every payment of an invoice in default.
  */
-import { Amount, addNanos, DAY, Duration, type Id, must } from "@touchmark/core";
+import { Amount, addNanos, DAY, Duration, type Id, must, type Nanos } from "@touchmark/core";
 import { fromNow, requireActing } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
@@ -29,7 +29,9 @@ import {
 } from "../invoice-lifecycle/events.ts";
 import { MATURITY_TIMER, putReceivable } from "../invoice-lifecycle/transitions.ts";
 import { bpsOf } from "../orders/terms.ts";
+import { refundEscrow } from "../payments/escrow.ts";
 import { addToHold, balanceOf, DEBIT_CODES, postHold, takeHold } from "../payments/money.ts";
+import { holdReleased } from "../payments/transfers.ts";
 import { accruedInterest, amountDue } from "./interest.ts";
 
 /** FI-8: how far maturity moves if the currency is paused. */
@@ -167,21 +169,24 @@ export const pay = operation({
   },
 });
 
+function deferMaturity(ctx: Context, id: Id<"inv">, dueAt: Nanos): void {
+  changeInvoice(ctx, id, { dueAt });
+  ctx.setTimer(MATURITY_TIMER, dueAt, { invoice: id });
+  ctx.emit(invoicePostponed, { invoice: id, debtor: ctx.require(invoices, id).debtor, dueAt });
+}
+
 export const matures = timer({
   ...MATURITY_TIMER,
   number: 1600,
   description:
     "Debit what is due from the debtor's free balance, as far as it reaches, and pay the pool to the holders. If anything remains unpaid, record a default. While the currency is paused, postpone maturity by a day instead.",
-  events: [...PAYMENT_EVENTS, invoicePostponed, invoiceDefaulted],
+  events: [...PAYMENT_EVENTS, invoicePostponed, invoiceDefaulted, holdReleased],
   run(ctx, { invoice: id }) {
     const invoice = ctx.require(invoices, id);
     const { debtor, currency } = invoice;
     // FI-8: nobody can pay in a paused currency, so a pause must not put every debtor in default.
     if (ctx.require(currencies, currency).paused) {
-      const dueAt = addNanos(ctx.now, PAUSE_EXTENSION);
-      changeInvoice(ctx, id, { dueAt });
-      ctx.setTimer(MATURITY_TIMER, dueAt, { invoice: id });
-      ctx.emit(invoicePostponed, { invoice: id, debtor, dueAt });
+      deferMaturity(ctx, id, addNanos(ctx.now, PAUSE_EXTENSION));
       return;
     }
     const { free, frozen } = balanceOf(ctx, debtor, currency);
@@ -189,6 +194,18 @@ export const matures = timer({
     if (collected > 0) fundPool(ctx, id, collected);
     distributePool(ctx, id);
     if (ctx.require(invoices, id).status === "OPEN") recordDefault(ctx, id);
+  },
+  postpone(ctx, { invoice: id }, by) {
+    const dueAt = addNanos(ctx.require(invoices, id).dueAt, by);
+    changeInvoice(ctx, id, { dueAt });
+    return dueAt;
+  },
+  // The debt remains, so the invoice matures again later.
+  refund(ctx, { invoice: id }) {
+    const { pool } = ctx.require(invoices, id);
+    if (pool !== undefined) refundEscrow(ctx, pool);
+    changeInvoice(ctx, id, { pool: undefined, pooled: Amount.of(0) });
+    deferMaturity(ctx, id, fromNow(ctx, "repaymentTerm"));
   },
 });
 
@@ -227,5 +244,10 @@ export const recourseEnds = timer({
       });
       ctx.emit(recourseEnded, { invoice, receivable: id, holder, seller, financier });
     }
+  },
+  postpone(ctx, { invoice: id }, by) {
+    const recourseUntil = addNanos(must(ctx.require(invoices, id).recourseUntil, "the end of recourse"), by);
+    changeInvoice(ctx, id, { recourseUntil });
+    return recourseUntil;
   },
 });

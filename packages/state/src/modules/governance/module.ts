@@ -1,4 +1,4 @@
-import type { Module } from "../../engine/module.ts";
+import type { Module, TimerDefinition } from "../../engine/module.ts";
 import { memberVote, openProposal, proposalCloses, proposalExecutes, vote } from "./proposals.ts";
 import {
   declareValidatorReady,
@@ -6,6 +6,7 @@ import {
   depositEvidence,
   joiningEnds,
   rotateValidatorKey,
+  setRecoveryKey,
   submitEvidence,
 } from "./validators.ts";
 
@@ -18,8 +19,11 @@ export const governanceModule = {
     "proposal.memberVote": memberVote,
     "validator.ready": declareValidatorReady,
     "validator.rotate": rotateValidatorKey,
+    "validator.setRecoveryKey": setRecoveryKey,
     "evidence.deposit": depositEvidence,
     "evidence.submit": submitEvidence,
   },
-  timers: [proposalCloses, proposalExecutes, joiningEnds, depositEnds],
+  timers: [proposalCloses, proposalExecutes, joiningEnds, depositEnds].map(
+    (it): TimerDefinition => ({ ...it, isCritical: true }),
+  ),
 } as const satisfies Module;

@@ -15,9 +15,11 @@ import {
   type Id,
   idSchema,
   integer,
+  must,
   Nanos,
   text,
 } from "@touchmark/core";
+import { storageLimits } from "../../engine/budgets.ts";
 import { requireWithin } from "../../engine/checks.ts";
 import { type Context, type EventDefinition, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -45,6 +47,7 @@ import {
   parameterOf,
   parameters,
   parameterValueSchema,
+  STORAGE_LIMIT_FIELDS,
   type StoredParameter,
 } from "../../records/parameters.ts";
 import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
@@ -69,9 +72,11 @@ import {
   resumeCurrency,
 } from "../payments/currency.ts";
 import { DEBIT_CODES, fundAccount, transfer } from "../payments/money.ts";
+import { holdReleased } from "../payments/transfers.ts";
 import { WITHDRAWAL_EVENTS, withdrawRecall } from "../recalls/module.ts";
 import { addArbiter, arbiterAdded, arbiterRemoved, removeArbiter } from "./arbiters.ts";
 import { addMember, CHANNEL_MEMBER_EVENTS, removeMember } from "./channel-members.ts";
+import { refundTimer, retryTimers } from "./parked-timers.ts";
 import {
   executeValidatorAdd,
   executeValidatorRemove,
@@ -102,6 +107,7 @@ const fundSpent = event(
   { currency: currencyCode, amount: Amount.schema, to: acct, digest: digestSchema },
   "members",
 );
+const storageSet = event("storage.set", 1039, { participant: acct, ...STORAGE_LIMIT_FIELDS }, "members");
 
 function putParameter(ctx: Context, name: ParameterName, value: StoredParameter): void {
   check(isParameterValue(name, value, hasFastPeriods(ctx)), "PARAMETER_OUT_OF_BOUNDS");
@@ -165,11 +171,23 @@ function spendFund(
   ctx.emit(fundSpent, { to, currency, amount, digest });
 }
 
+/** L-55, L-56: replaces a participant's raised limits. */
+function setStorageLimits(
+  ctx: Context,
+  { participant, dailyBudgetMiB, stateQuotaMiB }: Extract<Action, { kind: "storage.set" }>,
+): void {
+  ctx.require(participants, participant);
+  if (dailyBudgetMiB === 0 && stateQuotaMiB === 0) ctx.remove(storageLimits, participant);
+  else ctx.put(storageLimits, participant, { dailyBudgetMiB, stateQuotaMiB });
+  ctx.emit(storageSet, { participant, dailyBudgetMiB, stateQuotaMiB });
+}
+
 const EXECUTION_EVENTS: readonly EventDefinition[] = [
   validatorAdmitted,
   validatorLeaving,
   validatorDropped,
   parameterSet,
+  storageSet,
   versionActivated,
   kindWithdrawn,
   kindRestored,
@@ -185,6 +203,7 @@ const EXECUTION_EVENTS: readonly EventDefinition[] = [
   currencyPaused,
   currencyResumed,
   ...WITHDRAWAL_EVENTS,
+  holdReleased,
   ...CHANNEL_MEMBER_EVENTS,
 ];
 
@@ -217,6 +236,8 @@ function execute(ctx: Context, action: Action): void {
       return removeMember(ctx, action.participant);
     case "params.set":
       return setParameter(ctx, action.parameter, action.value);
+    case "storage.set":
+      return setStorageLimits(ctx, action);
     case "role.grant":
       return executeRoleGrant(ctx, action);
     case "role.withdraw":
@@ -249,6 +270,10 @@ function execute(ctx: Context, action: Action): void {
       return addArbiter(ctx, action.participant);
     case "arbiter.remove":
       return removeArbiter(ctx, action.participant);
+    case "timer.retry":
+      return retryTimers(ctx);
+    case "timer.refund":
+      return refundTimer(ctx, action.parked);
   }
 }
 
@@ -338,6 +363,12 @@ export const proposalCloses = timer({
   run(ctx, { proposal: id }) {
     updateOutcome(ctx, id, ctx.require(proposals, id), true);
   },
+  postpone(ctx, { proposal: id }, by) {
+    const proposal = ctx.require(proposals, id);
+    const closesAt = addNanos(proposal.closesAt, by);
+    ctx.put(proposals, id, { ...proposal, closesAt });
+    return closesAt;
+  },
 });
 
 export const proposalExecutes = timer({
@@ -361,6 +392,12 @@ export const proposalExecutes = timer({
     finishProposal(ctx, id, proposal, refusal === undefined ? "EXECUTED" : "FAILED");
     if (refusal === undefined) ctx.emit(proposalExecuted, { proposal: id });
     else ctx.emit(proposalFailed, { proposal: id, code: refusal.code });
+  },
+  postpone(ctx, { proposal: id }, by) {
+    const proposal = ctx.require(proposals, id);
+    const executesAt = addNanos(must(proposal.executesAt, "the execution time of a passed proposal"), by);
+    ctx.put(proposals, id, { ...proposal, executesAt });
+    return executesAt;
   },
 });
 

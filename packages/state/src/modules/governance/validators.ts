@@ -23,7 +23,7 @@ import {
   variant,
 } from "@touchmark/core";
 import { includesId, requireActing } from "../../engine/checks.ts";
-import { type Context, DEFAULT_VIA, event, operation, timer } from "../../engine/module.ts";
+import { type Context, chainDigest, DEFAULT_VIA, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import {
   admitValidator,
@@ -193,6 +193,42 @@ export const rotateValidatorKey = operation({
     check(status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
     if (validatorKeysOf(ctx, participant).length > 1) refuse("ALREADY_VALIDATOR");
     admit(ctx, { participant, key: newKey, proof, replaces: key });
+  },
+});
+
+const recoveryKeySet = event(
+  "validator.recoveryKeySet",
+  1015,
+  { ...validatorFields, recoveryKey: publicKey },
+  "public",
+);
+
+export const setRecoveryKey = operation({
+  name: "validator.setRecoveryKey",
+  number: 1012,
+  fields: { recoveryKey: publicKey, endorsement: binary(SIGNATURE_BYTES) },
+  who: "A validator key",
+  description:
+    "Register the offline key that signs for this validator if the chain loses its quorum. A validator key can do this only once. Its node sends the operation by itself.",
+  codes: ["KEY_INVALID", "POSSESSION_UNPROVEN"],
+  events: [recoveryKeySet],
+  alwaysAllowed: true,
+  by: ["validator"],
+  run(ctx, { recoveryKey, endorsement }) {
+    const { sender: key, chain } = ctx;
+    const record = ctx.require(validators, key);
+    // K-1: an endorsement stays valid while its validator key is in the set, so a second one could not revoke it.
+    check(record.recovery === undefined, "DUPLICATE");
+    check(chain.isRegistrableKey("ed25519", recoveryKey), "KEY_INVALID");
+    const message = chainDigest(chain, "endorsement", recoveryKey);
+    const item = { algorithm: "ed25519", publicKey: key, message, signature: endorsement } as const;
+    check(chain.verifier.verify(item), "POSSESSION_UNPROVEN");
+    ctx.put(validators, key, {
+      ...record,
+      recovery: { key: recoveryKey, endorsement },
+      formerRecoveryKey: undefined,
+    });
+    ctx.emit(recoveryKeySet, { key, participant: record.participant, recoveryKey });
   },
 });
 

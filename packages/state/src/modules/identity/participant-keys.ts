@@ -6,7 +6,7 @@
  * therefore cannot use a second rotation to cancel the owner's right to object, or to prolong the thief's.
  */
 
-import { equalBytes, type Id, Nanos } from "@touchmark/core";
+import { addNanos, equalBytes, type Id, must, Nanos } from "@touchmark/core";
 import { fromNow } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
@@ -50,6 +50,11 @@ export const previousKeyExpires = timer({
   description: "End the period in which a replaced key may object to a recovery or a new recovery key.",
   run(ctx, { participant: id }) {
     updateParticipant(ctx, id, { previousKey: undefined, previousKeyUntil: undefined });
+  },
+  postpone(ctx, { participant: id }, by) {
+    const until = addNanos(must(ctx.require(participants, id).previousKeyUntil, "a previous key"), by);
+    updateParticipant(ctx, id, { previousKeyUntil: until });
+    return until;
   },
 });
 
@@ -100,6 +105,12 @@ export const recoveryKeyActivates = timer({
     check(pendingRecoveryKey !== undefined, "WRONG_STATUS", { reason: "no recovery key is pending" });
     updateParticipant(ctx, id, { recoveryKey: pendingRecoveryKey.key, pendingRecoveryKey: undefined });
     ctx.emit(recoveryKeySet, { participant: id, key: pendingRecoveryKey.key });
+  },
+  postpone(ctx, { participant: id }, by) {
+    const pending = must(ctx.require(participants, id).pendingRecoveryKey, "a pending recovery key");
+    const due = addNanos(pending.due, by);
+    updateParticipant(ctx, id, { pendingRecoveryKey: { ...pending, due } });
+    return due;
   },
 });
 
@@ -194,6 +205,12 @@ export const recoveryDue = timer({
       recoveryBarredUntil: fromNow(ctx, "recoveryCooldown"),
     });
     ctx.emit(recovered, { participant: id, key });
+  },
+  postpone(ctx, { participant: id }, by) {
+    const recovery = requireRecovery(ctx, id);
+    const due = addNanos(recovery.due, by);
+    updateParticipant(ctx, id, { recovery: { ...recovery, due } });
+    return due;
   },
 });
 

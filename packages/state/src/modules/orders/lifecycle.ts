@@ -8,8 +8,10 @@
 
 import {
   Amount,
+  addNanos,
   boolean,
   type Digest,
+  Duration,
   digestSchema,
   equalBytes,
   type Id,
@@ -172,6 +174,34 @@ export function cancelOrder(ctx: Context, id: Id<"ordr">, reason: CancellationRe
   const order = endOrder(ctx, id, "CANCELLED");
   closeAdvance(ctx, order, Amount.of(0));
   return order;
+}
+
+/** L-53: the `refund` of every order timer. Its events are CANCELLATION_EVENTS. */
+export function refundOrder(ctx: Context, { order: id }: { readonly order: Id<"ordr"> }): void {
+  const { escrow, reserve, bond } = cancelOrder(ctx, id, "refunded");
+  for (const hold of [escrow, reserve, bond]) refundHold(ctx, hold);
+}
+
+/** L-54: the `postpone` of every timer of an accepted order. */
+export function postponeOrder(
+  ctx: Context,
+  { order: id }: { readonly order: Id<"ordr"> },
+  by: Duration,
+): Nanos {
+  const order = ctx.require(orders, id);
+  const { terms, tendered, status } = order;
+  const until = addNanos(must(order.until, "the deadline of an open order"), by);
+  // The late penalty pauses too. Once every unit is tendered it is final, so the due date must stay.
+  const dates =
+    tendered.length < terms.qty
+      ? { dueAt: addNanos(terms.dueAt, by) }
+      : status === "SHIPPED" && { lateMax: Duration.of(terms.lateMax + by) };
+  // Approving an earlier amendment would restore the old due date.
+  const isAmending = ctx.get(orderProposals, id)?.kind === "amend";
+  if (isAmending) ctx.remove(orderProposals, id);
+  const proposal = isAmending ? undefined : order.proposal;
+  ctx.put(orders, id, { ...order, terms: { ...terms, ...dates }, proposal, until });
+  return until;
 }
 
 /** Records a document of the acting party. The limit is per party, so no party can displace another's evidence. */

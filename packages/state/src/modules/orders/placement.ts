@@ -59,6 +59,7 @@ import {
   placed,
   published,
   refundHold,
+  refundOrder,
   requireOrder,
   statusChanged,
   TIMERS,
@@ -378,6 +379,7 @@ export const acceptanceEnds = timer({
   run(ctx, { order: id }) {
     cancelUnaccepted(ctx, id, "unanswered");
   },
+  refund: refundOrder,
 });
 
 // public offers by makers. Taking a firm offer creates an accepted order and holds the maker's bond

@@ -71,7 +71,9 @@ import {
   holdBalance,
   paid,
   payFromHold,
+  postponeOrder,
   refundHold,
+  refundOrder,
   requireOrder,
   ruled,
   SETTLEMENT_EVENTS,
@@ -239,7 +241,7 @@ export const rulingTermEnds = timer({
   number: 613,
   description:
     "Pass an undecided dispute to the backup arbiter. If the backup does not rule in time either, settle the order. The buyer then pays for the units it received, except those that failed inspection or still need one.",
-  events: SETTLEMENT_EVENTS,
+  events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS],
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
     const { dispute: current } = order;
@@ -251,6 +253,8 @@ export const rulingTermEnds = timer({
     const voidUnits = order.units.filter((unit) => !isPayableByDefault(ctx, order, unit));
     settle(ctx, id, { ...PAY_IN_FULL, voidUnits });
   },
+  postpone: postponeOrder,
+  refund: refundOrder,
 });
 
 /** Whether the buyer pays for this unit when no arbiter rules. */
@@ -295,11 +299,13 @@ export const rulingTakesEffect = timer({
   ...TIMERS.rulingTakesEffect,
   number: 614,
   description: "Settle the order according to the ruling.",
-  events: SETTLEMENT_EVENTS,
+  events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS],
   run(ctx, { order: id }) {
     const { ruling } = ctx.require(orders, id);
     if (ruling !== undefined) settle(ctx, id, ruling.ruling);
   },
+  postpone: postponeOrder,
+  refund: refundOrder,
 });
 
 export const productionEnds = timer({
@@ -317,6 +323,8 @@ export const productionEnds = timer({
       openDispute(ctx, id);
     } else cancelForDefault(ctx, id);
   },
+  postpone: postponeOrder,
+  refund: refundOrder,
 });
 
 /**

@@ -12,10 +12,13 @@ import { units } from "../../records/units.ts";
 import { CUSTODY_EVENTS } from "../unit-lifecycle/events.ts";
 import { isHeldBy, offerCustody } from "../unit-lifecycle/transitions.ts";
 import {
+  CANCELLATION_EVENTS,
   changeOrder,
   disputed,
   paid,
   payThirdParty,
+  postponeOrder,
+  refundOrder,
   requireOrder,
   SETTLEMENT_EVENTS,
   statusChanged,
@@ -129,7 +132,7 @@ export const windowEnds = timer({
   number: 612,
   description:
     "Settle a delivered order in full when its review window ends. If a unit is back with the maker, open a dispute instead.",
-  events: [...SETTLEMENT_EVENTS, disputed],
+  events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, disputed],
   run(ctx, { order: id }) {
     const { units: made, terms } = ctx.require(orders, id);
     // The ledger cannot distinguish a rejected unit from one sent back for repair, so an arbiter must decide.
@@ -137,4 +140,6 @@ export const windowEnds = timer({
     if (hasReturnedUnit) openDispute(ctx, id);
     else settle(ctx, id, PAY_IN_FULL);
   },
+  postpone: postponeOrder,
+  refund: refundOrder,
 });

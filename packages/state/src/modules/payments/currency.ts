@@ -6,6 +6,7 @@
 import { Amount, digestSchema, type Id, idSchema, Nanos } from "@touchmark/core";
 import { fromNow, requireActing, requireWithin } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { postponeUntil } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
@@ -26,6 +27,7 @@ import {
   debit,
   moneyFields,
   releaseHold,
+  subtractCovered,
   takeHold,
 } from "./money.ts";
 
@@ -153,7 +155,7 @@ export const honour = operation({
 
 function lowerSupply(ctx: Context, code: string, amount: Amount): void {
   const currency = ctx.require(currencies, code);
-  ctx.put(currencies, code, { ...currency, supply: Amount.of(currency.supply - amount) });
+  ctx.put(currencies, code, { ...currency, supply: subtractCovered(currency.supply, amount, "the supply") });
 }
 
 interface CurrencyLicence {
@@ -211,13 +213,17 @@ export const redemptionExpires = timer({
   description:
     "Return the money of a redemption that was not honoured in time, and record the issuer's default.",
   events: [issuerDefaulted],
-  run(ctx, { hold }) {
-    const { payer, currency } = ctx.require(holds, hold);
-    const amount = releaseHold(ctx, hold);
-    closeObject(ctx, payer);
-    ctx.emit(issuerDefaulted, { currency, amount, hold, holder: payer });
-  },
+  run: (ctx, { hold }) => returnRedemption(ctx, hold),
+  refund: (ctx, { hold }) => returnRedemption(ctx, hold),
+  postpone: (ctx, { hold }, by) => postponeUntil(ctx, holds, hold, by),
 });
+
+function returnRedemption(ctx: Context, hold: Id<"hold">): void {
+  const { payer, currency } = ctx.require(holds, hold);
+  const amount = releaseHold(ctx, hold);
+  closeObject(ctx, payer);
+  ctx.emit(issuerDefaulted, { currency, amount, hold, holder: payer });
+}
 
 export const redeem = operation({
   name: "pay.redeem",

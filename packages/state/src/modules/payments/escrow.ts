@@ -5,7 +5,7 @@
 import type { Amount, Id, IdKind } from "@touchmark/core";
 import type { Context, EventDefinition } from "../../engine/module.ts";
 import { holds } from "../../records/payments.ts";
-import { payeeOrFund, postHold, releaseHold, takeHold, transfer } from "./money.ts";
+import { payeeOrFund, postHold, releaseHold, requireHeld, takeHold, transfer } from "./money.ts";
 import { holdPosted, holdReleased, transferred } from "./transfers.ts";
 
 /** The events that an operation or timer must declare if it calls the functions in this file. */
@@ -33,6 +33,7 @@ export function payFromEscrow(ctx: Context, hold: Id<"hold">, to: Id<"acct">, am
   const { payer, currency, left } = ctx.require(holds, hold);
   const payment = { currency, amount: amount ?? left, hold, payer, payee: payeeOrFund(ctx, to) };
   if (payment.amount === 0) return;
+  requireHeld(ctx, hold, payment.amount);
   postHold(ctx, hold, payment.payee, payment.amount);
   ctx.emit(holdPosted, payment);
 }

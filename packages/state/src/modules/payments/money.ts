@@ -8,6 +8,7 @@
  */
 
 import { Amount, assert, equalBytes, type Id, type Nanos } from "@touchmark/core";
+import { FatalError } from "../../engine/fault.ts";
 import { chainSpace } from "../../engine/genesis.ts";
 import type { Context } from "../../engine/module.ts";
 import { refuse } from "../../engine/refusal.ts";
@@ -86,6 +87,13 @@ export function addAmounts(a: number, b: number): Amount {
 export function multiplyAmount(unitAmount: Amount, count: number): Amount {
   const product = Number(BigInt(unitAmount) * BigInt(count));
   return Amount.is(product) ? product : refuse("OVERFLOW");
+}
+
+/** L-51: `total` includes `part` unless money has been created or lost, and the node must then stop. */
+export function subtractCovered(total: Amount, part: Amount, name: string): Amount {
+  if (part > total)
+    throw new FatalError(`money invariant broken: ${name} is ${total}, but must include ${part}`);
+  return Amount.of(total - part);
 }
 
 function requireDebitable(ctx: Context, key: BalanceKey, amount: Amount): Balance {
@@ -168,13 +176,19 @@ export function addToHold(ctx: Context, id: Id<"hold">, amount: Amount): void {
   ctx.put(holds, id, { ...hold, left: addAmounts(hold.left, amount) });
 }
 
+/** Call before drawing an amount that the hold need not cover, such as one that a sender has chosen. */
+export function requireHeld(ctx: Context, id: Id<"hold">, amount: Amount): void {
+  const { left } = ctx.require(holds, id);
+  if (amount > left) refuse("INSUFFICIENT_FUNDS", { left, amount });
+}
+
 /** Takes money out of a hold and deletes the hold once it is empty. Returns the hold as it was before. */
 function drawHold(ctx: Context, id: Id<"hold">, amount: Amount): Hold {
   const hold = ctx.require(holds, id);
-  if (amount > hold.left) refuse("INSUFFICIENT_FUNDS", { left: hold.left, amount });
+  assert(amount <= hold.left, "a hold must cover the amount that is drawn from it");
   const key = { account: hold.payer, currency: hold.currency };
   const balance = balanceAt(ctx, key);
-  const held = Amount.of(balance.held - amount);
+  const held = subtractCovered(balance.held, amount, "the held balance");
   putBalance(ctx, key, balance, { ...balance, held });
   const left = Amount.of(hold.left - amount);
   if (left === 0) ctx.remove(holds, id);

@@ -3,6 +3,7 @@
 import { Amount, digestSchema, equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
 import { requireWithin } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { postponeUntil } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct, participants } from "../../records/identity.ts";
@@ -82,6 +83,8 @@ export const holdExpires = timer({
   run(ctx, { hold: id }) {
     refundHold(ctx, id, ctx.require(holds, id));
   },
+  postpone: (ctx, { hold: id }, by) => postponeUntil(ctx, holds, id, by),
+  refund: (ctx, { hold: id }) => refundHold(ctx, id, ctx.require(holds, id)),
 });
 
 function refundHold(ctx: Context, id: Id<"hold">, { payer, currency, owner }: Hold): void {
@@ -142,6 +145,7 @@ export const post = operation({
     check(equalBytes(owner.releaser, ctx.acting), "NOT_RELEASER");
     check(ctx.now <= until, "DEADLINE_PASSED");
     check(amount > 0, "AMOUNT_ZERO");
+    money.requireHeld(ctx, id, amount);
     money.postHold(ctx, id, owner.payee, amount);
     if (amount === left) {
       closeObject(ctx, payer);

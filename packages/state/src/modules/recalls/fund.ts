@@ -2,6 +2,7 @@
 import { Amount, type Id, integer, Nanos } from "@touchmark/core";
 import { requireActing, requireWithin } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { postponeUntil } from "../../engine/outages.ts";
 import { check } from "../../engine/refusal.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
@@ -49,6 +50,8 @@ export const fundEnds = timer({
   run(ctx, { recall }) {
     returnFund(ctx, recall);
   },
+  postpone: (ctx, { recall }, by) => postponeUntil(ctx, recallFunds, recall, by),
+  refund: (ctx, { recall }) => returnFund(ctx, recall),
 });
 
 function removeFund(ctx: Context, recall: Id<"rcll">, { until }: RecallFund): void {

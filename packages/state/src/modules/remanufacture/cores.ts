@@ -21,13 +21,22 @@ import {
 } from "@touchmark/core";
 import { fromNow, requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { postponeUntil } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { designVersions } from "../../records/designs.ts";
 import { choice } from "../../records/fields.ts";
-import { acct } from "../../records/identity.ts";
 import { type CoreDeposit, coreDepositId, coreDeposits } from "../../records/remanufacture.ts";
 import { unitId } from "../../records/units.ts";
-import { drawArbiters } from "../identity/arbiters.ts";
+import {
+  advanceDraw,
+  cancelDraw,
+  DRAW_EVENTS,
+  type DrawTerms,
+  drawStarted,
+  postponeDraw,
+  requireEligibleArbiter,
+  startDraw,
+} from "../arbitration/draws.ts";
 import { closeObject, removeDependent, requireRole } from "../identity/guards.ts";
 import { postHold, releaseHold } from "../payments/money.ts";
 import { DEPOSIT_ENDS } from "../unit-lifecycle/core-deposits.ts";
@@ -40,7 +49,7 @@ import { IN_HAND_CODES, requireUnitInHand } from "./work.ts";
 const disputed = event(
   "core.disputed",
   1412,
-  { deposit: coreDepositId, arbiter: acct, digest: digestSchema, until: Nanos.schema },
+  { deposit: coreDepositId, digest: digestSchema, until: Nanos.schema },
   depositReaders,
 );
 /** `digest` identifies the arbiter's ruling, if there was one. */
@@ -57,21 +66,38 @@ function endDeposit(ctx: Context, id: Id<"core">, outcome: "REFUNDED" | "FORFEIT
   const hold = must(record.hold, "the hold of an open deposit");
   if (outcome === "REFUNDED") releaseHold(ctx, hold);
   else postHold(ctx, hold, seller, amount);
+  cancelDraw(ctx, { kind: "core", id });
   closeObject(ctx, buyer);
   removeDependent(ctx, seller);
   ctx.put(coreDeposits, id, { ...record, hold: undefined, until: undefined, status: outcome });
   ctx.emit(ended, { deposit: id, buyer, seller, currency, amount, outcome, digest });
 }
 
+function drawTermsOf(id: Id<"core">, { buyer, seller }: CoreDeposit, digest: Digest): DrawTerms {
+  return { case: { kind: "core", id }, filer: seller, respondent: buyer, documents: [[seller, digest]] };
+}
+
 export const depositEnds = timer({
   ...DEPOSIT_ENDS,
   number: 1410,
   description:
-    "End a core deposit. It goes to the seller if no core was returned. It is refunded if the seller did not dispute the core in time, or the arbiter did not rule in time.",
-  events: [ended],
+    "Draw the arbiter of a disputed core, or end a core deposit. It goes to the seller if no core was returned. It is refunded if the seller did not dispute the core in time, or no arbiter ruled in time.",
+  events: [ended, ...DRAW_EVENTS],
   run(ctx, { deposit: id }) {
-    endDeposit(ctx, id, ctx.require(coreDeposits, id).status === "HELD" ? "FORFEITED" : "REFUNDED");
+    const record = ctx.require(coreDeposits, id);
+    const { dispute, status } = record;
+    const isDrawing = dispute !== undefined && dispute.arbiter === undefined;
+    const step = isDrawing && advanceDraw(ctx, drawTermsOf(id, record, dispute.digest), "rulingTerm");
+    if (!step) return endDeposit(ctx, id, status === "HELD" ? "FORFEITED" : "REFUNDED");
+    const { arbiter, until } = step;
+    ctx.put(coreDeposits, id, { ...record, dispute: { ...dispute, arbiter }, until });
+    ctx.setTimer(DEPOSIT_ENDS, until, { deposit: id });
   },
+  postpone(ctx, { deposit }, by) {
+    postponeDraw(ctx, { kind: "core", id: deposit }, by);
+    return postponeUntil(ctx, coreDeposits, deposit, by);
+  },
+  refund: (ctx, { deposit }) => endDeposit(ctx, deposit, "REFUNDED"),
 });
 
 /** Requires one of the statuses and its deadline, and cancels the timer that would end it. */
@@ -140,19 +166,25 @@ export const dispute = operation({
   fields: { deposit: coreDepositId, digest: digestSchema },
   who: "The seller",
   description:
-    "Claim, before the review period ends, that a returned core did not arrive or is unusable. The ledger picks an arbiter that is independent of both sides. It has the `rulingTerm` parameter to rule.",
-  events: [disputed],
+    "Claim, before the review period ends, that a returned core did not arrive or is unusable. An arbiter that is independent of both sides is drawn after the `caseAnswerTerm` parameter. It has the `rulingTerm` parameter to rule.",
+  events: [disputed, drawStarted],
   alwaysAllowed: true,
   objects: (fields) => [fields.deposit],
   run(ctx, { deposit: id, digest }) {
     const record = ctx.require(coreDeposits, id);
     requireActing(ctx, record.seller);
     leaveStatus(ctx, id, record, "RETURNED");
-    const arbiter = drawArbiters(ctx, [record.buyer, record.seller])[0] ?? refuse("NOT_INDEPENDENT");
-    const until = fromNow(ctx, "rulingTerm");
-    ctx.put(coreDeposits, id, { ...record, dispute: { arbiter, digest }, until, status: "DISPUTED" });
+    const terms = drawTermsOf(id, record, digest);
+    requireEligibleArbiter(ctx, terms);
+    const until = startDraw(ctx, terms);
+    ctx.put(coreDeposits, id, {
+      ...record,
+      dispute: { arbiter: undefined, digest },
+      until,
+      status: "DISPUTED",
+    });
     ctx.setTimer(depositEnds, until, { deposit: id });
-    ctx.emit(disputed, { deposit: id, arbiter, digest, until });
+    ctx.emit(disputed, { deposit: id, digest, until });
   },
 });
 

@@ -7,6 +7,7 @@
 import { Amount, addNanos, bytesToKey, type Id, Nanos, optional, type TupleOf, text } from "@touchmark/core";
 import { requireActing, requireDistinct, requireWithin } from "../../engine/checks.ts";
 import { type Context, event, type Module, operation, timer } from "../../engine/module.ts";
+import { postponeUntil } from "../../engine/outages.ts";
 import { check } from "../../engine/refusal.ts";
 import { designs } from "../../records/designs.ts";
 import { choice } from "../../records/fields.ts";
@@ -124,15 +125,18 @@ const ends = timer({
   description:
     "End a reward programme and return its unclaimed budget to the funder. Pending claims can still be decided.",
   events: [ended],
-  run(ctx, { reward: id }) {
-    const reward = ctx.require(rewards, id);
-    const { funder, currency, hold, available } = reward;
-    releaseHold(ctx, hold, available);
-    closeObject(ctx, funder);
-    ctx.put(rewards, id, { ...reward, available: Amount.of(0), status: "ENDED" });
-    ctx.emit(ended, { reward: id, funder, currency, amount: available });
-  },
+  run: (ctx, { reward }) => endReward(ctx, reward),
+  refund: (ctx, { reward }) => endReward(ctx, reward),
 });
+
+function endReward(ctx: Context, id: Id<"rwrd">): void {
+  const reward = ctx.require(rewards, id);
+  const { funder, currency, hold, available } = reward;
+  releaseHold(ctx, hold, available);
+  closeObject(ctx, funder);
+  ctx.put(rewards, id, { ...reward, available: Amount.of(0), status: "ENDED" });
+  ctx.emit(ended, { reward: id, funder, currency, amount: available });
+}
 
 // RW-2: a claim reserves its amount, so an approval never fails for lack of money.
 
@@ -267,12 +271,16 @@ const claimLapses = timer({
   description:
     "End a claim that no attestor decided in time, without payment. The work can be claimed again while the programme is open.",
   events: [denied],
-  run(ctx, { claim: id }) {
-    const { reward, work } = ctx.require(rewardClaims, id);
-    ctx.remove(claimedWork, { reward, work });
-    deny(ctx, id, { decidedBy: undefined, reason: undefined, status: "LAPSED" });
-  },
+  run: (ctx, { claim: id }) => lapse(ctx, id),
+  refund: (ctx, { claim: id }) => lapse(ctx, id),
+  postpone: (ctx, { claim: id }, by) => postponeUntil(ctx, rewardClaims, id, by),
 });
+
+function lapse(ctx: Context, id: Id<"rwcl">): void {
+  const { reward, work } = ctx.require(rewardClaims, id);
+  ctx.remove(claimedWork, { reward, work });
+  deny(ctx, id, { decidedBy: undefined, reason: undefined, status: "LAPSED" });
+}
 
 export const rewardsModule = {
   name: "rewards",

@@ -8,7 +8,9 @@
 
 import {
   Amount,
+  addNanos,
   compareBytes,
+  Duration,
   digestSchema,
   equalBytes,
   type Id,
@@ -183,7 +185,9 @@ function compareBids(a: StandingBid, b: StandingBid): number {
 export function termsOfBid(rfq: Rfq, { bidder, resources, feeSeq, fee }: Bid, quote: Quote): Terms {
   const { agreement, buyer, priceSeq, table, fundBps } = rfq;
   const price = { priceSeq, table, fundBps, kit: resources.kit, feeSeq, fee };
-  return { ...agreement, ...price, buyer, maker: bidder, ...quote, acceptBy: quote.dueAt };
+  // L-54: an outage that delays the award must not shorten the winner's time to deliver.
+  const dueAt = rfq.postponedBy === undefined ? quote.dueAt : addNanos(quote.dueAt, rfq.postponedBy);
+  return { ...agreement, ...price, buyer, maker: bidder, ...quote, dueAt, acceptBy: dueAt };
 }
 
 /** Creates the order. It replaces the RFQ among the buyer's open objects, so the limit cannot block it. */
@@ -315,7 +319,23 @@ export const biddingEnds = timer({
     else if (bidding.kind === "sealed") changeRfq(ctx, id, { status: "REVEALING", until: bidding.revealsBy });
     else decide(ctx, id);
   },
+  refund: (ctx, { rfq }) => endRfq(ctx, rfq, "FAILED"),
 });
+
+/** L-54: `decidedBy` stays, because sealed quotes were made against it and are checked when they are revealed. */
+function postponeDecision(ctx: Context, { rfq: id }: { readonly rfq: Id<"rfq"> }, by: Duration): Nanos {
+  const rfq = ctx.require(rfqs, id);
+  const { bidding, chooseBy, postponedBy = 0n, status } = rfq;
+  const until = addNanos(must(rfq.until, "the deadline of an active RFQ"), by);
+  ctx.put(rfqs, id, {
+    ...rfq,
+    bidding: bidding.kind === "sealed" && status === "REVEALING" ? { ...bidding, revealsBy: until } : bidding,
+    chooseBy: chooseBy && addNanos(chooseBy, by),
+    postponedBy: Duration.of(postponedBy + by),
+    until,
+  });
+  return until;
+}
 
 export const revealingEnds = timer({
   ...TIMERS.revealingEnds,
@@ -326,6 +346,8 @@ export const revealingEnds = timer({
   run(ctx, { rfq: id }) {
     decide(ctx, id);
   },
+  postpone: postponeDecision,
+  refund: (ctx, { rfq }) => endRfq(ctx, rfq, "FAILED"),
 });
 
 export const choosingEnds = timer({
@@ -337,4 +359,6 @@ export const choosingEnds = timer({
   run(ctx, { rfq: id }) {
     cancelWithCompensation(ctx, id);
   },
+  postpone: postponeDecision,
+  refund: (ctx, { rfq }) => endRfq(ctx, rfq, "FAILED"),
 });

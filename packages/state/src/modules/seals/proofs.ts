@@ -29,6 +29,7 @@ import {
 import { blocks } from "../../engine/block-ring.ts";
 import { fromNow, includesId, isSameId, requireActing } from "../../engine/checks.ts";
 import { type ChainHasher, type Context, chainDigest, operation, timer } from "../../engine/module.ts";
+import { postponeUntil } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { countSchema, currencyCode } from "../../records/fields.ts";
@@ -399,6 +400,12 @@ export const caseEnds = timer({
     const isRetired = seal.status === "RETIRED";
     endCase(ctx, id, isRetired ? "undecided" : "genuine");
     if (!isRetired) restore(ctx, id, seal, undefined);
+  },
+  postpone: (ctx, { seal }, by) => postponeUntil(ctx, sealCases, seal, by),
+  refund(ctx, { seal: id }) {
+    const seal = ctx.require(seals, id);
+    endCase(ctx, id, "undecided");
+    if (seal.status !== "RETIRED") restore(ctx, id, seal, undefined);
   },
 });
 

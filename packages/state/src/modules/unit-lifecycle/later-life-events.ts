@@ -85,10 +85,11 @@ export const claimAnswered = event(
   claimReaders,
 );
 /** The claimant staked `fee`. */
+/** `arbiter` is absent if one has to be drawn. */
 export const claimDisputed = event(
   "warranty.disputed",
   1453,
-  { ...claim, arbiter: acct, fee: priceSchema },
+  { ...claim, arbiter: optional(acct), fee: priceSchema },
   claimReaders,
 );
 export const claimReassigned = event("warranty.reassigned", 1454, { ...claim, arbiter: acct }, claimReaders);

@@ -8,14 +8,7 @@ import { servicePlans } from "../../records/meters.ts";
 import type { Order } from "../../records/orders.ts";
 import { jobPeriods } from "../../records/recalls.ts";
 import type { Unit } from "../../records/units.ts";
-import {
-  boundedTerm,
-  UNIT_WARRANTIES_MAX,
-  unitWarranties,
-  WARRANTY_ARBITERS_MAX,
-  type Warranty,
-} from "../../records/warranties.ts";
-import { drawArbiters } from "../identity/arbiters.ts";
+import { boundedTerm, UNIT_WARRANTIES_MAX, unitWarranties, type Warranty } from "../../records/warranties.ts";
 import { emitUnitEvent } from "./digital-thread.ts";
 import { warrantyStarted } from "./later-life-events.ts";
 
@@ -64,14 +57,18 @@ function originalTermsOf(ctx: Context, version: Id<"vers">, committedAt: Nanos |
   };
 }
 
-/** RM-10: the maker's first sale from stock. No arbiters were agreed, so the ledger draws them. */
+/** RM-10: the maker's first sale from stock. No arbiters were agreed, so each dispute draws its own. */
 export function startWarrantyOnSale(ctx: Context, id: Id<"unit">, unit: Unit): void {
   const { maker, owner, version, job } = unit;
   if (!isSameId(owner, maker)) return;
   const original = originalTermsOf(ctx, version, ctx.get(jobPeriods, job)?.from);
   if (original === undefined || ctx.get(unitWarranties, id)?.hasOriginalStarted === true) return;
-  const arbiters = drawArbiters(ctx, [maker, ctx.acting]).slice(0, WARRANTY_ARBITERS_MAX);
-  startWarranty(ctx, id, original.term, { basis: "original", warrantor: maker, arbiters, fee: original.fee });
+  startWarranty(ctx, id, original.term, {
+    basis: "original",
+    warrantor: maker,
+    arbiters: [],
+    fee: original.fee,
+  });
 }
 
 /** RM-10: the units that a buyer paid for get the order's arbiters. */

@@ -8,13 +8,13 @@
  *
  * A claim is one of the claimant's open objects until its status is final, and has exactly one timer until then.
  */
-import { boolean, type Digest, digestSchema, equalBytes, type Id, must } from "@touchmark/core";
+import { boolean, type Digest, digestSchema, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
 import { fromNow, requireActing } from "../../engine/checks.ts";
 import { type Context, type Module, operation, timer } from "../../engine/module.ts";
+import { postponeUntil } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { countSchema } from "../../records/fields.ts";
 import { priceSchema } from "../../records/materials.ts";
-import type { DurationName } from "../../records/parameters.ts";
 import { unitId, units } from "../../records/units.ts";
 import {
   type CLAIM_OUTCOMES,
@@ -22,12 +22,22 @@ import {
   remedySchema,
   unhonouredWarranties,
   unitWarranties,
-  WARRANTY_ARBITERS_MAX,
   type WarrantyClaim,
   warrantyClaimId,
   warrantyClaims,
 } from "../../records/warranties.ts";
-import { canArbitrate, drawArbiters } from "../identity/arbiters.ts";
+import {
+  advanceDraw,
+  cancelDraw,
+  DRAW_EVENTS,
+  type DrawTerms,
+  drawStarted,
+  hasEligibleArbiter,
+  postponeDraw,
+  requireEligibleArbiter,
+  startDraw,
+} from "../arbitration/draws.ts";
+import { canArbitrate } from "../identity/arbiters.ts";
 import { closeObject, openObject, requireRole } from "../identity/guards.ts";
 import { payPrice } from "../materials/module.ts";
 import { DEBIT_CODES, HOLDING_CODES, postHold, releaseHold, takeHold } from "../payments/money.ts";
@@ -53,27 +63,63 @@ const claimEnds = timer({
   number: 1450,
   fields: { claim: warrantyClaimId },
   description:
-    "Record an unanswered claim as unhonoured, or let an undisputed answer stand. A dispute without a ruling passes to the backup arbiter, and then ends undecided. All stakes are returned.",
-  events: [claimEnded, claimReassigned],
+    "Record an unanswered claim as unhonoured, or let an undisputed answer stand. Draw the arbiter of a dispute that has none. A dispute without a ruling passes to the backup arbiter, and then ends undecided. All stakes are returned.",
+  events: [claimEnded, claimReassigned, drawStarted, ...DRAW_EVENTS],
   run(ctx, { claim: id }) {
     const record = ctx.require(warrantyClaims, id);
-    const [, backup] = record.arbiters;
     if (record.status === "OPEN") endClaim(ctx, id, record, "UNHONOURED");
     else if (record.status === "ANSWERED") endClaim(ctx, id, record, outcomeOfAnswer(record));
-    else if (backup === undefined) endClaim(ctx, id, record, "UNDECIDED");
     else {
-      enterStatus(ctx, id, { ...record, arbiters: [backup] }, "rulingTerm");
-      emitUnitEvent(ctx, claimReassigned, { ...about(id, record), arbiter: backup });
+      const next = continueDispute(ctx, id, record);
+      if (next === undefined) endClaim(ctx, id, record, "UNDECIDED");
+      else enterStatus(ctx, id, { ...record, ...next }, next.until);
     }
   },
+  postpone(ctx, { claim: id }, by) {
+    postponeDraw(ctx, { kind: "warranty", id }, by);
+    return postponeUntil(ctx, warrantyClaims, id, by);
+  },
+  refund(ctx, { claim: id }) {
+    cancelDraw(ctx, { kind: "warranty", id });
+    endClaim(ctx, id, ctx.require(warrantyClaims, id), "UNDECIDED");
+  },
 });
+
+function drawTermsOf(id: Id<"wclm">, record: WarrantyClaim): DrawTerms {
+  const { claimant, warrantor, digest } = record;
+  const documents = [
+    [claimant, digest],
+    [warrantor, must(record.answer, "a disputed answer").digest],
+  ] as const;
+  return { case: { kind: "warranty", id }, filer: claimant, respondent: warrantor, documents };
+}
+
+type DisputePeriod = Pick<WarrantyClaim, "arbiters" | "drawsBackup"> & { readonly until: Nanos };
+
+/** The next period of a dispute whose deadline has passed. Undefined if no arbiter is left to rule. */
+function continueDispute(ctx: Context, id: Id<"wclm">, record: WarrantyClaim): DisputePeriod | undefined {
+  const {
+    arbiters: [current, backup],
+    drawsBackup,
+  } = record;
+  const terms = drawTermsOf(id, record);
+  if (current === undefined) {
+    const step = advanceDraw(ctx, terms, "rulingTerm");
+    return step && { arbiters: step.arbiter ? [step.arbiter] : [], drawsBackup, until: step.until };
+  }
+  if (backup !== undefined) {
+    emitUnitEvent(ctx, claimReassigned, { ...about(id, record), arbiter: backup });
+    return { arbiters: [backup], drawsBackup, until: fromNow(ctx, "rulingTerm") };
+  }
+  if (!drawsBackup || !hasEligibleArbiter(ctx, terms, current)) return undefined;
+  return { arbiters: [], drawsBackup: false, until: startDraw(ctx, terms, current) };
+}
 
 function outcomeOfAnswer(record: WarrantyClaim): Outcome {
   return record.answer?.remedy === "none" ? "REJECTED" : "HONOURED";
 }
 
-function enterStatus(ctx: Context, id: Id<"wclm">, record: WarrantyClaim, term: DurationName): void {
-  const until = fromNow(ctx, term);
+function enterStatus(ctx: Context, id: Id<"wclm">, record: WarrantyClaim, until: Nanos): void {
   ctx.put(warrantyClaims, id, { ...record, until });
   ctx.setTimer(claimEnds, until, { claim: id });
 }
@@ -169,10 +215,11 @@ const claim = operation({
     const record: WarrantyClaim = {
       ...{ unit, warranty: number, claimant, warrantor, arbiters, fee, digest, openedAt: ctx.now },
       ...{ answer: undefined, warrantorStake: undefined, claimantStake: undefined, until: undefined },
+      drawsBackup: false,
       status: "OPEN",
     };
-    enterStatus(ctx, id, record, "claimAnswerTerm");
     const until = fromNow(ctx, "claimAnswerTerm");
+    enterStatus(ctx, id, record, until);
     emitUnitEvent(ctx, claimOpened, { ...about(id, record), warranty: number, digest, until });
   },
 });
@@ -196,7 +243,7 @@ const answer = operation({
     payPrice(ctx, record.claimant, refund);
     // RM-13: a promised remedy needs a stake too. Otherwise promising and doing nothing would be free.
     const answered = { answer: { remedy, refund, digest }, warrantorStake: stakeFee(ctx, id, record) };
-    enterStatus(ctx, id, { ...record, ...answered, status: "ANSWERED" }, "claimReviewTerm");
+    enterStatus(ctx, id, { ...record, ...answered, status: "ANSWERED" }, fromNow(ctx, "claimReviewTerm"));
     emitUnitEvent(ctx, claimAnswered, { ...about(id, record), ...answered.answer, fee: record.fee });
   },
 });
@@ -218,32 +265,32 @@ const close = operation({
   },
 });
 
-/** RM-14: the warranty's arbiters may have left, or joined one of the sides, since it started. */
-function arbitersOf(ctx: Context, { arbiters, claimant, warrantor }: WarrantyClaim): readonly Id<"acct">[] {
-  const sides = [claimant, warrantor];
-  const named = arbiters.filter((it) => canArbitrate(ctx, it, sides));
-  return named.length > 0 ? named : drawArbiters(ctx, sides).slice(0, WARRANTY_ARBITERS_MAX);
-}
-
 const dispute = operation({
   name: "warranty.dispute",
   number: 1453,
   fields: { claim: warrantyClaimId },
   who: "The claimant",
   description:
-    "Take an answered claim to the warranty's arbiter, because it was rejected or the remedy was not delivered. The arbiter's fee is held. If no named arbiter is still eligible and independent of both sides, the ledger picks others.",
+    "Take an answered claim to the warranty's arbiter, because it was rejected or the remedy was not delivered. The arbiter's fee is held. If no named arbiter is still eligible and independent of both sides, one is drawn.",
   codes: HOLDING_CODES,
-  events: [claimDisputed],
+  events: [claimDisputed, drawStarted],
   alwaysAllowed: true,
   objects: (fields) => [fields.claim],
   run(ctx, { claim: id }) {
     const record = ctx.require(warrantyClaims, id);
     requireActing(ctx, record.claimant);
     leaveStatus(ctx, id, record, "ANSWERED");
-    const arbiters = arbitersOf(ctx, record);
-    const arbiter = arbiters[0] ?? refuse("NOT_INDEPENDENT");
-    const claimantStake = stakeFee(ctx, id, record);
-    enterStatus(ctx, id, { ...record, arbiters, claimantStake, status: "DISPUTED" }, "rulingTerm");
+    // RM-14: the warranty's arbiters may have left, or joined one of the sides, since it started.
+    const arbiters = record.arbiters.filter((it) =>
+      canArbitrate(ctx, it, [record.claimant, record.warrantor]),
+    );
+    const [arbiter] = arbiters;
+    const terms = drawTermsOf(id, record);
+    const isDrawn = arbiter === undefined;
+    if (isDrawn) requireEligibleArbiter(ctx, terms);
+    const until = isDrawn ? startDraw(ctx, terms) : fromNow(ctx, "rulingTerm");
+    const disputed = { arbiters, drawsBackup: isDrawn, claimantStake: stakeFee(ctx, id, record) };
+    enterStatus(ctx, id, { ...record, ...disputed, status: "DISPUTED" }, until);
     emitUnitEvent(ctx, claimDisputed, { ...about(id, record), arbiter, fee: record.fee });
   },
 });

@@ -18,7 +18,7 @@ describe("D-8 contests", () => {
     expect([held(fixture.ledger, "Cy"), free(fixture.ledger, "Cy")]).toEqual([1_699, 99_000]);
     expect(fixture.code("Ben", { kind: "design.reprice", version, price: amount(0) })).toBe("WRONG_STATUS");
     expect(fixture.code("Ada", fixture.resolveOp(version, false))).toBe("NOT_YOURS");
-    expect(fixture.code(arbiter, fixture.resolveOp(version, false))).toBe("ok");
+    fixture.decide(arbiter, version, false);
     const [ben, otto] = [free(fixture.ledger, "Ben"), free(fixture.ledger, "Otto")];
     expect([ben + otto, Math.abs(ben - otto)]).toEqual([699, 1]);
     expect([held(fixture.ledger, "Cy"), free(fixture.ledger, "Fund")]).toEqual([0, 1_000]);
@@ -31,7 +31,7 @@ describe("D-8 contests", () => {
     const version = fixture.register("Ben", { price: 100 });
     const arbiter = fixture.contest(version);
     expect(fixture.sendStub("Mia", { kind: "stub.pay", version, units: 2 })).toBe("ok");
-    expect(fixture.code(arbiter, fixture.resolveOp(version, true))).toBe("ok");
+    fixture.decide(arbiter, version, true);
     expect([free(fixture.ledger, "Cy"), held(fixture.ledger, "Cy")]).toEqual([100_200, 0]);
     expect(fixture.sendStub("Mia", { kind: "stub.pay", version, units: 1 })).toBe("ok");
     expect([free(fixture.ledger, "Cy"), free(fixture.ledger, "Ben")]).toEqual([100_300, 0]);
@@ -45,7 +45,7 @@ describe("D-8 contests", () => {
     const version = fixture.register("Ben");
     const { contentDigest } = fixture.version(version);
     const arbiter = fixture.contest(version, "Ada");
-    expect(fixture.code(arbiter, fixture.resolveOp(version, true))).toBe("ok");
+    fixture.decide(arbiter, version, true);
     for (const name of ["Ben", "Ada"]) fixture.claim(name, contentDigest);
     expect(fixture.code("Ben", fixture.registerOp("Ben", { contentDigest }))).toBe("DUPLICATE");
     expect(fixture.code("Ada", fixture.registerOp("Ada", { contentDigest }))).toBe("ok");
@@ -62,7 +62,9 @@ describe("D-8 contests", () => {
       const at = addNanos(until, Duration.of(late));
       expect(fixture.codeAt(at, arbiter, uphold)).toBe(late === 0n ? "ok" : "NOT_YOURS");
       const second = arbiter === "Arb" ? "Backup" : "Arb";
-      expect(fixture.code(second, uphold)).toBe(late === 0n ? "NOT_FOUND" : "ok");
+      if (late > 0n) expect(fixture.awaitArbiter(version)).toBe(second);
+      expect(fixture.code(second, uphold)).toBe(late === 0n ? "NOT_YOURS" : "ok");
+      fixture.ledger.wait(14n * DAY);
       expect([fixture.version(version).status, free(fixture.ledger, "Fund")]).toEqual(["RETIRED", 0]);
       fixture.expectInvariants();
     }
@@ -73,7 +75,7 @@ describe("D-8 contests", () => {
     const version = fixture.register("Ben", { price: 100 });
     fixture.contest(version);
     expect(fixture.sendStub("Mia", { kind: "stub.pay", version, units: 2 })).toBe("ok");
-    fixture.ledger.wait(61n * DAY);
+    fixture.ledger.wait(70n * DAY);
     expect(["Ben", "Cy", "Fund"].map((it) => free(fixture.ledger, it))).toEqual([200, 100_000, 0]);
     fixture.expectInvariants();
   });
@@ -92,7 +94,7 @@ describe("D-8 contests", () => {
     expect(fixture.code("Mia", take)).toBe("WRONG_STATUS");
     fixture.contest(version);
     expect(fixture.code("Mia", take)).toBe("WRONG_STATUS");
-    fixture.ledger.wait(61n * DAY);
+    fixture.ledger.wait(70n * DAY);
     expect(fixture.version(version).status).toBe("RETIRED");
     fixture.expectInvariants();
   });
@@ -104,7 +106,7 @@ describe("D-8 contests", () => {
       expect(fixture.code("Cy", fixture.contestOp(version, bond - 1))).toBe("BOND_TOO_LOW");
       const arbiter = fixture.contest(version, "Cy", bond);
       expect(fixture.code("Mia", fixture.contestOp(version, bond))).toBe("WRONG_STATUS");
-      expect(fixture.code(arbiter, fixture.resolveOp(version, false))).toBe("ok");
+      fixture.decide(arbiter, version, false);
     }
     expect([free(fixture.ledger, "Ben"), free(fixture.ledger, "Fund")]).toEqual([0, 7_000]);
     fixture.expectInvariants();
@@ -114,7 +116,7 @@ describe("D-8 contests", () => {
     const fixture = new DesignFixture();
     const version = fixture.register("Ben", { authors: { Ben: 9_998, Arb: 1, Backup: 1 } });
     const arbiter = fixture.contest(version);
-    expect(fixture.code(arbiter, fixture.resolveOp(version, true))).toBe("ok");
+    fixture.decide(arbiter, version, true);
     expect(fixture.version(version).authors).toMatchObject([{ payee: fixture.ledger.id("Cy") }]);
     fixture.expectInvariants();
   });
@@ -144,4 +146,60 @@ describe("D-8 contests", () => {
     plantSameLegalEntity(other.ledger, "Cy", "Ben");
     expect(other.code("Cy", other.contestOp(otherVersion))).toBe("NOT_INDEPENDENT");
   });
+});
+
+describe("D-8 appeals", () => {
+  /** A contest of Ben's version, in which Otto has a share, after its first ruling. */
+  function ruled(upheld: boolean) {
+    const fixture = new RoyaltyFixture();
+    const version = fixture.register("Ben", { price: 100, authors: { Ben: 9_000, Otto: 1_000 } });
+    const first = fixture.contest(version);
+    expect(fixture.sendStub("Mia", { kind: "stub.pay", version, units: 2 })).toBe("ok");
+    expect(fixture.code(first, fixture.resolveOp(version, upheld))).toBe("ok");
+    return { fixture, version, first };
+  }
+
+  test("D-8 attack: one friendly ruling moves no money, and a different arbiter reverses it on appeal", () => {
+    const { fixture, version, first } = ruled(true);
+    expect([fixture.version(version).status, free(fixture.ledger, "Cy")]).toEqual(["CONTESTED", 99_000]);
+    expect(fixture.code("Otto", fixture.appealOp(version))).toBe("ok");
+    expect(fixture.code("Ben", fixture.appealOp(version))).toBe("WRONG_STATUS");
+    const second = fixture.awaitArbiter(version);
+    expect(fixture.code(first, fixture.resolveOp(version, true))).toBe("NOT_YOURS");
+    expect(fixture.code(second, fixture.resolveOp(version, false))).toBe("ok");
+    expect(fixture.version(version)).toMatchObject({ status: "LIVE", wrongful: false });
+    expect(["Ben", "Otto", "Fund"].map((it) => free(fixture.ledger, it))).toEqual([180, 20, 1_000]);
+    fixture.expectInvariants();
+  });
+
+  test("D-8 only the losing side can appeal, until the exact end of the appeal period", () => {
+    for (const late of [0n, 1n]) {
+      const { fixture, version } = ruled(false);
+      expect(fixture.code("Ben", fixture.appealOp(version))).toBe("NOT_YOURS");
+      const { until } = must(fixture.ledger.view.get(contests, version), "a contest");
+      const code = fixture.codeAt(addNanos(until, Duration.of(late)), "Cy", fixture.appealOp(version));
+      expect(code).toBe(late === 0n ? "ok" : "NOT_FOUND");
+    }
+  });
+
+  test.each([
+    [true, "Ben", [100_000, 0]],
+    [false, "Cy", [99_000, 1_000]],
+  ])("D-8 an undecided appeal never retires the version (upheld: %s)", (upheld, by, balances) => {
+    const { fixture, version } = ruled(upheld);
+    expect(fixture.code(by, fixture.appealOp(version))).toBe("ok");
+    fixture.ledger.wait(70n * DAY);
+    expect(fixture.version(version).status).toBe("LIVE");
+    expect([free(fixture.ledger, "Cy"), free(fixture.ledger, "Fund")]).toEqual(balances);
+    fixture.expectInvariants();
+  });
+});
+
+test("D-11 attack: naming a famous participant as a payee does not show it as an author", () => {
+  const fixture = new DesignFixture();
+  const version = fixture.register("Ben", { authors: { Ben: 9_999, Ada: 1 } });
+  const [ben, ada] = [fixture.ledger.id("Ben"), fixture.ledger.id("Ada")];
+  expect(fixture.version(version).confirmedAuthors).toEqual([ben]);
+  expect(fixture.code("Ada", { kind: "design.confirm", version })).toBe("ok");
+  expect(fixture.version(version).confirmedAuthors).toEqual([ben, ada]);
 });

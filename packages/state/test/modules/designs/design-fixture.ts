@@ -1,9 +1,10 @@
-import { addNanos, type Digest, Duration, type Id, must, type Nanos, SECOND } from "@touchmark/core";
+import { addNanos, DAY, type Digest, Duration, type Id, must, type Nanos, SECOND } from "@touchmark/core";
 import { expect } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
 import { claimDigest } from "../../../src/modules/designs/versions.ts";
 import { contests, designs, designVersions } from "../../../src/records/designs.ts";
 import { designViolations } from "../../invariants/designs.ts";
+import { arbiterName, endDraw } from "../../support/draws.ts";
 import { codeOf, type Ledger, type LedgerOptions } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, fundedLedger } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -132,8 +133,22 @@ export class DesignFixture {
   /** Opens a contest and returns the name of its arbiter. */
   contest(version: Id<"vers">, by = "Cy", bond?: number): "Arb" | "Backup" {
     expect(this.code(by, this.contestOp(version, bond))).toBe("ok");
-    const { arbiter } = must(this.ledger.view.get(contests, version), "a contest");
-    return Buffer.compare(arbiter, this.ledger.id("Arb")) === 0 ? "Arb" : "Backup";
+    return this.awaitArbiter(version);
+  }
+
+  awaitArbiter(version: Id<"vers">): "Arb" | "Backup" {
+    endDraw(this.ledger, { kind: "contest", id: version });
+    return arbiterName(this.ledger, this.ledger.view.get(contests, version)?.arbiter);
+  }
+
+  /** Rules, and waits until the appeal period has ended. */
+  decide(arbiter: string, version: Id<"vers">, upheld: boolean): void {
+    expect(this.code(arbiter, this.resolveOp(version, upheld))).toBe("ok");
+    this.ledger.wait(14n * DAY);
+  }
+
+  appealOp(version: Id<"vers">) {
+    return { kind: "design.appeal", version, reason: digestOf("appeal") } as const;
   }
 
   resolveOp(version: Id<"vers">, upheld: boolean) {

@@ -1,11 +1,13 @@
 import { DAY, type Digest, type Id, must } from "@touchmark/core";
 import type { Op } from "../../../src/modules/all.ts";
+import { jobs } from "../../../src/records/fabrication.ts";
 import {
   type AccessReason,
   type Attachment,
   type FileSubject,
   fileRequests,
 } from "../../../src/records/files.ts";
+import { arbiterName, endDraw } from "../../support/draws.ts";
 import type { LedgerOptions } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
@@ -48,7 +50,7 @@ export class FileFixture extends RoyaltyFixture {
       encrypted: Uint8Array.of(1),
       digest: digestOf(name),
     }));
-    return { threshold, shares };
+    return { threshold, shares, ownerCopies: [{ key: keyOf("Ada"), encrypted: Uint8Array.of(1) }] };
   }
 
   /** Registers a file that is encrypted unless `custody` is false. */
@@ -70,16 +72,48 @@ export class FileFixture extends RoyaltyFixture {
     return { kind: "file.request", file: this.file, reason, recipient: keyOf("laptop"), fee: FEE } as const;
   }
 
+  /** Restricts the file to machines, and returns Mia's request with a certificate that names the key "machine". */
+  restrictedRequest() {
+    const digest = digestOf("document");
+    const { ledger, file, licence } = this;
+    const published = ledger.send("Std", {
+      kind: "standard.publish",
+      code: "S",
+      version: 1,
+      digest,
+      auditMaxAge: DAY,
+    });
+    const standard = idIn(published, "standard.published", "stnd", "standard");
+    ledger.send("Std", {
+      kind: "accreditation.grant",
+      standard,
+      holder: ledger.id("Cy"),
+      office: "lab",
+      until: this.after(DAY),
+    });
+    const { machine } = must(ledger.view.get(jobs, this.testJob("Mia", this.subject.id, digest)), "a job");
+    const statement = { standard, verdict: "PASS", values: [], digest, until: undefined } as const;
+    const issued = ledger.send("Cy", {
+      kind: "certificate.issue",
+      subject: { kind: "machine", id: machine },
+      ...statement,
+      encryptionKey: keyOf("machine"),
+    });
+    this.code("Ada", { kind: "file.restrict", file, restriction: { kind: "machine", standard } });
+    const certificate = idIn(issued, "certificate.issued", "cert", "certificate");
+    return this.requestOp({ kind: "licence", licence, certificate });
+  }
+
   request(): Id<"freq"> {
     return idIn(this.ledger.send("Mia", this.requestOp()), "file.requested", "freq", "request");
   }
 
   /** Mia's challenged request, and the name of its arbiter. */
-  challenge(): { readonly request: Id<"freq">; readonly arbiter: string } {
-    const request = this.request();
+  challenge(request = this.request()): { readonly request: Id<"freq">; readonly arbiter: string } {
     this.ledger.send("Mia", { kind: "file.challenge", request, digest: digestOf("missing") });
+    endDraw(this.ledger, { kind: "challenge", id: request });
     const { arbiter } = must(this.ledger.view.get(fileRequests, request)?.challenge, "a challenge");
-    return { request, arbiter: Buffer.compare(arbiter, this.ledger.id("Arb")) === 0 ? "Arb" : "Backup" };
+    return { request, arbiter: arbiterName(this.ledger, arbiter) };
   }
 
   /** Mia's request, refunded by a ruling. */

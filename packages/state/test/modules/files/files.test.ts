@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { initialStateOf } from "../../../src/engine/genesis.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../src/engine/transaction.ts";
 import { registry } from "../../../src/modules/all.ts";
+import { designOffers } from "../../../src/records/designs.ts";
 import { VALIDATORS_MAX } from "../../../src/records/engine.ts";
 import {
   ENCRYPTED_SHARE_BYTES_MAX,
@@ -16,6 +17,7 @@ import {
   files,
   firstRequests,
 } from "../../../src/records/files.ts";
+import { orders } from "../../../src/records/orders.ts";
 import { balances } from "../../../src/records/payments.ts";
 import { ENTRY_VALUE_BYTES_MAX } from "../../../src/snapshot/chunker.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
@@ -39,7 +41,7 @@ test("F-4 the largest shares for the largest validator set fit one transaction a
     digest,
   }));
   for (const { custodian, key } of shares) fixture.ledger.plant(encryptionKeys, custodian, key);
-  const op = fixture.storeOp(digest, { threshold: 11, shares });
+  const op = fixture.storeOp(digest, { ...fixture.custody(), threshold: 11, shares });
   expect(fixture.code("Ada", op)).toBe("ok");
   expect(encode(registry.operationSchema, op).length).toBeLessThan(TRANSACTION_BYTES_MAX / 2);
   expect(fileCustody.value.maxBytes).toBeLessThanOrEqual(ENTRY_VALUE_BYTES_MAX);
@@ -137,4 +139,94 @@ test("F-5 L-37 documents, grants and the access log are visible only to their pa
   const { request, arbiter } = fixture.challenge();
   expect(readers(fileRequests, request)).toEqual(["Ada", "Mia", arbiter]);
   expect(readers(firstRequests, { file: fixture.file, requester: ledger.id("Mia") })).toEqual(["Ada", "Mia"]);
+});
+
+/** Mia's first request, under a restriction that sends the key only to her certified machine. */
+function machineRequest(fixture: FileFixture) {
+  const op = { ...fixture.restrictedRequest(), recipient: keyOf("machine") };
+  return idIn(fixture.ledger.send("Mia", op), "file.requested", "freq", "request");
+}
+
+test("F-6 attack: a licensee that is restricted to certified machines stages a dispute, and its arbiter gets nothing", () => {
+  for (const isRestricted of [true, false]) {
+    const fixture = new FileFixture();
+    const { ledger, file, subject } = fixture;
+    if (isRestricted) machineRequest(fixture);
+    else fixture.request();
+    ledger.send("Ada", { kind: "file.grant", file, grantee: ledger.id("Cy") });
+    const order = fixture.order("Mia", subject.id);
+    const record = must(ledger.view.get(orders, order), "an order");
+    ledger.plant(orders, order, { ...record, status: "DISPUTED", until: fixture.after(DAY) });
+    const code = fixture.code("Arb", fixture.requestOp({ kind: "dispute", order }));
+    expect(code).toBe(isRestricted ? "NOT_ENTITLED" : "ok");
+  }
+});
+
+test("F-6 attack: such a licensee's challenge or contest opens nothing, but the arbiter can rule against the owner", () => {
+  const fixture = new FileFixture();
+  const { request, arbiter } = fixture.challenge(machineRequest(fixture));
+  expect(fixture.code(arbiter, fixture.requestOp({ kind: "challenge", request }))).toBe("NOT_ENTITLED");
+  const version = fixture.subject.id;
+  const second = fixture.contest(version, "Mia");
+  expect(fixture.code(second, fixture.requestOp({ kind: "contest", version }))).toBe("NOT_ENTITLED");
+  expect(fixture.code(arbiter, { kind: "file.rule", request, upheld: true, digest })).toBe("ok");
+});
+
+test("F-6 the arbiter of a contest can read a file that the contester has read under a licence", () => {
+  const fixture = new FileFixture();
+  const version = fixture.subject.id;
+  fixture.request();
+  expect(fixture.code(fixture.contest(version, "Mia"), fixture.requestOp({ kind: "contest", version }))).toBe(
+    "ok",
+  );
+});
+
+test("F-10 attack: a seller cannot swap the keys of an offer that the buyer has checked", () => {
+  const fixture = new FileFixture();
+  const { ledger, file, subject } = fixture;
+  const design = fixture.designOf(subject.id);
+  const offer = {
+    kind: "design.offer",
+    design,
+    to: ledger.id("Cy"),
+    price: undefined,
+    until: fixture.after(DAY),
+  } as const;
+  const rekey = { kind: "file.rekey", file, ...fixture.custody() } as const;
+  ledger.send("Ada", offer);
+  const { offeredAt } = must(ledger.view.get(designOffers, design), "an offer");
+  expect(fixture.code("Ada", rekey)).toBe("WRONG_STATUS");
+  expect(fixture.code("Ada", { kind: "design.rescind", design }, rekey, offer)).toBe("ok");
+  const accept = { design, head: subject.id, current: 1, price: undefined, offeredAt };
+  expect(fixture.code("Cy", { kind: "design.accept", ...accept })).toBe("TERMS_CHANGED");
+});
+
+test("F-11 a file keeps its bytes during a challenge, and a buyer's replacement keeps its paid fees", () => {
+  const fixture = new FileFixture();
+  const { ledger, file, subject } = fixture;
+  const { design, contentDigest } = fixture.version(subject.id);
+  const { request, arbiter } = fixture.challenge();
+  ledger.send("Ada", {
+    kind: "design.offer",
+    design,
+    to: ledger.id("Cy"),
+    price: undefined,
+    until: fixture.after(DAY),
+  });
+  ledger.send("Cy", { kind: "design.accept", design, head: subject.id, current: 1, price: undefined });
+  const replace = { kind: "file.replace", file, replacement: fixture.store("Cy", contentDigest) } as const;
+  const fresh = ledger.view.get(files, replace.replacement)?.digest;
+  expect(fixture.code("Cy", replace)).toBe("WRONG_STATUS");
+  ledger.send(arbiter, { kind: "file.rule", request, upheld: false, digest });
+  expect(fixture.code("Cy", { ...replace, replacement: fixture.store("Cy", digest) })).toBe(
+    "REPLACEMENT_MISMATCH",
+  );
+  expect(fixture.code("Cy", replace)).toBe("ok");
+  expect(ledger.view.get(files, file)).toMatchObject({
+    digest: fresh,
+    registrant: ledger.id("Cy"),
+    fee: FEE,
+  });
+  expect(fixture.code("Mia", { ...fixture.requestOp(), fee: undefined })).toBe("ok");
+  expect(fileViolations(ledger.store)).toEqual([]);
 });

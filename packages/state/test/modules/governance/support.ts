@@ -23,6 +23,7 @@ import {
 } from "../../../src/modules/governance/consensus-messages.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
 import { type Action, type Proposal, proposals } from "../../../src/records/governance.ts";
+import { endorsementDigest } from "../../support/certificates.ts";
 import { genesisBodyOf } from "../../support/genesis.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
@@ -169,4 +170,10 @@ export function doubleVote(
     first: signVote(digestOf("one cut")),
     second: signVote(digestOf("another")),
   };
+}
+
+/** K-1: the operation with which the validator key named `by` registers a recovery key. */
+export function recoveryKeyOp(ledger: Ledger, by: string, recoveryKey: Uint8Array) {
+  const endorsement = signerOf(by).sign(endorsementDigest(ledger.chain.chainId, recoveryKey));
+  return { kind: "validator.setRecoveryKey", recoveryKey, endorsement } as const;
 }

@@ -104,10 +104,12 @@ test("G-2 each action kind has the threshold, delay and veto rule listed in G-5"
     "validator.remove",
     "member.add",
     "member.remove",
+    "storage.set",
     "params.set",
     "version.activate",
     "kind.withdraw",
     "kind.restore",
+    "timer.refund",
   ];
   const veto: ActionKind[] = ["fund.spend", "fundBps", "arbiter.add", "arbiter.remove"];
   const byThreshold = Object.entries(ACTION_RULES).filter(([, it]) => it.threshold === "quorum");
@@ -129,5 +131,6 @@ test("G-2 each action kind has the threshold, delay and veto rule listed in G-5"
     fundBps: "fundDelay",
     "arbiter.add": "fundDelay",
     "arbiter.remove": "fundDelay",
+    "storage.set": "roleDelay",
   });
 });

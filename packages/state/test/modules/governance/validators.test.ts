@@ -167,7 +167,7 @@ describe("joining", () => {
     expect(eventsOf(receipt)).toEqual(["proposal.opened", "proposal.voted"]);
     expect(ledger.view.get(keys, keyOf("ada-node"))).toBeUndefined();
     expect(recordOf(ledger, keyOf("ada-node"))).toBeUndefined();
-    const timers = [...readAll(ledger.store, ledger.registry.timerSpace)].map(([, it]) => it.kind);
+    const timers = [...readAll(ledger.store, ledger.registry.timerSpace)].map(([, it]) => it.timer.kind);
     expect(timers).toEqual(["proposal.closes"]);
   });
 

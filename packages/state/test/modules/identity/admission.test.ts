@@ -1,6 +1,7 @@
 import { bytesToKey, encode, must } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { acceptsSender, admissionChanges } from "../../../src/engine/admission.ts";
+import { acceptsSender, admissionChanges, allowanceOfSender } from "../../../src/engine/admission.ts";
+import type { Allowance } from "../../../src/engine/budgets.ts";
 import { keys, participants } from "../../../src/records/identity.ts";
 import { parameterOf, parameters } from "../../../src/records/parameters.ts";
 import { type StateView, storeKey } from "../../../src/store/keyspace.ts";
@@ -12,7 +13,7 @@ const STEPS = 400;
 const UNKNOWN_KEY = keyOf("unregistered key");
 
 interface Admission {
-  readonly accepts: boolean;
+  readonly allowance: Allowance | undefined;
   readonly entriesRead: ReadonlySet<string>;
 }
 
@@ -24,7 +25,7 @@ function admissionOf(view: StateView, sender: Uint8Array): Admission {
       return view.get(space, key);
     },
   };
-  return { accepts: acceptsSender(recordingView, sender), entriesRead };
+  return { allowance: allowanceOfSender(recordingView, sender), entriesRead };
 }
 
 test.each([1, 2, 3])(
@@ -51,8 +52,10 @@ test.each([1, 2, 3])(
         const cached = cache.get(bytesToKey(sender));
         const isInvalidated =
           cached !== undefined && [...cached.entriesRead].some((entry) => changed.has(entry));
-        if (cached !== undefined && !isInvalidated) expect(fresh.accepts).toBe(cached.accepts);
-        if (cached !== undefined && cached.accepts !== fresh.accepts) flips++;
+        if (cached !== undefined && !isInvalidated)
+          expect(JSON.stringify(fresh.allowance)).toBe(JSON.stringify(cached.allowance));
+        if (cached !== undefined && (cached.allowance === undefined) !== (fresh.allowance === undefined))
+          flips++;
         cache.set(bytesToKey(sender), cached === undefined || isInvalidated ? fresh : cached);
       }
     }

@@ -156,7 +156,7 @@ describe("offering", () => {
     expect(eventsOf(receipt)).toEqual(["lot.offerLapsed", "lot.offered"]);
     expect(world.code("Mia", acceptOp(lot, 9, 7))).toBe("ok");
     expect(
-      [...readAll(world.ledger.store, world.ledger.registry.timerSpace)].map(([, it]) => it.kind),
+      [...readAll(world.ledger.store, world.ledger.registry.timerSpace)].map(([, it]) => it.timer.kind),
     ).not.toContain("lot.offerExpires");
   });
 

@@ -84,6 +84,7 @@ export class OrderFixture {
       characteristics: [],
       dismissals: 0,
       wrongful: false,
+      confirmedAuthors: [],
       status: "LIVE",
       ...change,
     });

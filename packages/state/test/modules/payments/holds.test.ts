@@ -14,6 +14,7 @@ import {
   DEBIT_CODES,
   postHold,
   releaseHold,
+  requireHeld,
   takeHold,
 } from "../../../src/modules/payments/money.ts";
 import { currencies, holds } from "../../../src/records/payments.ts";
@@ -45,7 +46,7 @@ test("L-22 a module can add to its hold, post parts of it to any payee and relea
   expect([free(ledger, "Cy"), held(ledger, "Cy")]).toEqual([300, 700]);
   expect(probe(ledger, "Mia", (ctx) => postHold(ctx, hold, mia, amount(250)))).toBe("ok");
   expect(probe(ledger, "Mia", (ctx) => postHold(ctx, hold, max, amount(0)))).toBe("ok");
-  expect(probe(ledger, "Mia", (ctx) => postHold(ctx, hold, max, amount(451)))).toBe("INSUFFICIENT_FUNDS");
+  expect(probe(ledger, "Mia", (ctx) => requireHeld(ctx, hold, amount(451)))).toBe("INSUFFICIENT_FUNDS");
   expect(probe(ledger, "Mia", (ctx) => releaseHold(ctx, hold, amount(50)))).toBe("ok");
   expectMoneyConserved(ledger);
   expect(probe(ledger, "Mia", (ctx) => releaseHold(ctx, hold))).toBe("ok");

@@ -5,6 +5,7 @@ import { lots } from "../../../src/records/materials.ts";
 import { coreDeposits } from "../../../src/records/remanufacture.ts";
 import { unitWarranties, warrantyClaims } from "../../../src/records/warranties.ts";
 import { remanufactureViolations } from "../../invariants/remanufacture.ts";
+import { arbiterName, endDraw } from "../../support/draws.ts";
 import { codeOf, type LedgerOptions } from "../../support/ledger.ts";
 import { amount, free } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -108,8 +109,9 @@ export class LaterLifeFixture extends FabricationFixture {
   disputedCore(): readonly [deposit: Id<"core">, arbiter: string] {
     const deposit = this.returned();
     this.mustSend("Mia", { kind: "core.dispute", deposit, digest });
+    endDraw(this.ledger, { kind: "core", id: deposit });
     const { arbiter } = must(this.coreDeposit(deposit).dispute, "a dispute");
-    return [deposit, Buffer.compare(arbiter, this.ledger.id("Arb")) === 0 ? "Arb" : "Backup"];
+    return [deposit, arbiterName(this.ledger, arbiter)];
   }
 
   /** A unit that Mia repaired, with a fee of 25, and then sold to Cy. */

@@ -5,6 +5,7 @@ import { orders } from "../../../src/records/orders.ts";
 import { unhonouredWarranties, unitWarranties } from "../../../src/records/warranties.ts";
 import { change, close, mergeLegalEntities } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
+import { arbiterName, endDraw } from "../../support/draws.ts";
 import { YEAR } from "../certification/world.ts";
 import { OrderFixture } from "../orders/order-fixture.ts";
 import { digest, euro, LaterLifeFixture } from "./later-life-fixture.ts";
@@ -35,7 +36,24 @@ test("RM-10 the maker's first sale starts the original warranty, and no later sa
   it.sell(unit, "Cy", "Mia");
   it.sell(unit, "Mia", "Max");
   expect(it.warrantiesOf(unit)).toMatchObject([original]);
-  expect(it.warrantiesOf(unit)[0]?.arbiters).toHaveLength(2);
+  expect(it.warrantiesOf(unit)[0]?.arbiters).toEqual([]);
+});
+
+test("RM-14 AR-1 a dispute under a warranty without arbiters draws one, and a backup if that one is silent", () => {
+  it.plan();
+  const unit = it.liveUnit();
+  it.sell(unit, "Mia", "Cy");
+  const claim = it.claim(unit);
+  it.mustSend("Mia", it.answerOp(claim));
+  it.mustSend("Cy", { kind: "warranty.dispute", claim });
+  const arbiters = [1, 2].map(() => {
+    expect(it.warrantyClaim(claim)).toMatchObject({ status: "DISPUTED", arbiters: [] });
+    endDraw(it.ledger, { kind: "warranty", id: claim });
+    const name = arbiterName(it.ledger, it.warrantyClaim(claim).arbiters[0]);
+    it.ledger.wait(14n * DAY);
+    return name;
+  });
+  expect([arbiters.sort(), it.warrantyClaim(claim).status]).toEqual([["Arb", "Backup"], "UNDECIDED"]);
 });
 
 test("RM-10 attack: a token repair before the first sale does not avoid the original warranty", () => {

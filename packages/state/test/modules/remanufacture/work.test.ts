@@ -1,5 +1,6 @@
 import { DAY, must } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { arbiterDraws } from "../../../src/records/arbitration.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { unitConditions } from "../../../src/records/remanufacture.ts";
@@ -157,6 +158,13 @@ describe("core deposits", () => {
     const [deposit, arbiter] = it.disputedCore();
     it.mustSend(arbiter, { kind: "core.rule", deposit, upheld: true, digest });
     expect(it.free("Cy", "Mia")).toEqual([9_700, 10_200]);
+  });
+
+  test("RM-6 AR-1 a refund during the draw ends the draw", () => {
+    const deposit = it.returned();
+    it.mustSend("Mia", { kind: "core.dispute", deposit, digest });
+    it.mustSend("Mia", { kind: "core.refund", deposit });
+    expect(it.ledger.view.get(arbiterDraws, { kind: "core", id: deposit })).toBeUndefined();
   });
 
   test("RM-6 attack: a dispute that nobody decides cannot lock the deposit", () => {

@@ -3,6 +3,7 @@ import type { Op } from "../../../src/modules/all.ts";
 import { minContestBond } from "../../../src/modules/designs/contests.ts";
 import type { designsModule } from "../../../src/modules/designs/module.ts";
 import { claimDigest } from "../../../src/modules/designs/versions.ts";
+import { arbiterDraws } from "../../../src/records/arbitration.ts";
 import {
   CLAIM_AGE_MIN,
   claims,
@@ -187,7 +188,7 @@ function contest(world: World): WalkAction | undefined {
 
 type DesignOperation = keyof (typeof designsModule)["operations"];
 
-export const designActions: ActionTable<DesignOperation> = {
+export const designActions: ActionTable<DesignOperation | "arbiter.reject"> = {
   "design.claim": [4, claim],
   "design.register": [5, register],
   "design.revise": [1.5, revise],
@@ -263,7 +264,36 @@ export const designActions: ActionTable<DesignOperation> = {
       if (found === undefined) return undefined;
       const [version, { arbiter }] = found;
       const upheld = world.chance(0.5);
-      return world.by(arbiter, { kind: "design.resolve", version, upheld, reason: world.digest() });
+      return (
+        arbiter && world.by(arbiter, { kind: "design.resolve", version, upheld, reason: world.digest() })
+      );
+    },
+  ],
+  "design.appeal": [
+    2,
+    (world) => {
+      const found = world.pickLikely(contests, (it) => it.ruling !== undefined && it.appeal === undefined);
+      if (found === undefined) return undefined;
+      const [version, { ruling, contester }] = found;
+      const author = world.find(designVersions, version)?.authors[0]?.payee;
+      const by = ruling?.upheld === true ? author : contester;
+      return by && world.by(by, { kind: "design.appeal", version, reason: world.digest() });
+    },
+  ],
+  "design.confirm": [
+    0.5,
+    (world) => {
+      const found = world.pickMatching(designVersions, () => true);
+      return (
+        found && world.by(world.pick(found[1].authors).payee, { kind: "design.confirm", version: found[0] })
+      );
+    },
+  ],
+  "arbiter.reject": [
+    1,
+    (world) => {
+      const found = world.pickLikely(arbiterDraws, (it) => it.candidate !== undefined);
+      return found && world.by(found[1].respondent, { kind: "arbiter.reject", case: found[0] });
     },
   ],
 };

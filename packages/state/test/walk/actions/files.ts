@@ -39,7 +39,8 @@ function custodyOf(world: World) {
     encrypted: world.prng.bytes(48),
     digest: world.digest(),
   }));
-  return { threshold: world.chance(0.9) ? shares.length : world.prng.between(1, 4), shares };
+  const ownerCopies = [{ key: world.prng.bytes(32), encrypted: world.prng.bytes(48) }];
+  return { threshold: world.chance(0.9) ? shares.length : world.prng.between(1, 4), shares, ownerCopies };
 }
 
 /** Usually the encrypted content of a version, so that the file can be attached. */
@@ -102,13 +103,15 @@ function claimsTo(world: World, file: Id<"file">, subject: FileSubject | undefin
     ),
     ...matching(
       contests,
-      (version, it) => isSame(version, subject?.id) && [it.arbiter, { kind: "contest", version }],
+      (version, it) =>
+        isSame(version, subject?.id) &&
+        it.arbiter !== undefined && [it.arbiter, { kind: "contest", version }],
     ),
     ...matching(
       fileRequests,
       (id, it) =>
         isSame(it.file, file) &&
-        it.challenge !== undefined && [it.challenge.arbiter, { kind: "challenge", request: id }],
+        it.challenge?.arbiter !== undefined && [it.challenge.arbiter, { kind: "challenge", request: id }],
     ),
   ];
 }
@@ -131,11 +134,12 @@ function challengeStep(
   world: World,
   order: Id<"ordr">,
   [id, record]: Entry<Id<"freq">, FileRequest>,
-): WalkAction {
+): WalkAction | undefined {
   const { file, requester, challenge, status } = record;
   const digest = world.digest();
   if (status === "REFUNDED") return world.by(requester, { kind: "order.leave", order, request: id });
   if (challenge === undefined) return world.by(requester, { kind: "file.challenge", request: id, digest });
+  if (challenge.arbiter === undefined) return undefined;
   if (challenge.isExamined)
     return world.by(challenge.arbiter, { kind: "file.rule", request: id, upheld: true, digest });
   const reason = { kind: "challenge", request: id } as const;
@@ -217,6 +221,16 @@ export const fileActions: ActionTable<keyof (typeof filesModule)["operations"]> 
       return custody && { kind: "file.rekey", file, ...custody };
     }),
   ],
+  "file.replace": [
+    1,
+    ownerAction((file, world, { plainDigest }) => {
+      const found = world.pickLikely(
+        files,
+        (it, id) => it.status === "LIVE" && isSame(it.plainDigest, plainDigest) && !isSame(id, file),
+      );
+      return found && { kind: "file.replace", file, replacement: found[0] };
+    }),
+  ],
   "file.grant": [
     0.5,
     ownerAction((file, world) => ({ kind: "file.grant", file, grantee: world.anyParticipant() })),
@@ -259,7 +273,7 @@ export const fileActions: ActionTable<keyof (typeof filesModule)["operations"]> 
       if (found === undefined) return undefined;
       const { arbiter } = must(found[1].challenge, "a challenge");
       const ruling = { request: found[0], upheld: world.chance(0.7), digest: world.digest() };
-      return world.by(arbiter, { kind: "file.rule", ...ruling });
+      return arbiter && world.by(arbiter, { kind: "file.rule", ...ruling });
     },
   ],
 };

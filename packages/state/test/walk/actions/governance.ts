@@ -29,6 +29,7 @@ import {
   proposals,
 } from "../../../src/records/governance.ts";
 import { participants } from "../../../src/records/identity.ts";
+import { endorsementDigest } from "../../support/certificates.ts";
 import { signerOfKey } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { drawProposalAction, members } from "./proposal-actions.ts";
@@ -120,6 +121,13 @@ function rotateValidator(world: World): WalkAction {
   return world.by(participant, { kind: "validator.rotate", key, newKey, proof });
 }
 
+function setRecoveryKey(world: World): WalkAction {
+  const { key } = world.pick(members(world));
+  const recoveryKey = world.newKey().publicKey;
+  const endorsement = signerOfKey(key).sign(endorsementDigest(world.chain.chainId, recoveryKey));
+  return { sender: key, op: { kind: "validator.setRecoveryKey", recoveryKey, endorsement } };
+}
+
 function signedBatch(world: World, lane: Uint8Array, seq: number, isInvalid: boolean): SignedBatch {
   const head = world.now;
   const timestamps = isInvalid ? [2n, 1n] : [1n, 2n];
@@ -201,6 +209,7 @@ export const governanceActions: ActionTable<keyof (typeof governanceModule)["ope
   "proposal.memberVote": [3.5, memberVote],
   "validator.ready": [5, declareReady],
   "validator.rotate": [1, rotateValidator],
+  "validator.setRecoveryKey": [1, setRecoveryKey],
   "evidence.deposit": [1, depositEvidence],
   "evidence.submit": [0.7, submitEvidence],
 };

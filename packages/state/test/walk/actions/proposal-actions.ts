@@ -151,7 +151,10 @@ function licence(world: World): Action {
   return { kind: "currency.license", currency, ...parties, decimals: 2 };
 }
 
-const ACTIONS: Readonly<Record<ActionKind, readonly [weight: number, draw: DrawAction]>> = {
+/** A fault ends a walk, so no timer is ever parked. */
+type WalkedKind = Exclude<ActionKind, "timer.retry" | "timer.refund">;
+
+const ACTIONS: Readonly<Record<WalkedKind, readonly [weight: number, draw: DrawAction]>> = {
   "validator.add": [
     3,
     (world) => {
@@ -198,6 +201,13 @@ const ACTIONS: Readonly<Record<ActionKind, readonly [weight: number, draw: DrawA
     (world) => {
       const recall = world.pickLikely(recalls, (it) => it.status === "OPEN")?.[0];
       return recall && { kind: "recall.withdraw", recall };
+    },
+  ],
+  "storage.set": [
+    1,
+    (world) => {
+      const [dailyBudgetMiB, stateQuotaMiB] = [world.pick([0, 1, 4_096]), world.pick([0, 4_096])];
+      return { kind: "storage.set", participant: arbiter(world, true), dailyBudgetMiB, stateQuotaMiB };
     },
   ],
   "fund.spend": [2, spending],

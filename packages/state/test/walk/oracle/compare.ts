@@ -82,7 +82,7 @@ function* timerDifferences(
   const expected = new Set(
     [...model.timers.values()].map(({ kind, entity, due }) => `${kind} ${entity} ${due}`),
   );
-  for (const [{ due }, timer] of state.all(registry.timerSpace)) {
+  for (const [{ due }, { timer }] of state.all(registry.timerSpace)) {
     if (ranUntil !== undefined && due <= ranUntil) yield `timers: ${timer.kind} due ${due} did not run`;
     if (!isTimerKind(timer.kind)) continue;
     const name = `${timer.kind} ${show(timer[TIMERS[timer.kind].field])} ${due}`;

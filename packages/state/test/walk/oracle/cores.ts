@@ -3,6 +3,7 @@
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import type { CoreCharge } from "../../../src/records/units.ts";
+import { periodAfterDraw } from "./draws.ts";
 import { show } from "./encoding.ts";
 import type { ModelDeposit } from "./later-life-model.ts";
 import type { OracleContext } from "./model.ts";
@@ -54,10 +55,13 @@ function end({ model }: OracleContext, id: string, deposit: ModelDeposit, isRefu
   model.cancelTimer("core.depositEnds", id);
 }
 
-export function expireDeposit(ctx: OracleContext, id: string): void {
+export function expireDeposit(ctx: OracleContext, id: string, events: readonly Named[]): void {
   const deposit = ctx.model.laterLife.deposits.get(id);
   ctx.check(deposit !== undefined, "NOT_FOUND");
-  if (deposit !== undefined) end(ctx, id, deposit, deposit.status !== "HELD");
+  if (deposit === undefined) return;
+  const term = deposit.status === "DISPUTED" ? periodAfterDraw(events, "rulingTerm") : undefined;
+  if (term === undefined) end(ctx, id, deposit, deposit.status !== "HELD");
+  else enter(ctx, id, deposit, "DISPUTED", ctx.parameter(term));
 }
 
 const STATUSES = {
@@ -84,7 +88,7 @@ export function coreEffect(ctx: OracleContext, op: Op): Effect | "other" {
   else ctx.check(ctx.acting === (op.kind === "core.return" ? buyer : seller), "NOT_YOURS");
   return () => {
     if (op.kind === "core.return") enter(ctx, id, deposit, "RETURNED", ctx.parameter("coreReviewTerm"));
-    else if (op.kind === "core.dispute") enter(ctx, id, deposit, "DISPUTED", ctx.parameter("rulingTerm"));
+    else if (op.kind === "core.dispute") enter(ctx, id, deposit, "DISPUTED", ctx.parameter("caseAnswerTerm"));
     else end(ctx, id, deposit, op.kind === "core.refund" || !op.upheld);
   };
 }

@@ -1,8 +1,9 @@
 /** D-4, D-6 to D-8: the oracle's model of design royalties, sales and contests. */
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Op } from "../../../src/modules/all.ts";
+import { periodAfterDraw } from "./draws.ts";
 import { show } from "./encoding.ts";
-import type { Model, ModelVersion, OracleContext } from "./model.ts";
+import type { Model, ModelContest, ModelVersion, OracleContext } from "./model.ts";
 import {
   addFree,
   checkCredit,
@@ -188,10 +189,18 @@ function contest(ctx: OracleContext, op: OpOf<"design.contest">): Effect {
   return () => {
     const holdRecord = { payer: contester, currency, left: amount, until: undefined };
     const bond = createHold(ctx, { ...holdRecord, owner: { kind: "object", id } });
-    const until = ctx.now + ctx.parameter("contestTerm");
-    model.contests.set(id, { contester, bond, royalties: undefined, isReassigned: false, until });
-    model.setTimer("design.contestLapses", until, id);
+    enter(
+      ctx,
+      id,
+      { contester, bond, royalties: undefined, isUpheld: undefined, isAppealed: false },
+      "caseAnswerTerm",
+    );
   };
+}
+
+function enter(ctx: OracleContext, id: string, record: ModelContest, term: string): void {
+  ctx.model.contests.set(id, record);
+  ctx.model.setTimer("design.contestLapses", ctx.now + ctx.parameter(term), id);
 }
 
 function endContest(model: Model, id: string): void {
@@ -237,8 +246,22 @@ function distributeHold(model: Model, id: string, to: ModelVersion["authors"]): 
 
 function resolve(ctx: OracleContext, op: OpOf<"design.resolve">): Effect {
   const id = show(op.version);
-  ctx.check(ctx.model.contests.has(id), "NOT_FOUND");
-  return () => (op.upheld ? uphold(ctx, id) : dismiss(ctx, id));
+  const record = ctx.model.contests.get(id);
+  ctx.check(record !== undefined, "NOT_FOUND");
+  if (record === undefined) return undefined;
+  if (record.isAppealed) return () => (op.upheld ? uphold(ctx, id) : dismiss(ctx, id));
+  ctx.check(record.isUpheld === undefined, "NOT_YOURS");
+  return () => enter(ctx, id, { ...record, isUpheld: op.upheld }, "appealTerm");
+}
+
+function appeal(ctx: OracleContext, op: OpOf<"design.appeal">): Effect {
+  const id = show(op.version);
+  const record = ctx.model.contests.get(id);
+  ctx.check(record !== undefined, "NOT_FOUND");
+  if (record === undefined) return undefined;
+  ctx.check(record.isUpheld !== undefined && !record.isAppealed, "WRONG_STATUS");
+  ctx.check((ctx.acting === record.contester) !== record.isUpheld, "NOT_YOURS");
+  return () => enter(ctx, id, { ...record, isAppealed: true }, "caseAnswerTerm");
 }
 
 export function designEffect(ctx: OracleContext, op: Op): Effect | "other" {
@@ -264,6 +287,8 @@ export function designEffect(ctx: OracleContext, op: Op): Effect | "other" {
       return contest(ctx, op);
     case "design.resolve":
       return resolve(ctx, op);
+    case "design.appeal":
+      return appeal(ctx, op);
     default:
       return "other";
   }
@@ -274,18 +299,17 @@ export function expireDesignOffer(ctx: OracleContext, design: string): void {
   endOffer(ctx.model, design);
 }
 
-/** The arbiter did not decide in time. The events say whether a second arbiter was found. */
+/** A period of a contest has ended. Only an upheld ruling that nobody appealed changes the authors. */
 export function lapseContest(ctx: OracleContext, id: string, events: readonly Named[]): void {
   const { model } = ctx;
   const record = model.contests.get(id);
   ctx.check(record !== undefined, "NOT_FOUND");
   if (record === undefined) return;
-  if (!record.isReassigned && events.some((it) => it.kind === "design.contestReassigned")) {
-    const until = ctx.now + ctx.parameter("contestTerm");
-    model.contests.set(id, { ...record, isReassigned: true, until });
-    model.setTimer("design.contestLapses", until, id);
-    return;
-  }
+  if (record.isUpheld === true && !record.isAppealed) return uphold(ctx, id);
+  const term =
+    record.isUpheld === undefined || record.isAppealed ? periodAfterDraw(events, "contestTerm") : undefined;
+  if (term !== undefined) return enter(ctx, id, record, term);
+  if (record.isUpheld === false) return dismiss(ctx, id);
   const bond = model.holds.get(record.bond);
   if (bond !== undefined) refundHold(ctx, record.bond, bond);
   if (record.royalties !== undefined)

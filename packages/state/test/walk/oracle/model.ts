@@ -223,8 +223,9 @@ export interface ModelContest {
   readonly contester: string;
   readonly bond: string;
   readonly royalties: string | undefined;
-  readonly isReassigned: boolean;
-  readonly until: bigint;
+  /** Whether the first ruling upheld the contest. Undefined until there is one. */
+  readonly isUpheld: boolean | undefined;
+  readonly isAppealed: boolean;
 }
 
 /** The timers that the oracle models, with their wire numbers. An entity has at most one of each kind. */
@@ -510,6 +511,9 @@ const PARAMETER_DEFAULTS: Readonly<Record<string, readonly [number: number, defa
   attestationMax: [62, 90n * DAY],
   contestTerm: [81, 30n * DAY],
   contestBond: [82, 1_000n],
+  appealTerm: [83, 14n * DAY],
+  caseAnswerTerm: [84, 3n * DAY],
+  drawRejectionTerm: [85, 3n * DAY],
   coreReviewTerm: [241, 30n * DAY],
   claimAnswerTerm: [242, 14n * DAY],
   claimReviewTerm: [243, 30n * DAY],

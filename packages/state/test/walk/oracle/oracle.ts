@@ -83,6 +83,8 @@ const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
   "receivable.claimRecourse",
   "advance.cancel",
   "file.challenge",
+  "arbiter.reject",
+  "design.appeal",
   "core.return",
   "core.refund",
   "core.dispute",
@@ -106,6 +108,7 @@ const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
   "proposal.memberVote",
   "validator.ready",
   "validator.rotate",
+  "validator.setRecoveryKey",
   ...["anchor", "withdraw", "payOut", "receive", "acknowledge", "refund"].map((it) => `channel.${it}`),
   ...["close", "requestClose", "reportFork", "confirmClosure", "settle"].map((it) => `channel.${it}`),
 ]);
@@ -453,7 +456,7 @@ export class Oracle {
     else if (kind === "design.contestLapses") lapseContest(ctx, entity, events);
     else if (kind === "recall.fundEnds") endRecallFund(ctx, entity);
     else if (kind === "job.overdue") endJob(ctx, entity);
-    else if (kind === "core.depositEnds") expireDeposit(ctx, entity);
+    else if (kind === "core.depositEnds") expireDeposit(ctx, entity, events);
     else if (kind === "warranty.claimEnds") expireClaim(ctx, entity, events);
     else if (kind === "programme.lapses" || kind === "programme.ends") expireProgramme(ctx, kind, entity);
     else expireHold(ctx, kind, entity);

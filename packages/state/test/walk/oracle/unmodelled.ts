@@ -57,6 +57,7 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "design.accept": ["NOT_FOUND", "TERMS_CHANGED"],
   "design.rescind": ["NOT_FOUND"],
   "design.contest": ["NOT_FOUND", "WRONG_STATUS"],
+  "design.appeal": ["NOT_YOURS", "DEADLINE_PASSED"],
   "design.resolve": ["NOT_FOUND", "NOT_YOURS", "DEADLINE_PASSED"],
   "job.open": [
     "TERMS_CHANGED",

@@ -4,6 +4,7 @@ import type { Op } from "../../../src/modules/all.ts";
 import type { Price } from "../../../src/records/materials.ts";
 import { servicePlans } from "../../../src/records/meters.ts";
 import { units } from "../../../src/records/units.ts";
+import { periodAfterDraw } from "./draws.ts";
 import { show } from "./encoding.ts";
 import { type ModelClaim, moneyOf } from "./later-life-model.ts";
 import type { OracleContext } from "./model.ts";
@@ -46,6 +47,10 @@ export function followWarranty({ ctx, ops, state, violations }: Execution, event
       violations.push(`RM-10 unit ${unit} got a warranty that was declared after its job started`);
     warranties.set(`${unit} ${event["number"]}`, { warrantor: show(event["warrantor"]), fee, until });
   }
+  const disputed =
+    event.kind === "warranty.disputed" ? ctx.model.laterLife.claims.get(show(event["claim"])) : undefined;
+  if (disputed !== undefined && event["arbiter"] === undefined)
+    enter(ctx, show(event["claim"]), disputed, "caseAnswerTerm");
   if (event.kind !== "warranty.claimed") return;
   const warranty = warranties.get(`${unit} ${event["warranty"]}`);
   if (warranty === undefined || ctx.now > warranty.until) {
@@ -79,9 +84,11 @@ export function expireClaim(ctx: OracleContext, id: string, events: readonly Nam
   if (claim === undefined) return;
   // The oracle does not know whether there is a backup arbiter, only that there is at most one.
   const isReassigned = !claim.isReassigned && events.some((it) => it.kind === "warranty.reassigned");
+  const term = periodAfterDraw(events, "rulingTerm");
   if (claim.status === "OPEN") end(ctx, id, claim, "UNHONOURED");
   else if (claim.status === "ANSWERED") end(ctx, id, claim, standingAnswer(claim));
   else if (isReassigned) enter(ctx, id, { ...claim, isReassigned }, "rulingTerm");
+  else if (term !== undefined) enter(ctx, id, claim, term);
   else end(ctx, id, claim, "UNDECIDED");
 }
 

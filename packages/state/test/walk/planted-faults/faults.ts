@@ -133,14 +133,20 @@ function withEngine(createEngine: PlantedFault["createEngine"]): PlantedFault {
 // The engine faults patch private members by name. The assertions fail if a member is renamed.
 
 function recentOf(engine: Engine): RecentTransactions {
-  const recent: unknown = Reflect.get(engine, "recent");
-  assert(recent instanceof RecentTransactions, "Engine has a private member named recent");
+  const recent: unknown = Reflect.get(executionOf(engine), "recent");
+  assert(recent instanceof RecentTransactions, "Execution has a private member named recent");
   return recent;
 }
 
+function executionOf(engine: Engine): object {
+  const execution: unknown = Reflect.get(engine, "execution");
+  assert(typeof execution === "object" && execution !== null, "Engine has a private member named execution");
+  return execution;
+}
+
 function overlayOf(engine: Engine): Overlay {
-  const overlay: unknown = Reflect.get(engine, "overlay");
-  assert(overlay instanceof Overlay, "Engine has a private member named overlay");
+  const overlay: unknown = Reflect.get(executionOf(engine), "overlay");
+  assert(overlay instanceof Overlay, "Execution has a private member named overlay");
   return overlay;
 }
 
@@ -170,11 +176,11 @@ function withoutRevert(options: EngineOptions): Engine {
 /** L-10: a timer runs before the transactions of the same nanosecond. */
 function withTimersEarly(options: EngineOptions): Engine {
   const engine = new Engine(options);
-  const run: unknown = Reflect.get(engine, "runTimers");
-  assert(typeof run === "function", "Engine has a private method named runTimers");
+  const run: unknown = Reflect.get(executionOf(engine), "runTimers");
+  assert(typeof run === "function", "Execution has a private method named runTimers");
   const early = (isDue: (due: Nanos) => boolean) =>
-    Reflect.apply(run, engine, [(due: Nanos) => isDue(due) || isDue(Nanos.of(due - 1n))]);
-  Reflect.set(engine, "runTimers", early);
+    Reflect.apply(run, executionOf(engine), [(due: Nanos) => isDue(due) || isDue(Nanos.of(due - 1n))]);
+  Reflect.set(executionOf(engine), "runTimers", early);
   return engine;
 }
 

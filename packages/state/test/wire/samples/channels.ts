@@ -91,6 +91,7 @@ export const channelSamples: Samples = {
     { kind: "channel.memberAdded", channel, account },
     { kind: "channel.memberRemoved", channel, account },
     { kind: "channel.anchored", channel, height, stateRoot },
+    { kind: "channel.recoveryConfirmed", channel, member: account, height, count: 2, needed: 3 },
     { kind: "channel.validatorsChanged", channel, epoch, validators: [validator] },
     { kind: "channel.transferSent", ...transfer, deadline },
     { kind: "channel.transferReceived", ...transfer },

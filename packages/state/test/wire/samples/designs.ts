@@ -50,6 +50,8 @@ export const designSamples: Samples = {
     { kind: "design.retire", version },
     { kind: "design.contest", version, bond: SAMPLE_AMOUNT, reason },
     { kind: "design.resolve", version, upheld: true, reason },
+    { kind: "design.appeal", version, reason },
+    { kind: "design.confirm", version },
     {
       ...{ kind: "licence.grant", subject, grantee: cy, machine, order, quota: 10, scrap: 2, tests: 1 },
       until,
@@ -91,7 +93,7 @@ export const designSamples: Samples = {
     { kind: "design.royaltiesWithheld", version, hold, currency, amount: SAMPLE_AMOUNT, into: hold },
     { kind: "kit.feePaid", kit, hold, payee: ben, currency, amount: SAMPLE_AMOUNT, units: 3 },
     {
-      ...{ kind: "design.contested", version, contester: cy, arbiter: ben, currency, bond: SAMPLE_AMOUNT },
+      ...{ kind: "design.contested", version, contester: cy, currency, bond: SAMPLE_AMOUNT },
       ...{ reason, until },
     },
     { kind: "design.contestUpheld", version, contester: cy, currency, amount: SAMPLE_AMOUNT, reason },
@@ -104,7 +106,9 @@ export const designSamples: Samples = {
       bond: SAMPLE_AMOUNT,
       reason,
     },
-    { kind: "design.contestReassigned", version, arbiter: ben, until },
+    { kind: "design.contestRuled", version, by: ben, upheld: true, reason, until },
+    { kind: "design.contestAppealed", version, by: ada, reason },
+    { kind: "design.authorConfirmed", version, author: ben },
     { kind: "design.contestLapsed", version, contester: cy, currency, bond: SAMPLE_AMOUNT },
     { kind: "design.offered", design, owner: ada, to: cy, price, until },
     { kind: "design.accepted", design, from: ada, to: cy, price: undefined },

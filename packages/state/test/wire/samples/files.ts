@@ -7,12 +7,15 @@ const key = new Uint8Array(32).fill(7);
 const custody = {
   threshold: 1,
   shares: [{ custodian: ada, key, encrypted: Uint8Array.of(1, 2, 3), digest }],
+  ownerCopies: [{ key, encrypted: Uint8Array.of(4, 5) }],
 };
 const attachment = { file, subject: { kind: "version", id: sampleId("vers", 8) }, role: "content" };
 const restriction = { kind: "machine", standard: sampleId("stnd", 9) };
 const reason = { kind: "licence", licence: sampleId("licn", 10), certificate: sampleId("cert", 11) };
 const fee = { currency: "EUR", amount: SAMPLE_AMOUNT };
 const about = { request, file, requester: mia };
+const draw = { case: { kind: "challenge", id: request }, filer: mia, respondent: ada };
+const arbiter = sampleId("acct", 14);
 const [size, until] = [70_000, SAMPLE_TIME];
 
 export const fileSamples: Samples = {
@@ -22,6 +25,8 @@ export const fileSamples: Samples = {
     { kind: "file.remove", file },
     { kind: "file.attach", ...attachment },
     { kind: "file.rekey", file, ...custody },
+    { kind: "file.replace", file, replacement: sampleId("file", 13) },
+    { kind: "arbiter.reject", case: draw.case },
     { kind: "file.grant", file, grantee: mia },
     { kind: "file.revoke", file, grantee: mia },
     { kind: "file.restrict", file, restriction },
@@ -38,12 +43,17 @@ export const fileSamples: Samples = {
     { kind: "file.removed", file, size, digest },
     { kind: "file.attached", ...attachment, digest },
     { kind: "file.rekeyed", file, by: ada },
+    { kind: "file.replaced", file, size, digest, by: ada },
+    { kind: "arbiter.drawStarted", ...draw, until },
+    { kind: "arbiter.drawn", ...draw, candidate: arbiter, until },
+    { kind: "arbiter.rejected", ...draw, candidate: arbiter },
+    { kind: "arbiter.appointed", ...draw, arbiter },
     { kind: "file.granted", file, grantee: mia },
     { kind: "file.revoked", file, grantee: mia },
     { kind: "file.restricted", file, restriction },
     { kind: "file.feeSet", file, fee },
     { kind: "file.requested", ...about, owner: ada, reason, fee, until },
-    { kind: "file.challenged", ...about, arbiter: ada, digest, until },
+    { kind: "file.challenged", ...about, digest, until },
     { kind: "file.accessConfirmed", ...about, fee, digest, payee: ada },
     { kind: "file.accessRefunded", ...about, fee, digest },
     { kind: "file.requestExpired", ...about },

@@ -52,6 +52,8 @@ export const ACTION_SAMPLES: readonly Named[] = [
   { kind: "arbiter.add", participant },
   { kind: "arbiter.remove", participant },
   { kind: "recall.withdraw", recall: sampleId("rcll", 1) },
+  { kind: "timer.retry" },
+  { kind: "timer.refund", parked: 3 },
   {
     kind: "member.add",
     request: {
@@ -68,6 +70,7 @@ export const ACTION_SAMPLES: readonly Named[] = [
     validatorProof: new Uint8Array(64).fill(10),
   },
   { kind: "member.remove", participant },
+  { kind: "storage.set", participant, dailyBudgetMiB: 2_048, stateQuotaMiB: 8_192 },
 ];
 
 export const PROOF_SAMPLES: readonly Named[] = [
@@ -85,6 +88,7 @@ export const governanceSamples: Samples = {
     { kind: "proposal.memberVote", proposal, approves: false },
     { kind: "validator.ready", key },
     { kind: "validator.rotate", key, newKey, proof: signature },
+    { kind: "validator.setRecoveryKey", recoveryKey: newKey, endorsement: signature },
     { kind: "evidence.deposit", batch },
     { kind: "evidence.submit", proof: { kind: "votes", votes } },
   ],
@@ -107,6 +111,7 @@ export const governanceSamples: Samples = {
     { kind: "validator.ready", ...validator },
     { kind: "validator.leaving", ...validator },
     { kind: "validator.dropped", ...validator },
+    { kind: "validator.recoveryKeySet", ...validator, recoveryKey: newKey },
     { kind: "validator.suspended", ...validator, offence: "doubleVote", height: Height.of(12) },
     { kind: "parameter.set", parameter: 7, value: { kind: "number", value: 500 } },
     { kind: "version.activated", version: 2, height: Height.of(1_000_000) },
@@ -115,6 +120,7 @@ export const governanceSamples: Samples = {
     { kind: "fund.spent", currency: "EUR", amount: SAMPLE_AMOUNT, to: participant, digest },
     { kind: "arbiter.added", participant },
     { kind: "arbiter.removed", participant },
+    { kind: "storage.set", participant, dailyBudgetMiB: 2_048, stateQuotaMiB: 8_192 },
     { kind: "evidence.deposited", lane: key, by: participant, epoch: Epoch.of(3), until },
     { kind: "member.added", account: other, participant },
     { kind: "member.removed", account: other, participant },

@@ -55,7 +55,7 @@ export const remanufactureSamples: Samples = {
     { kind: "licence.remanufactured", licence, grantee: mia, currency: "EUR", royalty: SAMPLE_AMOUNT },
     { kind: "core.depositHeld", unit, ...held, until },
     { kind: "core.returned", unit, deposit, until },
-    { kind: "core.disputed", deposit, arbiter, digest, until },
+    { kind: "core.disputed", deposit, digest, until },
     { kind: "core.depositEnded", ...held, outcome: "FORFEITED", digest },
     {
       kind: "warranty.started",

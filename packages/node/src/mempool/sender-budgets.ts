@@ -1,0 +1,149 @@
+/**
+ * N-650: applies the storage budgets (L-55) before a transaction is stored. The ledger counts only executed
+ * transactions, so the node keeps its own level for each budget, which also counts those that are still pending
+ * or are never ordered. That level is raised to the ledger's from time to time, so a restart does not reset it.
+ */
+import { type BudgetPort, type Charge, type Denial, mayBeSighted, type Validity } from "@touchmark/consensus";
+import { bytesToKey, MINUTE, must, type Nanos } from "@touchmark/core";
+import {
+  type Allowance,
+  type Budget,
+  type BudgetId,
+  budgetUsage,
+  CLIENT_LEVEL_MAX,
+  envelopeSchema,
+  isEssentialBody,
+  LEVEL_MAX,
+  levelAt,
+  levelOfBytes,
+  registry,
+  SMALL_BUDGET_BYTES,
+  selectBudgets,
+  senderOf,
+  storeKey,
+  transactionPrefix,
+  validUntilOf,
+} from "@touchmark/state";
+
+/** The latest executed state. */
+export interface BudgetLedger {
+  /** Undefined if the state does not accept the sender. */
+  allowanceOf(sender: Uint8Array): Allowance | undefined;
+  /** The budget's level at the time of the latest block. */
+  budgetLevel(id: BudgetId): bigint;
+}
+
+export interface SenderBudgetsOptions {
+  readonly chainId: string;
+  readonly params: Validity;
+  readonly ledger: BudgetLedger;
+  now(): Nanos;
+  /** A monotonic clock, so that a wrong wall clock neither empties nor fills the budgets. */
+  elapsed(): bigint;
+}
+
+interface Bucket {
+  /** When the level reaches zero, on the monotonic clock. */
+  emptyAt: bigint;
+  /** How much has been charged since the ledger's level was read. */
+  chargedSinceRead: bigint;
+}
+
+/** The ledger's level is read again after charges of this size. It also counts receipts and new state. */
+const LEDGER_READ_INTERVAL = MINUTE;
+const EVICTION_INTERVAL = MINUTE;
+/** An unknown sender's transaction is only written to the WAL, together with a record of this size. */
+const WAL_RECORD_BYTES = 256;
+const UNKNOWN_SENDERS = { bytesPerDay: SMALL_BUDGET_BYTES };
+
+const OVER_BUDGET: Denial = { status: "rejected", code: "BUDGET_EXCEEDED" };
+const OUTSIDE_WINDOW: Denial = { status: "rejected", code: "OUTSIDE_WINDOW" };
+/** The sender may be known after the next block, so its client should try again. */
+const BUSY: Denial = { status: "busy" };
+
+/** S-2 (a): the widest validity, which applies once f + 1 lanes carry a transaction. */
+const WIDELY_CARRIED = { carriers: 1, f: 0 };
+
+const envelope = envelopeSchema(registry);
+
+/** What a transaction adds to the level of each bucket that pays for it. */
+type Costs = readonly { readonly bucket: Bucket; readonly level: bigint }[];
+
+export class SenderBudgets implements BudgetPort<Uint8Array> {
+  private readonly options: SenderBudgetsOptions;
+  private readonly chainPrefix: Uint8Array;
+  private readonly buckets = new Map<string, Bucket>();
+  /** Keys cost nothing to create, so all unknown senders share one budget. */
+  private readonly unknown: Bucket = { emptyAt: 0n, chargedSinceRead: 0n };
+  private evictedAt = 0n;
+
+  constructor(options: SenderBudgetsOptions) {
+    this.options = options;
+    this.chainPrefix = transactionPrefix(options.chainId);
+  }
+
+  check(body: Uint8Array): Denial | undefined {
+    const costs = this.costsOf(body, CLIENT_LEVEL_MAX, this.options.elapsed());
+    return "status" in costs ? costs : undefined;
+  }
+
+  charge(body: Uint8Array, source: "client" | "peer"): Charge | Denial {
+    // Anyone can resend another sender's expired transactions, so they must be neither stored nor charged.
+    const validUntil = must(validUntilOf(body), "the validity of a verified transaction");
+    if (!mayBeSighted(validUntil, this.options.now(), this.options.params, WIDELY_CARRIED))
+      return OUTSIDE_WINDOW;
+    const now = this.options.elapsed();
+    const costs = this.costsOf(body, source === "client" ? CLIENT_LEVEL_MAX : LEVEL_MAX, now);
+    if ("status" in costs) return costs;
+    for (const { bucket, level } of costs) {
+      bucket.emptyAt = now + levelAt(bucket.emptyAt, now) + level;
+      bucket.chargedSinceRead += level;
+    }
+    const refund = (): void => {
+      for (const { bucket, level } of costs) bucket.emptyAt -= level;
+    };
+    return { status: "charged", refund };
+  }
+
+  private costsOf(body: Uint8Array, levelMax: bigint, now: bigint): Costs | Denial {
+    this.evictEmpty(now);
+    const hasCapacity = ({ emptyAt }: Bucket): boolean => levelAt(emptyAt, now) <= levelMax;
+    const sender = must(senderOf(this.chainPrefix, body), "the sender of a queued transaction");
+    const allowance = this.options.ledger.allowanceOf(sender);
+    if (allowance === undefined) {
+      const level = levelOfBytes(UNKNOWN_SENDERS, body.length + WAL_RECORD_BYTES);
+      return hasCapacity(this.unknown) ? [{ bucket: this.unknown, level }] : BUSY;
+    }
+    const budgets = selectBudgets(
+      allowance,
+      (it) => hasCapacity(this.bucketOf(it, now)),
+      () => isEssentialBody(registry, envelope, body),
+    );
+    const bytes = body.length + allowance.overhead;
+    return (
+      budgets?.map((it) => ({ bucket: this.bucketOf(it, now), level: levelOfBytes(it, bytes) })) ??
+      OVER_BUDGET
+    );
+  }
+
+  private bucketOf({ id }: Budget, now: bigint): Bucket {
+    const name = bytesToKey(storeKey(budgetUsage, id));
+    let bucket = this.buckets.get(name);
+    if (bucket === undefined) {
+      bucket = { emptyAt: now, chargedSinceRead: LEDGER_READ_INTERVAL };
+      this.buckets.set(name, bucket);
+    }
+    if (bucket.chargedSinceRead >= LEDGER_READ_INTERVAL) {
+      const emptyAt = now + this.options.ledger.budgetLevel(id);
+      if (emptyAt > bucket.emptyAt) bucket.emptyAt = emptyAt;
+      bucket.chargedSinceRead = 0n;
+    }
+    return bucket;
+  }
+
+  private evictEmpty(now: bigint): void {
+    if (now - this.evictedAt < EVICTION_INTERVAL) return;
+    this.evictedAt = now;
+    for (const [name, { emptyAt }] of this.buckets) if (emptyAt < now) this.buckets.delete(name);
+  }
+}

@@ -1,0 +1,144 @@
+/**
+ * L-55, L-56: limits on the bytes that a participant adds to each node's disk (ADR 95).
+ *
+ * A budget is a leaky bucket whose level is measured in time. A charge adds the time that the budget needs to
+ * earn those bytes, and the level then falls by one second per second.
+ */
+import { binary, boolean, DAY, HOUR, type Id, Nanos, optional, tuple, type ValueOf } from "@touchmark/core";
+import { ENGINE_KEYSPACES } from "../records/engine.ts";
+import { countSchema } from "../records/fields.ts";
+import { acct, type Participant, participants } from "../records/identity.ts";
+import { PARAMETERS, parameters, STORAGE_LIMIT_FIELDS } from "../records/parameters.ts";
+import { keyspace, type StateView } from "../store/keyspace.ts";
+import { keyParties } from "../store/visibility.ts";
+import { type Charged, chargedSchema, isShared, KEYS_PER_SHARED_QUOTA, type Payer } from "./quota.ts";
+import { readValidatorSet } from "./validators.ts";
+
+const MIB = 1_024 * 1_024;
+
+/** The daily size of a reserve, of a budget that cannot be raised, and of a suspended or closed account's. */
+export const SMALL_BUDGET_BYTES = 8 * MIB;
+
+/** A validator accepts a client's transaction while the level is at most this. */
+export const CLIENT_LEVEL_MAX: bigint = HOUR;
+
+/**
+ * The limit for other validators' transactions, and for execution. It is higher, so that a transaction that one
+ * validator has accepted is not rejected later because others accepted some at the same time.
+ */
+export const LEVEL_MAX: bigint = 2n * HOUR;
+
+/** A transaction can cause a block of its own, with a cut, a certificate and batches from every validator. */
+const BLOCK_BYTES = 2_048;
+const BLOCK_BYTES_PER_VALIDATOR = 1_024;
+
+const budgetId = tuple({
+  payer: chargedSchema,
+  /** L-57: the budget for essential transactions. */
+  isReserve: boolean,
+  /** Set for one key's part of a budget that sessions or machines share. */
+  key: optional(binary(32)),
+});
+export type BudgetId = ValueOf<typeof budgetId>;
+
+/** The time at which each budget's level reaches zero. */
+export const budgetUsage = keyspace(
+  "budgetUsage",
+  ENGINE_KEYSPACES.budgetUsage,
+  budgetId,
+  Nanos.schema,
+  keyParties("the participant", ({ payer }) => [payer?.account]),
+);
+
+/** L-56: the bytes of state that a participant has added. Unregistered keys share one entry. */
+export const stateUsage = keyspace(
+  "stateUsage",
+  ENGINE_KEYSPACES.stateUsage,
+  tuple({ account: optional(acct) }),
+  countSchema,
+  keyParties("the participant", ({ account }) => [account]),
+);
+
+type LimitName = keyof typeof STORAGE_LIMIT_FIELDS;
+
+/** The limits that governance has raised for one participant. A value below the parameter has no effect. */
+export const storageLimits = keyspace(
+  "storageLimits",
+  ENGINE_KEYSPACES.storageLimits,
+  acct,
+  tuple(STORAGE_LIMIT_FIELDS),
+  "members",
+);
+
+/** A participant's daily budget or state quota, in bytes. */
+export function storageLimitOf(state: StateView, account: Id<"acct"> | undefined, name: LimitName): number {
+  const { number, defaultValue } = PARAMETERS[name];
+  const general = Number(state.get(parameters, number)?.value ?? defaultValue);
+  const raised = account === undefined ? undefined : state.get(storageLimits, account);
+  return Math.max(general, raised?.[name] ?? 0) * MIB;
+}
+
+export interface Budget {
+  readonly id: BudgetId;
+  readonly bytesPerDay: number;
+}
+
+/** The budgets that pay for one key's transactions. */
+export interface Allowance {
+  /** A transaction is charged to all of these. */
+  readonly regular: readonly Budget[];
+  /** L-57: pays for essential transactions while a regular budget is used up. */
+  readonly reserve: Budget;
+  /** The bytes charged for each transaction and timer, in addition to its own size. */
+  readonly overhead: number;
+}
+
+/** The other kinds of key can send only a few operations. */
+const BUSINESS_KEYS: ReadonlySet<Payer["by"]> = new Set(["key", "session", "machine"]);
+
+/** The daily budget that applies to a participant with this status, whose limit is `limit` bytes. */
+export function dailyBudgetOf(status: Participant["status"] | undefined, limit: number): number {
+  return status === "SUSPENDED" || status === "CLOSED" ? SMALL_BUDGET_BYTES : limit;
+}
+
+function bytesPerDayOf(state: StateView, payer: Charged): number {
+  if (payer !== undefined && !BUSINESS_KEYS.has(payer.by)) return SMALL_BUDGET_BYTES;
+  const status = payer && state.get(participants, payer.account)?.status;
+  return dailyBudgetOf(status, storageLimitOf(state, payer?.account, "dailyBudgetMiB"));
+}
+
+export function allowanceOf(state: StateView, payer: Charged, sender: Uint8Array): Allowance {
+  const bytesPerDay = bytesPerDayOf(state, payer);
+  const regular: Budget[] = [{ id: { payer, isReserve: false, key: undefined }, bytesPerDay }];
+  // ADR 39: one stolen key must not be able to stop the others.
+  if (payer !== undefined && isShared(payer))
+    regular.push({
+      id: { payer, isReserve: false, key: sender },
+      bytesPerDay: bytesPerDay / KEYS_PER_SHARED_QUOTA,
+    });
+  return {
+    regular,
+    reserve: { id: { payer, isReserve: true, key: undefined }, bytesPerDay: SMALL_BUDGET_BYTES },
+    overhead: BLOCK_BYTES + BLOCK_BYTES_PER_VALIDATOR * readValidatorSet(state).current.length,
+  };
+}
+
+/** The budgets that pay for a transaction, or undefined if they are used up. */
+export function selectBudgets(
+  { regular, reserve }: Allowance,
+  isAvailable: (budget: Budget) => boolean,
+  isEssential: () => boolean,
+): readonly Budget[] | undefined {
+  if (regular.every(isAvailable)) return regular;
+  return isAvailable(reserve) && isEssential() ? [reserve] : undefined;
+}
+
+/** How much a charge of this many bytes raises the budget's level. */
+export function levelOfBytes({ bytesPerDay }: Pick<Budget, "bytesPerDay">, bytes: number): bigint {
+  return (BigInt(bytes) * DAY) / BigInt(bytesPerDay);
+}
+
+/** The level at `now` of a budget whose level reaches zero at `emptyAt`. */
+export function levelAt(emptyAt: bigint | undefined, now: bigint): bigint {
+  return emptyAt === undefined || emptyAt < now ? 0n : emptyAt - now;
+}

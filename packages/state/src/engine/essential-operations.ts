@@ -1,0 +1,90 @@
+/** L-57: the operations that a participant can still send when its storage budget or quota is used up. */
+import { decode, isRejection, type Schema } from "@touchmark/core";
+import type { Operation } from "./module.ts";
+import type { Registry } from "./registry.ts";
+import { type Envelope, operationsHeaderOf, type Transaction } from "./transaction.ts";
+
+/** Always allowed, but sent by programs so often that they would use up the reserve. Anyone can send them. */
+const ROUTINE_OPERATIONS: ReadonlySet<string> = new Set(["meter.submit", "channel.anchor"]);
+
+/** The essential operations that are not always allowed, by purpose. */
+export const ESSENTIAL_OPERATIONS: ReadonlySet<string> = new Set([
+  // Settlement and refunds.
+  "order.propose",
+  "receivable.redeem",
+  "advance.repay",
+  "advance.consent",
+  "participant.close",
+  // Disputes.
+  "design.contest",
+  "design.resolve",
+  "seal.report",
+  "file.rule",
+  "core.rule",
+  "warranty.claim",
+  "warranty.rule",
+  "channel.rule",
+  "evidence.deposit",
+  "evidence.submit",
+  // The documents of disputes, recalls and redemptions.
+  "file.register",
+  "file.grant",
+  // Recalls.
+  "recall.open",
+  "recall.extend",
+  "recall.updateAssemblies",
+  "recall.fund",
+  "recall.offerRemedy",
+  "recall.withdraw",
+  "lot.block",
+  "unit.flag",
+  // Revocation of keys.
+  "participant.rotate",
+  "participant.recover",
+  "participant.recoverSecond",
+  "session.revoke",
+  "delegation.revoke",
+  "machine.rotate",
+  "machine.suspend",
+  "machine.retire",
+  "seal.suspend",
+  "seal.retire",
+  // Revocation of rights.
+  "participant.suspend",
+  "participant.withdraw",
+  "credential.revoke",
+  "accreditation.suspend",
+  "accreditation.revoke",
+  "programme.suspend",
+  "programme.revoke",
+  "certificate.revoke",
+  "licence.revoke",
+  "offer.withdraw",
+  "file.revoke",
+  "gtin.revokePrefix",
+  "gtin.deauthorize",
+  "pay.freeze",
+]);
+
+/** The size limit of an essential transaction with several operations. A single one is limited by its format. */
+const ESSENTIAL_BYTES_MAX = 8 * 1_024;
+
+function isEssentialOperation({ name, alwaysAllowed }: Operation): boolean {
+  return ESSENTIAL_OPERATIONS.has(name) || (alwaysAllowed === true && !ROUTINE_OPERATIONS.has(name));
+}
+
+export function isEssential(registry: Registry, { ops, bytes }: Pick<Transaction, "ops" | "bytes">): boolean {
+  const isSmall = ops.length === 1 || bytes <= ESSENTIAL_BYTES_MAX;
+  return isSmall && ops.every(({ kind }) => isEssentialOperation(registry.operation(kind)));
+}
+
+/** `isEssential` for unverified bytes. It decodes no large transaction, so a flood of them costs little time. */
+export function isEssentialBody(registry: Registry, envelope: Schema<Envelope>, body: Uint8Array): boolean {
+  const header = operationsHeaderOf(body);
+  const first = registry.operations.find((it) => it.number === header?.first);
+  if (first === undefined || !isEssentialOperation(first)) return false;
+  if (header?.count === 1) return true;
+  if (body.length > ESSENTIAL_BYTES_MAX) return false;
+  const decoded = decode(envelope, body);
+  return !isRejection(decoded) && isEssential(registry, { ops: decoded.ops, bytes: body.length });
+}

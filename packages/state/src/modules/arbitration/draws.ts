@@ -1,0 +1,154 @@
+/**
+ * Draws an arbiter for a case (AR-1 to AR-3).
+ *
+ *   startDraw → answer period → candidate → rejection period → the candidate is appointed
+ *                                                            → after a rejection, another arbiter is appointed
+ *
+ * A draw has no timer of its own. The case sets its timer to the draw's deadline, and then calls `advanceDraw`.
+ */
+
+import { compareBytes, concatBytes, type Digest, type Duration, type Id, Nanos } from "@touchmark/core";
+import { fromNow, isSameId } from "../../engine/checks.ts";
+import { type Context, chainDigest, event } from "../../engine/module.ts";
+import { postponeUntil } from "../../engine/outages.ts";
+import { check } from "../../engine/refusal.ts";
+import { type ArbitrationCase, arbiterDraws, arbitrationCase } from "../../records/arbitration.ts";
+import { fileDigests, files } from "../../records/files.ts";
+import { arbiterRoster } from "../../records/governance.ts";
+import { acct } from "../../records/identity.ts";
+import { SINGLETON_KEY } from "../../store/keyspace.ts";
+import { named } from "../../store/visibility.ts";
+import { addGrant, granted } from "../file-lifecycle/grants.ts";
+import { canArbitrate } from "../identity/arbiters.ts";
+import { isIndependent } from "../identity/guards.ts";
+
+export const drawFields = { case: arbitrationCase, filer: acct, respondent: acct } as const;
+export const bothSides = named("filer", "respondent");
+
+export const drawStarted = event(
+  "arbiter.drawStarted",
+  1180,
+  { ...drawFields, until: Nanos.schema },
+  bothSides,
+);
+const drawn = event(
+  "arbiter.drawn",
+  1181,
+  { ...drawFields, candidate: acct, until: Nanos.schema },
+  bothSides,
+);
+const appointed = event(
+  "arbiter.appointed",
+  1183,
+  { ...drawFields, arbiter: acct },
+  named("filer", "respondent", "arbiter"),
+);
+
+/** The events of `advanceDraw`. */
+export const DRAW_EVENTS = [drawn, appointed, granted] as const;
+
+/** Roster entries examined per draw. Bounds the execution cost. */
+const CANDIDATES_MAX = 16;
+
+/** The parties of a case. The case supplies them at every step, because an owner can change meanwhile. */
+export interface DrawTerms {
+  readonly case: ArbitrationCase;
+  readonly filer: Id<"acct">;
+  readonly respondent: Id<"acct">;
+  /** Other participants of which the arbiter must be independent. */
+  readonly involved?: readonly Id<"acct">[];
+  /** Participants of which the arbiter should be independent. A side may have named them without their consent. */
+  readonly interested?: readonly Id<"acct">[];
+  /** The documents that the parties filed in the case. */
+  readonly documents: readonly (readonly [party: Id<"acct">, digest: Digest])[];
+}
+
+/** The eligible arbiters, in an order that depends on the hash of the current block. */
+function eligibleArbiters(ctx: Context, terms: DrawTerms, replaced?: Id<"acct">): readonly Id<"acct">[] {
+  const { filer, respondent, involved = [], interested = [] } = terms;
+  const rankOf = (id: Id<"acct">) =>
+    chainDigest(ctx.chain, "arbiter-draw", concatBytes(ctx.blockHash, terms.case.id, id));
+  const eligible = (ctx.get(arbiterRoster, SINGLETON_KEY) ?? [])
+    .map((id) => ({ id, rank: rankOf(id) }))
+    .sort((a, b) => compareBytes(a.rank, b.rank))
+    .slice(0, CANDIDATES_MAX)
+    .map((it) => it.id)
+    .filter((id) => !isSameId(id, replaced) && canArbitrate(ctx, id, [filer, respondent, ...involved]));
+  const impartial = eligible.filter((id) => interested.every((it) => isIndependent(ctx, id, it, ctx.now)));
+  // Without this limit, a side could name participants that rule out every arbiter except a friend.
+  return 2 * impartial.length >= eligible.length ? impartial : eligible;
+}
+
+export function hasEligibleArbiter(ctx: Context, terms: DrawTerms, replaced?: Id<"acct">): boolean {
+  return eligibleArbiters(ctx, terms, replaced).length > 0;
+}
+
+export function requireEligibleArbiter(ctx: Context, terms: DrawTerms): void {
+  check(hasEligibleArbiter(ctx, terms), "NOT_INDEPENDENT", {
+    reason: "no arbiter is independent of both sides",
+  });
+}
+
+/** AR-1: starts the answer period, and returns its end. `replaced` is an arbiter that did not rule in time. */
+export function startDraw(ctx: Context, terms: DrawTerms, replaced?: Id<"acct">): Nanos {
+  const { filer, respondent } = terms;
+  const until = fromNow(ctx, "caseAnswerTerm");
+  const draw = { filer, respondent, replaced, candidate: undefined, isRejected: false, until };
+  ctx.put(arbiterDraws, terms.case, draw);
+  ctx.emit(drawStarted, { case: terms.case, filer, respondent, until });
+  return until;
+}
+
+/** For a case that ends before it has an arbiter. */
+export function cancelDraw(ctx: Context, key: ArbitrationCase): void {
+  if (ctx.get(arbiterDraws, key) !== undefined) ctx.remove(arbiterDraws, key);
+}
+
+/** L-54: a draw stores the deadline of its case, so the two must move together. */
+export function postponeDraw(ctx: Context, key: ArbitrationCase, by: Duration): void {
+  if (ctx.get(arbiterDraws, key) !== undefined) postponeUntil(ctx, arbiterDraws, key, by);
+}
+
+/** The arbiter, if it is appointed now, and the case's next deadline. */
+interface DrawStep {
+  readonly arbiter: Id<"acct"> | undefined;
+  readonly until: Nanos;
+}
+
+/** Ends the answer period or the rejection period. Undefined if no arbiter is eligible. Never refuses. */
+export function advanceDraw(
+  ctx: Context,
+  terms: DrawTerms,
+  rulingPeriod: "contestTerm" | "rulingTerm",
+): DrawStep | undefined {
+  const { filer, respondent } = terms;
+  const about = { case: terms.case, filer, respondent };
+  const draw = ctx.require(arbiterDraws, terms.case);
+  const { candidate, isRejected, replaced } = draw;
+  const others = eligibleArbiters(ctx, terms, replaced).filter((it) => !isSameId(it, candidate));
+  // With one eligible arbiter, a rejection could change nothing.
+  if (candidate === undefined && others[0] !== undefined && others.length > 1) {
+    const until = fromNow(ctx, "drawRejectionTerm");
+    ctx.put(arbiterDraws, terms.case, { ...draw, respondent, candidate: others[0], until });
+    ctx.emit(drawn, { ...about, candidate: others[0], until });
+    return { arbiter: undefined, until };
+  }
+  ctx.remove(arbiterDraws, terms.case);
+  const sides = [filer, respondent, ...(terms.involved ?? [])];
+  const kept = candidate !== undefined && canArbitrate(ctx, candidate, sides) ? candidate : undefined;
+  // AR-2: a rejected candidate stays if nobody else is eligible, so that a rejection cannot end the case.
+  const arbiter = isRejected ? (others[0] ?? kept) : (kept ?? others[0]);
+  if (arbiter === undefined) return undefined;
+  ctx.emit(appointed, { ...about, arbiter });
+  for (const [party, digest] of terms.documents) shareDocument(ctx, party, digest, arbiter);
+  return { arbiter, until: fromNow(ctx, rulingPeriod) };
+}
+
+/** AR-3: a party cannot know the arbiter when it files a document, so the ledger makes the grant. */
+function shareDocument(ctx: Context, party: Id<"acct">, digest: Digest, arbiter: Id<"acct">): void {
+  const id = ctx.get(fileDigests, { registrant: party, digest });
+  const file = id && ctx.get(files, id);
+  // An attached file is a design or a kit, and may have been sold since the party registered it.
+  if (id !== undefined && file?.plainDigest !== undefined && file.attachedTo === undefined)
+    addGrant(ctx, id, party, arbiter);
+}

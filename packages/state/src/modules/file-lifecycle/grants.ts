@@ -1,0 +1,39 @@
+/** F-6: the grants of a file. Its owner makes them, and so does a case in which the owner filed it (AR-3). */
+
+import type { Id } from "@touchmark/core";
+import { includesId, withoutId } from "../../engine/checks.ts";
+import { type Context, event } from "../../engine/module.ts";
+import {
+  FILE_GRANTS_MAX,
+  fileGrantees,
+  fileGrants,
+  fileId,
+  hasFileGrant,
+  ownerOfFile,
+} from "../../records/files.ts";
+import { acct } from "../../records/identity.ts";
+import { either, named } from "../../store/visibility.ts";
+
+export const grantFields = { file: fileId, grantee: acct } as const;
+export const granted = event("file.granted", 1104, grantFields, either(named("grantee"), ownerOfFile));
+
+/** Makes `kept` the file's list of grantees, and deletes the grants of all others. */
+export function keepGrantees(ctx: Context, file: Id<"file">, kept: readonly Id<"acct">[]): void {
+  const before = ctx.get(fileGrantees, file);
+  for (const grantee of before ?? [])
+    if (!includesId(kept, grantee)) ctx.remove(fileGrants, { file, grantee });
+  if (kept.length > 0) ctx.put(fileGrantees, file, kept);
+  else if (before !== undefined) ctx.remove(fileGrantees, file);
+}
+
+/** Returns false, and changes nothing, if the list of grantees is full. */
+export function addGrant(ctx: Context, file: Id<"file">, owner: Id<"acct">, grantee: Id<"acct">): boolean {
+  // A previous owner's grants are dropped, so that they cannot fill the list.
+  const listed = withoutId(ctx.get(fileGrantees, file) ?? [], grantee);
+  const others = listed.filter((it) => hasFileGrant(ctx, file, it));
+  if (others.length >= FILE_GRANTS_MAX) return false;
+  keepGrantees(ctx, file, [...others, grantee]);
+  ctx.put(fileGrants, { file, grantee }, { by: owner });
+  ctx.emit(granted, { file, grantee });
+  return true;
+}

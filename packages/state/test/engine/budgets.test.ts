@@ -1,0 +1,222 @@
+import { HOUR, MILLISECOND, MINUTE, must } from "@touchmark/core";
+import { describe, expect, test } from "vitest";
+import { budgetUsage, stateUsage, storageLimits } from "../../src/engine/budgets.ts";
+import { ESSENTIAL_OPERATIONS } from "../../src/engine/essential-operations.ts";
+import { type Op, registry } from "../../src/modules/all.ts";
+import { PARAMETERS, parameters } from "../../src/records/parameters.ts";
+import { enact } from "../modules/governance/support.ts";
+import {
+  code,
+  createdId,
+  later,
+  machineRegistration,
+  sendOk,
+  sessionGrant,
+} from "../modules/identity/world.ts";
+import { change } from "../refusals/cases.ts";
+import { codeOf, Ledger } from "../support/ledger.ts";
+import { amount, fundedLedger } from "../support/money.ts";
+import { SAMPLES } from "../wire/samples/all.ts";
+
+const KIB = 1_024;
+const MIB = KIB * KIB;
+const LARGE = 64 * KIB;
+const FLOOD_MAX = 2_000;
+
+const samples = new Map(SAMPLES.flatMap((it) => it.operations).map((it) => [it.kind, it]));
+const sample = (name: string) => must(samples.get(name), `a sample of ${name}`);
+
+function send(ledger: Ledger, by: string, names: readonly string[], bytes = 300): string {
+  return codeOf(ledger.sendAny({ by, ops: names.map(sample), bytes, time: later(ledger, MILLISECOND) }));
+}
+
+/** Sends large transactions that are refused, until the budget is used up. Returns their total size. */
+function flood(ledger: Ledger, by: string, name = "lot.merge"): number {
+  for (let count = 0; count < FLOOD_MAX; count++)
+    if (send(ledger, by, [name], LARGE) === "DAILY_BUDGET") return count * LARGE;
+  return expect.fail("the budget was never used up");
+}
+
+function payment(ledger: Ledger): Op {
+  return { kind: "pay.transfer", to: ledger.id("Max"), currency: "EUR", amount: amount(1) };
+}
+
+function hold(ledger: Ledger): Op {
+  const [payee, until] = [ledger.id("Max"), later(ledger, HOUR)];
+  return { kind: "pay.hold", currency: "EUR", amount: amount(1), payee, releaser: payee, until };
+}
+
+describe("daily budgets", () => {
+  test("L-55 refused transactions use up two hours of the budget, which survives a restart and then refills", () => {
+    const ledger = fundedLedger({ Cy: 1_000 });
+    expect(flood(ledger, "Cy") / MIB).toBeCloseTo(15, 0);
+    ledger.restart();
+    expect([code(ledger, "Cy", payment(ledger)), send(ledger, "Mia", ["lot.merge"])]).toEqual([
+      "DAILY_BUDGET",
+      "NOT_FOUND",
+    ]);
+    ledger.wait(2n * MINUTE);
+    sendOk(ledger, "Cy", payment(ledger));
+  });
+
+  test("L-55 transactions that the budget refuses are charged too, and must be paid off first", () => {
+    const ledger = fundedLedger({ Cy: 1_000 });
+    flood(ledger, "Cy");
+    for (let i = 0; i < 130; i++) send(ledger, "Cy", ["lot.merge"], LARGE);
+    ledger.wait(HOUR);
+    expect(code(ledger, "Cy", payment(ledger))).toBe("DAILY_BUDGET");
+  });
+
+  test("L-55 events, new state and timers are charged in addition to the transaction's size", () => {
+    const levelAfter = (op: (ledger: Ledger) => Op): bigint => {
+      const ledger = fundedLedger({ Cy: 1_000 });
+      ledger.send("Cy", op(ledger));
+      const id = {
+        payer: { account: ledger.id("Cy"), by: "key" },
+        isReserve: false,
+        key: undefined,
+      } as const;
+      return must(ledger.view.get(budgetUsage, id), "the budget's entry") - ledger.now;
+    };
+    const refused = levelAfter((it) => ({
+      kind: "pay.transfer",
+      to: it.id("Max"),
+      currency: "CHF",
+      amount: amount(1),
+    }));
+    expect(levelAfter(payment)).toBeGreaterThan(refused);
+    expect(levelAfter(hold)).toBeGreaterThan(2n * refused);
+  });
+
+  test("L-55 one session can use half of the sessions' budget, and further sessions add nothing to it", () => {
+    const ledger = new Ledger();
+    const names = ["first", "second", "third"];
+    for (const name of names) sendOk(ledger, "Cy", sessionGrant(ledger, ledger.id("Cy"), name));
+    const [first = 0, second = 0, third] = names.map((name) => flood(ledger, name));
+    expect([first / MIB, second / MIB, third]).toEqual([expect.closeTo(7.4, 0), expect.closeTo(7.4, 0), 0]);
+    expect(send(ledger, "Cy", ["lot.merge"])).toBe("NOT_FOUND");
+  });
+
+  test.each(["SUSPENDED", "CLOSED"] as const)(
+    "L-55 a %s account has only a small budget, even a raised one",
+    (status) => {
+      const ledger = new Ledger();
+      ledger.plant(storageLimits, ledger.id("Cy"), { dailyBudgetMiB: 10_000, stateQuotaMiB: 0 });
+      change(ledger, "Cy", { status });
+      for (let i = 0; i < 12; i++) send(ledger, "Cy", ["lot.merge"], LARGE);
+      const id = {
+        payer: { account: ledger.id("Cy"), by: "key" },
+        isReserve: false,
+        key: undefined,
+      } as const;
+      expect(ledger.view.get(budgetUsage, id)).toBeGreaterThan(later(ledger, 2n * HOUR));
+    },
+  );
+
+  test("L-55 governance raises one participant's budget, and cannot lower it below the parameter", () => {
+    const ledger = new Ledger();
+    const set = (name: string, dailyBudgetMiB: number) =>
+      enact(ledger, { kind: "storage.set", participant: ledger.id(name), dailyBudgetMiB, stateQuotaMiB: 0 });
+    expect([set("Cy", 384), set("Mia", 1)]).toEqual(["EXECUTED", "EXECUTED"]);
+    expect([flood(ledger, "Cy") / MIB, flood(ledger, "Mia") / MIB]).toEqual([
+      expect.closeTo(29.6, -0.3),
+      expect.closeTo(15, 0),
+    ]);
+    set("Cy", 0);
+    expect(ledger.view.get(storageLimits, ledger.id("Cy"))).toBeUndefined();
+  });
+});
+
+describe("the state quota", () => {
+  const usageOf = (ledger: Ledger) => ledger.view.get(stateUsage, { account: ledger.id("Cy") }) ?? 0;
+
+  function fillQuota(ledger: Ledger): void {
+    ledger.plant(parameters, PARAMETERS.stateQuotaMiB.number, { kind: "number", value: 1 });
+    ledger.plant(stateUsage, { account: ledger.id("Cy") }, MIB);
+  }
+
+  test("L-56 a transaction is charged the size of the entries that it adds, and 64 bytes for each", () => {
+    const ledger = new Ledger();
+    sendOk(ledger, "Cy", machineRegistration(ledger, "Cy", "printer"));
+    const engineKeyspaceMax = storageLimits.number;
+    const added = must(ledger.blocks.at(-1), "a block").writes.filter(
+      ({ key }) => key[0] !== 0 || (key[1] ?? 0) > engineKeyspaceMax,
+    );
+    expect(added.length).toBeGreaterThan(1);
+    expect(usageOf(ledger)).toBe(
+      added.reduce((sum, it) => sum + 64 + it.key.length + (it.value?.length ?? 0), 0),
+    );
+  });
+
+  test("L-56 a full quota refuses new state from the key and its sessions, until governance raises it", () => {
+    const ledger = fundedLedger({ Cy: 1_000 });
+    const holdNumber = registry.operation("pay.hold").number;
+    sendOk(ledger, "Cy", { ...sessionGrant(ledger, ledger.id("Cy"), "shop"), ops: [holdNumber] });
+    sendOk(ledger, "Cy", payment(ledger));
+    fillQuota(ledger);
+    expect(["Cy", "shop"].map((by) => code(ledger, by, hold(ledger)))).toEqual([
+      "STATE_QUOTA",
+      "STATE_QUOTA",
+    ]);
+    expect([code(ledger, "Cy", payment(ledger)), usageOf(ledger)]).toEqual(["ok", MIB]);
+    enact(ledger, { kind: "storage.set", participant: ledger.id("Cy"), dailyBudgetMiB: 0, stateQuotaMiB: 2 });
+    sendOk(ledger, "Cy", hold(ledger));
+  });
+
+  test("L-57 a full quota allows a redemption, but only as long as the reserve pays for its state", () => {
+    const ledger = fundedLedger({ Cy: 1_000 });
+    fillQuota(ledger);
+    const redeem = () =>
+      codeOf(ledger.sendAny({ by: "Cy", ops: [{ ...sample("pay.redeem"), currency: "EUR", amount: 1 }] }));
+    expect([redeem(), usageOf(ledger) > MIB]).toEqual(["ok", true]);
+    const reserve = {
+      payer: { account: ledger.id("Cy"), by: "key" },
+      isReserve: true,
+      key: undefined,
+    } as const;
+    expect(ledger.view.get(budgetUsage, reserve)).toBeGreaterThan(ledger.now);
+    ledger.plant(budgetUsage, reserve, later(ledger, 3n * HOUR));
+    expect(redeem()).toBe("STATE_QUOTA");
+  });
+});
+
+describe("essential transactions", () => {
+  test("L-57 every listed operation exists", () => {
+    const names = new Set(registry.operations.map((it) => it.name));
+    expect([...ESSENTIAL_OPERATIONS].filter((it) => !names.has(it))).toEqual([]);
+  });
+
+  test("L-57 a used-up budget blocks no settlement, refund, dispute, recall, reveal, revocation, objection or vote", () => {
+    const ledger = new Ledger();
+    const session = createdId(ledger.send("Cy", sessionGrant(ledger, ledger.id("Cy"), "shop")), "session");
+    flood(ledger, "Cy");
+    const names = [
+      "order.confirm",
+      "order.approve",
+      "pay.void",
+      "core.refund",
+      "order.dispute",
+      "file.register",
+      "recall.open",
+      "rfq.reveal",
+      "licence.revoke",
+      "participant.object",
+      "proposal.vote",
+    ];
+    expect(names.filter((name) => send(ledger, "Cy", [name]) === "DAILY_BUDGET")).toEqual([]);
+    expect(codeOf(ledger.sendAny({ by: "Cy", ops: [{ kind: "session.revoke", session }] }))).toBe("ok");
+  });
+
+  test("L-57 the reserve is small, and pays for no large, mixed or routine transaction", () => {
+    const ledger = new Ledger();
+    flood(ledger, "Cy");
+    const codes = [
+      send(ledger, "Cy", ["pay.void", "pay.void"], 8 * KIB),
+      send(ledger, "Cy", ["pay.void", "pay.void"], 8 * KIB + 1),
+      send(ledger, "Cy", ["pay.void", "lot.merge"]),
+      send(ledger, "Cy", ["meter.submit"]),
+    ];
+    expect(codes).toEqual(["NOT_FOUND", "DAILY_BUDGET", "DAILY_BUDGET", "DAILY_BUDGET"]);
+    expect(flood(ledger, "Cy", "pay.void")).toBeLessThan(MIB);
+  });
+});

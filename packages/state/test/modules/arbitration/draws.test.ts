@@ -1,0 +1,96 @@
+import { addNanos, DAY, Duration, must, SECOND } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { arbiterDraws } from "../../../src/records/arbitration.ts";
+import { contests } from "../../../src/records/designs.ts";
+import { fileGrants, hasFileGrant } from "../../../src/records/files.ts";
+import { arbiterName, endDrawPeriod } from "../../support/draws.ts";
+import { outage } from "../../support/outage.ts";
+import { digestOf } from "../../support/parties.ts";
+import { plantSameLegalEntity } from "../certification/world.ts";
+import { FileFixture } from "../files/file-fixture.ts";
+
+/** Cy's contest of Ada's design, during its answer period. */
+function filed(fixture = new FileFixture(), reason = digestOf("mine")) {
+  const version = fixture.subject.id;
+  const key = { kind: "contest", id: version } as const;
+  expect(fixture.code("Cy", { ...fixture.contestOp(version), reason })).toBe("ok");
+  const draw = () => must(fixture.ledger.view.get(arbiterDraws, key), "a draw");
+  return { fixture, version, key, draw, reject: { kind: "arbiter.reject", case: key } as const };
+}
+
+test("AR-1 attack: the same filing on the same chain gets either arbiter, depending only on later blocks", () => {
+  const arbiters = Array.from({ length: 10 }, (_, laterBlocks) => {
+    const { fixture, version, draw } = filed();
+    expect([draw().candidate, fixture.ledger.view.get(contests, version)?.arbiter]).toEqual([
+      undefined,
+      undefined,
+    ]);
+    for (let i = 0; i < laterBlocks; i++) fixture.ledger.wait(SECOND);
+    return fixture.awaitArbiter(version);
+  });
+  expect(new Set(arbiters)).toEqual(new Set(["Arb", "Backup"]));
+});
+
+test("AR-2 the other side can reject the candidate until the exact deadline, and then gets another arbiter", () => {
+  for (const late of [0n, 1n]) {
+    const { fixture, version, key, draw, reject } = filed();
+    endDrawPeriod(fixture.ledger, key);
+    const { candidate, until } = draw();
+    const name = arbiterName(fixture.ledger, candidate);
+    expect(fixture.code(name, fixture.resolveOp(version, true))).toBe("NOT_YOURS");
+    expect(fixture.codeAt(addNanos(until, Duration.of(late)), "Ada", reject)).toBe(late ? "NOT_FOUND" : "ok");
+    fixture.ledger.wait(SECOND);
+    expect(fixture.awaitArbiter(version) === name).toBe(late > 0n);
+  }
+});
+
+test("AR-2 L-54 the other side can still reject the candidate after an outage", () => {
+  const { fixture, key, reject } = filed();
+  endDrawPeriod(fixture.ledger, key);
+  outage(fixture.ledger, 30n * DAY);
+  expect(fixture.code("Ada", reject)).toBe("ok");
+});
+
+test("AR-2 attack: a rejection cannot end a case for which no other arbiter is eligible", () => {
+  const { fixture, version, key, draw, reject } = filed();
+  endDrawPeriod(fixture.ledger, key);
+  const name = arbiterName(fixture.ledger, draw().candidate);
+  plantSameLegalEntity(fixture.ledger, name === "Arb" ? "Backup" : "Arb", "Ada");
+  expect(fixture.code("Ada", reject)).toBe("ok");
+  expect(fixture.awaitArbiter(version)).toBe(name);
+});
+
+test("AR-2 attack: a candidate that joins the filer during the rejection period is not appointed", () => {
+  const { fixture, version, key, draw } = filed();
+  endDrawPeriod(fixture.ledger, key);
+  const name = arbiterName(fixture.ledger, draw().candidate);
+  plantSameLegalEntity(fixture.ledger, name, "Cy");
+  expect(fixture.awaitArbiter(version)).not.toBe(name);
+});
+
+test("AR-3 the appointed arbiter gets the filer's evidence, and the other arbiter does not", () => {
+  const fixture = new FileFixture();
+  const evidence = fixture.store("Cy", digestOf("mine"));
+  const arbiter = fixture.awaitArbiter(filed(fixture).version);
+  const { view } = fixture.ledger;
+  expect(["Arb", "Backup"].filter((it) => hasFileGrant(view, evidence, fixture.ledger.id(it)))).toEqual([
+    arbiter,
+  ]);
+});
+
+test("AR-3 attack: a seller cannot file the design that it sold as its evidence", () => {
+  const fixture = new FileFixture();
+  const { ledger, subject, file } = fixture;
+  const { design, contentDigest } = fixture.version(subject.id);
+  const sale = { design, price: undefined };
+  ledger.send("Ada", {
+    kind: "design.offer",
+    ...sale,
+    to: ledger.id("Mia"),
+    until: fixture.after(60n * SECOND),
+  });
+  expect(fixture.code("Mia", { kind: "design.accept", ...sale, head: subject.id, current: 1 })).toBe("ok");
+  expect(fixture.code("Ada", { ...fixture.contestOp(subject.id), reason: contentDigest })).toBe("ok");
+  const arbiter = ledger.id(fixture.awaitArbiter(subject.id));
+  expect(ledger.view.get(fileGrants, { file, grantee: arbiter })).toBeUndefined();
+});

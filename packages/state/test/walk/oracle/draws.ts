@@ -1,0 +1,10 @@
+/** AR-1, AR-2: the oracle does not model the roster, so a timer's events tell it which period of a draw follows. */
+import type { Named } from "../../../src/engine/registry.ts";
+
+/** The parameter that sets the case's next period. Undefined if the timer did not continue a draw. */
+export function periodAfterDraw(events: readonly Named[], rulingTerm: string): string | undefined {
+  const has = (kind: string) => events.some((it) => it.kind === kind);
+  if (has("arbiter.drawStarted")) return "caseAnswerTerm";
+  if (has("arbiter.drawn")) return "drawRejectionTerm";
+  return has("arbiter.appointed") ? rulingTerm : undefined;
+}

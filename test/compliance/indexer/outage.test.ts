@@ -1,0 +1,21 @@
+import { DAY, MILLISECOND } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { Changes, createTables, openSqlite } from "../../../packages/node/test/indexer/indexed-node.ts";
+import { load } from "../../../packages/state/test/stories/files.ts";
+import { playStory } from "../../../packages/state/test/stories/run.ts";
+import { outage } from "../../../packages/state/test/support/outage.ts";
+
+test("L-54 the index follows a due date that an outage has moved without an event", async () => {
+  const { ledger } = playStory(load("bracket-made.story"), load);
+  const database = openSqlite(":memory:");
+  await createTables(database.writer);
+  const dueAfter = async (blocks: typeof ledger.blocks) => {
+    const changes = new Changes();
+    for (const { height, receipts } of blocks) changes.addBlock(height, receipts);
+    await changes.write(database.writer, ledger.view);
+    return Number((await database.writer.query("SELECT due_at FROM orders"))[0]?.["due_at"]);
+  };
+  const before = await dueAfter(ledger.blocks);
+  expect(await dueAfter([outage(ledger, DAY)])).toBe(before + Number(DAY / MILLISECOND));
+  await database.close();
+});

@@ -1,0 +1,163 @@
+import { defaultParams } from "@touchmark/consensus";
+import { DAY, encode, HOUR, MINUTE, must, Nanos, SECOND, SIGNATURE_BYTES } from "@touchmark/core";
+import { SenderBudgets } from "@touchmark/node";
+import {
+  allowanceOfSender,
+  budgetUsage,
+  envelopeSchema,
+  levelAt,
+  type Named,
+  registry,
+} from "@touchmark/state";
+import { expect, test } from "vitest";
+import {
+  machineRegistration,
+  sendOk,
+  sessionGrant,
+} from "../../packages/state/test/modules/identity/world.ts";
+import { change } from "../../packages/state/test/refusals/cases.ts";
+import { Ledger, type Sent } from "../../packages/state/test/support/ledger.ts";
+import { keyOf } from "../../packages/state/test/support/parties.ts";
+import { SAMPLES } from "../../packages/state/test/wire/samples/all.ts";
+
+const MIB = 1_048_576;
+/** The figure in docs/guide/storage-budgets.md. */
+const DOCUMENTED_BYTES_PER_DAY = 864 * MIB;
+/** What four validators store for a transaction that is alone in its block, apart from its body. */
+const MEASURED_OVERHEAD = 4_600;
+const LARGE = 64 * 1_024;
+
+const envelope = envelopeSchema(registry);
+const samples = new Map(SAMPLES.flatMap((it) => it.operations).map((it) => [it.kind, it]));
+const sample = (name: string) => must(samples.get(name), `a sample of ${name}`);
+const [ORDINARY, ESSENTIAL] = [sample("lot.merge"), sample("pay.void")];
+
+/** Validators' budgets on one ledger. The ledger's time is their clock. */
+class Network {
+  readonly ledger = new Ledger();
+  clockError = 0n;
+
+  startValidator(): SenderBudgets {
+    const { ledger } = this;
+    return new SenderBudgets({
+      chainId: ledger.chain.chainId,
+      params: defaultParams(4),
+      ledger: {
+        allowanceOf: (sender) => allowanceOfSender(ledger.view, sender),
+        budgetLevel: (id) => levelAt(ledger.view.get(budgetUsage, id), ledger.now),
+      },
+      now: () => Nanos.of(ledger.now + this.clockError),
+      elapsed: () => ledger.now,
+    });
+  }
+
+  /** An unsigned transaction. Padding stands in for large fields, which the budgets do not decode. */
+  body(by: string, ops: readonly Named[], { bytes = 0, validFor = MINUTE as bigint } = {}): Uint8Array {
+    const { now, chain } = this.ledger;
+    const header = { chainId: chain.chainId, sender: keyOf(by), for: undefined, at: now };
+    const encoded = encode(envelope, {
+      ...header,
+      validUntil: Nanos.of(now + validFor),
+      ops,
+      signature: new Uint8Array(SIGNATURE_BYTES),
+    });
+    const body = new Uint8Array(Math.max(bytes, encoded.length));
+    body.set(encoded);
+    return body;
+  }
+}
+
+/** Submits copies of a body until the validator denies one. Returns how many it accepted. */
+function flood(validator: SenderBudgets, body: Uint8Array, source: "client" | "peer" = "client"): number {
+  let count = 0;
+  while (validator.charge(body, source).status === "charged") expect(++count).toBeLessThan(2_000);
+  return count;
+}
+
+test("N-650 a participant that floods every validator for a day, with all its keys and across restarts, stays under the documented budget", () => {
+  const network = new Network();
+  const { ledger } = network;
+  const [sessions, machines] = [
+    ["s1", "s2", "s3"],
+    ["m1", "m2", "m3"],
+  ];
+  for (const name of sessions) sendOk(ledger, "Cy", sessionGrant(ledger, ledger.id("Cy"), name, 2n * DAY));
+  for (const name of machines) sendOk(ledger, "Cy", machineRegistration(ledger, "Cy", name));
+  let stored = 0;
+  for (const end = ledger.now + DAY; ledger.now <= end; ledger.wait(HOUR)) {
+    // The worst case: every validator has just restarted, and accepts a full burst before any gossip arrives.
+    const validators = Array.from({ length: 4 }, () => network.startValidator());
+    const sent: Omit<Sent, "time">[] = [];
+    for (const by of ["Cy", ...sessions, ...machines])
+      for (const op of [ORDINARY, ESSENTIAL]) {
+        const body = network.body(by, [op], { bytes: LARGE });
+        const count = validators.reduce((sum, it) => sum + flood(it, body), 0);
+        sent.push(...Array.from({ length: count }, () => ({ by, ops: [op], bytes: LARGE })));
+      }
+    ledger.block(sent.map((it, i) => ({ ...it, time: Nanos.of(ledger.now + BigInt(i + 1)) })));
+    stored += sent.length * (LARGE + MEASURED_OVERHEAD);
+    for (const it of validators) expect(it.check(network.body("Mia", [ORDINARY]))).toBeUndefined();
+  }
+  expect(stored).toBeGreaterThan(DOCUMENTED_BYTES_PER_DAY / 2);
+  expect(stored).toBeLessThan(DOCUMENTED_BYTES_PER_DAY);
+});
+
+test("N-650 pending transactions count, and peers may add only a second hour's share", () => {
+  const network = new Network();
+  const [validator, body] = [network.startValidator(), network.body("Cy", [ORDINARY], { bytes: LARGE })];
+  const fromClients = flood(validator, body);
+  expect((fromClients * LARGE) / MIB).toBeCloseTo(7.5, 0);
+  expect(validator.check(body)).toEqual({ status: "rejected", code: "BUDGET_EXCEEDED" });
+  expect(Math.abs(flood(validator, body, "peer") - fromClients)).toBeLessThanOrEqual(1);
+});
+
+test("N-650 a refund returns the charge", () => {
+  const network = new Network();
+  const [validator, body] = [network.startValidator(), network.body("Cy", [ORDINARY], { bytes: LARGE })];
+  for (let i = 0; i < 200; i++) {
+    const charge = validator.charge(body, "client");
+    if (charge.status === "charged") charge.refund();
+  }
+  expect(validator.check(body)).toBeUndefined();
+});
+
+test("N-650 a suspended participant has a small budget, and can still withdraw when it is used up", () => {
+  const network = new Network();
+  change(network.ledger, "Cy", { status: "SUSPENDED" });
+  const validator = network.startValidator();
+  expect(flood(validator, network.body("Cy", [ORDINARY], { bytes: LARGE })) * LARGE).toBeLessThan(MIB / 2);
+  const redeem = sample("pay.redeem");
+  const transactions = [[redeem], [redeem, ESSENTIAL], [redeem, ORDINARY], [ORDINARY, redeem]];
+  const isAccepted = (body: Uint8Array) => validator.check(body) === undefined;
+  expect(transactions.map((ops) => isAccepted(network.body("Cy", ops)))).toEqual([true, true, false, false]);
+  const large = Array.from({ length: 64 }, () => sample("file.register"));
+  expect(isAccepted(network.body("Cy", large))).toBe(false);
+});
+
+test("N-650 all unknown senders share one small budget, and are told to retry", () => {
+  const network = new Network();
+  const validator = network.startValidator();
+  expect(flood(validator, network.body("nobody", [ORDINARY], { bytes: LARGE })) * LARGE).toBeLessThan(
+    MIB / 2,
+  );
+  expect(validator.check(network.body("nobody else", [ESSENTIAL]))).toEqual({ status: "busy" });
+});
+
+test("N-650 transactions outside their validity period are denied, and cost their sender nothing", () => {
+  const network = new Network();
+  const validator = network.startValidator();
+  for (const validFor of [-SECOND, HOUR]) {
+    const body = network.body("Cy", [ORDINARY], { bytes: LARGE, validFor });
+    for (let i = 0; i < 200; i++)
+      expect(validator.charge(body, "peer")).toEqual({ status: "rejected", code: "OUTSIDE_WINDOW" });
+  }
+  expect(validator.check(network.body("Cy", [ORDINARY]))).toBeUndefined();
+});
+
+test("N-650 a jump of the wall clock does not refill a budget", () => {
+  const network = new Network();
+  const [validator, body] = [network.startValidator(), network.body("Cy", [ORDINARY], { bytes: LARGE })];
+  flood(validator, body);
+  network.clockError = DAY;
+  expect(validator.check(body)).toMatchObject({ code: "BUDGET_EXCEEDED" });
+});

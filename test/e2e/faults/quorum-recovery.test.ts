@@ -1,0 +1,166 @@
+import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { LightClient, memoryTrustStore, type SignedTransaction, trustGenesis } from "@touchmark/client";
+import { afterEach, expect, test, vi } from "vitest";
+import { runNode } from "../../../packages/node/src/app/program.ts";
+import { Cluster, PARTIES } from "../../support/cluster.ts";
+import { FaultCluster } from "./support/fault-cluster.ts";
+import { TEST_PARAMS } from "./support/test-params.ts";
+
+const [SURVIVORS, LOST] = [
+  [0, 1],
+  [2, 3],
+];
+const PLAIN = "--insecure-plain-keys";
+/** Statements are dated this far back, so that the test need not wait for old transactions to expire. */
+const BACKDATED_MS = 6 * 60_000;
+
+afterEach(() => Cluster.stopAll());
+
+class Operators {
+  readonly cluster: FaultCluster;
+
+  constructor(cluster: FaultCluster) {
+    this.cluster = cluster;
+  }
+
+  path(name: string): string {
+    return join(this.cluster.network.directory, name);
+  }
+
+  /** Runs `touchmark-node` in this process, and returns its JSON result or its error. */
+  async run(node: number, ...args: readonly string[]) {
+    let [out, err] = ["", ""];
+    const io = {
+      env: {},
+      out: (text: string) => {
+        out += text;
+      },
+      err: (text: string) => {
+        err += text;
+      },
+      onSignal: () => undefined,
+    };
+    const home = ["--home", this.cluster.network.homeOf(node), "--json"];
+    const code = await runNode([...args, ...home], io, { params: TEST_PARAMS });
+    return code === 0 ? JSON.parse(out) : { error: out + err };
+  }
+
+  quorum(node: number, ...flags: readonly string[]) {
+    return this.run(
+      node,
+      "recover",
+      "quorum",
+      "--dir",
+      this.path("shared"),
+      "--key",
+      this.path(`recovery-${node}`),
+      ...flags,
+    );
+  }
+
+  async retire(node: number) {
+    const clock = vi.spyOn(Date, "now").mockReturnValue(Date.now() - BACKDATED_MS);
+    return await this.quorum(node, "--retire-key", PLAIN).finally(() => clock.mockRestore());
+  }
+}
+
+/** Pays through the validators that will be lost, until they are killed. Returns what they reported as final. */
+async function payUntilLoss(cluster: FaultCluster): Promise<readonly SignedTransaction[]> {
+  const final: SignedTransaction[] = [];
+  const pay = async (node: number) => {
+    for (let i = node; ; i++) {
+      const payment = cluster.payment(i % PARTIES, (i + 1) % PARTIES, 1);
+      if ((await cluster.api(node).submit(payment, { wait: "final" })).status === "ok") final.push(payment);
+    }
+  };
+  const clients = LOST.map((node) => pay(node).catch(() => undefined));
+  // The chain then has a checkpoint, and blocks after it.
+  await cluster.until(
+    "a checkpoint",
+    async () => (await cluster.heightOf(0)) > TEST_PARAMS.snapshotEvery + 2,
+  );
+  await Promise.all(cluster.validators.map((it) => cluster.network.kill(it)));
+  await Promise.all(clients);
+  return final;
+}
+
+test("K-5 two of four validators lose their disks under load, and the chain continues with every final payment", async () => {
+  const cluster = await FaultCluster.prepare({ validators: 4 });
+  const { network, validators } = cluster;
+  const operators = new Operators(cluster);
+  const follower = await cluster.addNode([0]);
+  const allowed = ["--p2p-allowed-followers", cluster.keyOf(follower)];
+  for (const node of validators) {
+    const { key } = await operators.run(
+      node,
+      "recover",
+      "new-key",
+      "--to",
+      operators.path(`recovery-${node}`),
+      PLAIN,
+    );
+    cluster.spawn(node, {}, "--recovery-key", key, ...allowed);
+  }
+  await cluster.startNodes([follower]);
+  await cluster.mint();
+  const registered = async () =>
+    (await cluster.api(0).validators()).items.filter((it) => it.record.recovery).length;
+  await cluster.until("the recovery keys", async () => (await registered()) === validators.length);
+  const trusted = { ...trustGenesis(network.genesis.json), store: memoryTrustStore() };
+  await new LightClient(cluster.api(0), trusted).readHead();
+  await cluster.expectAtHead([follower]);
+  await network.kill(follower);
+  const final = await payUntilLoss(cluster);
+
+  const oldDisk = network.addHome();
+  cpSync(network.homeOf(3), network.homeOf(oldDisk), {
+    recursive: true,
+    filter: (it) => !it.endsWith(".sock"),
+  });
+  await operators.run(0, "backup", "--to", operators.path("backup"));
+  for (const node of LOST) {
+    rmSync(network.homeOf(node), { recursive: true });
+    await network.initNode(node, { peers: SURVIVORS });
+    expect(await operators.quorum(node)).toMatchObject({ status: "import" });
+    expect(
+      await operators.run(node, "recover", "import", "--backup", operators.path("backup")),
+    ).toHaveProperty("height");
+  }
+  const keyFile = join(network.homeOf(0), "config", "validator_key.json");
+  const oldKey = readFileSync(keyFile, "utf8");
+  expect(await operators.quorum(0)).toMatchObject({ status: "retire" });
+  expect(readFileSync(keyFile, "utf8")).toBe(oldKey);
+  writeFileSync(operators.path("shared/vote-forged.json"), "{}");
+  for (const node of [...LOST, 0])
+    expect(await operators.retire(node)).toMatchObject({ status: "statements" });
+  expect(await operators.retire(1)).toMatchObject({ status: "expiry" });
+  const reports = [];
+  for (const node of [...validators, ...validators, ...validators])
+    reports.push(await operators.quorum(node));
+  expect(reports.slice(-validators.length).map((it) => it.status)).toEqual(validators.map(() => "complete"));
+  expect(reports[0].risks.join()).toContain("2 of 4 operators have kept their WAL");
+  expect(await operators.run(follower, "recover", "quorum", "--dir", operators.path("shared"))).toMatchObject(
+    { status: "complete" },
+  );
+
+  await cluster.startNodes(validators, ...allowed);
+  await cluster.startNodes([follower]);
+  cluster.spawn(oldDisk, {}, "--port-base", `${network.portOf(oldDisk)}`);
+  await cluster.pay(3);
+  // Sending a final payment again must not repeat it.
+  for (const payment of final.slice(-LOST.length)) await cluster.pay(2, payment);
+  await cluster.expectAtHead([follower]);
+  const txids = await cluster.expectOneChain([...validators, follower].map((it) => cluster.api(it)));
+  expect(new Set(txids).size).toBe(txids.length);
+  expect(txids).toEqual(expect.arrayContaining(final.map((it) => Buffer.from(it.txid).toString("hex"))));
+  const light = new LightClient(cluster.api(follower), trusted);
+  await light.readHead();
+  expect(light.trusted.epoch).toBe(1);
+  await cluster.until("the new keys' endorsements", async () => (await registered()) === validators.length);
+  for (const node of [...validators, follower]) expect(network.errorsOf(node)).toEqual([]);
+  await network.kill(2, "SIGTERM");
+  expect(await operators.run(2, "verify")).toMatchObject({ from: 0 });
+  await network.kill(0, "SIGTERM");
+  expect(await operators.run(0, "audit", "order")).toMatchObject({ mismatches: 0 });
+});

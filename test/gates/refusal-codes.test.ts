@@ -1,0 +1,122 @@
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { REFUSALS, registry } from "@touchmark/state";
+import { expect, test } from "vitest";
+import type { Tree } from "../../scripts/tidy/tree.ts";
+import { reachedCodes } from "./refusal-codes.ts";
+
+const SOURCE = join(import.meta.dirname, "../../packages/state/src");
+const TREE: Tree = globSync(["modules/**/*.ts", "records/*.ts", "engine/{checks,actor,outages}.ts"], {
+  cwd: SOURCE,
+}).map((path) => ({ path, text: readFileSync(join(SOURCE, path), "utf8") }));
+
+/** Lower numbers belong to the engine: its checks before an operation, and the common codes. */
+const MODULE_CODES_FROM = 100;
+const CODES = new Set(REFUSALS.filter((it) => it.number >= MODULE_CODES_FROM).map((it) => it.code));
+
+/** Codes that a handler reaches only behind a condition that it cannot meet. */
+const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: string])[] = [
+  [
+    "AMOUNT_ZERO",
+    "order.place order.accept order.approve offer.take job.open contract.offer contract.accept",
+    "It skips zero.",
+  ],
+  ["AMOUNT_ZERO", "seal.report unit.regularise receivable.accept invoice.matures", "It skips zero."],
+  [
+    "AMOUNT_ZERO",
+    "unit.accept lot.accept design.accept",
+    "The offer refuses a price or core charge of zero.",
+  ],
+  ["AMOUNT_ZERO", "warranty.dispute file.request", "A fee of zero cannot be set."],
+  ["AMOUNT_ZERO", "rfq.bid rfq.commit", "`rfq.publish` refuses a bond of zero."],
+  [
+    "AMOUNT_ZERO",
+    "advance.fund advance.repay receivable.redeem",
+    "A loan and what is owed on it are positive.",
+  ],
+  ["AMOUNT_ZERO", "reward.open design.contest", "The amount is at least a positive minimum."],
+  ["CURRENCY_PAUSED FROZEN INSUFFICIENT_FUNDS", "invoice.matures", "It checks these before it debits."],
+  [
+    "CHALLENGE_USED RESPONSE_REPLAYED RESPONSE_MALLEATED",
+    "seal.attest",
+    "It has a counter and no signature.",
+  ],
+  ["KIT_MISMATCH", "rfq.publish", "It has no kit."],
+  ["KIT_MISMATCH BOND_TOO_LOW TERMS_INCOMPLETE", "offer.take", "`offer.publish` checked these fixed terms."],
+  ["BOND_TOO_LOW TERMS_INCOMPLETE", "rfq.bid rfq.commit", "`rfq.publish` checked these fixed terms."],
+  [
+    "BOND_TOO_LOW LICENCE_MISMATCH",
+    "order.approve",
+    "An amendment changes neither the bond nor the licence.",
+  ],
+  ["LICENCE_MISMATCH LICENCE_EXHAUSTED", "order.place", "It has no licence."],
+  [
+    "QUANTITY_EXCEEDED",
+    "job.close job.abort job.overdue unit.accept seal.prove seal.attest order.decline order.withdraw order.leave order.ship order.confirm order.acceptanceEnds order.productionEnds order.windowEnds order.rulingTermEnds order.rulingTakesEffect",
+    "An ending job releases only the material that it reserved.",
+  ],
+  ["LIST_FULL", "service.revoke", "It shortens the list."],
+  [
+    "CURRENCY_MISMATCH LINEAGE_TOO_LARGE",
+    "design.reprice",
+    "Publication checked the lineage, which is fixed.",
+  ],
+  ["AUDIT_NOT_NEW", "programme.certify", "It is the programme's first decision."],
+  [
+    "MAIN_CHAIN_ONLY",
+    "channel.anchor channel.withdraw channel.receive channel.acknowledge channel.refund",
+    "`requireSide` checks the chain first.",
+  ],
+  ["NOT_A_MEMBER", "channel.graceEnds channel.reportFork", "The main chain looks up no member."],
+  ["NOT_A_MEMBER", "channel.acknowledge channel.refund", "A removed member stays in the list."],
+  ["POOL_EXCEEDED", "channel.deposit channel.withdraw", "Sending never takes from the pool."],
+  ["NOT_BRIDGED POOL_EXCEEDED", "proposal.open channel.payOut", "`withdrawAll` ignores refusals."],
+  [
+    "AMOUNT_ZERO CURRENCY_PAUSED FROZEN INSUFFICIENT_FUNDS",
+    "channel.payOut",
+    "`withdrawAll` ignores refusals.",
+  ],
+];
+
+const EXCUSED = new Set(
+  IMPOSSIBLE.flatMap(([codes, handlers]) =>
+    handlers.split(" ").flatMap((handler) => codes.split(" ").map((code) => `${handler} ${code}`)),
+  ),
+);
+
+/** Maps "handler code" to the functions that lead to the code. */
+function undeclared(tree: Tree): ReadonlyMap<string, string> {
+  const handlers = reachedCodes(tree, CODES);
+  const found = new Map<string, string>();
+  for (const [isTimer, definitions] of [
+    [false, registry.operations],
+    [true, registry.timers],
+  ] as const)
+    for (const { name, number, codes } of definitions) {
+      const sources = handlers.filter((it) => it.isTimer === isTimer && it.number === number);
+      expect(sources, `the source of ${name}`).not.toEqual([]);
+      for (const { code, via } of sources.flatMap((it) => it.reached))
+        if (!codes.some((it) => it === code)) found.set(`${name} ${code}`, via.join(" > "));
+    }
+  return found;
+}
+
+test("L-6 every code that an operation or timer can reach is declared, or listed as impossible", () => {
+  const found = undeclared(TREE);
+  expect([...found].filter(([it]) => !EXCUSED.has(it))).toEqual([]);
+  expect([...EXCUSED].filter((it) => !found.has(it))).toEqual([]);
+});
+
+test("L-6 a code planted in a shared function is found for the operations and timers that call it", () => {
+  const start = "export function releaseHold(";
+  const tree = TREE.map(({ path, text }) => ({
+    path,
+    text: text.replace(start, `${start}planted = refuse("NOT_FROZEN"), `),
+  }));
+  const found = undeclared(tree);
+  expect(found.get("pay.void NOT_FROZEN")).toBe("refundHold > releaseHold");
+  expect(["order.windowEnds", "pay.transfer"].map((it) => found.has(`${it} NOT_FROZEN`))).toEqual([
+    true,
+    false,
+  ]);
+});
