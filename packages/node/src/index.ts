@@ -2,7 +2,7 @@ export const PACKAGE = "@touchmark/node";
 export type { RouteVisibility } from "./api/router.ts";
 export { ROUTES } from "./api/routes/table.ts";
 export type { NodeOptions } from "./app/node.ts";
-export { runNodeMain } from "./app/program.ts";
+export { runNode, runNodeMain } from "./app/program.ts";
 export { type ClockListener, NodeClock } from "./clock/clock.ts";
 export { parsePeerFlag } from "./config/config.ts";
 export { createHome } from "./config/home.ts";

@@ -1,8 +1,8 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { LightClient, memoryTrustStore, type SignedTransaction, trustGenesis } from "@touchmark/client";
+import { runNode } from "@touchmark/node";
 import { afterEach, expect, test, vi } from "vitest";
-import { runNode } from "../../../packages/node/src/app/program.ts";
 import { Cluster, PARTIES } from "../../support/cluster.ts";
 import { FaultCluster } from "./support/fault-cluster.ts";
 import { TEST_PARAMS } from "./support/test-params.ts";
@@ -135,11 +135,11 @@ test("K-5 two of four validators lose their disks under load, and the chain cont
   for (const node of [...LOST, 0])
     expect(await operators.retire(node)).toMatchObject({ status: "statements" });
   expect(await operators.retire(1)).toMatchObject({ status: "expiry" });
-  const reports = [];
+  const reports: { readonly status: string; readonly risks: readonly string[] }[] = [];
   for (const node of [...validators, ...validators, ...validators])
     reports.push(await operators.quorum(node));
   expect(reports.slice(-validators.length).map((it) => it.status)).toEqual(validators.map(() => "complete"));
-  expect(reports[0].risks.join()).toContain("2 of 4 operators have kept their WAL");
+  expect(reports[0]?.risks.join()).toContain("2 of 4 operators have kept their WAL");
   expect(await operators.run(follower, "recover", "quorum", "--dir", operators.path("shared"))).toMatchObject(
     { status: "complete" },
   );

@@ -26,11 +26,13 @@ const many = <T>(count: number, item: T): T[] => new Array<T>(count).fill(item);
 function maxBytesByKind(): Readonly<Record<string, number>> {
   const [header, number, small, digest, signature] = [5, 9, 1, 37, 69];
   const tip = header + number + digest;
-  const cut = header + number + digest + number + header + 41 * tip;
+  const keyChanges = header + digest + header + 31 * (header + 2 * digest);
+  const cut = header + number + digest + number + header + 41 * tip + keyChanges;
   const signers = header + 31 * (header + small + signature);
   const certificate = header + 3 * number + digest + signers;
   const finalBody = 2 * number + 5 * digest;
-  const finality = header + finalBody + signers;
+  const recoveryKeys = header + number + header + 31 * (header + digest + signature);
+  const finality = header + finalBody + signers + recoveryKeys;
   const sighting = header + digest + number;
   const batchBytes = header + 3 * number + 2 * digest + header + 1_024 * sighting + signature;
   const viewChangeFields =

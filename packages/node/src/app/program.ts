@@ -285,8 +285,7 @@ function addRecoverCommands(run: Invocation, options: NodeOptions): void {
     .requiredOption("--backup <dir>", "backup directory")
     .option(...BASE_SNAPSHOT)
     .action(async ({ backup, snapshot }: { readonly backup: string; readonly snapshot?: string }) => {
-      const onProgress = ({ height, to }: VerifyProgress) =>
-        run.io.err(`import: height ${height} of ${to}\n`);
+      const onProgress = (it: VerifyProgress) => run.io.err(`import: height ${it.height} of ${it.to}\n`);
       const height = await importBackup({ home: run.home, backup, snapshot, onProgress });
       run.print(
         { height },

@@ -7,8 +7,8 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 
 import { join } from "node:path";
 import {
   type Chain,
-  cut,
   cutDigest,
+  cut as cutSchema,
   finalBody,
   recoveryVoteDigest,
   validatorKey,
@@ -41,7 +41,7 @@ import { nativeVerifier } from "@touchmark/core/native";
 import { chainDigest, choice } from "@touchmark/state";
 import { syncDirectoryOf, syncPath } from "../runtime/durable-file.ts";
 
-const signature = binary(SIGNATURE_BYTES);
+const signatureSchema = binary(SIGNATURE_BYTES);
 
 const statementFields = {
   recoveryKey: validatorKey,
@@ -56,7 +56,11 @@ const statementFields = {
 } as const;
 const statementBody = tuple(statementFields);
 /** An operator's declaration that it has retired its validator key. The new key also signs it. */
-const statement = tuple({ ...statementFields, signature, nextKeySignature: signature });
+const statement = tuple({
+  ...statementFields,
+  signature: signatureSchema,
+  nextKeySignature: signatureSchema,
+});
 export type Statement = ValueOf<typeof statement>;
 
 const ballot = tuple({
@@ -64,9 +68,9 @@ const ballot = tuple({
   round: View.schema,
   body: finalBody,
   /** The recovery block's cut. Absent in a vote that only certifies the last block of an epoch. */
-  cut: optional(cut),
+  cut: optional(cutSchema),
   recoveryKey: validatorKey,
-  signature,
+  signature: signatureSchema,
 });
 export type Ballot = ValueOf<typeof ballot>;
 

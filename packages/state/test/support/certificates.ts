@@ -58,7 +58,7 @@ function isAscending<T>(items: readonly T[], compare: (a: T, b: T) => number): b
 export const referenceCertificates: CertificateVerifier = {
   isSigned({ chainId, validators }, certificate) {
     const { signers, recovery, epoch } = certificate;
-    const message = finalDigest(chainId, certificate);
+    const digest = finalDigest(chainId, certificate);
     const isValid = (publicKey: Uint8Array, message: Digest, signature: Uint8Array) =>
       nativeVerifier.verify({ algorithm: "ed25519", publicKey, message, signature });
     return (
@@ -68,11 +68,11 @@ export const referenceCertificates: CertificateVerifier = {
       signers.every(({ validator, signature }, i) => {
         const [publicKey, endorsed] = [validators[validator], recovery?.keys[i]];
         if (publicKey === undefined) return false;
-        if (recovery === undefined) return isValid(publicKey, message, signature);
+        if (recovery === undefined) return isValid(publicKey, digest, signature);
         return (
           endorsed !== undefined &&
           isValid(publicKey, endorsementDigest(chainId, endorsed.key), endorsed.endorsement) &&
-          isValid(endorsed.key, precommitDigest(chainId, epoch, recovery.round, message), signature)
+          isValid(endorsed.key, precommitDigest(chainId, epoch, recovery.round, digest), signature)
         );
       })
     );
