@@ -9,7 +9,13 @@ import { Epoch, encode, equalBytes, Height, Nanos, toId } from "@touchmark/core"
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { MemoryStore, participants, rightsOfUse, StateStore, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { CHAIN, certify, keysOf, validatorsOf } from "../../packages/client/test/light/signed-chain.ts";
+import {
+  CHAIN,
+  certify,
+  headEntry,
+  keysOf,
+  validatorsOf,
+} from "../../packages/client/test/light/signed-chain.ts";
 import { Ledger } from "../../packages/state/test/support/ledger.ts";
 import { signerOf } from "../../packages/state/test/support/parties.ts";
 
@@ -35,10 +41,11 @@ const ENTRIES = [
 ];
 
 function source(at = 120, by = VALIDATORS): LightSource {
+  const entries = [...ENTRIES, headEntry(at)];
   const { commitment, head } = StateStore.create(
     { ...CRYPTO, secret: newLedgerSecret() },
     new MemoryStore(),
-    ENTRIES,
+    entries,
   );
   const height = Height.of(at);
   const finality = certify({ epoch: 0, height, by, stateRoot: head.root });
@@ -46,7 +53,7 @@ function source(at = 120, by = VALIDATORS): LightSource {
     url: "http://127.0.0.1:7702",
     setChanges: () => Promise.resolve({ items: [] }),
     proof: (key) => {
-      const value = ENTRIES.find((it) => equalBytes(it.key, key))?.value;
+      const value = entries.find((it) => equalBytes(it.key, key))?.value;
       return Promise.resolve({
         height,
         stateRoot: head.root,

@@ -89,7 +89,7 @@ export class LightClient {
   private readonly source: LightSource;
   private readonly hasher: Hasher;
   private readonly options: LightOptions;
-  private readonly set: TrustedSet;
+  private set: TrustedSet;
   /** Shared by concurrent reads. */
   private witnessCheck: Promise<void> | undefined;
   private readonly maxAgeMs: number;

@@ -126,7 +126,8 @@ const proofs: Target = {
   name: "proof-file",
   sample(prng) {
     const changes = Array.from({ length: prng.below(3) }, () => randomJson(prng, setChange));
-    return utf8ToBytes(JSON.stringify({ chainId, changes, entry: randomJson(prng, client.proofResponse) }));
+    const [head, entry] = [randomJson(prng, client.proofResponse), randomJson(prng, client.proofResponse)];
+    return utf8ToBytes(JSON.stringify({ chainId, changes, head, entry }));
   },
   accepts: (bytes) => isParsed(() => client.verifyProofFile(trusted, tryParseJson(bytes))),
 };

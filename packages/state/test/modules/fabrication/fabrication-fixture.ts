@@ -97,7 +97,7 @@ export class FabricationFixture extends CertificationWorld {
       characteristics: [{ code: "D1", nominal: 100, lower: 95, upper: 105, unit: "um" }],
       dismissals: 0,
       wrongful: false,
-      confirmedAuthors: [],
+      confirmedAuthors: [ada],
       status: "LIVE",
       ...changes,
     });
