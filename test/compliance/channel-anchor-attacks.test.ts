@@ -55,37 +55,22 @@ describe("validator set changes", () => {
     expect(codeOf(main.send("acme", anchorBlockOp(chain, channel)))).toBe("ok");
   });
 
-  test("H-5 H-6 a certificate of the new set, sent as the change to that set, does not block its epoch", () => {
+  test("H-5 H-6 a certificate from the middle of the new set's epoch cannot pose as the change to that set", () => {
     const { main, supply, chain, channel } = setUp();
     const before = keysOf(chain);
     supply.addMember("echo");
-    main.run("flux", anchorChangesOp([lateChange(chain, before)], channel));
-    chain.block();
-    expect(codeOf(main.send("acme", anchorBlockOp(chain, channel)))).toBe("ok");
-    expect(main.require(channelAnchors, channel).epoch).toBe(chain.epoch);
+    const late = anchorChangesOp([lateChange(chain, before)], channel);
+    expect(codeOf(main.send("flux", late))).toBe("CERTIFICATE_INVALID");
+    expect(codeOf(main.send("acme", anchorChangesOp(chain.changes, channel)))).toBe("ok");
   });
 
-  test("H-5 H-6 the real change at the end of that epoch is still accepted", () => {
+  test("H-5 the relayer finds a change, even after a later block has been anchored without it", async () => {
     const { main, supply, chain, channel } = setUp();
-    const before = keysOf(chain);
     supply.addMember("echo");
-    main.run("flux", anchorChangesOp([lateChange(chain, before)], channel));
-    supply.removeMember("bolt");
-    expect(codeOf(main.send("acme", anchorChangesOp(chain.changes.slice(1), channel)))).toBe("ok");
-    expect(main.require(channelAnchors, channel).validators).toEqual(keysOf(chain));
-  });
-
-  test("H-5 the relayer finds that change, even after a later block has been anchored without it", async () => {
-    const { main, supply, chain, channel } = setUp();
+    main.run("flux", anchorChangesOp(chain.changes, channel));
     const before = keysOf(chain);
-    supply.addMember("echo");
-    const late = lateChange(chain, before);
-    main.run("flux", anchorChangesOp([late], channel));
     supply.removeMember("bolt");
-    main.run(
-      "flux",
-      anchorBlockOp(withCertificate(chain, lateChange(chain, late.validators).finality), channel),
-    );
+    main.run("flux", anchorBlockOp(withCertificate(chain, lateChange(chain, before).finality), channel));
     const [mainSide, channelSide] = [readable(main), readable(chain)];
     const plan = await planRelay({
       id: channel,

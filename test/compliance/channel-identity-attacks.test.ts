@@ -44,6 +44,9 @@ describe("registration", () => {
   test("H-3 H-8 a copy of a channel that adopts its validators gets neither its members nor its transfers", () => {
     const main = startMainChain();
     const supply = TestChannel.open(main);
+    // The copy's forged change starts epoch 1, so the real channel must be in that epoch too.
+    supply.addMember("echo");
+    supply.anchor();
     const by = signingSet([signerNamed("flux/copy").publicKey]);
     const registration = { ...supply.registration, validators: by.map((it) => it.key) };
     const copy = channelIdOf(main.chain, registration);
@@ -54,7 +57,7 @@ describe("registration", () => {
       op("channel.register", { registration }),
       op("channel.join", { channel: copy, validator, proof }),
     );
-    const change = forgedChange(supply.chain, { by, next: supply.chain.validators, height: 1 });
+    const change = forgedChange(supply.chain, { by, next: supply.chain.validators, epoch: 0, height: 1 });
     main.run("flux", anchorChangesOp([change], copy));
     supply.deliverDeposit(supply.deposit("acme", 5));
     const withdrawal = receiveOp(supply.chain, supply.withdraw("acme", 5));

@@ -127,7 +127,7 @@ export interface ProvableState {
 
 interface FinalBlock extends Pick<AppliedBlock, "stateRoot" | "validators"> {
   readonly epoch: Epoch;
-  readonly next: readonly Uint8Array[];
+  readonly next: readonly Uint8Array[] | undefined;
   certificate?: FinalityCertificate;
 }
 
@@ -223,7 +223,7 @@ export class MemoryChain implements LightSource, ProvableState {
       stateRoot,
       chain,
       by: signingSet(validators),
-      next: signingSet(next),
+      ...(next && { next: signingSet(next) }),
     });
     return block.certificate;
   }
@@ -388,7 +388,7 @@ export class MemoryChain implements LightSource, ProvableState {
     });
     this.state.write(block);
     this.lastTime = time;
-    const { stateRoot, validators, nextValidators: next = validators } = block;
+    const { stateRoot, validators, nextValidators: next } = block;
     this.finalBlocks.push({ epoch: this.epoch, stateRoot, validators, next });
     return block;
   }

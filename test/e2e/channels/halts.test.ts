@@ -1,4 +1,6 @@
-import type { Actors } from "@touchmark/cli";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type Actors, nodeHome } from "@touchmark/cli";
 import {
   type ChannelClients,
   depositToChannel,
@@ -9,6 +11,7 @@ import {
   withdrawFromChannel,
 } from "@touchmark/client";
 import { Amount } from "@touchmark/core";
+import { runNode } from "@touchmark/node";
 import {
   type Action,
   balances,
@@ -20,12 +23,14 @@ import {
   SINGLETON_KEY,
   validatorSet,
 } from "@touchmark/state";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { ChannelNetwork } from "./support/channel-network.ts";
 
 const PAYMENTS = 3;
 /** Only ends a test that hangs. */
 const POLL = { timeout: 300_000, interval: 50 };
+/** The statement is dated this far back, so that the test need not wait for old transactions to expire. */
+const BACKDATED_MS = 6 * 60_000;
 
 let network: ChannelNetwork;
 
@@ -82,9 +87,25 @@ async function catchUp(): Promise<void> {
   expect(pool?.amount).toBe((await clients.channel.require(currencies, "EUR")).supply);
 }
 
+/** Runs `touchmark-node recover` on the first main-chain node, and returns its result. */
+async function recover(...args: readonly string[]): Promise<Readonly<Record<string, string>>> {
+  let out = "";
+  const write = (text: string) => {
+    out += text;
+  };
+  const flags = ["--home", nodeHome(network.main.devnet, 0), "--json", "--insecure-plain-keys"];
+  const io = { env: {}, out: write, err: write, onSignal: () => undefined };
+  expect(await runNode(["recover", ...args, ...flags], io), out).toBe(0);
+  return JSON.parse(out);
+}
+
 beforeAll(async () => {
   network = await ChannelNetwork.start({ members: 3, validators: 2 });
   for (const name of ["mia", "sue"]) await depositToChannel(await clientsOf(name), euros(10_000));
+  // The node registers the key when the second test restarts it.
+  const { key } = await recover("new-key", "--to", join(network.home, "recovery-key.json"));
+  const config = join(nodeHome(network.main.devnet, 0), "config", "config.toml");
+  writeFileSync(config, readFileSync(config, "utf8").replace("[recovery]", `[recovery]\nkey = "${key}"`));
 });
 
 afterAll(() => network?.close());
@@ -124,4 +145,32 @@ test("H-4 H-5 members trade and remove a member while the main chain is halted, 
   expect(await balanceOf(main, "sue")).toBe(before.sue + 10_000);
   const { members, status } = await (await main.as("mia")).require(channels, id);
   expect([members.length, status]).toEqual([2, "OPEN"]);
+});
+
+test("K-7 after a recovery of the main chain, the CLI continues, and transfers wait until the members confirm", async () => {
+  const { main, home } = network;
+  const channel = await network.channel();
+  const output = async (line: string) => (await network.touchmark(line)).out;
+  await expect.poll(() => output("validators --json"), POLL).toContain('"hasRecoveryKey":true');
+  expect(await network.touchmark("pay transfer max 1 EUR --as mia --yes")).toMatchObject({ code: 0 });
+  const before = await balanceOf(channel, "max");
+  await depositToChannel(await clientsOf("max"), { ...euros(50), mode: "send" });
+  await network.stopMain();
+  const quorum = ["quorum", "--dir", join(home, "shared"), "--key", join(home, "recovery-key.json")];
+  const clock = vi.spyOn(Date, "now").mockReturnValue(Date.now() - BACKDATED_MS);
+  await recover(...quorum, "--retire-key").finally(() => clock.mockRestore());
+  const { fingerprint } = await recover(...quorum);
+  await network.startMain();
+  await pay(main, 1);
+  expect(await network.touchmark("pay transfer max 2 EUR --as mia --yes")).toMatchObject({ code: 0 });
+
+  const confirm = "channel confirm-recovery supply";
+  expect(await output(`${confirm} ${"0".repeat(64)} --as mia`)).toContain("another fingerprint");
+  expect(await output(`${confirm} ${fingerprint} --as mia`)).toContain("once more members");
+  const { problems } = await Relayer.connect(await clientsOf("mia"), network.id).round();
+  expect(problems.map((it) => it.message).join()).toContain("channel confirm-recovery");
+  expect(await balanceOf(channel, "max")).toBe(before);
+  expect(await output(`${confirm} ${fingerprint} --as max`)).toContain("Transfers resume.");
+  await catchUp();
+  expect(await balanceOf(channel, "max")).toBe(before + 50);
 });

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { EXIT, nodeHome, run } from "@touchmark/cli";
+import { EXIT, nodeHome } from "@touchmark/cli";
 import { Amount, balances, Duration, HOUR, idToText, newKey, op, SECOND, signerOf } from "@touchmark/client";
 import { ZERO_DIGEST } from "@touchmark/core";
 import { channelIdOf, channelJoinDigest } from "@touchmark/state";
@@ -35,29 +35,14 @@ afterAll(async () => {
   await network.close();
 });
 
-/** Runs a command in this process. Its output includes standard error. */
-async function touchmark(line: string, interrupted = new AbortController().signal) {
-  let out = "";
-  const write = (text: string) => {
-    out += text;
-  };
-  const none = () => Promise.resolve(undefined);
-  const io = { out: write, err: write, flush: none, promptHidden: none, confirm: none, isTerminal: false };
-  const env = { TOUCHMARK_NODE: (await network.main.as("mia")).api.url };
-  const readInput = () => Promise.resolve(new Uint8Array());
-  const host = { env, homeDirectory: network.home, nodeBinary: "", readInput, interrupted };
-  const code = await run([...globalFlags, ...line.split(" ")], { ...io, ...host });
-  return { code, out };
-}
-
 async function succeeds(line: string): Promise<string> {
-  const { code, out } = await touchmark(line);
+  const { code, out } = await network.touchmark(line);
   expect(code, `${line}\n${out}`).toBe(EXIT.ok);
   return out;
 }
 
 async function fails(line: string, message: string): Promise<number> {
-  const { code, out } = await touchmark(line);
+  const { code, out } = await network.touchmark(line);
   expect(out, line).toContain(message);
   expect(code, line).not.toBe(EXIT.ok);
   return code;

@@ -171,8 +171,9 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
       const rows = rowsOf(toJson(validatorsResponse, await api.validators())).map(({ record, ...it }) => ({
         ...it,
         ...objectOf(record),
+        hasRecoveryKey: Boolean(objectOf(record)["recovery"]),
       }));
-      out.list(["key", "status", "isInSet", "participant"], rows, "No validators.");
+      out.list(["key", "status", "isInSet", "hasRecoveryKey", "participant"], rows, "No validators.");
       out.unproven();
     });
   withExample(validators, "validators");

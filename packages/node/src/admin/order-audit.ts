@@ -468,7 +468,7 @@ export class LaneRoster {
     return [...members, ...joiners.map((key) => ({ key, counts: false }))];
   }
 
-  /** The validator set that votes after this height. */
+  /** The next epoch's validators, if this height ends its epoch. */
   nextSet({ height, nextValidators }: OutcomeRecord): readonly ValidatorKey[] | undefined {
     return height === this.epochEnd ? (nextValidators ?? this.committee.keys) : undefined;
   }

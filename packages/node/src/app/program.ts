@@ -273,11 +273,8 @@ function addRecoverCommands(run: Invocation, options: NodeOptions): void {
     .action(async (flags: NewKeyFlags & Destination) => {
       await generateKeyFile(flags.to, run.newPassphrase(flags));
       const key = bytesToHex(await readPublicKey(flags.to));
-      const next = `Keep the file offline. To register the key, set this in the validator's config.toml and restart it:`;
-      run.print(
-        { file: resolve(flags.to), key },
-        `Created ${flags.to}. ${next}\n\n[recovery]\nkey = "${key}"`,
-      );
+      const next = `Keep the file offline. To register the key, add this line to the [recovery] section of the validator's config.toml, and restart the node:`;
+      run.print({ file: resolve(flags.to), key }, `Created ${flags.to}. ${next}\n\nkey = "${key}"`);
     });
   recover
     .command("import")

@@ -10,6 +10,7 @@ import {
   type Io,
   NodeProcesses,
   openDevnet,
+  run,
 } from "@touchmark/cli";
 import { Amount, type Id } from "@touchmark/core";
 import { claimPorts } from "../../../support/ports.ts";
@@ -73,6 +74,18 @@ export class ChannelNetwork {
   /** Clients in the channel. Starts the channel's nodes again after `nodes.stop()`. */
   channel(): Promise<Actors> {
     return this.nodes.start();
+  }
+
+  /** Runs a command in this process. Its output includes standard error. */
+  async touchmark(line: string, interrupted = this.io.interrupted) {
+    let out = "";
+    const write = (text: string) => {
+      out += text;
+    };
+    const env = { TOUCHMARK_NODE: (await this.main.as("mia")).api.url };
+    const io = { ...this.io, out: write, err: write, env, interrupted };
+    const code = await run(["--home", this.home, ...line.split(" ")], io);
+    return { code, out };
   }
 
   async startMain(): Promise<void> {

@@ -57,7 +57,7 @@ test("N-45, E-1 a joining validator gets a lane W heights after admission, which
   const changing = { ...joining, nextValidators: [...set, newcomer] };
   executeHeights(roster, 10, 10 + WINDOW - 1, changing);
   const last = outcomeAt(10 + WINDOW, changing);
-  expect(roster.nextSet(outcomeAt(10 + WINDOW - 1, changing))).toEqual(set);
+  expect(roster.nextSet(outcomeAt(10 + WINDOW - 1, changing))).toBeUndefined();
   expect(roster.nextSet(last)).toEqual([...set, newcomer]);
   expect(roster.committee.epoch).toBe(0);
   roster.executed(last);
