@@ -8,7 +8,7 @@ import { EXIT_OK, type Flags, integerFlag, parseFlags, textFlag, UsageError } fr
 import { CONSENSUS_SOURCE, MUTANT_VARIABLE, type Mutant } from "./mutant.ts";
 import { mutantAt, mutantsOf } from "./mutations.ts";
 import { DEFAULT_SPEC, SECONDS_MAX, SEED_MAX, SEEDS_MAX } from "./options.ts";
-import { search, WorkerFailure } from "./search.ts";
+import { type SearchRequest, search, WorkerFailure } from "./search.ts";
 
 const FILES = "{agreement/*,protocol/verify,replica/restore,order/*,lanes/*}.ts";
 const COUNT = 100;
@@ -26,6 +26,7 @@ runs the consensus and simulator tests on the mutants that the search missed. No
   --count N        number of mutants, drawn at random (default ${COUNT})
   --from N         seed of that draw, and first seed of each search (default 1)
   --seconds N      time limit of each search (default ${SECONDS})
+  --seeds N        limit each search to N runs instead, so that the result does not depend on the host's speed
   --replace TEXT   apply only your own change: replace this text in the one file of --files
   --with TEXT      the replacement
   --no-tests       do not run the tests
@@ -62,13 +63,11 @@ function chooseMutants(flags: Flags, seed: number): readonly Mutant[] {
 /** Returns how the search exposed the mutant, or undefined if it survived. */
 async function searchWith(
   mutant: Mutant,
-  from: number,
-  seconds: number,
-  jobs: number,
+  limits: Pick<SearchRequest, "from" | "seeds" | "seconds" | "jobs">,
 ): Promise<string | undefined> {
   const startedAt = performance.now();
   let runs = 0;
-  const request = { spec: DEFAULT_SPEC, mutant, from, seeds: SEEDS_MAX, seconds, jobs };
+  const request = { spec: DEFAULT_SPEC, mutant, ...limits };
   const property = await search(request, () => runs++).then(
     (run) => run?.violations[0]?.property,
     (error: unknown) => (error instanceof WorkerFailure ? "crash" : Promise.reject(error)),
@@ -90,7 +89,7 @@ async function passesTests(mutant: Mutant | undefined): Promise<boolean> {
 export async function mutate(args: readonly string[]): Promise<number> {
   const flags = parseFlags(
     args,
-    ["files", "count", "from", "seconds", "replace", "with"],
+    ["files", "count", "from", "seconds", "seeds", "replace", "with"],
     ["no-tests", "list", "help"],
   );
   if (flags.has("help")) {
@@ -98,7 +97,9 @@ export async function mutate(args: readonly string[]): Promise<number> {
     return EXIT_OK;
   }
   const from = integerFlag(flags, "from", 0, SEED_MAX) ?? 1;
-  const seconds = integerFlag(flags, "seconds", 1, SECONDS_MAX) ?? SECONDS;
+  const seconds =
+    integerFlag(flags, "seconds", 1, SECONDS_MAX) ?? (flags.has("seeds") ? SECONDS_MAX : SECONDS);
+  const seeds = integerFlag(flags, "seeds", 1, SEEDS_MAX) ?? SEEDS_MAX;
   const mutants = chooseMutants(flags, from);
   if (flags.has("list")) {
     console.log(mutants.map(describe).join("\n"));
@@ -107,9 +108,10 @@ export async function mutate(args: readonly string[]): Promise<number> {
   const survivors: Mutant[] = [];
   const queue = mutants.values();
   const parallel = Math.min(availableParallelism(), mutants.length);
+  const jobs = Math.floor(availableParallelism() / parallel);
   const work = async () => {
     for (const mutant of queue) {
-      const found = await searchWith(mutant, from, seconds, Math.floor(availableParallelism() / parallel));
+      const found = await searchWith(mutant, { from, seeds, seconds, jobs });
       if (found === undefined) survivors.push(mutant);
       console.log(
         `${found === undefined ? "survived" : "found   "}  ${describe(mutant)}${found ? `  (${found})` : ""}`,
