@@ -25,7 +25,7 @@ import { consentDigest } from "../../src/modules/identity/participants.ts";
 import { meterReadingDigest } from "../../src/modules/meters/reading-digest.ts";
 import { bidCommitment } from "../../src/modules/rfqs/module.ts";
 import { isParameterName, parameterOf } from "../../src/records/parameters.ts";
-import { doubleVote, signedBatch } from "../modules/governance/support.ts";
+import { doubleVote, recoveryKeyOp, signedBatch } from "../modules/governance/support.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../support/parties.ts";
 import { ChannelFunctions } from "./channels.ts";
@@ -122,6 +122,8 @@ export class Names {
         return encode(profileSchema, { name: first === "none" ? undefined : first, country: second });
       case "possession":
         return this.possession(first, second, more, fail);
+      case "endorsement":
+        return recoveryKeyOp(this.ledger, first, keyOf(second)).endorsement;
       case "consent": {
         const [requester, consenting] = [first, second].map((it) => this.participant(it, fail));
         if (requester === undefined || consenting === undefined) return undefined;

@@ -10,9 +10,10 @@ interface ModelParticipant {
 }
 
 /** What a registered key belongs to. */
-type KeyOwner =
-  | { readonly kind: "participant" | "machine" | "session"; readonly id: string }
-  | { readonly kind: "none" };
+interface KeyOwner {
+  readonly kind: "participant" | "machine" | "session" | "validator";
+  readonly id: string;
+}
 
 /** L-7: tracks keys, sessions and delegations from events alone. */
 export class IdentityModel {
@@ -24,10 +25,15 @@ export class IdentityModel {
   private readonly sessions = new Map<string, { grantor: string; until: bigint; isEnded: boolean }>();
   /** Keyed by grantor and delegate. */
   private readonly delegations = new Map<string, { accepted: boolean; until: bigint }>();
+  private readonly validatorKeys = new Set<string>();
 
-  /** Registers a key that cannot send transactions. */
-  addValidatorKey(key: string): void {
-    if (!this.keyOwners.has(key)) this.keyOwners.set(key, { kind: "none" });
+  addValidatorKey(key: string, operator: string): void {
+    if (!this.keyOwners.has(key)) this.keyOwners.set(key, { kind: "validator", id: operator });
+    this.validatorKeys.add(key);
+  }
+
+  removeValidatorKey(key: string): void {
+    this.validatorKeys.delete(key);
   }
 
   add(id: string, key: string, recoveryKey: string | undefined): void {
@@ -79,6 +85,7 @@ export class IdentityModel {
         ? use.id
         : undefined;
     }
+    if (use?.kind === "validator") return this.validatorKeys.has(key) ? use.id : undefined;
     if (use?.kind === "machine") {
       const machine = this.machines.get(use.id);
       return machine?.isActive === true && machine.key === key ? machine.owner : undefined;
@@ -98,7 +105,6 @@ export class IdentityModel {
   refusal(key: string, actsFor: string | undefined, now: bigint): string | undefined {
     const use = this.keyOwners.get(key);
     if (use === undefined) return actsFor === undefined ? undefined : "UNKNOWN_SENDER";
-    if (use.kind === "none") return "UNKNOWN_SENDER";
     if (use.kind === "participant") return this.refusalOfPerson(use.id, key, actsFor, now);
     if (actsFor !== undefined) return "NOT_DELEGATED";
     const owner = this.ownerOf(key);
@@ -168,7 +174,9 @@ export class IdentityModel {
       case "participant.closed":
         return this.change(id, { status: "CLOSED", previousKey: undefined });
       case "validator.admitted":
-        return this.addValidatorKey(key);
+        return this.addValidatorKey(key, id);
+      case "validator.dropped":
+        return this.removeValidatorKey(key);
       case "standard.published":
         return void this.bodies.set(field("standard"), field("body"));
       default:

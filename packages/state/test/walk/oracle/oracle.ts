@@ -2,6 +2,7 @@ import { chainSpace } from "../../../src/engine/genesis.ts";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Transaction } from "../../../src/engine/transaction.ts";
+import { validators } from "../../../src/engine/validators.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import type { Action } from "../../../src/records/governance.ts";
 import { keys, participants, type Scope } from "../../../src/records/identity.ts";
@@ -170,8 +171,8 @@ export class Oracle {
       this.identities.add(show(id), show(key), recoveryKey && show(recoveryKey));
       this.model.participants.add(show(id));
     }
-    for (const [key, { kind }] of genesis.all(keys))
-      if (kind === "validator") this.identities.addValidatorKey(show(key));
+    for (const [key, { kind, id }] of genesis.all(keys))
+      if (kind === "validator") this.identities.addValidatorKey(show(key), show(id));
     for (const [code, it] of genesis.all(currencies)) {
       const none = { supply: 0n, attested: 0n, attestedUntil: 0n, paused: false, bridged: it.bridged };
       const [issuer, attestor, decimals] = [show(it.issuer), show(it.attestor), BigInt(it.decimals)];
@@ -223,6 +224,7 @@ export class Oracle {
       clock = next.time;
       this.check(show(receipt.txid) === show(next.transaction.txid), "receipt out of order", receipt);
       this.check(receipt.time === next.time, "receipt has the wrong time", receipt);
+      if (receipt.refusal?.code === "UNKNOWN_SENDER") this.noteFormerValidator(next.transaction.sender);
       this.runTransaction(next.transaction, receipt);
     }
     if (count < transactions.length) this.report("transaction without a receipt");
@@ -277,6 +279,12 @@ export class Oracle {
       const { value } = event["value"] as { readonly value: number | bigint };
       this.parameters.set(Number(event["parameter"]), BigInt(value));
     }
+  }
+
+  /** L-19: a validator key leaves the set without an event, so only the state shows that it has left. */
+  private noteFormerValidator(key: Uint8Array): void {
+    const isMember = [...this.state.all(validators)].some(([it]) => show(it) === show(key));
+    if (!isMember) this.identities.removeValidatorKey(show(key));
   }
 
   /** D-9: tracks each kit's author and current fee. */
