@@ -240,6 +240,8 @@ test("F-8 with four validators, a file with threshold 2 needs three of them as c
     return await scene.lines();
   };
   expect(await rekey("Reg", "Reg2", "Cert")).toEqual([]);
+  scene.send("Cert", { kind: "custodian.setKey", key: keyOf("a new disk") });
+  expect(await scene.lines()).toEqual(["Ada file.rekey plan"]);
   expect(await rekey("Reg", "Reg2", "Std")).toEqual(["Ada file.rekey plan"]);
   ownerKey = keyOf("a replaced key");
   expect(await rekey("Reg", "Reg2", "Cert")).toEqual(["Ada file.rekey plan"]);

@@ -549,6 +549,7 @@ export {
   type RekeyAllResult,
   type RekeyInput,
   type RekeyResult,
+  reencryptAllFiles,
   reencryptFile,
   rekeyAllFiles,
   rekeyFile,

@@ -266,13 +266,13 @@ test("F-6 a file that is restricted to machines opens only with the key in the m
 test("F-8 F-10 the buyer of a design checks its key, rekeys its file, and a licence holder still reads it", async () => {
   const before = await custodyOfDesign();
   const offer = ["design", "offer", TITLE, "--to", "ben", "--price", "0"];
-  await cli("ada", ...offer, "--withhold-keys");
+  await cli("ada", ...offer);
+  expect((await custodyOfDesign()).custody.ownerCopies).toEqual(before.custody.ownerCopies);
   expect((await tryCli("ben", "design", "accept", TITLE)).err).toContain("gives you no key that decrypts");
   await cli("ada", "design", "rescind", TITLE);
-  await cli("ada", ...offer);
+  await cli("ada", ...offer, "--share-keys");
   await cli("ben", "design", "accept", TITLE);
   expect((await tryCli("ada", "file", "rekey", TITLE)).err).toContain("belongs to ben");
-  await cli("ben", "file", "rekey", TITLE);
   expect((await custodyOfDesign()).custody.shares).not.toEqual(before.custody.shares);
   expect((await expectToRead("mia")).err).toBe("");
 });

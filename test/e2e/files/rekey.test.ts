@@ -70,12 +70,14 @@ async function replaceValidator(): Promise<void> {
   await untilValidators(1);
 }
 
-test("F-10 N-199 after every custodian has been replaced, one command restores the licensees' access", async () => {
+test("F-10 N-199 after every custodian and the owner's key have been replaced, one command restores the licensees' access", async () => {
   await devnet.run(`design publish ${scratchFile("vane.step", DESIGN)} --title Vane --price 1 --as ben`);
   await devnet.run("design offer Vane --to ada --price 0 --as ben");
-  await devnet.run("design accept Vane --as ada");
+  await devnet.run("design accept Vane --unchecked --as ada");
   await devnet.run(`file put ${scratchFile("notes.txt", "notes")} --as ada`);
   await devnet.run(`file put ${scratchFile("log.txt", "log")} --as mia`);
+  const rotated = await devnet.attempt("participant rotate --yes --as ada");
+  expect(rotated).toMatchObject({ code: 0, err: expect.stringContaining("The old key still decrypts") });
   await replaceValidator();
   // The new validator registers its encryption key a moment after it has joined.
   const rekeyAll = () => devnet.json("file rekey --all --as ada", successor);
@@ -102,14 +104,33 @@ limits: { per-order: 5.00, per-day: 10.00, open-orders: 1 }`,
 });
 
 test("F-11 a file that is encrypted again keeps its readers, and the node deletes its old bytes", async () => {
-  const ada = await devnet.actors.as("ada");
-  const { digest } = await ada.require(files, await resolveFile(ada, { text: "Vane" }));
+  const max = await devnet.actors.as("max");
+  const { digest } = await max.require(files, await resolveFile(max, { text: "Vane" }));
   const hasOldBytes = () =>
     readdirSync(successorHome, { recursive: true, encoding: "utf8" }).some((it) =>
       it.includes(bytesToHex(digest)),
     );
   expect(hasOldBytes()).toBe(true);
-  await devnet.run("file reencrypt Vane --as ada", successor);
+  expect(await devnet.json("file reencrypt --all --once leak --as ada", successor)).toMatchObject({
+    files: 2,
+  });
   expect(await readAs("max", "Vane")).toBe(DESIGN);
   await vi.waitUntil(() => sweepSuccessor().then(() => !hasOldBytes()), PATIENTLY);
+});
+
+test("F-11 a file that must keep its bytes is reported, and does not stop the others", async () => {
+  await devnet.run("design offer Vane --to ben --price 1 --as ada", successor);
+  const { err } = await devnet.attempt("file reencrypt --all --as ada", successor);
+  expect(err).toMatch(/1 of 2 files could not be changed.*its design is on offer/s);
+});
+
+test("F-10 an owner that cannot open its replaced key gets the file keys from the custodians", async () => {
+  const withPassphrase = { env: { ...successor.env, TOUCHMARK_PASSPHRASE: "soon forgotten" } };
+  for (const command of [
+    "participant rotate",
+    "file rekey --all",
+    "participant rotate --insecure-plain-keys",
+  ])
+    await devnet.run(`${command} --as mia`, withPassphrase);
+  expect(await devnet.json("file rekey --all --as mia", successor)).toMatchObject({ rekeyed: 1 });
 });

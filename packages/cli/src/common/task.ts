@@ -20,7 +20,7 @@ import {
   WorkflowClient,
   type WorkflowOptions,
 } from "@touchmark/client";
-import { directorySpool, NATIVE_CRYPTO } from "@touchmark/client/native";
+import { directorySpool, KeyFileError, NATIVE_CRYPTO } from "@touchmark/client/native";
 import type { Command } from "commander";
 import { CliError, EXIT, usageError } from "./errors.ts";
 import { checkName, parseDuration, withExample } from "./flags.ts";
@@ -81,7 +81,7 @@ export class Task {
         publicKey: () => this.publicKey(session.keyName(flags.as)),
         signer: () => this.signer(session.keyName(flags.as)),
       },
-      localKey: (publicKey) => this.signerFor(publicKey),
+      localKey: (publicKey) => this.signerIfUnlocked(publicKey),
       store: {
         open: (name) => Journal.workflow(journalHome, name),
         remove: (name) => Promise.resolve(void this.finished.add(name)),
@@ -141,6 +141,18 @@ export class Task {
   async signerFor(publicKey: Uint8Array): Promise<Signer | undefined> {
     const name = await this.keyNameOf(publicKey);
     return name === undefined ? undefined : await this.signer(name);
+  }
+
+  /** A replaced key may have a forgotten passphrase. That must not stop a workflow that can do without the key. */
+  private async signerIfUnlocked(publicKey: Uint8Array): Promise<Signer | undefined> {
+    try {
+      return await this.signerFor(publicKey);
+    } catch (error) {
+      const isLocked = error instanceof CliError && error.code === "PASSPHRASE_MISSING";
+      if (!isLocked && !(error instanceof KeyFileError)) throw error;
+      this.warn(`Continuing without another key of yours: ${error.message}`);
+      return undefined;
+    }
   }
 
   async keyNameOf(publicKey: Uint8Array): Promise<string | undefined> {

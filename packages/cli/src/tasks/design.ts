@@ -213,21 +213,21 @@ interface OfferFlags {
   readonly price: string;
   readonly currency?: string;
   readonly valid: string;
-  readonly withholdKeys?: true;
+  readonly shareKeys?: true;
 }
 
 function addSale(noun: Command, sessionOf: SessionOf): void {
   const offer = defineTask(noun, "offer <design>", {
     summary: "Offer to sell a design with all its versions",
     details:
-      "The buyer gets the keys of the encrypted files at once, to check them. The authors keep their royalty shares. To hand over yours, also run `design assign`.",
+      "The buyer gets the keys of the encrypted files only after paying, unless you pass --share-keys. The authors keep their royalty shares. To hand over yours, also run `design assign`.",
     examples: ['design offer "Wheel hub" --to ben --price 500 --as ada'],
   })
     .addOption(requiredOption("--to <participant>", "The buyer"))
     .addOption(requiredOption("--price <amount>", "What the buyer pays, or 0 for a gift"))
     .option("--currency <code>", "The currency of the price (default: the design's)")
     .option("--valid <duration>", "How long the buyer can accept", "7d")
-    .option("--withhold-keys", "Keep the files secret until the sale, so that the buyer cannot check them");
+    .option("--share-keys", "Let the buyer check the files first. It can then read them without paying");
   onWrite(offer, sessionOf, async (task, name: string, flags: OfferFlags) => {
     const validFor = parsePeriod("--valid", flags.valid);
     const { id, record } = await resolveOwnVersion(task.client, name);
@@ -238,7 +238,7 @@ function addSale(noun: Command, sessionOf: SessionOf): void {
       to: await task.participant(flags.to),
       price,
       validFor,
-      withholdsKeys: flags.withholdKeys,
+      sharesKeys: flags.shareKeys,
     });
     const message = `Offered ${await quotedTitle(task.client, id)} to ${flags.to}.`;
     doneWith(
@@ -260,9 +260,9 @@ function addOfferAnswers(noun: Command, sessionOf: SessionOf): void {
   const accept = defineTask(noun, "accept <design>", {
     summary: "Buy a design that was offered to you",
     details:
-      "The command first decrypts each of the design's files with the key that the seller passed to you.",
+      "The command first decrypts each of the design's files with the key that the seller shared, and stops if it cannot. After the purchase, it makes your own copy of each key.",
     examples: ['design accept "Wheel hub" --as ben'],
-  }).option("--unchecked", "Buy without decrypting the files first");
+  }).option("--unchecked", "Buy without checking the files. You get no refund if one is unusable");
   onWrite(accept, sessionOf, async (task, name: string, flags: { readonly unchecked?: true }) => {
     const { id, record } = await resolveOffered(task, name);
     await acceptDesign(task.client, { design: record.design, isUnchecked: flags.unchecked });
@@ -290,7 +290,7 @@ const CONTESTED = { where: (it: Version) => it.status === "CONTESTED", that: "th
 
 function addAuthorship(noun: Command, sessionOf: SessionOf): void {
   const confirm = defineTask(noun, "confirm <design>", {
-    summary: "Agree to be shown as an author of a version in which you have a share",
+    summary: "Agree to be shown as an author of a version that names you",
     details: "You receive your royalties without this, but passports do not name you.",
     examples: ['design confirm "Wheel hub" --as ben'],
   });
@@ -301,16 +301,20 @@ function addAuthorship(noun: Command, sessionOf: SessionOf): void {
   });
   const appeal = defineTask(noun, "appeal <design>", {
     summary: "Take the ruling on a contest to a second arbiter",
-    details: "The side that lost can appeal once, before the ruling takes effect.",
+    details:
+      "The side that lost can appeal once, before the ruling takes effect. If no second arbiter decides, the first ruling stands. Leave out --reasons if you cannot store a file, for example while you are suspended.",
     examples: ['design appeal "Wheel hub" --reasons appeal.pdf --as ada'],
-  }).addOption(
-    requiredOption("--reasons <file>", "Your reasons, which the other side and the arbiter can read"),
-  );
-  onWrite(appeal, sessionOf, async (task, name: string, flags: { readonly reasons: string }) => {
-    const reasons = await fileInput(flags.reasons);
+  }).option("--reasons <file>", "Your reasons, which the other side and the arbiter can read");
+  onWrite(appeal, sessionOf, async (task, name: string, flags: { readonly reasons?: string }) => {
+    const reasons = flags.reasons === undefined ? undefined : await fileInput(flags.reasons);
     const { id: version } = await resolveVersion(task.client, name, CONTESTED);
     await appealContest(task.client, { version, reasons });
-    doneWith(task, version, "Appealed the ruling. A second arbiter will be drawn.");
+    doneWith(
+      task,
+      version,
+      "Appealed the ruling. It stands unless a second arbiter reverses it.",
+      `arbiter show ${shortId("vers", version)}`,
+    );
   });
 }
 

@@ -7,6 +7,7 @@ import {
   grantFile,
   type Id,
   idToText,
+  reencryptAllFiles,
   reencryptFile,
   rekeyAllFiles,
   rekeyFile,
@@ -128,52 +129,58 @@ function addFee(parent: Command, sessionOf: SessionOf): void {
   );
 }
 
+interface AllFilesFlags extends FileFlags {
+  readonly all?: true;
+}
+
+function requireFileOrAll(text: string | undefined, { all }: AllFilesFlags): void {
+  if ((text === undefined) === (all === undefined))
+    throw usageError("choose the files", "Name one file, or pass --all.");
+}
+
 function addRekey(parent: Command, sessionOf: SessionOf): void {
   const command = defineFileTask(parent, "rekey [file]", {
     summary: "Share the keys of your files among the current validators",
     details:
-      "Run this after validators have left, or after you have replaced your key. It uses your own copy of each key, so it needs none of the former custodians.",
+      "Run this after validators have left, or after you have replaced your key. It uses your own copy of each key, so it needs none of the former custodians. The file keys stay the same: after a leak, use `file reencrypt`.",
     examples: ["file rekey --all --as ada", 'file rekey "Wheel hub" --as ada'],
   }).option("--all", "Rekey every file of yours that needs it");
-  onWrite(
-    command,
-    sessionOf,
-    async (task, text: string | undefined, flags: FileFlags & { readonly all?: true }) => {
-      if ((text === undefined) === (flags.all === undefined))
-        throw usageError("choose the files", "Name one file, or pass --all.");
-      if (text === undefined) {
-        const { files, rekeyed } = await rekeyAllFiles(task.client);
-        return task.done({
-          message: "The current validators hold the keys of your files.",
-          fields: { files, rekeyed },
-        });
-      }
-      const file = await findFile(task, text, flags);
-      const { threshold, custodians } = await rekeyFile(task.client, { file });
-      finish(
-        task,
-        file,
-        `Shared the key again. Reading needs ${threshold} of ${custodians.length} custodians.`,
-      );
-    },
-  );
-}
-
-function addMaintenance(parent: Command, sessionOf: SessionOf): void {
-  const reencrypt = defineFileTask(parent, "reencrypt <file>", {
-    summary: "Encrypt a file again under a new key",
-    details:
-      "The file keeps its id and its readers, and nodes delete the old bytes. Former custodians who kept those bytes can still read them.",
-    examples: ['file reencrypt "Wheel hub" --as ada'],
-  });
-  onWrite(reencrypt, sessionOf, async (task, text: string, flags: FileFlags) => {
+  onWrite(command, sessionOf, async (task, text: string | undefined, flags: AllFilesFlags) => {
+    requireFileOrAll(text, flags);
+    if (text === undefined) {
+      const { files, rekeyed } = await rekeyAllFiles(task.client);
+      return task.done({
+        message: "The current validators hold the keys of your files.",
+        fields: { files, rekeyed },
+      });
+    }
     const file = await findFile(task, text, flags);
-    await reencryptFile(task.client, { file });
+    const { threshold, custodians } = await rekeyFile(task.client, { file });
     finish(
       task,
       file,
-      "Encrypted the file under a new key. Anyone who kept the old bytes and their key can still read them.",
+      `Shared the key again. Reading needs ${threshold} of ${custodians.length} custodians.`,
     );
+  });
+}
+
+function addMaintenance(parent: Command, sessionOf: SessionOf): void {
+  const reencrypt = defineFileTask(parent, "reencrypt [file]", {
+    summary: "Encrypt a file again under a new key",
+    details:
+      "Run this after a key has leaked. The file keeps its id and its readers, and nodes delete the old bytes. Anyone who kept those bytes and can get their key, such as former custodians, can still read them.",
+    examples: ["file reencrypt --all --as ada", 'file reencrypt "Wheel hub" --as ada'],
+  }).option("--all", "Give every encrypted file of yours a new key");
+  onWrite(reencrypt, sessionOf, async (task, text: string | undefined, flags: AllFilesFlags) => {
+    requireFileOrAll(text, flags);
+    const limit = "Anyone who kept the old bytes and their key can still read them.";
+    if (text === undefined) {
+      const fields = await reencryptAllFiles(task.client);
+      return task.done({ message: `Encrypted your files under new keys. ${limit}`, fields });
+    }
+    const file = await findFile(task, text, flags);
+    await reencryptFile(task.client, { file });
+    finish(task, file, `Encrypted the file under a new key. ${limit}`);
   });
   const remove = defineTask(parent, "remove <file>", {
     summary: "Delete a file from every node, and free its storage quota",

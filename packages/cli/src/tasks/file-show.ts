@@ -13,6 +13,7 @@ import {
   participantName,
   readFileDetails,
   shortId,
+  timeToText,
   toJson,
   type WorkflowClient,
 } from "@touchmark/client";
@@ -35,10 +36,8 @@ function addShow(parent: Command, sessionOf: SessionOf): void {
   onRead(command, sessionOf, async (task, text: string, flags: FileFlags) => {
     const { client } = task;
     const id = await findFile(task, text, flags);
-    const { record, owner, threshold, custodians, grantees, restriction, stored } = await readFileDetails(
-      client,
-      id,
-    );
+    const { record, owner, threshold, sharedAt, custodians, grantees, restriction, stored } =
+      await readFileDetails(client, id);
     const { attachedTo, fee, status } = record;
     if (task.session.isJson)
       return task.out.record({
@@ -46,6 +45,7 @@ function addShow(parent: Command, sessionOf: SessionOf): void {
         record: toJson(files.value, record),
         owner: idToText("acct", owner),
         threshold,
+        sharedAt,
         custodians: custodians.map((it) => idToText("acct", it)),
         grantees: grantees?.map((it) => idToText("acct", it)),
         copies: stored?.copies,
@@ -63,6 +63,7 @@ function addShow(parent: Command, sessionOf: SessionOf): void {
       "restricted to": restriction,
       "granted to": grantees?.length ? await namesOf(client, grantees) : undefined,
       custodians: threshold && `any ${threshold} of ${await namesOf(client, custodians)}`,
+      "key shared": sharedAt && timeToText(sharedAt),
       copies: stored && `${stored.copies} (not verified)`,
     });
     if (status === "LIVE") task.hint(`file get ${shortId("file", id)}`);

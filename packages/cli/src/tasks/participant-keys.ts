@@ -50,7 +50,8 @@ function warnOfOtherChains(task: Task, oldName: string, newName: string): void {
 function addRotate(noun: Command, sessionOf: SessionOf): void {
   const command = defineTask(noun, "rotate", {
     summary: "Replace your key with a new one",
-    details: "The new key takes over the name of the old one, which is kept as NAME.old-….",
+    details:
+      "The new key takes over the name of the old one, which is kept as NAME.old-…. Keep the old key until `file rekey --all` has succeeded. It can decrypt your files until you run `file reencrypt --all`.",
     examples: ["participant rotate --as dana", "participant rotate --as dana-recovery --key dana-new"],
   })
     .option(
@@ -77,7 +78,7 @@ function addRotate(noun: Command, sessionOf: SessionOf): void {
     task.done({
       message: "Replaced your key.",
       fields: { key: flags.key ?? name, publicKey: bytesToHex(signer.publicKey), oldKey: kept },
-      next: ["file rekey --all"],
+      next: ["rekey", "reencrypt"].map((it) => `file ${it} --all --as ${flags.key ?? name}`),
     });
   });
 }

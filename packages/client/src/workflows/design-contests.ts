@@ -122,7 +122,7 @@ export async function describeContest(client: WorkflowClient, contest: Contest):
   if (appeal !== undefined) parts.push(`appealed by ${await name(appeal.by)}`);
   if (arbiter !== undefined) parts.push(`and ${await name(arbiter)} decides by ${time}`);
   else if (ruling !== undefined && appeal === undefined) parts.push(`and open to an appeal until ${time}`);
-  else parts.push("and an arbiter is being drawn");
+  else parts.push(`and waiting for an arbiter until at least ${time}`);
   return parts.join(", ");
 }
 
@@ -156,11 +156,19 @@ async function confirmDecision(client: WorkflowClient, id: Id<"vers">, contest: 
   });
 }
 
-/** `reasons` are encrypted, and readable by the contester, the design's owner and the second arbiter. */
+export interface AppealContestInput {
+  readonly version: Id<"vers">;
+  /**
+   * Encrypted, and readable by the contester, the design's owner and the second arbiter. Optional, because a
+   * participant that is suspended or has no storage quota left cannot store a file.
+   */
+  readonly reasons?: FileInput | undefined;
+}
+
 export async function appealContest(
   client: WorkflowClient,
-  { version, reasons: document }: Omit<ResolveContestInput, "upheld">,
-): Promise<{ readonly reasons: Id<"file"> }> {
+  { version, reasons: document }: AppealContestInput,
+): Promise<{ readonly reasons: Id<"file"> | undefined }> {
   const request = { version, document };
   const { file } = await submitWithDocument(client, "design.appeal", request, async (reason) => {
     const contest = await requireContest(client, version);
@@ -176,5 +184,5 @@ export async function appealContest(
     await requireActingAs(client, losers, "appeal this ruling");
     return { readers: [contester, owner], ops: op("design.appeal", { version, reason }) };
   });
-  return { reasons: must(file, "the stored reasons") };
+  return { reasons: file };
 }

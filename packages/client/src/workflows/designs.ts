@@ -10,7 +10,7 @@ import { pendingDesignOffer, quotedTitle, requireOwnDesign, requireOwnVersion } 
 import { requirePriceCovers } from "./design-royalties.ts";
 import { shortId } from "./ids.ts";
 import { participantName } from "./names.ts";
-import { passFileKeys, requireReadableFiles } from "./rekey.ts";
+import { prepareKeysForSale, rekeyBoughtFiles, requireReadableFiles, versionsOf } from "./rekey.ts";
 
 interface VersionInput {
   readonly version: Id<"vers">;
@@ -91,14 +91,14 @@ export async function assignShare(client: WorkflowClient, input: VersionInput & 
   });
 }
 
-/** D-11: agrees to be shown as an author of a version in which the caller has a share. */
+/** D-11: agrees to be shown as an author of a version whose registration named the caller. */
 export async function confirmAuthorship(client: WorkflowClient, input: VersionInput): Promise<void> {
   await client.submit("design.confirm", input, async () => {
-    const { authors, confirmedAuthors, seq } = await client.require(designVersions, input.version);
+    const { confirmedAuthors, unconfirmedAuthors, seq } = await client.require(designVersions, input.version);
     const title = `version ${seq} of ${await quotedTitle(client, input.version)}`;
     await requireActingAs(
       client,
-      authors.map((it) => it.payee),
+      [...confirmedAuthors, ...unconfirmedAuthors],
       `be shown as an author of ${title}`,
     );
     const me = await client.me();
@@ -126,12 +126,12 @@ export interface OfferDesignInput extends DesignInput {
   /** Undefined for a gift. */
   readonly price: Price;
   readonly validFor: Duration;
-  /** Keeps the files secret until the sale. The buyer then cannot check them before it pays. */
-  readonly withholdsKeys?: boolean | undefined;
+  /** Lets the buyer check the files before it pays. It can then also read them without buying. */
+  readonly sharesKeys?: boolean | undefined;
 }
 
 export async function offerDesign(client: WorkflowClient, input: OfferDesignInput): Promise<void> {
-  const { design, to, price, validFor, withholdsKeys = false } = input;
+  const { design, to, price, validFor, sharesKeys = false } = input;
   await client.submit("design.offer", input, async () => {
     const { head } = await requireOwnDesign(client, design);
     const buyer = await participantName(client, to);
@@ -140,14 +140,12 @@ export async function offerDesign(client: WorkflowClient, input: OfferDesignInpu
       lines: [{ label: `${buyer} pays you`, value: await formatPrice(client, price) }],
       notes: [
         SHARES_STAY,
-        ...(withholdsKeys
-          ? []
-          : [
-              `${buyer} gets the keys of the encrypted files now, to check them, and can read them without accepting.`,
-            ]),
+        sharesKeys
+          ? `${buyer} gets the keys of the encrypted files now, and can read and keep the files without paying.`
+          : `The offer gives ${buyer} no keys, so ${buyer} cannot check the encrypted files before paying.`,
       ],
     });
-    if (!withholdsKeys) await passFileKeys(client, design, to);
+    await prepareKeysForSale(client, design, sharesKeys ? to : undefined);
     return op("design.offer", { design, to, price, until: client.after(validFor) });
   });
 }
@@ -179,16 +177,26 @@ export async function acceptDesign(client: WorkflowClient, input: AcceptDesignIn
         "NOT_YOURS",
       );
     if (input.isUnchecked !== true) await requireReadableFiles(client, input.design);
+    const contested = (await versionsOf(client, input.design)).filter(
+      (it) => it.record.status === "CONTESTED",
+    );
     await client.confirm({
       title: `Become the owner of ${title}`,
       lines: [
         { label: `You pay ${await participantName(client, owner)}`, value: await formatPrice(client, price) },
         { label: "Available versions", value: `${current}` },
       ],
-      notes: [SHARES_STAY],
+      notes: [
+        SHARES_STAY,
+        input.isUnchecked === true
+          ? "You have not checked the files. You get no refund if a file is missing or does not decrypt."
+          : "Every encrypted file decrypts and matches its digest.",
+        ...contested.map((it) => `Version ${it.record.seq} is contested, and an arbiter may retire it.`),
+      ],
     });
     return op("design.accept", { design: input.design, head, current, price, offeredAt });
   });
+  await rekeyBoughtFiles(client, input.design);
 }
 
 /** Ends an offer, as its owner or its receiver. */

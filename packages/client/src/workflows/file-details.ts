@@ -1,5 +1,5 @@
 /** What a file's page shows, and the files of a participant. */
-import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
 import {
   type Attachment,
   attachments,
@@ -23,6 +23,8 @@ export interface FileDetails extends FileRef {
   /** How many of the custodians must release their share. Undefined if the file has no key. */
   readonly threshold: number | undefined;
   readonly custodians: readonly Id<"acct">[];
+  /** When the key shares were last replaced. It shows an arbiter whether the owner repaired them during a case. */
+  readonly sharedAt: Nanos | undefined;
   /** Undefined if the node shows them only to the owner. */
   readonly grantees: readonly Id<"acct">[] | undefined;
   /** For example "machines certified to DEV-1". */
@@ -47,7 +49,8 @@ export async function readFileDetails(client: WorkflowClient, id: Id<"file">): P
     record.status === "LIVE" ? client.api.fileCopies(id) : undefined,
   ]);
   const custodians = custody?.shares.map((it) => it.custodian) ?? [];
-  return { id, record, owner, threshold: custody?.threshold, custodians, grantees, restriction, stored };
+  const { threshold, sharedAt } = custody ?? {};
+  return { id, record, owner, threshold, sharedAt, custodians, grantees, restriction, stored };
 }
 
 export interface FileUse {

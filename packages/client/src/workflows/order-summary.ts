@@ -115,11 +115,13 @@ export async function describeTerms(
     : `Arbiters: ${await name(terms.arbiter)}, then ${await name(terms.backupArbiter)}`;
   const sentences = [
     inspector !== undefined &&
-      `${await name(inspector)} inspects the units.${terms.releaseInspection ? " Each one must pass before shipping." : ""}`,
+      `The terms ask ${await name(inspector)} to inspect the units.${terms.releaseInspection ? " Each one must pass before shipping." : ""}`,
     terms.releaseSeal && `Each unit gets a seal, which the ${terms.activation} activates.`,
     await certified("The material", terms.lotStandards),
     await certified("Each unit", terms.unitStandards),
-    carrier !== undefined && `${await name(carrier)} transports the units.`,
+    carrier !== undefined && `The terms ask ${await name(carrier)} to transport the units.`,
+    (inspector ?? carrier) !== undefined &&
+      "An inspector or carrier does not sign these terms, and may not have agreed to them.",
     `The payment is released when the buyer ${releaseAction(terms)}, or ${durationInWords(terms.window)} after delivery.`,
     terms.paymentTerms !== undefined && describePaymentTerms(terms.paymentTerms),
     `Late delivery costs the maker ${formatPercent(lateBpsPerDay)} per day, up to ${formatPercent(lateCapBps)}. Its bond is ${await client.money(terms.bond, currency)}.`,

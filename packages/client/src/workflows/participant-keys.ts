@@ -18,6 +18,10 @@ interface Pending {
   readonly due: Nanos | undefined;
 }
 
+/** F-10: the owner copies for a replaced key stay in the chain's history. */
+const OLD_KEY_OPENS_FILES =
+  "The old key still decrypts every encrypted file that the account has stored or bought. If it may have leaked, run `touchmark file reencrypt --all` with the new key. Otherwise run `touchmark file rekey --all`.";
+
 /** Signed with the current key or the recovery key. Does nothing if the new key is already the current one. */
 export async function rotateKey(client: WorkflowClient, { signer }: NewKeyInput): Promise<void> {
   const { publicKey: key } = signer;
@@ -26,9 +30,14 @@ export async function rotateKey(client: WorkflowClient, { signer }: NewKeyInput)
   await client.submit("participant.rotate", { key }, async () => {
     await requireUnusedKey(client, key);
     const title = `Replace the key of ${await participantName(client, me)}`;
-    await client.confirm({ title, lines: [], notes: ["The old key stops working, and all sessions end."] });
+    await client.confirm({
+      title,
+      lines: [],
+      notes: ["The old key can no longer sign transactions, and all sessions end."],
+    });
     return op("participant.rotate", { key, proof: await client.proofs.participantKey(signer, me) });
   });
+  client.warn(OLD_KEY_OPENS_FILES);
 }
 
 export async function setRecoveryKey(client: WorkflowClient, { signer }: NewKeyInput): Promise<Pending> {
@@ -71,7 +80,10 @@ export async function recoverAccount(
     await client.confirm({
       title: `Give the account of ${name} to a new key${recovery === undefined ? "" : ", despite an objection"}`,
       lines: [{ label: "New key", value: bytesToHex(key) }],
-      notes: [`Anyone can create such a request. Check with ${name} that this key is theirs.`],
+      notes: [
+        `Anyone can create such a request. Check with ${name} that this key is theirs.`,
+        OLD_KEY_OPENS_FILES,
+      ],
     });
     return recovery === undefined
       ? op("participant.recover", { participant, key, proof })

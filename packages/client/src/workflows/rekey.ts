@@ -1,6 +1,15 @@
 /** N-199: the owner shares a file's key again (F-8), passes it to a buyer (F-10), or changes it (F-11). */
 import { bytesToKey, equalBytes, type Id, idToText, must } from "@touchmark/core";
-import { attachments, designs, designVersions, fileCustody, files, participants } from "@touchmark/state";
+import {
+  attachments,
+  designs,
+  designVersions,
+  disputedOrderCounts,
+  fileCustody,
+  files,
+  participants,
+  type Version,
+} from "@touchmark/state";
 import type { EncryptionKeyPair } from "../custody/encryption-keys.ts";
 import { InputError } from "../errors.ts";
 import { TransactionError } from "../submission/failure.ts";
@@ -13,12 +22,18 @@ import { type FileRef, fileOwnerOf } from "./file-access.ts";
 import { bindingOf, isFileFault, keyFromOwnCopy, recoverKey, requestKey } from "./file-key.ts";
 import { shortId } from "./ids.ts";
 import { ownEncryptedFile } from "./manage-file.ts";
+import type { Found } from "./names.ts";
 import { findMine, linkedRecords } from "./related.ts";
 import type { Run } from "./run.ts";
 import { storeFile } from "./store-file.ts";
 
 interface AboutFile {
   readonly file: Id<"file">;
+}
+
+/** An idempotency key covers one run of each name, and one command can change many files. */
+function runName(action: string, file: Id<"file">): string {
+  return `${action} ${idToText("file", file)}`;
 }
 
 /** The key from the caller's own copy, if that copy decrypts the stored file. */
@@ -63,8 +78,9 @@ export async function rekeyFile(
   const file = await ownEncryptedFile(client, id);
   const custodians = await currentCustodians(client);
   const owners = [await client.me(), ...(buyer === undefined ? [] : [buyer])];
-  await client.run("file.rekey", { id, buyer }, (run) =>
+  await client.run(runName("file.rekey", id), { buyer }, (run) =>
     run.submit("rekey", async () => {
+      await requireNotOnOffer(client, file);
       const key = await verifiedKey(client, run, file);
       const custody = await shareKey(client, key, bindingOf(client, file), { ...custodians, owners });
       return op("file.rekey", { file: id, ...custody });
@@ -95,48 +111,79 @@ export async function needsRekey(
   );
 }
 
-/** The encrypted files of all versions of a design. The list is proven to be complete. */
-async function encryptedFilesOf(client: WorkflowClient, design: Id<"dsgn">): Promise<readonly FileRef[]> {
-  const found: FileRef[] = [];
-  let version: Id<"vers"> | undefined = (await client.require(designs, design)).head;
-  while (version !== undefined) {
-    for (const { file: id } of (await client.get(attachments, { kind: "version", id: version })) ?? []) {
-      const record = await client.require(files, id);
-      if (record.plainDigest !== undefined) found.push({ id, record });
-    }
-    version = (await client.require(designVersions, version)).previous;
+/** All versions of a design, newest first. The list is proven to be complete. */
+export async function versionsOf(
+  client: WorkflowClient,
+  design: Id<"dsgn">,
+): Promise<readonly Found<"vers", Version>[]> {
+  const found: Found<"vers", Version>[] = [];
+  let id: Id<"vers"> | undefined = (await client.require(designs, design)).head;
+  while (id !== undefined) {
+    const record: Version = await client.require(designVersions, id);
+    found.push({ id, record });
+    id = record.previous;
   }
   return found;
 }
 
-/** Includes the files of designs that the caller bought. A node can omit some. */
-async function ownEncryptedFiles(client: WorkflowClient): Promise<readonly Id<"file">[]> {
+async function encryptedFilesOf(client: WorkflowClient, design: Id<"dsgn">): Promise<readonly FileRef[]> {
+  const found: FileRef[] = [];
+  for (const version of await versionsOf(client, design))
+    for (const { file: id } of (await client.get(attachments, { kind: "version", id: version.id })) ?? []) {
+      const record = await client.require(files, id);
+      if (record.plainDigest !== undefined) found.push({ id, record });
+    }
+  return found;
+}
+
+/** Oldest first. Includes the files of designs that the caller bought. A node can omit some. */
+async function ownEncryptedFiles(client: WorkflowClient): Promise<readonly FileRef[]> {
   const me = await client.me();
-  const own = new Map<string, Id<"file">>();
+  const own = new Map<string, FileRef>();
   const linked = linkedRecords(client, files, idToText("acct", me), (it) => {
     return it.status === "LIVE" && it.plainDigest !== undefined;
   });
-  for await (const { id, record } of linked)
-    if (equalBytes(await fileOwnerOf(client, record), me)) own.set(bytesToKey(id), id);
+  for await (const file of linked)
+    if (equalBytes(await fileOwnerOf(client, file.record), me)) own.set(bytesToKey(file.id), file);
   for (const design of await findMine(client, designs, (it) => equalBytes(it.owner, me)))
-    for (const { id } of await encryptedFilesOf(client, design.id)) own.set(bytesToKey(id), id);
-  return [...own.values()];
+    for (const file of await encryptedFilesOf(client, design.id)) own.set(bytesToKey(file.id), file);
+  return [...own.values()].sort((a, b) => Number(a.record.registeredAt - b.record.registeredAt));
 }
 
-/** One file that cannot be rekeyed must not stop the others. Returns a line for each such file. */
-async function rekeyEach(client: WorkflowClient, ids: readonly Id<"file">[], buyer?: Id<"acct">) {
+/** Refusals that concern one file, such as a file that is on offer or too large for the remaining quota. */
+const FILE_REFUSALS: readonly string[] = ["WRONG_STATUS", "STORAGE_QUOTA"];
+
+/** One file that cannot be changed must not stop the others. Returns a line for each such file. */
+async function changeEach(
+  client: WorkflowClient,
+  all: readonly FileRef[],
+  change: (file: Id<"file">) => Promise<unknown>,
+): Promise<readonly string[]> {
   const failures: string[] = [];
-  for (const [done, file] of ids.entries()) {
-    client.progress({ message: "Sharing file keys", done, total: ids.length });
+  for (const [done, { id }] of all.entries()) {
+    client.progress({ message: "Updating file keys", done, total: all.length });
     try {
-      await rekeyFile(client, { file, buyer });
+      await change(id);
     } catch (error) {
-      const isOnOffer = error instanceof TransactionError && error.outcome.code === "WRONG_STATUS";
-      if (!isOnOffer && !isFileFault(error)) throw error;
-      failures.push(`${shortId("file", file)}: ${isOnOffer ? "its design is on offer" : error.message}`);
+      const isRefused =
+        (error instanceof TransactionError && FILE_REFUSALS.includes(error.outcome.code ?? "")) ||
+        (error instanceof InputError && FILE_REFUSALS.includes(error.code));
+      if (!isRefused && !isFileFault(error)) throw error;
+      failures.push(`${shortId("file", id)}: ${error.message}`);
     }
   }
   return failures;
+}
+
+function requireNoFailures(failures: readonly string[], total: number, command: string): void {
+  if (failures.length === 0) return;
+  throw new InputError(
+    `${failures.length} of ${total} files could not be changed`,
+    [...failures, `The others are done. Run \`touchmark ${command} FILE\` for each of these later.`].join(
+      "\n",
+    ),
+    "KEY_UNAVAILABLE",
+  );
 }
 
 export interface RekeyAllResult {
@@ -148,47 +195,77 @@ export interface RekeyAllResult {
 /** Rekeys every file of the caller that needs it. Throws at the end if some of them failed. */
 export async function rekeyAllFiles(client: WorkflowClient): Promise<RekeyAllResult> {
   const [own, custodians] = await Promise.all([ownEncryptedFiles(client), currentCustodians(client)]);
-  const stale: Id<"file">[] = [];
-  for (const file of own) if (await needsRekey(client, { file }, custodians)) stale.push(file);
-  const failures = await rekeyEach(client, stale);
-  if (failures.length === 0) return { files: own.length, rekeyed: stale.length };
-  throw new InputError(
-    `${failures.length} of ${stale.length} files were not rekeyed`,
-    [...failures, "Fix or remove these files, then repeat. The others are done."].join("\n"),
-    "KEY_UNAVAILABLE",
+  const stale: FileRef[] = [];
+  for (const it of own) if (await needsRekey(client, { file: it.id }, custodians)) stale.push(it);
+  requireNoFailures(
+    await changeEach(client, stale, (file) => rekeyFile(client, { file })),
+    stale.length,
+    "file rekey",
   );
+  return { files: own.length, rekeyed: stale.length };
 }
 
-/** Gives a buyer its own copy of the key of each of the design's files. */
-export async function passFileKeys(
+/** Gives every encrypted file of the caller a new key. Throws at the end if some of them failed. */
+export async function reencryptAllFiles(client: WorkflowClient): Promise<{ readonly files: number }> {
+  const own = await ownEncryptedFiles(client);
+  const failures = await changeEach(client, own, async (file) => {
+    // The list can include the temporary copy of an interrupted run, which resuming that run has removed.
+    if ((await client.require(files, file)).status === "LIVE") await reencryptFile(client, { file });
+  });
+  requireNoFailures(failures, own.length, "file reencrypt");
+  return { files: own.length };
+}
+
+/** Gives `buyer` a copy of each key. Without one, renews stale shares, because a buyer then needs the custodians. */
+export async function prepareKeysForSale(
   client: WorkflowClient,
   design: Id<"dsgn">,
-  buyer: Id<"acct">,
+  buyer: Id<"acct"> | undefined,
 ): Promise<void> {
-  const ids = (await encryptedFilesOf(client, design)).map((it) => it.id);
-  for (const it of await rekeyEach(client, ids, buyer)) client.warn(`The buyer gets no key for ${it}.`);
+  const failures = await changeEach(client, await encryptedFilesOf(client, design), async (file) => {
+    if (buyer !== undefined || (await needsRekey(client, { file }))) await rekeyFile(client, { file, buyer });
+  });
+  for (const it of failures) client.warn(`The buyer may get no key for ${it}.`);
+}
+
+/** Rekeys even the files that look current, because the seller may have made useless shares or copies. */
+export async function rekeyBoughtFiles(client: WorkflowClient, design: Id<"dsgn">): Promise<void> {
+  const bought = await encryptedFilesOf(client, design);
+  for (const it of await changeEach(client, bought, (file) => rekeyFile(client, { file })))
+    client.warn(
+      `You own the design, but could not take over the key of ${it}. Try \`touchmark file rekey FILE\` later, or ask the seller for the file.`,
+    );
 }
 
 /** The ledger cannot check a seller's copies, so the buyer decrypts each file before it pays. */
 export async function requireReadableFiles(client: WorkflowClient, design: Id<"dsgn">): Promise<void> {
-  const unreadable: string[] = [];
+  const problems: string[] = [];
+  for (const { id, record } of await versionsOf(client, design)) {
+    const attached = (await client.get(attachments, { kind: "version", id })) ?? [];
+    if (!attached.some((it) => it.role === "content"))
+      problems.push(`Version ${record.seq} has no stored design file.`);
+  }
   for (const file of await encryptedFilesOf(client, design))
-    if ((await verifiedOwnKey(client, file)) === undefined) unreadable.push(shortId("file", file.id));
-  if (unreadable.length === 0) return;
+    if ((await verifiedOwnKey(client, file)) === undefined)
+      problems.push(`The offer gives you no key that decrypts ${shortId("file", file.id)}.`);
+  if (problems.length === 0) return;
   throw new InputError(
-    `the offer gives you no key that decrypts ${unreadable.join(", ")}`,
-    "Use your participant key, or ask the seller to rescind the offer and make it again with the keys. To buy without this check, pass --unchecked.",
+    "you cannot check the design's files before you pay",
+    [
+      ...problems,
+      "Ask the seller for a new offer with --share-keys, and accept it with your participant key. If you trust the seller, pass --unchecked: you then get no refund if a file is unusable.",
+    ].join("\n"),
     "KEY_UNAVAILABLE",
   );
 }
 
 /** Encrypts the file again under a new key. Its id, grants, fee and access log stay, and nodes delete the old bytes. */
 export async function reencryptFile(client: WorkflowClient, { file: id }: AboutFile): Promise<void> {
-  await client.run("file.reencrypt", id, (run) =>
+  await client.run(runName("file.reencrypt", id), {}, (run) =>
     run.submit("replace", async () => {
       const file = await ownEncryptedFile(client, id);
       const name = shortId("file", id);
-      await requireReplaceable(client, name, file);
+      await requireReplaceable(client, file);
       const { plainDigest: digest, mediaType } = file.record;
       let replacement: Id<"file"> | undefined;
       await withPlaintext(client, file, await verifiedKey(client, run, file), async (source) => {
@@ -199,15 +276,30 @@ export async function reencryptFile(client: WorkflowClient, { file: id }: AboutF
   );
 }
 
-async function requireReplaceable(client: WorkflowClient, name: string, { record }: FileRef): Promise<void> {
-  const { attachedTo, challenged } = record;
-  const version =
-    attachedTo?.kind === "version" ? await client.require(designVersions, attachedTo.id) : undefined;
-  const isOffered = version !== undefined && (await pendingDesignOffer(client, version.design)) !== undefined;
-  if (challenged === 0 && version?.status !== "CONTESTED" && !isOffered) return;
+async function versionOfFile(client: WorkflowClient, { record: { attachedTo } }: FileRef) {
+  return attachedTo?.kind === "version" ? await client.require(designVersions, attachedTo.id) : undefined;
+}
+
+async function requireNotOnOffer(client: WorkflowClient, file: FileRef): Promise<void> {
+  const version = await versionOfFile(client, file);
+  if (version === undefined || (await pendingDesignOffer(client, version.design)) === undefined) return;
   throw new InputError(
-    `${name} keeps its bytes while it is challenged, contested or on offer`,
-    "Repeat this when the case or the offer has ended.",
+    "the file cannot change while its design is on offer",
+    `End the offer first: \`touchmark design rescind ${shortId("dsgn", version.design)}\`.`,
+    "WRONG_STATUS",
+  );
+}
+
+async function requireReplaceable(client: WorkflowClient, file: FileRef): Promise<void> {
+  await requireNotOnOffer(client, file);
+  const { attachedTo, challenged } = file.record;
+  const isContested = (await versionOfFile(client, file))?.status === "CONTESTED";
+  const disputes = attachedTo && (await client.get(disputedOrderCounts, attachedTo));
+  if (challenged === 0 && !isContested && disputes === undefined) return;
+  const openCase = challenged > 0 ? "a challenge" : isContested ? "a contest" : "the dispute of an order";
+  throw new InputError(
+    `the file is evidence in ${openCase}, so it keeps its bytes`,
+    "Repeat this when the case has ended.",
     "WRONG_STATUS",
   );
 }

@@ -104,6 +104,7 @@ export function plantDesign(planted: PlantedDesign, files: Map<string, Uint8Arra
       depth: 0,
       dismissals: 0,
       wrongful: false,
+      unconfirmedAuthors: [],
       confirmedAuthors: [],
     },
     authors: [{ payee: owner, bps: 10_000 }],

@@ -49,6 +49,7 @@ export const ESSENTIAL_OPERATIONS: ReadonlySet<string> = new Set([
   "machine.retire",
   "seal.suspend",
   "seal.retire",
+  "file.replace",
   // Revocation of rights.
   "participant.suspend",
   "participant.withdraw",
@@ -60,6 +61,7 @@ export const ESSENTIAL_OPERATIONS: ReadonlySet<string> = new Set([
   "certificate.revoke",
   "licence.revoke",
   "offer.withdraw",
+  "design.rescind",
   "file.revoke",
   "gtin.revokePrefix",
   "gtin.deauthorize",

@@ -154,6 +154,8 @@ const version = tuple({
   ...termsFields,
   /** D-11: the participants that agreed to be shown as authors. `authors` only says who is paid. */
   confirmedAuthors: list(acct, 0, AUTHORS_MAX),
+  /** The other authors that the registration named. Only they can still confirm. */
+  unconfirmedAuthors: list(acct, 0, AUTHORS_MAX),
   parents: list(versionParent, 0, VERSION_PARENTS_MAX),
   ...remixFields,
   /**
@@ -192,9 +194,11 @@ const contest = tuple({
   contester: acct,
   /** The digest of the contester's evidence. */
   reason: digestSchema,
+  /** The owner and the major authors when the contest was filed. A later transfer must not steer the draw. */
+  atFiling: tuple({ owner: acct, majorAuthors: list(acct, 0, AUTHORS_MAX) }),
   /** Absent while an arbiter is being drawn, and during the appeal period. */
   arbiter: optional(acct),
-  /** Whether an arbiter of the current instance, the contest or its appeal, did not decide in time. */
+  /** Whether the contest, or its appeal if there is one, has had its second and last draw. */
   isReassigned: boolean,
   /** The first ruling. It takes effect at `until`, unless it is appealed. */
   ruling: optional(tuple({ by: acct, upheld: boolean, reason: digestSchema })),

@@ -253,6 +253,18 @@ export const attachments = keyspace(
   "public",
 );
 
+/** F-11: the number of DISPUTED orders for a version or kit. Absent if zero. */
+export const disputedOrderCounts = keyspace(
+  "disputedOrderCounts",
+  183,
+  fileSubject,
+  integer(1, Number.MAX_SAFE_INTEGER),
+  {
+    who: "The owner of the version or kit",
+    includes: (member, { key }) => isAmong(member, [subjectOwner(member.state, key)]),
+  },
+);
+
 export const fileGrants: Keyspace<
   { readonly file: Id<"file">; readonly grantee: Id<"acct"> },
   { readonly by: Id<"acct"> }
@@ -351,6 +363,7 @@ export const filesManifest = {
     fileGrantees,
     fileRequests,
     firstRequests,
+    disputedOrderCounts,
   ],
   commands: {
     file: "Store files and control who can read them",

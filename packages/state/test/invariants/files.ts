@@ -4,6 +4,7 @@ import {
   attachments,
   ciphertexts,
   contentDigestOf,
+  disputedOrderCounts,
   FILE_CHARGE_BYTES_MIN,
   fileCustody,
   fileDigests,
@@ -16,10 +17,11 @@ import {
   storageUsage,
   storedFiles,
 } from "../../src/records/files.ts";
+import { orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
-/** Checks F-1, F-4, F-6, F-7 and F-9. */
+/** Checks F-1, F-4, F-6, F-7, F-9 and F-11. */
 export function fileViolations(reader: Reader): readonly string[] {
   return [...checkIndexes(reader), ...checkReferences(reader), ...checkRequests(reader)];
 }
@@ -76,6 +78,14 @@ function* checkIndexes(reader: Reader): Iterable<string> {
     challenged: [
       live.map(([id, it]) => [[id], it.challenged]),
       requests.map(([, it]) => [[it.file], Number(it.status === "CHALLENGED")]),
+    ],
+    disputedOrderCounts: [
+      [...readAll(reader, disputedOrderCounts)].map(([subject, count]) => [[subject.id], count]),
+      [...readAll(reader, orders)].flatMap(([, { terms, status }]) =>
+        [terms.version, terms.kit]
+          .filter((id) => id !== undefined)
+          .map((id): Count => [[id], Number(status === "DISPUTED")]),
+      ),
     ],
     firstRequests: [
       [...readAll(reader, firstRequests)].map(([key, id]) => [[key.file, key.requester, id], 1]),

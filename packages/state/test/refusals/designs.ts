@@ -1,5 +1,4 @@
 import { DAY, type Id, must, SECOND, toId } from "@touchmark/core";
-import { AUTHORS_MAX, designVersions } from "../../src/records/designs.ts";
 import { currencies } from "../../src/records/payments.ts";
 import { type Draft, SALT } from "../modules/designs/design-fixture.ts";
 import { RoyaltyFixture } from "../modules/designs/royalty-fixture.ts";
@@ -286,12 +285,6 @@ const CONTESTS = casesOf(setUp, {
       it.code("Ben", { kind: "design.confirm", version: it.register("Ada", { authors: { Ben: 10_000 } }) }),
     NOT_YOURS: (it) => it.code("Ben", { kind: "design.confirm", version: it.register("Ada") }),
     DUPLICATE: (it) => it.code("Ada", { kind: "design.confirm", version: it.register("Ada") }),
-    LIST_FULL: (it) => {
-      const version = it.register("Ada", { authors: { Ben: 10_000 } });
-      const confirmedAuthors = Array.from({ length: AUTHORS_MAX }, () => it.ledger.id("Ada"));
-      it.ledger.plant(designVersions, version, { ...it.version(version), confirmedAuthors });
-      it.code("Ben", { kind: "design.confirm", version });
-    },
   },
   "design.resolve": {
     ok: (it) => {

@@ -14,6 +14,7 @@ import type { ComponentChildren } from "preact";
 import { useClient } from "../account/account.ts";
 import { currentChain } from "../network/chains.ts";
 import { useLoad } from "../network/use-load.ts";
+import { ArbiterDraw } from "../records/arbiter-draw.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
@@ -40,12 +41,18 @@ const OUTCOMES: Readonly<Partial<Record<FileRequest["status"], readonly [string,
   REFUNDED: ["Challenge upheld", "danger"],
 };
 
-function Outcome({ request: { fee, status } }: { readonly request: FileRequest }) {
+function Outcome({ id, record: { fee, status, challenge } }: LoggedRequest) {
   const [label, tone] = OUTCOMES[status] ?? [];
   return (
     <div class="row">
       {fee === undefined ? <span class="muted">No fee</span> : <Money {...fee} />}
       {tone && <Badge tone={tone}>{label}</Badge>}
+      {status === "CHALLENGED" && <ArbiterDraw of={{ kind: "challenge", id }} />}
+      {challenge?.arbiter && (
+        <span>
+          Arbiter: <ParticipantLink id={challenge.arbiter} />
+        </span>
+      )}
     </div>
   );
 }
@@ -64,7 +71,7 @@ const COLUMNS: readonly Column<LoggedRequest>[] = [
     ),
   },
   { header: "Date", cell: (it) => <Time value={it.record.at} /> },
-  { header: "Fee", cell: (it) => <Outcome request={it.record} /> },
+  { header: "Fee", cell: (it) => <Outcome {...it} /> },
 ];
 
 async function fingerprintOf({ api }: WorkflowClient, file: Id<"file">): Promise<string> {

@@ -4,6 +4,7 @@ import {
   formatSize,
   idToText,
   listFilesOf,
+  reencryptAllFiles,
   rekeyAllFiles,
   shortId,
   storageUsage,
@@ -155,6 +156,13 @@ export function FilesPage() {
               run={rekeyAllFiles}
             >
               Renew key shares
+            </ActionButton>
+            <ActionButton
+              title="Encrypt all your files under new keys"
+              success="Your files have new keys. Anyone who kept the old bytes and their key can still read them."
+              run={reencryptAllFiles}
+            >
+              Encrypt all again
             </ActionButton>
             <StorePrompt />
           </>

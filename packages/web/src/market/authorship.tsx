@@ -35,9 +35,9 @@ export function Authorship({ id, idText, page: { version, design, contest } }: D
           {mayAppeal && <Appeal version={id} />}
         </Notice>
       )}
-      {isAmong(payees) && !isAmong(version.confirmedAuthors) && (
-        <Notice title="You have a share of this version's royalties">
-          You are shown as one of its authors only if you agree.
+      {isAmong(version.unconfirmedAuthors) && (
+        <Notice title="The publisher named you as an author">
+          You are shown as an author only if you agree.
           <div class="row">
             <ActionButton
               small
@@ -62,13 +62,14 @@ function Appeal({ version }: { readonly version: Id<"vers"> }) {
         small
         buttonLabel="Appeal"
         title="Appeal the ruling"
-        success="A second arbiter will be drawn."
-        run={(client) => appealContest(client, { version, reasons: textDocument(text) })}
+        success="You appealed. The ruling stands unless a second arbiter reverses it."
+        run={(client) =>
+          appealContest(client, { version, reasons: text === "" ? undefined : textDocument(text) })
+        }
       >
         <TextArea
           label="Reasons"
-          required
-          hint="Stored encrypted, for the other side and the second arbiter."
+          hint="Stored encrypted, for the other side and the second arbiter. Leave this empty if you cannot store files."
           value={text}
           onChange={setText}
         />

@@ -1,5 +1,6 @@
 import {
   advances,
+  fileRequests,
   type InboxAction,
   type InboxItem,
   idToText,
@@ -56,6 +57,10 @@ export async function inboxLink(
   if (action.startsWith("order.")) return `/orders/${record}`;
   if (action.startsWith("rfq.")) return `/rfqs/${record}`;
   if (action.startsWith("contract.")) return `/contracts/${record}`;
+  if (action === "arbiter.reject" && record.startsWith("freq1")) {
+    const read = () => client.require(fileRequests, parseId("freq", record));
+    return `/files/${idToText("file", (await cached(client, `request ${record}`, read)).file)}`;
+  }
   if (action === "arbiter.reject")
     return CASE_PAGES[record.slice(0, record.indexOf("1"))]?.replace("ID", record);
   if (action === "reward.decide") {

@@ -74,7 +74,9 @@ function OrderDetails({ view: { id, order, party: viewer } }: { readonly view: O
   const { currency } = terms;
   const parties = ORDER_PARTIES.map((name) => {
     const party = terms[name];
-    return [humanize(name), party && <ParticipantLink id={party} />] as const;
+    // An inspector or carrier does not sign the order.
+    const label = name === "inspector" || name === "carrier" ? `Requested ${name}` : humanize(name);
+    return [label, party && <ParticipantLink id={party} />] as const;
   });
   return (
     <Card title="Details">

@@ -6,6 +6,7 @@ import {
   type Design,
   designOffers,
   designVersions,
+  encryptionKeys,
   type FileRecord,
   type FileRequest,
   fileCustody,
@@ -71,19 +72,25 @@ export function* fileTasks(ctx: InboxContext, file: FileRecord, id: Id<"file">):
   const custody = ctx.get(fileCustody, id);
   if (custody === undefined || !isMe(ctx, fileOwner(ctx, file))) return;
   const operators = currentValidators(ctx).map((it) => bytesToKey(it.participant));
-  const left = custody.shares.filter((it) => operators.includes(bytesToKey(it.custodian))).length;
+  // A custodian with a new encryption key may have lost the old one with its disk.
+  const left = custody.shares.filter(({ custodian, key }) => {
+    const current = ctx.get(encryptionKeys, custodian);
+    return operators.includes(bytesToKey(custodian)) && current !== undefined && equalBytes(current, key);
+  }).length;
   const { threshold } = custody;
   const own = ctx.get(participants, ctx.acting)?.key;
   const hasCopy = own !== undefined && custody.ownerCopies.some((it) => equalBytes(it.key, own));
   if (left < safeShareCount(threshold, operators.length)) {
     const risk =
-      left < threshold ? "Readers cannot get the key" : "Readers lose access if more of them fail or leave";
-    const otherwise = `Custodians that are still validators: ${left}. Needed: ${threshold}. ${risk}.`;
+      left < threshold
+        ? "Readers may be unable to get the key"
+        : "Readers lose access if more of them fail or leave";
+    const otherwise = `Validators that hold a share under their current key: ${left}. Needed: ${threshold}. ${risk}.`;
     yield task("file.rekey", undefined, otherwise);
   } else if (!hasCopy)
     yield task(
       "file.rekey",
       undefined,
-      "Your current key has no copy of the file's key, so you depend on the custodians.",
+      "Your current key has no copy of the file's key, so you depend on the custodians. If an earlier key has leaked, encrypt the file again instead.",
     );
 }

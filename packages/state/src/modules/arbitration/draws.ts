@@ -47,7 +47,7 @@ const appointed = event(
 /** The events of `advanceDraw`. */
 export const DRAW_EVENTS = [drawn, appointed, granted] as const;
 
-/** Roster entries examined per draw. Bounds the execution cost. */
+/** A draw stops after finding this many eligible arbiters, which limits its cost. */
 const CANDIDATES_MAX = 16;
 
 /** The parties of a case. The case supplies them at every step, because an owner can change meanwhile. */
@@ -68,12 +68,14 @@ function eligibleArbiters(ctx: Context, terms: DrawTerms, replaced?: Id<"acct">)
   const { filer, respondent, involved = [], interested = [] } = terms;
   const rankOf = (id: Id<"acct">) =>
     chainDigest(ctx.chain, "arbiter-draw", concatBytes(ctx.blockHash, terms.case.id, id));
-  const eligible = (ctx.get(arbiterRoster, SINGLETON_KEY) ?? [])
+  const ranked = (ctx.get(arbiterRoster, SINGLETON_KEY) ?? [])
     .map((id) => ({ id, rank: rankOf(id) }))
-    .sort((a, b) => compareBytes(a.rank, b.rank))
-    .slice(0, CANDIDATES_MAX)
-    .map((it) => it.id)
-    .filter((id) => !isSameId(id, replaced) && canArbitrate(ctx, id, [filer, respondent, ...involved]));
+    .sort((a, b) => compareBytes(a.rank, b.rank));
+  const eligible: Id<"acct">[] = [];
+  for (const { id } of ranked) {
+    if (!isSameId(id, replaced) && canArbitrate(ctx, id, [filer, respondent, ...involved])) eligible.push(id);
+    if (eligible.length === CANDIDATES_MAX) break;
+  }
   const impartial = eligible.filter((id) => interested.every((it) => isIndependent(ctx, id, it, ctx.now)));
   // Without this limit, a side could name participants that rule out every arbiter except a friend.
   return 2 * impartial.length >= eligible.length ? impartial : eligible;
@@ -90,9 +92,14 @@ export function requireEligibleArbiter(ctx: Context, terms: DrawTerms): void {
 }
 
 /** AR-1: starts the answer period, and returns its end. `replaced` is an arbiter that did not rule in time. */
-export function startDraw(ctx: Context, terms: DrawTerms, replaced?: Id<"acct">): Nanos {
+export function startDraw(
+  ctx: Context,
+  terms: DrawTerms,
+  replaced?: Id<"acct">,
+  period: "caseAnswerTerm" | "contestTerm" = "caseAnswerTerm",
+): Nanos {
   const { filer, respondent } = terms;
-  const until = fromNow(ctx, "caseAnswerTerm");
+  const until = fromNow(ctx, period);
   const draw = { filer, respondent, replaced, candidate: undefined, isRejected: false, until };
   ctx.put(arbiterDraws, terms.case, draw);
   ctx.emit(drawStarted, { case: terms.case, filer, respondent, until });

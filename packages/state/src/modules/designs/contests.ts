@@ -140,23 +140,24 @@ export function minContestBond(baseBond: number, failures: number): number {
 function drawTermsOf(
   ctx: Context,
   id: Id<"vers">,
-  record: Pick<Contest, "contester" | "reason" | "ruling" | "appeal">,
+  record: Pick<Contest, "contester" | "reason" | "atFiling" | "ruling" | "appeal">,
 ): DrawTerms {
-  const { contester, reason, ruling, appeal } = record;
-  const { design, authors } = ctx.require(designVersions, id);
+  const { contester, reason, atFiling, ruling, appeal } = record;
+  const { design } = ctx.require(designVersions, id);
   const { owner } = ctx.require(designs, design);
   const terms = {
     case: { kind: "contest", id },
     filer: contester,
     respondent: owner,
-    interested: authors.filter((it) => it.bps >= MAJOR_AUTHOR_BPS).map((it) => it.payee),
+    involved: [atFiling.owner],
+    interested: atFiling.majorAuthors,
     documents: [[contester, reason]],
   } as const;
   if (ruling === undefined || appeal === undefined) return terms;
   return {
     ...terms,
     ...(ruling.upheld && { filer: appeal.by, respondent: contester }),
-    involved: [owner, ruling.by],
+    involved: [...terms.involved, owner, ruling.by],
     documents: [...terms.documents, [ruling.by, ruling.reason], [appeal.by, appeal.reason]],
   };
 }
@@ -177,7 +178,7 @@ export const contestLapses = timer({
   number: 402,
   fields: { version: versionId },
   description:
-    "End the current period of a contest. Draw its arbiter, or apply a ruling that was not appealed. Replace an arbiter that did not decide in time (the `contestTerm` parameter), once. If no arbiter decides, the authors receive the withheld royalties and the contester gets the bond back, unless the first ruling dismissed the contest.",
+    "End the current period of a contest. Draw its arbiter, or apply a ruling that was not appealed. Replace an arbiter that did not decide in time (the `contestTerm` parameter), once. If no arbiter decides an appeal, the first ruling stands. If none decides the contest, the authors receive the withheld royalties and the contester gets the bond back.",
   events: [drawStarted, ...DRAW_EVENTS, contestUpheld, contestDismissed, contestLapsed, royaltiesPaid],
   run(ctx, { version: id }) {
     const record = ctx.require(contests, id);
@@ -185,8 +186,7 @@ export const contestLapses = timer({
     if (ruling !== undefined && record.appeal === undefined) return applyRuling(ctx, id, record, ruling);
     const next = nextPeriod(ctx, id, record);
     if (next !== undefined) putContest(ctx, id, { ...record, ...next });
-    // An appealed ruling never retires a version by default, because one arbiter would then be enough.
-    else if (ruling?.upheld === false) applyRuling(ctx, id, record, ruling);
+    else if (ruling !== undefined) applyRuling(ctx, id, record, ruling);
     else lapse(ctx, id, record);
   },
   postpone(ctx, { version }, by) {
@@ -203,9 +203,13 @@ export const contestLapses = timer({
 function nextPeriod(ctx: Context, id: Id<"vers">, record: Contest): Partial<Contest> | undefined {
   const terms = drawTermsOf(ctx, id, record);
   const { arbiter, isReassigned } = record;
-  if (arbiter === undefined) return advanceDraw(ctx, terms, "contestTerm");
-  if (isReassigned || !hasEligibleArbiter(ctx, terms, arbiter)) return undefined;
-  return { arbiter: undefined, isReassigned: true, until: startDraw(ctx, terms, arbiter) };
+  const step = arbiter === undefined ? advanceDraw(ctx, terms, "contestTerm") : undefined;
+  if (step !== undefined || isReassigned) return step;
+  const hasArbiter = hasEligibleArbiter(ctx, terms, arbiter);
+  if (!hasArbiter && record.appeal === undefined) return undefined;
+  // An appeal without an arbiter waits longer, so that governance can add one.
+  const until = startDraw(ctx, terms, arbiter, hasArbiter ? "caseAnswerTerm" : "contestTerm");
+  return { arbiter: undefined, isReassigned: true, until };
 }
 
 export const contest = operation({
@@ -228,7 +232,14 @@ export const contest = operation({
     const lapses = ctx.get(lapsedContests, { version: id, contester }) ?? 0;
     const min = minContestBond(ctx.parameter("contestBond"), version.dismissals + lapses);
     check(amount >= min, "BOND_TOO_LOW", { min, currency: version.currency });
-    const filed = { contester, reason, ruling: undefined, appeal: undefined };
+    const majorAuthors = version.authors.filter((it) => it.bps >= MAJOR_AUTHOR_BPS).map((it) => it.payee);
+    const filed = {
+      contester,
+      reason,
+      atFiling: { owner, majorAuthors },
+      ruling: undefined,
+      appeal: undefined,
+    };
     const terms = drawTermsOf(ctx, id, filed);
     requireEligibleArbiter(ctx, terms);
     openObject(ctx, contester);
@@ -278,7 +289,7 @@ export const appeal = operation({
   fields: { version: versionId, reason: digestSchema },
   who: "The contester if the contest was dismissed, and otherwise the design's owner or an author",
   description:
-    "Appeal the first ruling on a contest, within the `appealTerm` parameter. An arbiter that is independent of the first one is drawn, and its ruling is final.",
+    "Appeal the first ruling on a contest, within the `appealTerm` parameter. An arbiter that is independent of the first one is drawn, and its ruling is final. If no arbiter decides the appeal, the first ruling stands.",
   events: [contestAppealed, drawStarted],
   alwaysAllowed: true,
   objects: (fields) => [fields.version],
@@ -322,6 +333,7 @@ function uphold(ctx: Context, id: Id<"vers">, record: Contest, reason: Digest): 
     ...version,
     authors,
     confirmedAuthors: [contester],
+    unconfirmedAuthors: [],
     wrongful: true,
     status: "RETIRED",
   });

@@ -4,11 +4,10 @@
  */
 
 import { compareBytes, equalBytes, type Id, Nanos, trailing } from "@touchmark/core";
-import { includesId, requireActing } from "../../engine/checks.ts";
+import { includesId, requireActing, withoutId } from "../../engine/checks.ts";
 import { event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import {
-  AUTHORS_MAX,
   bps,
   designId,
   designOffers,
@@ -164,19 +163,21 @@ export const confirmAuthorship = operation({
   name: "design.confirm",
   number: 414,
   fields: { version: versionId },
-  who: "A participant with a share of the version",
+  who: "An author that the version's registration named",
   description:
     "Agree to be shown as an author of a version, for example in passports. Royalties are paid without this.",
-  codes: ["LIST_FULL"],
   events: [authorConfirmed],
   objects: (fields) => [fields.version],
   run(ctx, { version: id }) {
     const version = ctx.require(designVersions, id);
-    const { authors, confirmedAuthors } = version;
-    requireActing(ctx, ...authors.map((it) => it.payee));
+    const { confirmedAuthors, unconfirmedAuthors } = version;
     check(!includesId(confirmedAuthors, ctx.acting), "DUPLICATE");
-    check(confirmedAuthors.length < AUTHORS_MAX, "LIST_FULL");
-    ctx.put(designVersions, id, { ...version, confirmedAuthors: [...confirmedAuthors, ctx.acting] });
+    requireActing(ctx, ...unconfirmedAuthors);
+    ctx.put(designVersions, id, {
+      ...version,
+      confirmedAuthors: [...confirmedAuthors, ctx.acting],
+      unconfirmedAuthors: withoutId(unconfirmedAuthors, ctx.acting),
+    });
     ctx.emit(authorConfirmed, { version: id, author: ctx.acting });
   },
 });

@@ -185,6 +185,7 @@ function addVersion(ctx: Context, design: Id<"dsgn">, id: Id<"vers">, fields: Ve
     ...submittedFields(fields),
     ...{ design, seq, previous, claimedAt, authors, parents, depth, table },
     confirmedAuthors: authors.map((it) => it.payee).filter((it) => equalBytes(it, owner)),
+    unconfirmedAuthors: authors.map((it) => it.payee).filter((it) => !equalBytes(it, owner)),
     representations: [],
     minIn: Amount.of(Math.max(remixFloor, parentsMinIn)),
     priceSeq: 1,

@@ -22,6 +22,7 @@ import {
   ciphertexts,
   contentDigestOf,
   custodyFields,
+  disputedOrderCounts,
   FILE_CHARGE_BYTES_MIN,
   type FileRecord,
   type FileSubject,
@@ -152,7 +153,7 @@ export const remove = operation({
   fields: { file: fileId },
   who: "The file's owner",
   description:
-    "Remove a file with its key shares and grants, and free its storage quota. The file must not be attached, and no request for it may be open to a challenge or awaiting a ruling.",
+    "Remove a file with its key shares and grants, and free its storage quota. The file must not be attached or part of a disputed order, and no request for it may be open to a challenge or awaiting a ruling.",
   codes: ["FILE_IN_USE"],
   events: [removed],
   objects: (fields) => [fields.file],
@@ -161,6 +162,7 @@ export const remove = operation({
     const { attachedTo, pending } = file;
     const isAttached = attachedTo && ctx.get(attachments, attachedTo)?.some((it) => equalBytes(it.file, id));
     check(isAttached !== true && pending === 0, "FILE_IN_USE");
+    requireNoDisputedOrder(ctx, attachedTo);
     removeFile(ctx, id, file);
   },
 });
@@ -199,6 +201,11 @@ function requireUndisputedOwnership(ctx: Context, subject: FileSubject | undefin
   const isContested =
     subject?.kind === "version" && ctx.require(designVersions, subject.id).status === "CONTESTED";
   check(!isContested, "WRONG_STATUS", { reason: "the version is contested" });
+}
+
+function requireNoDisputedOrder(ctx: Context, subject: FileSubject | undefined): void {
+  const isDisputed = subject !== undefined && ctx.get(disputedOrderCounts, subject) !== undefined;
+  check(!isDisputed, "WRONG_STATUS", { reason: "an order for the file's version or kit is disputed" });
 }
 
 /** The content digests that the subject allows in each role. Only the metadata file names the images. */
@@ -280,7 +287,7 @@ export const replace = operation({
   fields: { file: fileId, replacement: fileId },
   who: "The owner of both files",
   description:
-    "Give an encrypted file the bytes and the key of `replacement`, which has the same contents under another key. The file keeps its id, grants, fee and access log. `replacement` is removed, and nodes delete the old bytes. The file must not be challenged, contested or on offer.",
+    "Give an encrypted file the bytes and the key of `replacement`, which has the same contents under another key. The file keeps its id, grants, fee and access log. `replacement` is removed, and nodes delete the old bytes. The file must not be challenged, contested, on offer or part of a disputed order.",
   codes: ["NOT_ENCRYPTED", "REPLACEMENT_MISMATCH"],
   events: [replaced, removed],
   objects: ({ file, replacement }) => [file, replacement],
@@ -289,6 +296,7 @@ export const replace = operation({
     const isCopy = !equalBytes(id, replacement) && isSameId(old.plainDigest, fresh.plainDigest);
     check(isCopy && fresh.attachedTo === undefined, "REPLACEMENT_MISMATCH");
     requireUndisputedOwnership(ctx, old.attachedTo);
+    requireNoDisputedOrder(ctx, old.attachedTo);
     check(old.challenged === 0, "WRONG_STATUS", { reason: "the file is challenged" });
     const { registrant, size, digest } = fresh;
     removeLookup(ctx, id, old);

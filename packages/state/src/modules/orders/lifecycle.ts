@@ -20,11 +20,13 @@ import {
   optional,
   trailing,
 } from "@touchmark/core";
+import { addToCounter } from "../../engine/counter.ts";
 import { type Context, event, type TimerName } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { bps, versionId } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { choice, countSchema, currencyCode } from "../../records/fields.ts";
+import { disputedOrderCounts } from "../../records/files.ts";
 import { invoiceId } from "../../records/finance.ts";
 import { acct } from "../../records/identity.ts";
 import {
@@ -147,10 +149,18 @@ export function replaceOrder(ctx: Context, id: Id<"ordr">, after: Order): Order 
     setTimer(ctx, id, after);
   }
   if (before.status !== after.status) {
+    if (before.status === "DISPUTED") countDispute(ctx, before.terms, -1);
+    if (after.status === "DISPUTED") countDispute(ctx, after.terms, 1);
     const { buyer, maker } = after.terms;
     ctx.emit(statusChanged, { order: id, buyer, maker, status: after.status, until: after.until });
   }
   return after;
+}
+
+/** F-11: the files of a disputed order's version and kit are evidence, so they keep their bytes. */
+function countDispute(ctx: Context, { version, kit }: Terms, change: 1 | -1): void {
+  addToCounter(ctx, disputedOrderCounts, { kind: "version", id: version }, change);
+  if (kit !== undefined) addToCounter(ctx, disputedOrderCounts, { kind: "kit", id: kit }, change);
 }
 
 /** Ends the order and returns its previous record. The caller must pay out the holds listed there. */

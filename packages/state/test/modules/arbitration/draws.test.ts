@@ -1,12 +1,15 @@
-import { addNanos, DAY, Duration, must, SECOND } from "@touchmark/core";
+import { addNanos, DAY, Duration, must, SECOND, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { arbiterDraws } from "../../../src/records/arbitration.ts";
 import { contests } from "../../../src/records/designs.ts";
 import { fileGrants, hasFileGrant } from "../../../src/records/files.ts";
+import { ARBITERS_MAX, arbiterRoster } from "../../../src/records/governance.ts";
+import { participants } from "../../../src/records/identity.ts";
+import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { arbiterName, endDrawPeriod } from "../../support/draws.ts";
 import { outage } from "../../support/outage.ts";
 import { digestOf } from "../../support/parties.ts";
-import { plantSameLegalEntity } from "../certification/world.ts";
+import { participantOf, plantSameLegalEntity } from "../certification/world.ts";
 import { FileFixture } from "../files/file-fixture.ts";
 
 /** Cy's contest of Ada's design, during its answer period. */
@@ -29,6 +32,38 @@ test("AR-1 attack: the same filing on the same chain gets either arbiter, depend
     return fixture.awaitArbiter(version);
   });
   expect(new Set(arbiters)).toEqual(new Set(["Arb", "Backup"]));
+});
+
+test("AR-1 the only eligible arbiter is found in a full list of suspended ones", () => {
+  const { fixture, version } = filed();
+  const { ledger } = fixture;
+  const suspended = Array.from({ length: ARBITERS_MAX - 1 }, (_, at) =>
+    toId("acct", new Uint8Array(20).fill(at)),
+  );
+  for (const id of suspended)
+    ledger.plant(participants, id, { ...participantOf(ledger, "Backup"), status: "SUSPENDED" });
+  ledger.plant(arbiterRoster, SINGLETON_KEY, [...suspended, ledger.id("Arb")]);
+  expect(fixture.awaitArbiter(version)).toBe("Arb");
+});
+
+test("D-8 attack: an author cannot exclude an arbiter from the draw by assigning it a share", () => {
+  const { fixture, version, key, draw } = filed();
+  expect(fixture.code("Ada", { kind: "design.assign", version, to: fixture.ledger.id("Arb") })).toBe("ok");
+  endDrawPeriod(fixture.ledger, key);
+  // A draw has a candidate only if both arbiters took part.
+  expect(draw().candidate).toBeDefined();
+});
+
+test("D-8 attack: an owner cannot make its own arbiter eligible by giving the design away", () => {
+  const { fixture, version, key } = filed();
+  const { ledger } = fixture;
+  plantSameLegalEntity(ledger, "Arb", "Ada");
+  const [to, sale] = [ledger.id("Mia"), { design: fixture.designOf(version), price: undefined }];
+  const offer = { kind: "design.offer", ...sale, to, until: fixture.after(DAY) } as const;
+  expect(fixture.code("Ada", { kind: "design.assign", version, to }, offer)).toBe("ok");
+  expect(fixture.code("Mia", { kind: "design.accept", ...sale, head: version, current: 1 })).toBe("ok");
+  endDrawPeriod(ledger, key);
+  expect(ledger.view.get(contests, version)?.arbiter).toEqual(ledger.id("Backup"));
 });
 
 test("AR-2 the other side can reject the candidate until the exact deadline, and then gets another arbiter", () => {

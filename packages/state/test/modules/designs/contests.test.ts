@@ -1,6 +1,8 @@
 import { addNanos, DAY, Duration, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { contests } from "../../../src/records/designs.ts";
+import { arbiterRoster } from "../../../src/records/governance.ts";
+import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { amount, free, held } from "../../support/money.ts";
 import { participantOf, plantSameLegalEntity } from "../certification/world.ts";
 import { DesignFixture } from "./design-fixture.ts";
@@ -183,15 +185,27 @@ describe("D-8 appeals", () => {
   });
 
   test.each([
-    [true, "Ben", [100_000, 0]],
+    [true, "Ben", [100_200, 0]],
     [false, "Cy", [99_000, 1_000]],
-  ])("D-8 an undecided appeal never retires the version (upheld: %s)", (upheld, by, balances) => {
+  ])("D-8 the first ruling stands if nobody decides the appeal (upheld: %s)", (upheld, by, balances) => {
     const { fixture, version } = ruled(upheld);
     expect(fixture.code(by, fixture.appealOp(version))).toBe("ok");
     fixture.ledger.wait(70n * DAY);
-    expect(fixture.version(version).status).toBe("LIVE");
+    expect(fixture.version(version).status).toBe(upheld ? "RETIRED" : "LIVE");
     expect([free(fixture.ledger, "Cy"), free(fixture.ledger, "Fund")]).toEqual(balances);
     fixture.expectInvariants();
+  });
+
+  test("D-8 an appeal without a second arbiter waits, and goes to an arbiter that is added meanwhile", () => {
+    const { fixture, version, first } = ruled(true);
+    const { ledger } = fixture;
+    const roster = must(ledger.view.get(arbiterRoster, SINGLETON_KEY), "the arbiters");
+    ledger.plant(arbiterRoster, SINGLETON_KEY, [ledger.id(first)]);
+    expect(fixture.code("Ben", fixture.appealOp(version))).toBe("ok");
+    ledger.wait(30n * DAY);
+    expect([fixture.version(version).status, free(ledger, "Ben")]).toEqual(["CONTESTED", 0]);
+    ledger.plant(arbiterRoster, SINGLETON_KEY, roster);
+    expect(fixture.awaitArbiter(version)).not.toBe(first);
   });
 });
 
@@ -202,4 +216,19 @@ test("D-11 attack: naming a famous participant as a payee does not show it as an
   expect(fixture.version(version).confirmedAuthors).toEqual([ben]);
   expect(fixture.code("Ada", { kind: "design.confirm", version })).toBe("ok");
   expect(fixture.version(version).confirmedAuthors).toEqual([ben, ada]);
+});
+
+test("D-11 attack: a participant that is assigned a share cannot claim to be an author", () => {
+  const fixture = new DesignFixture();
+  const version = fixture.register("Ben", { authors: { Ben: 9_999, Ada: 1 } });
+  expect(fixture.code("Ada", { kind: "design.assign", version, to: fixture.ledger.id("Mia") })).toBe("ok");
+  expect(fixture.code("Mia", { kind: "design.confirm", version })).toBe("NOT_YOURS");
+  expect(fixture.code("Ada", { kind: "design.confirm", version })).toBe("ok");
+});
+
+test("D-11 an author of a copy cannot confirm after a contest was upheld", () => {
+  const fixture = new DesignFixture();
+  const version = fixture.register("Ben", { authors: { Ada: 10_000 } });
+  fixture.decide(fixture.contest(version), version, true);
+  expect(fixture.code("Ada", { kind: "design.confirm", version })).toBe("NOT_YOURS");
 });

@@ -97,6 +97,7 @@ export class FabricationFixture extends CertificationWorld {
       characteristics: [{ code: "D1", nominal: 100, lower: 95, upper: 105, unit: "um" }],
       dismissals: 0,
       wrongful: false,
+      unconfirmedAuthors: [],
       confirmedAuthors: [ada],
       status: "LIVE",
       ...changes,

@@ -84,6 +84,7 @@ export class OrderFixture {
       characteristics: [],
       dismissals: 0,
       wrongful: false,
+      unconfirmedAuthors: [],
       confirmedAuthors: [],
       status: "LIVE",
       ...change,

@@ -308,8 +308,11 @@ export function lapseContest(ctx: OracleContext, id: string, events: readonly Na
   if (record.isUpheld === true && !record.isAppealed) return uphold(ctx, id);
   const term =
     record.isUpheld === undefined || record.isAppealed ? periodAfterDraw(events, "contestTerm") : undefined;
-  if (term !== undefined) return enter(ctx, id, record, term);
-  if (record.isUpheld === false) return dismiss(ctx, id);
+  // An appeal waits longer for its next draw if no arbiter is eligible.
+  const isWaiting =
+    record.isAppealed && events.some((it) => it["until"] === ctx.now + ctx.parameter("contestTerm"));
+  if (term !== undefined) return enter(ctx, id, record, isWaiting ? "contestTerm" : term);
+  if (record.isUpheld !== undefined) return record.isUpheld ? uphold(ctx, id) : dismiss(ctx, id);
   const bond = model.holds.get(record.bond);
   if (bond !== undefined) refundHold(ctx, record.bond, bond);
   if (record.royalties !== undefined)
