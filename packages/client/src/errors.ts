@@ -34,11 +34,11 @@ const MESSAGES = {
   UNPROVEN: ["verification failed", "Do not trust this data. Check the genesis file, or use another node."],
   STALE: ["the node's state is out of date", "Use another node, and check this computer's clock."],
   TRUST_EXPIRED: [
-    "not verified, because the trust in the validators has expired",
+    "the trust in the validators has expired",
     "Get the current fingerprint from a validator's operator, and run `touchmark network trust FINGERPRINT`. To renew the trust automatically, save the network with --witness.",
   ],
   WITNESSES_DISAGREE: [
-    "not verified, because too few witnesses confirm the validators",
+    "too few witnesses confirm the validators",
     "Try again later. Otherwise get the current fingerprint from a validator's operator, and run `touchmark network trust FINGERPRINT`.",
   ],
   SIGNERS_RETIRED: [
@@ -48,6 +48,10 @@ const MESSAGES = {
   TRUST_CONFLICT: [
     "the chain contradicts what this client has verified",
     "Rely on nothing from this chain. Send the output of `touchmark network trust --json` to the validators' operators. Once they have explained it, continue with `touchmark network trust FINGERPRINT`.",
+  ],
+  TRUST_STORE_DAMAGED: [
+    "the saved validator set is damaged",
+    "Delete it, and run `touchmark network trust FINGERPRINT`.",
   ],
   GENESIS_INVALID: ["invalid genesis", "Correct the input, or get the genesis file from a validator."],
   FILE_NOT_REGULAR: ["not a regular file", "Pass the path of a file, not of a directory, pipe or device."],
@@ -81,6 +85,19 @@ export class ClientError extends Error {
     this.advice = MESSAGES[code][1];
     this.subject = subject;
   }
+}
+
+const TRUST_CODES: readonly ClientErrorCode[] = [
+  "TRUST_EXPIRED",
+  "TRUST_CONFLICT",
+  "TRUST_STORE_DAMAGED",
+  "WITNESSES_DISAGREE",
+  "SIGNERS_RETIRED",
+];
+
+/** N-157: whether the client cannot rely on the validators. The data may be true, and another node will not help. */
+export function isTrustError(error: unknown): boolean {
+  return error instanceof ClientError && TRUST_CODES.includes(error.code);
 }
 
 /** N-81: an error response from a node, parsed from RFC 9457 problem details. */

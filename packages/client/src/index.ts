@@ -340,6 +340,7 @@ export {
   InputError,
   ignoreDenial,
   inputErrorFrom,
+  isTrustError,
 } from "./errors.ts";
 export { type FeedOptions, parseCursor, readEvents } from "./events.ts";
 export * from "./explorer/block-details.ts";
@@ -366,6 +367,7 @@ export { type AsyncSigner, keyFromSeed, newKey, newLedgerSecret, SEED_BYTES, sig
 export * from "./light/attachments.ts";
 export * from "./light/authenticity.ts";
 export { certificateVerifier } from "./light/certificate-verifier.ts";
+export { readAnchoredSet } from "./light/channel-checkpoint.ts";
 export * from "./light/digital-thread.ts";
 export {
   findCompanyPrefix,
@@ -382,6 +384,7 @@ export {
   type LightSource,
   type Proven,
   type ReadOptions,
+  refreshTrust,
   trustGenesis,
 } from "./light/light-client.ts";
 export * from "./light/outcomes.ts";
@@ -393,9 +396,12 @@ export { fetchProof, type ProvenEntry, verifyProofFile } from "./light/proof-fil
 export { isUnrepaired, type UnitRecall } from "./light/recalls.ts";
 export * from "./light/right-of-use.ts";
 export {
+  type Checkpoint,
+  jsonTrustStore,
   memoryTrustStore,
   type TrustPoint,
   type TrustState,
+  type TrustStorage,
   type TrustStore,
   trustPoint,
   trustState,

@@ -23,6 +23,8 @@ import { Intake } from "./intake.ts";
 import { activeJobs } from "./recording/jobs.ts";
 import { bindBuffer, Recorder } from "./recording/recorder.ts";
 
+/** Well below the shortest trust period, which is one hour. */
+const TRUST_RENEWAL_MS = 600_000;
 /** The queue is polled, because another process can put refused events back into it. */
 const POLL_MS = 100;
 const FLUSH_INTERVAL_MS = 1_000;
@@ -92,7 +94,7 @@ class Gateway {
       await this.ledger.flushed();
       this.stopped.abort();
     });
-    const tasks = [done, this.record()];
+    const tasks = [done, this.record(), this.renewTrust()];
     try {
       await Promise.all(tasks);
     } catch (error) {
@@ -127,6 +129,15 @@ class Gateway {
           this.options.logOf(source).warn(`${text} The gateway keeps trying.`);
         await systemTimer.sleep(backoffMs(failures, undefined, systemTimer), this.signal);
       }
+    }
+  }
+
+  /** N-157: the gateway of an idle machine reads no other proofs, so its trust would expire. */
+  private async renewTrust(): Promise<void> {
+    const { client } = this.ledger;
+    for (;;) {
+      await client.sleep(TRUST_RENEWAL_MS);
+      await client.light.readTime().catch((error: unknown) => client.warn(errorText(error)));
     }
   }
 

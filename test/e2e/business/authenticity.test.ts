@@ -1,4 +1,5 @@
 /** Checks the demo's units on a devnet in members mode, through an honest node and through a lying one. */
+
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
@@ -20,13 +21,16 @@ import { ChipFile } from "@touchmark/client/native";
 import { type IdKind, idFromText, isRejection, must } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { registry } from "@touchmark/state";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { ByzantineProxy } from "../../support/byzantine-proxy.ts";
-import { privateDevnet } from "../../support/devnet.ts";
+import { privateDevnet, scratchDirectory } from "../../support/devnet.ts";
+import { startSuccessorNode } from "../../support/successor-node.ts";
 
 /** The documented exit codes. */
-const EXIT = { ok: 0, notGenuine: 11 };
+const EXIT = { ok: 0, unproven: 9, notGenuine: 11 };
+/** Longer than a devnet's trust period. */
+const ELEVEN_YEARS_MS = 11 * 365 * 86_400_000;
 
 function parseId<Kind extends IdKind>(kind: Kind, text: string) {
   const id = idFromText(kind, text);
@@ -119,6 +123,49 @@ test("anyone can verify a unit and its digital thread without a key, and sees no
   const untrusted = await user.run("--node", url, "unit", "verify", unit);
   expect(untrusted).toMatchObject({ code: EXIT.notGenuine, out: expect.stringMatching(/^UNVERIFIED/) });
   expect(untrusted.err).toContain("--trust");
+});
+
+/** Runs commands in a new home, which has the genesis and has verified nothing. */
+function newHome() {
+  const flags = ["--home", scratchDirectory(), "--trust", genesis];
+  return (node: string, line: string) => user.run(...flags, "--node", node, ...line.split(" "));
+}
+
+test("N-157 a retired key cannot make a unit genuine after a read, a checkpoint or a witness", async () => {
+  const honest = await startSuccessorNode(home, url, devnet.actors.trusted.chainId);
+  const verify = `unit verify ${hinge(0).unit}`;
+  const [{ fingerprint }] = rowsOf(await newHome()(honest, "network trust --own-node --json"));
+  expect((await newHome()(url, `network trust ${fingerprint}`)).code).toBe(EXIT.unproven);
+  for (const first of [verify, `network trust ${fingerprint}`, `network add mint --witness ${honest}`]) {
+    const run = newHome();
+    expect(await run(honest, first), first).toMatchObject({ code: EXIT.ok });
+    expect(await run(url, verify), first).toMatchObject({
+      code: EXIT.notGenuine,
+      out: expect.stringMatching(/^UNVERIFIED.*since been replaced/s),
+    });
+  }
+});
+
+test("N-157 after the trust period, nothing verifies until the user enters a fingerprint", async () => {
+  const [run, file] = [newHome(), join(scratchDirectory(), "currency.proof")];
+  writeFileSync(file, (await run(url, "proof get EUR")).out);
+  const [{ fingerprint }] = rowsOf(await run(url, "network trust --json"));
+  const clock = vi.spyOn(Date, "now").mockReturnValue(Date.now() + ELEVEN_YEARS_MS);
+  onTestFinished(() => clock.mockRestore());
+  for (const client of [run, newHome()])
+    expect(await client(url, `unit verify ${hinge(0).unit}`)).toMatchObject({
+      code: EXIT.notGenuine,
+      out: expect.stringMatching(/^UNVERIFIED.*has expired/s),
+      err: expect.stringContaining("touchmark network trust"),
+    });
+  for (const line of ["network trust", `proof verify ${file}`])
+    expect(await run(url, line)).toMatchObject({
+      code: EXIT.unproven,
+      out: expect.not.stringContaining(fingerprint),
+      err: expect.stringContaining("TRUST_EXPIRED"),
+    });
+  expect((await run(url, `network trust ${fingerprint}`)).code).toBe(EXIT.ok);
+  expect(rowsOf(await run(url, `proof verify ${file} --json`))).toMatchObject([{ asOf: expect.any(String) }]);
 });
 
 test("another chip does not pass for a genuine seal, whatever the node says about the proof", async () => {

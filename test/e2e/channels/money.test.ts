@@ -1,10 +1,21 @@
 /** The money and closing commands, on a real main chain and a real channel of two members. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { EXIT, nodeHome } from "@touchmark/cli";
-import { Amount, balances, Duration, HOUR, idToText, newKey, op, SECOND, signerOf } from "@touchmark/client";
+import {
+  Amount,
+  balances,
+  Duration,
+  HOUR,
+  idToText,
+  Nanos,
+  newKey,
+  op,
+  SECOND,
+  signerOf,
+} from "@touchmark/client";
 import { ZERO_DIGEST } from "@touchmark/core";
 import { channelIdOf, channelJoinDigest } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -91,6 +102,16 @@ test("a deposit and a withdrawal arrive without a relayer", async () => {
   expect(await succeeds("channel list --as mia")).toMatch(/supply .* OPEN .* member/);
   expect(await succeeds("channel show supply --as sue")).not.toContain("480.00");
   expect(await succeeds("channel show supply")).toContain("Pass --as NAME");
+});
+
+test("N-157 the main chain's anchor renews the expired trust in a channel", async () => {
+  const { chainId } = JSON.parse(await succeeds("network trust --channel supply --as mia --json"));
+  const file = join(network.home, "trust", `${chainId}.json`);
+  const stored = () => JSON.parse(readFileSync(file, "utf8"));
+  // A time far in the future also counts as expired. A past time would make the CLI use the recent genesis.
+  writeFileSync(file, JSON.stringify({ ...stored(), confirmedAt: `${Nanos.max}` }));
+  await succeeds("pay balance --channel supply --as mia");
+  expect(BigInt(stored().confirmedAt)).toBeLessThan(Nanos.max);
 });
 
 test("a deposit that is repeated after kill -9 is sent once", async () => {

@@ -8,6 +8,7 @@ import {
   attachSeals,
   bytesToHex,
   checkSeal,
+  exportPassport,
   gtinUnits,
   idToText,
   issueSeals,
@@ -19,6 +20,7 @@ import { must } from "@touchmark/core";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { scratchDirectory } from "../../support/devnet.ts";
+import { startSuccessorNode } from "../../support/successor-node.ts";
 import { checkLayout, VIEWS } from "./support/accessibility.ts";
 import { alterResponses, openBrowser, openTab, settled } from "./support/browser.ts";
 import { button, savedText, upload } from "./support/controls.ts";
@@ -144,7 +146,7 @@ test("the static passport verifies against a node, rejects stale state, and open
   expect(gzipSync(readFileSync(html)).length).toBeLessThanOrEqual(PAGE_BYTES_MAX);
   const page = await openBrowser(devnet.url, `${pathToFileURL(html)}#${gear.unit}`);
   expect(await resultOf(page)).toBe("Genuine record");
-  await page.getByText("genesis is built into this page").first().waitFor();
+  await page.getByText("validators are built into this page").first().waitFor();
   const proof = await savedText(button(page, "Download proof"));
   // The node disclosed who activated the seal, which is private.
   const activation = JSON.parse(proof).thread.find((it: { kind: string }) => it.kind === "seal.activated");
@@ -169,6 +171,35 @@ test("the static passport verifies against a node, rejects stale state, and open
     await page.getByText("This proof dates from").or(page.getByText("is for another id")).waitFor();
     expect(await resultOf(page), target).toBe("Not verified");
   }
+});
+
+test("N-157 an expired static passport verifies nothing, and a local file stores no validators", async () => {
+  const html = join(scratchDirectory(), "passport.html");
+  await devnet.run(`unit passport-page --out ${html}`);
+  const page = await openBrowser(devnet.url, `${pathToFileURL(html)}#${gear.unit}`);
+  const proof = await savedText(button(page, "Download proof"));
+  expect(await page.evaluate("Object.keys(localStorage).join()")).not.toContain("touchmark.trust");
+  // A devnet's trust period is ten years.
+  await page.clock.setFixedTime(Date.now() + 4_000 * DAY_MS);
+  await page.reload();
+  expect(await resultOf(page)).toBe("Not verified");
+  await page.getByText("list of validators has expired").waitFor();
+  await checkLayout(page, "expired passport", VIEWS.slice(0, 1));
+  await page.getByLabel("Proof file").setInputFiles(upload("proof.json", proof));
+  await page.getByRole("region", { name: "Authenticity" }).waitFor({ state: "detached" });
+  await page.getByText("list of validators has expired").waitFor();
+});
+
+test("N-157 a node's page rejects a proof file from retired validators on the first visit", async () => {
+  const proof = await exportPassport(ivo.api, ivo.light.trusted, { unit: gear.id });
+  const successor = await startSuccessorNode(devnet.home, devnet.url, ivo.chainId);
+  const page = await openBrowser(devnet.url, "/p/");
+  await page.route("**/v1/**", async (route) => {
+    const url = route.request().url().replace(devnet.url, successor);
+    await route.fulfill({ response: await route.fetch({ url }) });
+  });
+  await page.getByLabel("Proof file").setInputFiles(upload("proof.json", JSON.stringify(proof)));
+  await page.getByText("signed by former validators").waitFor();
 });
 
 test("a Digital Link opens its unit's passport, and a node cannot substitute another unit", async () => {

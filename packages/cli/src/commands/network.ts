@@ -1,8 +1,6 @@
 import {
   Api,
-  ApiError,
   bytesToHex,
-  ClientError,
   hexToBytes,
   LightClient,
   Nanos,
@@ -44,34 +42,43 @@ The CLI trusts the newest validator set that it has verified, and renews that tr
 After 30 days without a read (the genesis can set another period), it needs the network's witnesses or a fingerprint.
 Get the fingerprint from a validator's operator, who runs this command without an argument. Never take it from the node that you query.`;
 
-async function trustNetwork(session: Session, text: string | undefined): Promise<void> {
-  const start = await session.requireTrusted();
-  const light = new LightClient(session.api, start, NATIVE_CRYPTO);
+interface TrustFlags {
+  readonly ownNode?: boolean;
+}
+
+function parseFingerprint(text: string): Uint8Array {
+  const fingerprint = /^[0-9a-f]{64}$/i.test(text) ? hexToBytes(text.toLowerCase()) : undefined;
+  if (fingerprint !== undefined) return fingerprint;
+  throw usageError(`invalid fingerprint ${text}`, "A fingerprint has 64 hex digits.");
+}
+
+async function trustNetwork(session: Session, text: string | undefined, flags: TrustFlags): Promise<void> {
+  const light = new LightClient(session.api, await session.requireTrusted(), NATIVE_CRYPTO);
   if (text !== undefined) {
-    const fingerprint = /^[0-9a-f]{64}$/i.test(text) ? hexToBytes(text.toLowerCase()) : undefined;
-    if (fingerprint === undefined)
-      throw usageError(`invalid fingerprint ${text}`, "A fingerprint has 64 hex digits.");
-    await light.acceptCheckpoint(fingerprint);
+    await light.acceptCheckpoint(parseFingerprint(text));
+    return printTrust(session, light, "trusted");
   }
-  const failure = await light.readHead().then(
-    () => undefined,
-    (error: unknown) =>
-      error instanceof ClientError || error instanceof ApiError ? error : Promise.reject(error),
-  );
+  if (flags.ownNode === true) await light.acceptCheckpoint(await light.claimedFingerprint());
+  await light.readCurrentSet().catch((error: unknown) => {
+    printTrust(session, light, "not verified");
+    throw error;
+  });
+  printTrust(session, light, "trusted");
+}
+
+function printTrust(session: Session, light: LightClient, status: "trusted" | "not verified"): void {
   const { chainId, epoch, validators, expiry, witnesses, store } = light.trusted;
   const state = store?.load();
   const conflict = state?.conflict && objectOf(toJson(trustState, state))["conflict"];
-  const isExpired = failure instanceof ClientError && failure.code === "TRUST_EXPIRED";
   session.out.record({
     chainId,
-    status: failure?.message ?? "verified",
-    fingerprint: bytesToHex(light.fingerprint),
+    status,
+    // A user who copied an unverified fingerprint into this command could trust retired keys.
+    fingerprint: status === "trusted" ? bytesToHex(light.fingerprint) : undefined,
     epoch,
     validators: validators.length,
     expiresAt: expiry && timeToText(Nanos.of(expiry.confirmedAt + expiry.period)),
     witnesses: witnesses && `${witnesses.quorum} of ${witnesses.urls.join(", ")}`,
-    // An operator whose own trust has expired needs the fingerprint of its own node.
-    unverifiedNodeFingerprint: isExpired ? bytesToHex(await light.claimedFingerprint()) : undefined,
     conflict: session.isJson ? conflict : undefined,
   });
 }
@@ -113,9 +120,11 @@ export function addNetworkCommands(program: Command, sessionOf: SessionOf): void
   const trust = network
     .command("trust [fingerprint]")
     .description("Show which validators are trusted, or trust those with this fingerprint")
+    .option("--own-node", "Trust the validators that the node reports. Use it only for a node that you run")
+    .option("--as <name>", "Key to sign in with, which a channel's node requires")
     .addHelpText("after", TRUST_DETAILS)
-    .action((text: string | undefined, _: object, command: Command) =>
-      trustNetwork(sessionOf(command), text),
+    .action((text: string | undefined, flags: TrustFlags, command: Command) =>
+      trustNetwork(sessionOf(command), text, flags),
     );
   withExample(trust, "network trust");
 

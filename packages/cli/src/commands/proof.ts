@@ -50,10 +50,10 @@ export function addProofCommands(program: Command, sessionOf: SessionOf): void {
       const session = sessionOf(command);
       const json = await readJson(session.io, file);
       if (isDisclosureProof(json)) {
-        const main = await session.on(undefined).requireTrusted();
+        const main = await session.on(undefined).refreshedTrust();
         return void printDisclosure(session, await verifyDisclosureProof(main, json));
       }
-      const proven = verifyProofFile(await session.requireTrusted(), json);
+      const proven = verifyProofFile(await session.refreshedTrust(), json);
       const { record, ...location } = proven;
       if (session.isJson) return session.out.record({ ...proven });
       session.out.record({

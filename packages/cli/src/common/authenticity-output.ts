@@ -125,7 +125,8 @@ const ADVICE: Readonly<Partial<Record<Authenticity["reasons"][number]["code"], s
   SEAL_NOT_ACTIVATED:
     "The order's inspector or buyer, or an independent participant, must run `touchmark seal activate`, or `touchmark ntag activate` for an NFC tag.",
   NO_GENESIS: "Pass the network's genesis file with --trust GENESIS.",
-  NOT_PROVEN: "Check the genesis file, or choose another node with --node URL.",
+  NOT_PROVEN:
+    "Run `touchmark network trust`, which checks the trusted validators and says how to renew them. Otherwise check the genesis file, or choose another node with --node URL.",
   NOT_FOUND: "Check the id, and that you are using the right network.",
 };
 

@@ -1,5 +1,5 @@
 /** Keeps the commands that the CLI suggests on the chain that the user is working on. */
-import { ClientError } from "@touchmark/client";
+import { ClientError, channelGenesisOf, isTrustError } from "@touchmark/client";
 import type { Channels } from "./channels.ts";
 import { CliError, toCliError } from "./errors.ts";
 
@@ -13,7 +13,8 @@ export function runsInChannel(command: string): boolean {
 
 /** Adds --channel to a command, before any redirection or comment. */
 export function withChannelFlag(command: string, channel: string | undefined): string {
-  if (channel === undefined || !runsInChannel(command) || /--channel |--help/.test(command)) return command;
+  const takesFlag = runsInChannel(command) || command.startsWith("network trust");
+  if (channel === undefined || !takesFlag || /--channel |--help/.test(command)) return command;
   const end = command.search(/ +(?:>|# )[^"']*$|$/);
   return `${command.slice(0, end)} --channel ${channel}${command.slice(end)}`;
 }
@@ -38,6 +39,10 @@ export function withChannelAdvice(
   const stopped = isUnreachable ? channels.withNode(cause.subject) : undefined;
   const needsVote = channel !== undefined && error.code === "ROLE_MISSING";
   const general = needsVote ? error.advice.replace(REGISTRAR_ADVICE, ROLE_ADVICE) : error.advice;
+  // A command in a channel can also fail on the main chain's trust. The error's subject is a chain id.
+  const genesis = channel !== undefined && isTrustError(cause) ? channels.get(channel).genesis : undefined;
+  if (genesis && cause instanceof ClientError && cause.subject === channelGenesisOf(genesis)?.mainChainId)
+    return error;
   const advice =
     stopped === undefined
       ? general.replaceAll(/(?<=`touchmark )[^`]+(?=`)/g, (it) => withChannelFlag(it, channel))

@@ -8,6 +8,7 @@ import {
   NodePassportSource,
   type ReportSection,
   readDisclosure,
+  refreshTrust,
   reportOf,
   resolve,
   timeToText,
@@ -43,6 +44,7 @@ export function openDisclosure(session: Session, text: string): Promise<Verified
         `${text} is not the proof file of a disclosure`,
         "Use a file from `touchmark channel disclose --out`, or an id that starts with dscl1.",
       );
+    await refreshTrust(options.trusted, NATIVE_CRYPTO);
     return await withCurrentStatus(main, await verifyDisclosureProof(options.trusted, json, NATIVE_CRYPTO));
   });
 }

@@ -75,6 +75,7 @@ const CLIENT_EXITS: Readonly<Record<ClientErrorCode, ExitCode>> = {
   TRUST_EXPIRED: EXIT.unproven,
   WITNESSES_DISAGREE: EXIT.unproven,
   SIGNERS_RETIRED: EXIT.unproven,
+  TRUST_STORE_DAMAGED: EXIT.usage,
   TRUST_CONFLICT: EXIT.unproven,
   GENESIS_INVALID: EXIT.usage,
   FILE_NOT_REGULAR: EXIT.usage,

@@ -2,11 +2,14 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import {
   type Api,
+  type Checkpoint,
   channelGenesisOf,
   HOUR,
   LightClient,
   MILLISECOND,
   type Op,
+  readAnchoredSet,
+  refreshTrust,
   SECOND,
   Submitter,
   signerOf,
@@ -26,7 +29,7 @@ import { KeyStore } from "./key-store.ts";
 import { type Network, Networks } from "./networks.ts";
 import { Output } from "./output.ts";
 import { ReadAccess } from "./read-access.ts";
-import { fileTrustStore, trustFileOf } from "./trust-store.ts";
+import { homeTrustStore } from "./trust-store.ts";
 
 export interface GlobalOptions {
   readonly home?: string;
@@ -181,12 +184,21 @@ export class Session {
     if (genesis === undefined) return undefined;
     const point = trustGenesis(genesis, NATIVE_CRYPTO);
     const saved = this.network?.genesis;
-    // The saved witnesses know only the saved chain.
+    // The witnesses and the anchor apply only to the saved chain.
     const isSaved =
       saved === genesis ||
       (saved !== undefined && trustGenesis(saved, NATIVE_CRYPTO).chainId === point.chainId);
-    const witnesses = isSaved ? this.network?.witnesses : undefined;
-    return { ...point, witnesses, store: fileTrustStore(trustFileOf(this.home, point.chainId)) };
+    const store = homeTrustStore(this.home, point.chainId);
+    if (!isSaved) return { ...point, store };
+    return { ...point, store, witnesses: this.network?.witnesses, readCheckpoint: () => this.readAnchor() };
+  }
+
+  /** Undefined on the main chain. */
+  private async readAnchor(): Promise<Checkpoint | undefined> {
+    if (this.channel === undefined) return undefined;
+    const id = channelGenesisOf(this.channels.get(this.channel).genesis)?.id;
+    const main = await this.on(undefined).light();
+    return id && main && (await readAnchoredSet(main, id));
   }
 
   private async readGenesis(): Promise<unknown> {
@@ -215,6 +227,13 @@ export class Session {
       "no genesis to verify against",
       "Start a local network with `touchmark devnet`, save a network with `touchmark network add`, or pass --trust GENESIS.",
     );
+  }
+
+  /** The trust point for verifying a file. A file cannot renew expired trust, so this tries that first. */
+  async refreshedTrust(): Promise<TrustPoint> {
+    const trusted = await this.requireTrusted();
+    await refreshTrust(trusted, NATIVE_CRYPTO);
+    return trusted;
   }
 
   /** The public key in hex. Reading it needs no passphrase. */

@@ -74,6 +74,8 @@ export const CURRENCY_DECIMALS = 2;
  */
 const PARAMETERS = {
   fastPeriods: "1",
+  // N-157: a devnet must still work after months without use.
+  trustPeriod: "3650d",
   // L-55: enough for load tests.
   dailyBudgetMiB: "16777216",
   parametersDelay: "2s",

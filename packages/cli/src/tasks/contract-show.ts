@@ -187,7 +187,7 @@ function addVerify(noun: Command, sessionOf: SessionOf): void {
       const unit = isRejection(id)
         ? (await withTask(session, {}, (task) => resolveUnit(task.client, flags.unit))).id
         : id;
-      const right = verifyRightOfUse(await session.requireTrusted(), await readJson(session.io, file), {
+      const right = verifyRightOfUse(await session.refreshedTrust(), await readJson(session.io, file), {
         unit,
         now: Nanos.of(BigInt(Date.now()) * MILLISECOND),
         challenge: challengeOf(flags),

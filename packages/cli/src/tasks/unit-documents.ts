@@ -95,7 +95,7 @@ function addPassportPage(noun: Command, sessionOf: SessionOf): void {
   onRead(command, sessionOf, async (task, { out: file, readFrom }: PageFlags) => {
     // The page starts from the newest validators, which this confirms if a node is reachable.
     const { light } = task.client;
-    await light.readHead().catch((error: unknown) => {
+    await light.readCurrentSet().catch((error: unknown) => {
       if (!(error instanceof ClientError && error.code === "NODE_UNREACHABLE")) throw error;
     });
     const { trusted } = light;

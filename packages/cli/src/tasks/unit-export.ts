@@ -161,7 +161,7 @@ function readCredential(file: string, bytesMax: number): string {
 
 async function verifyFile(session: Session, file: string, documentFile: string | undefined) {
   const { verifyCredential, resolveDid, CREDENTIAL_BYTES_MAX } = await loadStandards();
-  const trusted = await session.requireTrusted();
+  const trusted = await session.refreshedTrust();
   const resolve = (did: string) =>
     documentFile === undefined ? resolveDid(did) : readJson(session.io, documentFile);
   const jwt = readCredential(file, CREDENTIAL_BYTES_MAX);

@@ -91,6 +91,8 @@ export class Agent {
     try {
       for (;;) {
         await this.runUntilIdle();
+        // N-157: an agent without work reads no proofs, so its trust would expire.
+        await this.attempt("trust", undefined, async () => void (await client.light.readTime()));
         await client.sleep(intervalMs);
       }
     } catch (error) {

@@ -122,10 +122,10 @@ async function requirePinnedMainChain(main: WorkflowClient, genesis: ChannelGene
       "Choose that chain with --network.",
       "WRONG_CHAIN",
     );
-  // The stored set may be newer than the one to check.
+  // The stored set may be newer than the one to check. `formerValidatorWarnings` reports that case.
   const start =
     main.light.trusted.epoch > pinned.epoch
-      ? { ...main.options.trusted, store: undefined }
+      ? { ...main.options.trusted, store: undefined, expiry: undefined }
       : main.light.trusted;
   const light = new LightClient(main.api, start, main.options.crypto);
   if (light.trusted.epoch < pinned.epoch) await light.followSet(pinned.epoch);

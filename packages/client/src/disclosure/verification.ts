@@ -189,7 +189,6 @@ export async function verifyDisclosureProof(
   const signed = isRejection(followed) ? followed : set.verifyFinality(main.finality);
   if (isRejection(signed) && signed.code === "FINALITY_OLD") throw offlineError("disclosure", signed);
   if (isRejection(signed)) throw unproven(`the main chain's validators did not sign it (${signed})`);
-  set.requireUnexpired("disclosure");
   const { hasher } = crypto;
   const { read } = new ExcerptReader(hasher, main.finality.stateRoot, main.entries);
   return await verifyEvidence({ chain: { chainId, hasher }, read }, proof, proof.evidence, crypto);

@@ -54,7 +54,7 @@ const REASONS = {
   CHALLENGE_FAILED: ["unverified", "There is no proof that the ledger accepted the chip's response."],
   TAP_REPLAYED: ["unverified", "The tag's link was used before, or is older than one that was used."],
   TOO_MANY_RECORDS: ["unverified", "The unit has too many parts and lots to check them all."],
-  NOT_PROVEN: ["unverified", "The node did not prove a record."],
+  NOT_PROVEN: ["unverified", "A record could not be verified."],
   NO_GENESIS: ["unverified", "There is no trusted genesis to verify the node's responses against."],
 } as const satisfies Record<string, readonly [Exclude<AuthenticityResult, "genuine">, string]>;
 export type AuthenticityCode = keyof typeof REASONS;

@@ -1,7 +1,6 @@
-import { isValidatorKey, isValidatorSet, type SetChange, setFingerprint } from "@touchmark/consensus";
+import { isValidatorKey, setFingerprint } from "@touchmark/consensus";
 import {
   bytesToKey,
-  DAY,
   type Digest,
   decode,
   Epoch,
@@ -28,8 +27,8 @@ import {
 import { ApiError, ClientError } from "../errors.ts";
 import { LightApi } from "../light-api.ts";
 import type { ProofResponse } from "../light-schemas.ts";
-import { fetchSetChanges, type LightSource } from "./set-changes.ts";
-import type { TrustPoint, Witnesses } from "./trust-point.ts";
+import { fetchSetChanges, followSetChanges, type LightSource } from "./set-changes.ts";
+import type { EpochSet, TrustPoint, Witnesses } from "./trust-point.ts";
 import { type LightCrypto, TrustedSet } from "./trusted-set.ts";
 
 /** A verified entry of a final state. */
@@ -63,8 +62,8 @@ const CHANGES_MAX = 100_000;
 /** An idle chain makes a block every 60 seconds. The rest allows for a leader change and for clock error. */
 const MAX_AGE_MS = 180_000;
 
-/** N-157: a client with witnesses asks them after this long without a confirmation, although its trust is valid. */
-const WITNESS_INTERVAL = DAY;
+/** For all requests to one witness, so that a slow witness cannot block the client. */
+const WITNESS_TIMEOUT_MS = 10_000;
 
 export const HEAD_KEY = storeKey(ledgerHead, SINGLETON_KEY);
 
@@ -89,9 +88,9 @@ export class LightClient {
   private readonly source: LightSource;
   private readonly hasher: Hasher;
   private readonly options: LightOptions;
-  private set: TrustedSet;
+  private readonly set: TrustedSet;
   /** Shared by concurrent reads. */
-  private witnessCheck: Promise<void> | undefined;
+  private renewal: Promise<void> | undefined;
   private readonly maxAgeMs: number;
   private readonly now: () => number;
   /** The highest height and the latest block time proven so far. */
@@ -120,7 +119,7 @@ export class LightClient {
 
   /** The context needed to compute this chain's digests. */
   get chain(): { readonly chainId: string; readonly hasher: Hasher } {
-    return { chainId: this.trusted.chainId, hasher: this.hasher };
+    return { chainId: this.set.chain.chainId, hasher: this.hasher };
   }
 
   /** Follows the validator set changes up to the given epoch, or up to the present. */
@@ -128,97 +127,50 @@ export class LightClient {
     for (let count = 0; count < CHANGES_MAX; ) {
       const from = this.trusted.epoch;
       const { items } = await this.source.setChanges(from);
-      // A concurrent call may have followed some of these changes already.
-      for (const change of items) {
-        const { epoch } = change.finality;
-        if (epoch >= this.trusted.epoch && epoch < until) this.follow(change);
-      }
+      const followed = followSetChanges(this.set, items, until);
+      if (isRejection(followed)) throw this.unproven(`${followed}`);
       if (this.trusted.epoch === from) return;
       count += items.length;
     }
     throw this.unproven("too many validator set changes");
   }
 
+  /** Verifies the node's current set. A read can miss a change, if both sets accept the latest certificate. */
+  async readCurrentSet(): Promise<void> {
+    await this.readHead();
+    await this.followSet(this.set.state.latest?.epoch).catch((error: unknown) => {
+      if (!(error instanceof ApiError && error.code === "SET_CHANGES_PRUNED")) throw error;
+    });
+  }
+
   /**
    * N-157: trusts the validator set with this fingerprint from now on. The user must have received the
    * fingerprint recently, from a source other than the node. This also ends a conflict, and accepts a fork.
+   * It needs the node only if the set has changed.
    */
   async acceptCheckpoint(fingerprint: Uint8Array): Promise<void> {
-    const changes = await fetchSetChanges(this.source, Epoch.max, this.trusted.epoch);
-    const { finality: head } = await this.source.proof(HEAD_KEY);
-    const later = changes.map((it) => ({
-      epoch: Epoch.of(it.finality.epoch + 1),
-      validators: it.validators,
-    }));
-    const sets = [this.trusted, ...later];
-    const at = sets.findIndex((it) => equalBytes(setFingerprint(this.chain, it.validators), fingerprint));
-    const found = sets[at];
-    if (found === undefined || !isValidatorSet(found.validators))
-      throw this.unproven("it has no current validator set with this fingerprint");
-    // The fingerprint does not cover the epoch. A certificate of the set shows that the epoch is not too high.
-    const certificate = changes[at]?.finality ?? head;
-    const { epoch, validators } = found;
-    const crypto = { ...PORTABLE_CRYPTO, ...this.options };
-    const verified = new TrustedSet({ ...this.chain, epoch, validators }, crypto).verifyFinality(certificate);
-    if (isRejection(verified)) throw this.unproven(`${verified}`);
-    this.set.adoptCheckpoint(found, certificate);
+    const matches = (it: EpochSet) =>
+      equalBytes(setFingerprint(this.chain, it.epoch, it.validators), fingerprint);
+    const { state } = this.set;
+    const found = matches(state) ? state : (await this.claimedSets()).find(matches);
+    if (found === undefined) throw this.unproven("it has no current validator set with this fingerprint");
+    this.set.reset(found);
     this.height = 0;
     this.time = undefined;
   }
 
   /** The fingerprint of the set that the node presents as current. Only the node's own operator can rely on it. */
   async claimedFingerprint(): Promise<Digest> {
-    const changes = await fetchSetChanges(this.source, Epoch.max, this.trusted.epoch);
-    return setFingerprint(this.chain, (changes.at(-1) ?? this.trusted).validators);
+    const { epoch, validators } = (await this.claimedSets()).at(-1) ?? this.trusted;
+    return setFingerprint(this.chain, epoch, validators);
   }
 
-  /** A client of another node that starts from what this one has verified, and stores nothing. */
-  private detached(source: LightSource): LightClient {
-    const { chainId, epoch, validators } = this.trusted;
-    const client = new LightClient(source, { chainId, epoch, validators }, this.options);
-    client.set = this.set.detached();
-    return client;
-  }
-
-  /** N-157: a new or expired client needs its witnesses. Any other client only benefits from them. */
-  private async checkWitnesses(): Promise<void> {
-    const { set } = this;
-    const { witnesses } = set.trusted;
-    if (witnesses === undefined) return;
-    const isRequired = set.latest === undefined || set.isExpired;
-    if (!isRequired && set.age <= WITNESS_INTERVAL) return;
-    this.witnessCheck ??= this.askWitnesses(witnesses, isRequired).finally(() => {
-      this.witnessCheck = undefined;
-    });
-    await this.witnessCheck;
-  }
-
-  private async askWitnesses({ urls, quorum }: Witnesses, isRequired: boolean): Promise<void> {
-    const { witnessAt = (url) => new LightApi({ url }) } = this.options;
-    const failures: string[] = [];
-    const ask = async (url: string): Promise<readonly TrustedSet[]> => {
-      const witness = this.detached(witnessAt(url));
-      try {
-        await witness.readHead();
-        return [witness.set];
-      } catch (error) {
-        if (!(error instanceof ClientError || error instanceof ApiError)) throw error;
-        failures.push(`${url}: ${error.code}`);
-        return [];
-      }
-    };
-    const reports = (await Promise.all([...new Set(urls)].map(ask))).flat();
-    const groups = [...Map.groupBy(reports, (it) => bytesToKey(it.fingerprint)).values()];
-    const [agreeing = [], rivals = []] = groups.sort((a, b) => b.length - a.length);
-    // The lowest epoch is exact, unless every witness has followed an epoch that kept the set.
-    const [first] = agreeing.toSorted((a, b) => a.trusted.epoch - b.trusted.epoch);
-    if (first !== undefined && agreeing.length >= quorum && rivals.length < quorum) {
-      this.set.adoptWitnessed(first.trusted);
-      for (const { latest } of agreeing) if (latest !== undefined) this.set.verifyFinality(latest);
-    } else if (isRequired) {
-      const counts = `${agreeing.length} of ${urls.length} report the same validators, and ${quorum} must`;
-      throw new ClientError("WITNESSES_DISAGREE", "witnesses", [counts, ...failures].join("; "));
-    }
+  /** The unverified sets that follow the trusted one. */
+  private async claimedSets(): Promise<readonly EpochSet[]> {
+    const since = this.trusted.epoch;
+    return (await fetchSetChanges(this.source, Epoch.max, since))
+      .filter((it) => it.finality.epoch >= since)
+      .map(({ finality, validators }) => ({ epoch: Epoch.of(finality.epoch + 1), validators }));
   }
 
   /** Reads and verifies one state entry. Throws UNPROVEN if the proof does not verify, and STALE if it is old. */
@@ -229,13 +181,18 @@ export class LightClient {
 
   /** Like `read`, but takes an encoded key and returns the encoded value. */
   async readEntry(key: Uint8Array, { minHeight = 0 }: ReadOptions = {}): Promise<Proven<Uint8Array>> {
-    const known = this.time;
-    const time = known !== undefined && this.isFresh(known) ? known : (await this.readHead()).header.time;
+    const time = await this.readTime();
     const lowest = Math.max(minHeight, this.height);
     const response = await this.source.proof(key);
     await this.verify(key, response);
     this.advance(response.height, lowest);
     return { value: response.value, height: response.height, time };
+  }
+
+  /** The time of a recent block. It needs a request only every few minutes, which also renews the trust. */
+  async readTime(): Promise<Nanos> {
+    const known = this.time;
+    return known !== undefined && this.isFresh(known) ? known : (await this.readHead()).header.time;
   }
 
   /** Reads and verifies the ledger head, which holds the height, hash and time of the latest final block. */
@@ -282,12 +239,10 @@ export class LightClient {
   /** Verifies the proof of an entry, of any age. */
   async verify(key: Uint8Array, response: ProofResponse): Promise<void> {
     if (!equalBytes(response.key, key)) throw this.unproven("got the proof of a different entry");
-    await this.checkWitnesses();
-    if (this.set.isExpired) {
-      // The node must not change what this client trusts, so a copy checks the signatures.
-      await this.detached(this.source).verify(key, response);
-      this.set.requireUnexpired(this.source.url);
-    }
+    this.renewal ??= renewTrust(this.set, this.options).finally(() => {
+      this.renewal = undefined;
+    });
+    await this.renewal;
     let verified = this.set.verifyEntry(response);
     // Ask for set changes only if they are needed. A node that started from a snapshot lacks the older ones.
     if (isRejection(verified) && response.finality.epoch > this.trusted.epoch) {
@@ -312,13 +267,80 @@ export class LightClient {
     return new ClientError("STALE", this.source.url, detail);
   }
 
-  private follow(change: SetChange): void {
-    const followed = this.set.follow(change);
-    if (isRejection(followed)) throw this.unproven(`${followed}`);
-  }
-
   /** The error for a response of this node that fails verification. */
   unproven(detail: string): ClientError {
     return new ClientError("UNPROVEN", this.source.url, detail);
   }
+}
+
+/**
+ * N-157: call this before verifying a file. It asks the witnesses or reads a checkpoint, if either is due. Without
+ * the witnesses, a file still verifies until the trust expires. The trust point must have a store.
+ */
+export async function refreshTrust(trusted: TrustPoint, options: LightOptions = {}): Promise<void> {
+  const set = new TrustedSet(trusted, { ...PORTABLE_CRYPTO, ...options });
+  await renewTrust(set, options).catch((error: unknown) => {
+    if (set.isExpired || !(error instanceof ClientError && error.code === "WITNESSES_DISAGREE")) throw error;
+  });
+}
+
+async function renewTrust(set: TrustedSet, options: LightOptions): Promise<void> {
+  const { witnesses, readCheckpoint } = set.trusted;
+  if (readCheckpoint !== undefined && set.isExpired) {
+    const checkpoint = await readCheckpoint();
+    if (checkpoint !== undefined) set.renew(checkpoint);
+  }
+  if (witnesses !== undefined && set.needsWitnesses && set.state.conflict === undefined)
+    await askWitnesses(set, witnesses, options);
+}
+
+function connectToWitness(url: string): LightSource {
+  const api = new LightApi({ url });
+  const signal = AbortSignal.timeout(WITNESS_TIMEOUT_MS);
+  return {
+    url,
+    proof: (key) => api.proof(key, { signal }),
+    setChanges: (from) => api.setChanges(from, { signal }),
+  };
+}
+
+/** N-157: each witness must lead from the trusted set to a recent block, and enough must reach the same set. */
+async function askWitnesses(
+  set: TrustedSet,
+  { urls, quorum }: Witnesses,
+  options: LightOptions,
+): Promise<void> {
+  const { witnessAt = connectToWitness } = options;
+  const failures: string[] = [];
+  const ask = async (url: string): Promise<readonly TrustedSet[]> => {
+    const [copy, isTrusted] = [set.detached(), !set.isExpired];
+    const reported = new TrustedSet(copy, { ...PORTABLE_CRYPTO, ...options });
+    try {
+      await new LightClient(witnessAt(url), copy, options).readCurrentSet();
+      return [reported];
+    } catch (error) {
+      if (!(error instanceof ClientError || error instanceof ApiError)) throw error;
+      // An expired set proves nothing, so its keys must not be able to stop the client.
+      const { conflict } = reported.state;
+      if (conflict !== undefined && isTrusted) set.stop(conflict);
+      failures.push(`${url}: ${error.code}`);
+      return [];
+    }
+  };
+  const reports = (await Promise.all([...new Set(urls)].map(ask))).flat();
+  const groups = [...Map.groupBy(reports, (it) => bytesToKey(it.fingerprint)).values()];
+  const [agreeing = [], rivals = []] = groups.sort((a, b) => b.length - a.length);
+  const [first] = agreeing;
+  if (first === undefined || agreeing.length < quorum || rivals.length >= quorum) {
+    const counts = `${agreeing.length} of ${urls.length} report the same validators, and ${quorum} must`;
+    const others = rivals.length === 0 ? [] : [`${rivals.length} report other validators`];
+    throw new ClientError(
+      "WITNESSES_DISAGREE",
+      set.chain.chainId,
+      [counts, ...others, ...failures].join("; "),
+    );
+  }
+  set.renew({ ...first.state, confirmedAt: set.now });
+  // N-159: this compares the witnesses' certificates with each other, and with those of the node.
+  for (const { state } of agreeing) if (state.latest !== undefined) set.verifyFinality(state.latest);
 }

@@ -2,6 +2,7 @@
  * N-122: proof files. A proof file holds a state entry, its Merkle proof and every validator set change since
  * genesis, so it can be verified offline from any earlier trust point that has not expired.
  */
+
 import { type SetChange, setChange } from "@touchmark/consensus";
 import {
   decode,
@@ -18,10 +19,11 @@ import { type LedgerHeader, ledgerHead } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
 import { type ProofResponse, proofResponse } from "../light-schemas.ts";
 import { describeEntry, type EntryDescription } from "../state-entries.ts";
+import { timeToText } from "../time-text.ts";
 import { HEAD_KEY, type LightSource, PORTABLE_CRYPTO } from "./light-client.ts";
 import { FILE_CHANGES_MAX, fetchSetChanges, followSetChanges, offlineError } from "./set-changes.ts";
 import type { TrustPoint } from "./trust-point.ts";
-import { dateOf, type LightCrypto, TrustedSet } from "./trusted-set.ts";
+import { type LightCrypto, TrustedSet } from "./trusted-set.ts";
 
 const proofFile = tuple({
   chainId: text(1, 64),
@@ -64,7 +66,7 @@ export function verifyProofFile(
   const { chainId, changes, head, entry } = file;
   if (chainId !== trusted.chainId) throw unproven(`it is for chain ${chainId}, expected ${trusted.chainId}`);
   const { time } = verifyOffline(trusted, { changes, head, entries: [entry] }, crypto);
-  return { ...describeEntry(entry.key, entry.value), chainId, height: entry.height, asOf: dateOf(time) };
+  return { ...describeEntry(entry.key, entry.value), chainId, height: entry.height, asOf: timeToText(time) };
 }
 
 export function headerOf({ key, value }: ProofResponse): LedgerHeader {
@@ -95,7 +97,6 @@ export function verifyOffline(
     if (isRejection(verified)) throw offlineError(SUBJECT, verified);
   }
   const header = headerOf(head);
-  set.requireUnexpired(SUBJECT);
   set.confirm(header.time);
   return header;
 }

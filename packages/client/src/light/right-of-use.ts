@@ -1,5 +1,5 @@
 /**
- * N-330: right-of-use files. A lock or a controller verifies one offline, with only the genesis file and a clock.
+ * N-330: right-of-use files. A lock or a controller verifies one offline, with only a trust point and a clock.
  * N-331: if the lock issues a challenge, the file also proves that its holder has signed that challenge.
  */
 import {

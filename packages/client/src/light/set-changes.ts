@@ -40,11 +40,10 @@ export function followSetChanges(
   until: Epoch = Epoch.max,
 ): Result<true, LightCode> {
   for (const change of changes) {
-    const { epoch } = change.finality;
-    // A trust point later than genesis already includes the earlier changes.
-    if (epoch < set.trusted.epoch || epoch >= until) continue;
+    if (change.finality.epoch >= until) continue;
     const followed = set.follow(change);
-    if (isRejection<LightCode>(followed)) return followed;
+    // The trust point, or another client of its store, may include this change already.
+    if (isRejection<LightCode>(followed) && change.finality.epoch >= set.trusted.epoch) return followed;
   }
   return true;
 }

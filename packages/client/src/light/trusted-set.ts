@@ -7,6 +7,7 @@
  *
  * A set stays trusted in later epochs until a change replaces it, or until the trust expires (N-157).
  */
+
 import {
   type Chain,
   Committee,
@@ -20,6 +21,8 @@ import {
   type VerifyCode,
 } from "@touchmark/consensus";
 import {
+  concatBytes,
+  DAY,
   type Digest,
   Epoch,
   encode,
@@ -28,6 +31,7 @@ import {
   type Height,
   isRejection,
   MILLISECOND,
+  MINUTE,
   Nanos,
   type Result,
   reject,
@@ -35,7 +39,15 @@ import {
 } from "@touchmark/core";
 import { type ProofCode, type StateProof, toStateRoot, verifyProof } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
-import type { TrustPoint, TrustState } from "./trust-point.ts";
+import { timeToText } from "../time-text.ts";
+import {
+  type Checkpoint,
+  type EpochSet,
+  memoryTrustStore,
+  type TrustPoint,
+  type TrustState,
+  type TrustStore,
+} from "./trust-point.ts";
 
 export interface LightCrypto {
   readonly hasher: Hasher;
@@ -49,7 +61,7 @@ export type LightCode =
   | ProofCode
   /** The certificate predates the trusted set. */
   | "FINALITY_OLD"
-  /** The certificate does not end its epoch, or names another set. */
+  /** The certificate does not end its epoch, names another set, or keeps the set. */
   | "SET_MISMATCH"
   /** The certificate's height or state root does not match the response. */
   | "FINALITY_MISMATCH";
@@ -67,26 +79,47 @@ export interface EntryClaim {
 /** How many verified certificates are compared with later ones. */
 const RECENT_MAX = 64;
 
-export function dateOf(time: Nanos): string {
-  return new Date(Number(time / MILLISECOND)).toISOString().replace(/\.\d+Z$/, "Z");
-}
+/** N-157: how often a client asks its witnesses. The blocks of a node cannot postpone this. */
+const WITNESS_INTERVAL = DAY;
 
+/** A smaller renewal is not worth a write to the store. */
+const RENEWAL_MIN = MINUTE;
+
+/** Every check reads the store, so that it applies what other clients and processes have verified. */
 export class TrustedSet {
+  readonly chain: Chain;
   private readonly crypto: LightCrypto;
   private readonly start: TrustPoint;
-  private readonly chain: Chain;
-  private state: TrustState;
+  private readonly initial: TrustState;
+  private readonly store: TrustStore;
   /** The latest valid certificates by height. Consecutive proofs usually share one, and signatures are slow. */
   private readonly recent = new Map<Height, FinalityCertificate>();
+  /** The state in which `recent` was verified. */
+  private recentState: TrustState;
 
   constructor(start: TrustPoint, crypto: LightCrypto) {
-    const { chainId, epoch, validators, expiry, forks = [] } = start;
+    const { chainId, epoch, validators, expiry, forks = [], store = memoryTrustStore() } = start;
     this.start = start;
     this.crypto = crypto;
+    this.store = store;
     this.chain = { chainId, hasher: crypto.hasher, forks };
     const confirmedAt = expiry?.confirmedAt ?? Nanos.min;
-    this.state = { epoch, validators, confirmedAt, latest: undefined, conflict: undefined };
-    this.load();
+    this.initial = {
+      epoch,
+      validators,
+      confirmedAt,
+      witnessedAt: undefined,
+      latest: undefined,
+      conflict: undefined,
+    };
+    this.recentState = this.initial;
+  }
+
+  /** The stored state, unless the trust point has a newer set, or is more recent than an expired state. */
+  get state(): TrustState {
+    const [stored, { initial }] = [this.store.load(), this];
+    if (stored === undefined || stored.epoch < initial.epoch) return initial;
+    return stored.confirmedAt < initial.confirmedAt && this.hasExpired(stored) ? initial : stored;
   }
 
   /** The starting point, with the newest verified set. */
@@ -97,43 +130,46 @@ export class TrustedSet {
   }
 
   get fingerprint(): Digest {
-    return setFingerprint(this.chain, this.state.validators);
-  }
-
-  /** The highest certificate verified so far. */
-  get latest(): FinalityCertificate | undefined {
-    return this.state.latest;
+    const { epoch, validators } = this.state;
+    return setFingerprint(this.chain, epoch, validators);
   }
 
   get now(): Nanos {
     return Nanos.of(BigInt(Math.trunc(this.crypto.now?.() ?? Date.now())) * MILLISECOND);
   }
 
-  /** The time since the set was last known to be current. */
-  get age(): bigint {
-    return this.now - this.state.confirmedAt;
-  }
-
   /** N-157: whether the set's keys may have been retired and leaked since it was last known to be current. */
   get isExpired(): boolean {
-    const isOld = () => this.start.expiry !== undefined && this.age > this.start.expiry.period;
-    // Another client may have confirmed the set meanwhile.
-    if (isOld()) this.load();
-    return isOld();
+    return this.hasExpired(this.state);
   }
 
-  /** Throws TRUST_EXPIRED. Call it after verifying `subject`, because the error says that its signatures match. */
-  requireUnexpired(subject: string): void {
-    if (!this.isExpired) return;
-    const since = dateOf(this.state.confirmedAt);
-    const detail = `the signatures match, but the validators were last confirmed on ${since}, and their keys may have leaked since`;
-    throw new ClientError("TRUST_EXPIRED", subject, detail);
+  get needsWitnesses(): boolean {
+    const { witnessedAt } = this.state;
+    return witnessedAt === undefined || !this.isWithin(WITNESS_INTERVAL, witnessedAt) || this.isExpired;
   }
 
-  /** Checks that a quorum of the trusted set signed the certificate. Throws TRUST_CONFLICT. */
+  private hasExpired({ confirmedAt }: Checkpoint): boolean {
+    const { expiry } = this.start;
+    return expiry !== undefined && !this.isWithin(expiry.period, confirmedAt);
+  }
+
+  /** A time far in the future does not count, because a clock that was reset would otherwise prevent expiry. */
+  private isWithin(period: bigint, time: Nanos): boolean {
+    const age = this.now - time;
+    return -period <= age && age <= period;
+  }
+
+  /** Checks that a quorum of the trusted set signed the certificate. Throws TRUST_CONFLICT or TRUST_EXPIRED. */
   verifyFinality(finality: FinalityCertificate): Result<true, LightCode> {
-    const { epoch: since, validators, conflict, latest } = this.state;
+    const { state, recentState } = this;
+    const { epoch: since, validators, conflict, latest } = state;
     if (conflict !== undefined) throw this.conflictError(conflict);
+    if (this.hasExpired(state)) {
+      const detail = `they were last confirmed on ${timeToText(state.confirmedAt)}, so no signature was checked`;
+      throw new ClientError("TRUST_EXPIRED", this.chain.chainId, detail);
+    }
+    if (since !== recentState.epoch || state.witnessedAt !== recentState.witnessedAt) this.recent.clear();
+    this.recentState = state;
     if (finality.epoch < since) return reject("FINALITY_OLD", { epoch: finality.epoch, since });
     const { height } = finality;
     const known = this.recent.get(height);
@@ -156,11 +192,13 @@ export class TrustedSet {
     if (!namesNextSet(this.chain, finality, validators)) return reject("SET_MISMATCH", { epoch });
     const verified = this.verifyFinality(finality);
     if (isRejection<LightCode>(verified)) return verified;
-    const { latest } = this.state;
+    const { latest, validators: before } = this.state;
+    // All clients must agree on a set's first epoch, because its fingerprint covers that epoch.
+    if (equalBytes(concatBytes(...before), concatBytes(...validators)))
+      return reject("SET_MISMATCH", { epoch });
     // K-7: a recovery retires the keys that signed `latest`, so they cannot have signed it afterwards.
     if (finality.recovery !== undefined && latest !== undefined && latest.height > finality.height)
       this.stop([latest, finality]);
-    this.recent.clear();
     this.update({ epoch: Epoch.of(epoch + 1), validators });
     return true;
   }
@@ -180,35 +218,36 @@ export class TrustedSet {
   confirm(blockTime: Nanos): void {
     const { now } = this;
     const confirmedAt = blockTime < now ? blockTime : now;
-    if (confirmedAt > this.state.confirmedAt && !this.isExpired) this.update({ confirmedAt });
+    if (confirmedAt > this.state.confirmedAt + RENEWAL_MIN && !this.isExpired) this.update({ confirmedAt });
   }
 
-  /** N-157: trusts a set that the witnesses report. What this client has verified before must agree with it. */
-  adoptWitnessed({ epoch, validators }: Pick<TrustPoint, "epoch" | "validators">): void {
-    this.recent.clear();
-    this.update({ epoch, validators, confirmedAt: this.now });
+  /** N-157: trusts a set that the witnesses or an anchor report, unless the client knows a newer one. */
+  renew(checkpoint: Checkpoint): void {
+    const { epoch, validators, confirmedAt } = checkpoint;
+    if (!this.hasExpired(checkpoint))
+      this.update({ epoch, validators, confirmedAt, witnessedAt: confirmedAt });
   }
 
-  /** N-157: trusts a set that the user has checked, and forgets everything verified before. */
-  adoptCheckpoint(
-    { epoch, validators }: Pick<TrustPoint, "epoch" | "validators">,
-    latest: FinalityCertificate,
-  ): void {
-    this.recent.clear();
-    this.state = { epoch, validators, confirmedAt: this.now, latest, conflict: undefined };
-    this.start.store?.save(this.state);
+  /** N-157: trusts a set that the user has checked, and forgets the certificates verified before. */
+  reset({ epoch, validators }: EpochSet): void {
+    const { now } = this;
+    this.update({
+      epoch,
+      validators,
+      confirmedAt: now,
+      witnessedAt: now,
+      latest: undefined,
+      conflict: undefined,
+    });
   }
 
-  /** A copy whose results are not stored. Its trust does not expire. */
-  detached(): TrustedSet {
-    const { chainId, forks } = this.start;
-    const { epoch, validators } = this.state;
-    const copy = new TrustedSet({ chainId, epoch, validators, forks }, this.crypto);
-    copy.state = this.state;
-    return copy;
+  /** A trust point with a copy of the state. It does not expire, so nothing that it verifies is trusted. */
+  detached(): TrustPoint {
+    const { state, start } = this;
+    const { epoch, validators } = state;
+    return { chainId: start.chainId, forks: start.forks, epoch, validators, store: memoryTrustStore(state) };
   }
 
-  /** N-159: stops this client, and every later one with the same store, if the certificates contradict each other. */
   private compare(a: FinalityCertificate, b: FinalityCertificate): void {
     const [lower, higher] = a.height <= b.height ? [a, b] : [b, a];
     const firstEpochAfter = lower.epoch + (lower.nextValidatorsHash === undefined ? 0 : 1);
@@ -219,12 +258,9 @@ export class TrustedSet {
     if (!isConsistent) this.stop([a, b]);
   }
 
-  private stop(conflict: readonly FinalityCertificate[]): never {
-    // An expired set proves nothing, so its keys must not be able to stop the client.
-    if (!this.isExpired) {
-      this.state = { ...this.state, conflict };
-      this.start.store?.save(this.state);
-    }
+  /** N-159: stops every client of this store, because the certificates contradict each other. */
+  stop(conflict: readonly FinalityCertificate[]): never {
+    this.update({ conflict });
     throw this.conflictError(conflict);
   }
 
@@ -236,35 +272,10 @@ export class TrustedSet {
     return new ClientError("TRUST_CONFLICT", this.start.chainId, detail);
   }
 
-  /** Takes over what other clients have verified. */
-  private load(): void {
-    const stored = this.start.store?.load();
-    const { state } = this;
-    if (stored === undefined || stored.epoch < state.epoch) return;
-    const isHigher = (stored.latest?.height ?? 0) > (state.latest?.height ?? 0);
-    if (stored.epoch > state.epoch) this.recent.clear();
-    this.state = {
-      ...stored,
-      confirmedAt: stored.confirmedAt > state.confirmedAt ? stored.confirmedAt : state.confirmedAt,
-      latest: isHigher ? stored.latest : state.latest,
-      conflict: stored.conflict ?? state.conflict,
-    };
-  }
-
+  /** Never returns to an older set. Another client may have followed a change meanwhile. */
   private update(changes: Partial<TrustState>): void {
-    this.state = { ...this.state, ...changes };
-    const { store, expiry } = this.start;
-    // Whatever an expired set signs may be forged, so it must not outlive this client.
-    if (store === undefined || (expiry !== undefined && this.age > expiry.period)) return;
-    const stored = store.load();
-    if (stored?.conflict !== undefined || (stored?.epoch ?? 0) > this.state.epoch) return;
-    const { latest, confirmedAt } = this.state;
-    if (stored?.latest !== undefined && latest !== undefined) this.compare(stored.latest, latest);
-    store.save({
-      ...this.state,
-      confirmedAt:
-        stored !== undefined && stored.confirmedAt > confirmedAt ? stored.confirmedAt : confirmedAt,
-      latest: (stored?.latest?.height ?? 0) > (latest?.height ?? 0) ? stored?.latest : latest,
-    });
+    const { state } = this;
+    const next = { ...state, ...changes };
+    if (next.epoch >= state.epoch) this.store.save(next);
   }
 }

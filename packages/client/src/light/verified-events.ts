@@ -10,7 +10,7 @@ import type { Api } from "../http.ts";
 import { verifyHeaders, verifyReceipts } from "./headers.ts";
 import { LightClient, type LightOptions } from "./light-client.ts";
 import { digestOfEvent, valueOfEvent } from "./proven-event.ts";
-import type { TrustPoint } from "./trust-point.ts";
+import { type TrustPoint, withSharedStore } from "./trust-point.ts";
 
 export interface VerifiedFeedOptions extends Omit<FeedOptions, "idleTimeoutMs"> {
   readonly trusted: TrustPoint;
@@ -131,7 +131,8 @@ function isLasting(error: ApiError | ClientError): boolean {
 export async function* readVerifiedEvents(
   options: VerifiedFeedOptions,
 ): AsyncGenerator<FeedEvent, void, void> {
-  const { apis, trusted, signal = new AbortController().signal, retryTimer = systemTimer } = options;
+  const trusted = withSharedStore(options.trusted);
+  const { apis, signal = new AbortController().signal, retryTimer = systemTimer } = options;
   const nodes = apis.map((api) => ({ api, light: new LightClient(api, trusted, options.light) }));
   const feed = new VerifiedFeed(options);
   let [attempt, failures, lasting] = [0, 0, 0];

@@ -9,11 +9,11 @@ import { bytesToHex, type Height, must, type Txid } from "@touchmark/core";
 import { REFUSALS } from "@touchmark/state";
 import type { TransactionStatus } from "../api-schemas.ts";
 import { backoffMs, type RetryTimer, systemTimer } from "../backoff.ts";
-import { ApiError, ClientError } from "../errors.ts";
+import { ApiError, ClientError, isTrustError } from "../errors.ts";
 import type { Api, Wait } from "../http.ts";
 import { LightClient, type LightOptions } from "../light/light-client.ts";
 import { proveOutcome } from "../light/outcomes.ts";
-import type { TrustPoint } from "../light/trust-point.ts";
+import { type TrustPoint, withSharedStore } from "../light/trust-point.ts";
 import { type Defect, defectOf, type SignedTransaction } from "../transaction.ts";
 
 export interface Outcome {
@@ -83,7 +83,8 @@ export class Submitter {
 
   constructor({ apis, trusted, light, retryTimer = systemTimer }: SubmitterOptions) {
     if (apis.length === 0) throw new ClientError("ADDRESS_INVALID", "empty node list");
-    this.nodes = apis.map((api) => ({ api, light: trusted && new LightClient(api, trusted, light) }));
+    const shared = trusted && withSharedStore(trusted);
+    this.nodes = apis.map((api) => ({ api, light: shared && new LightClient(api, shared, light) }));
     this.chainId = trusted?.chainId;
     this.retryTimer = retryTimer;
   }
@@ -141,6 +142,7 @@ const LASTING_ERRORS: ReadonlySet<string> = new Set([
 ]);
 
 function isDenial(attempt: Attempt): boolean {
+  if (isTrustError(attempt)) return true;
   return attempt instanceof ApiError && (!attempt.mayExecute || LASTING_ERRORS.has(attempt.code));
 }
 

@@ -1,7 +1,7 @@
 /** The channel nodes that a user has connected the web app to. */
 
 import { isValidatorKey } from "@touchmark/consensus";
-import { equalBytes, type Id, list, text, tuple, type ValueOf } from "@touchmark/core";
+import { Duration, equalBytes, type Id, list, text, tuple, type ValueOf } from "@touchmark/core";
 import { chainName, channelAnchors, channelId, channelLink, channels, SINGLETON_KEY } from "@touchmark/state";
 import { InputError } from "../errors.ts";
 import { trustPoint } from "../light/trust-point.ts";
@@ -41,7 +41,12 @@ export async function trustChannelNode(
       "Enter the address of your organisation's node in this channel.",
       "WRONG_CHAIN",
     );
-  const trusted = { chainId, epoch, validators: validators.filter(isValidatorKey) };
+  // The channel's own trust period is private, so the main chain's applies.
+  const expiry = {
+    confirmedAt: anchor.time,
+    period: Duration.of(BigInt(await main.parameter("trustPeriod"))),
+  };
+  const trusted = { chainId, epoch, validators: validators.filter(isValidatorKey), expiry };
   return { id, name, url: node.url, trusted };
 }
 

@@ -31,7 +31,7 @@ import { ApiError, ClientError, InputError } from "../errors.ts";
 import type { Api } from "../http.ts";
 import type { AsyncSigner } from "../keys.ts";
 import { LightClient, type Proven, type ReadOptions } from "../light/light-client.ts";
-import { memoryTrustStore, type TrustPoint } from "../light/trust-point.ts";
+import { type TrustPoint, withSharedStore } from "../light/trust-point.ts";
 import type { LightCrypto } from "../light/trusted-set.ts";
 import { type CurrencyFormat, formatMoney } from "../money.ts";
 import { ProofBuilder } from "../proof-builder.ts";
@@ -161,7 +161,7 @@ export class WorkflowClient {
 
   constructor(options: WorkflowOptions) {
     // N-157: every client made from these options renews the trust for the others.
-    const trusted = { ...options.trusted, store: options.trusted.store ?? memoryTrustStore() };
+    const trusted = withSharedStore(options.trusted);
     const { apis, store = memoryStore(), signal = new AbortController().signal } = options;
     const [api] = apis;
     if (api === undefined) throw new ClientError("ADDRESS_INVALID", "empty node list");

@@ -12,9 +12,11 @@ import { expect, test } from "vitest";
 import {
   ClientError,
   fetchProof,
+  jsonTrustStore,
   LightClient,
   type LightSource,
   memoryTrustStore,
+  refreshTrust,
   type TrustPoint,
   verifyProofFile,
 } from "../../src/index.ts";
@@ -32,6 +34,7 @@ const DAY_MS = 86_400_000;
 const GENESIS_MS = Date.UTC(2027, 0, 1);
 const [RETIRED, CURRENT] = [validatorsOf(1, 2, 3, 4), validatorsOf(5, 6, 7, 8)];
 const HANDOVER = changeOf({ epoch: 0, height: 10, by: RETIRED, next: CURRENT });
+const FINGERPRINT = setFingerprint(CHAIN, Epoch.of(1), keysOf(CURRENT));
 const KEY = storeKey(currencies, "EUR");
 
 interface State {
@@ -39,6 +42,7 @@ interface State {
   readonly epoch: number;
   readonly height: number;
   readonly value: string;
+  readonly signerIndexes?: readonly number[];
   readonly changes?: readonly SetChange[];
 }
 
@@ -48,8 +52,8 @@ const FORGED: State = { by: RETIRED, epoch: 0, height: 30, value: "genuine" };
 /** One user with a store, on a given day after the genesis. */
 class User {
   day = 1;
-  readonly trusted: TrustPoint;
-  private readonly witnesses: readonly (State | undefined)[];
+  trusted: TrustPoint;
+  witnesses: readonly (State | undefined)[];
   readonly crypto = {
     hasher: nativeHasher,
     verifier: nativeVerifier,
@@ -59,7 +63,7 @@ class User {
   constructor(...witnesses: readonly (State | undefined)[]) {
     this.witnesses = witnesses;
     const expiry = {
-      confirmedAt: Nanos.of(BigInt(GENESIS_MS) * MILLISECOND),
+      confirmedAt: timeOf(0),
       period: Duration.of(30n * DAY),
     };
     const named = witnesses.length > 0 && { witnesses: { urls: witnesses.map((_, i) => `${i}`), quorum: 2 } };
@@ -108,15 +112,18 @@ class User {
     return new LightClient(this.node(state), this.trusted, { ...this.crypto, witnessAt });
   }
 
-  /** The entry's value, or the error code. Each read is a new run with a new client. */
+  /** Each read is a new run with a new client. */
   read(state: State): Promise<string> {
-    return this.client(state)
-      .readEntry(KEY)
-      .then(
-        ({ value }) => new TextDecoder().decode(value),
-        (error: unknown) => (error instanceof ClientError ? error.code : Promise.reject(error)),
-      );
+    return resultOf(this.client(state));
   }
+}
+
+/** The entry's value, or the error code. */
+function resultOf(client: LightClient): Promise<string> {
+  return client.readEntry(KEY).then(
+    ({ value }) => new TextDecoder().decode(value),
+    (error: unknown) => (error instanceof ClientError ? error.code : Promise.reject(error)),
+  );
 }
 
 test("N-157 after a client has seen the new validators, retired keys forge neither a read nor a proof file", async () => {
@@ -156,14 +163,13 @@ test("N-157 each read renews the trust, and after the period nothing verifies or
 test("N-157 a checkpoint renews expired trust only for the set with that fingerprint", async () => {
   const user = new User();
   user.day = 400;
-  const fingerprint = setFingerprint(CHAIN, keysOf(CURRENT));
-  await expect(user.client(FORGED).acceptCheckpoint(fingerprint)).rejects.toThrow("no current validator set");
+  await expect(user.client(FORGED).acceptCheckpoint(FINGERPRINT)).rejects.toThrow("no current validator set");
   expect(await user.read(FORGED)).toBe("TRUST_EXPIRED");
   const raised = { ...HANDOVER, finality: { ...HANDOVER.finality, epoch: Epoch.of(7) } };
-  await expect(user.client({ ...HONEST, changes: [raised] }).acceptCheckpoint(fingerprint)).rejects.toThrow(
-    "FINALITY_OLD",
+  await expect(user.client({ ...HONEST, changes: [raised] }).acceptCheckpoint(FINGERPRINT)).rejects.toThrow(
+    "no current validator set",
   );
-  await user.client(HONEST).acceptCheckpoint(fingerprint);
+  await user.client(HONEST).acceptCheckpoint(FINGERPRINT);
   expect([await user.read(FORGED), await user.read(HONEST)]).toEqual(["STALE", "stolen"]);
 });
 
@@ -185,8 +191,121 @@ test("N-159 two certificates for one height stop every later run, are saved, and
   expect(await user.read({ ...HONEST, value: "genuine" })).toBe("TRUST_CONFLICT");
   expect(await user.read({ ...HONEST, height: 21 })).toBe("TRUST_CONFLICT");
   expect(user.trusted.store?.load()?.conflict?.map((it) => it.height)).toEqual([20, 20]);
-  await user.client(HONEST).acceptCheckpoint(setFingerprint(CHAIN, keysOf(CURRENT)));
+  await user.client(HONEST).acceptCheckpoint(FINGERPRINT);
   expect(await user.read(HONEST)).toBe("stolen");
+});
+
+test("N-157 a running client rejects retired keys once another client of its store has seen the new set", async () => {
+  const user = new User();
+  const running = user.client({ ...FORGED, height: 5 });
+  expect(await resultOf(running)).toBe("genuine");
+  await user.read(HONEST);
+  expect(await resultOf(running)).toBe("STALE");
+});
+
+test("N-159 a conflict also stops a running client, which continues after a checkpoint", async () => {
+  const user = new User();
+  const running = user.client(HONEST);
+  await resultOf(running);
+  await user.read({ ...HONEST, value: "genuine" });
+  expect(await resultOf(running)).toBe("TRUST_CONFLICT");
+  await user.client(HONEST).acceptCheckpoint(FINGERPRINT);
+  expect(await resultOf(running)).toBe("stolen");
+});
+
+test("N-86 a node without keys cannot raise the epoch with the end of an epoch that kept the set", async () => {
+  const changes = [changeOf({ epoch: 0, height: 5, by: RETIRED, next: RETIRED })];
+  await expect(new User().client({ ...FORGED, changes }).followSet()).rejects.toThrow("SET_MISMATCH");
+});
+
+test("N-159 retired keys cannot postpone the daily check of the witnesses, which reveals the forgery", async () => {
+  const early = { ...FORGED, height: 5 };
+  const user = new User(early, early);
+  await user.read(early);
+  Object.assign(user, { day: 1.75, witnesses: [HONEST, HONEST] });
+  expect(await user.read(FORGED)).toBe("genuine");
+  user.day = 2.5;
+  expect(await user.read({ ...FORGED, height: 31 })).toBe("TRUST_CONFLICT");
+  expect(user.trusted.store?.load()?.conflict?.map((it) => it.height)).toEqual([30, 10]);
+});
+
+test("N-157 a proof file does not exempt a new client from asking its witnesses", async () => {
+  const [user, forged] = [new User(HONEST, HONEST), { ...FORGED, height: 5 }];
+  verifyProofFile(user.trusted, await fetchProof(user.node(forged), CHAIN.chainId, KEY), user.crypto);
+  expect(await user.read(forged)).toBe("STALE");
+});
+
+test("N-157 neither one witness nor the node of a checkpoint chooses the set's first epoch", async () => {
+  const changes = [changeOf({ epoch: 4, height: 10, by: RETIRED, next: CURRENT })];
+  const [honest, lowered] = [
+    { ...HONEST, epoch: 5, changes },
+    { ...HONEST, epoch: 5 },
+  ];
+  const client = new User(lowered, honest, honest).client(honest);
+  await client.readHead();
+  expect(client.trusted.epoch).toBe(5);
+  await expect(new User().client(lowered).acceptCheckpoint(client.fingerprint)).rejects.toThrow(
+    "no current validator set",
+  );
+});
+
+test("N-157 witnesses agree on a new set, although the old set also accepts one of their certificates", async () => {
+  const all = validatorsOf(1, 2, 3, 4, 5);
+  const [before, by] = [all.toSpliced(4, 1), all.toSpliced(3, 1)];
+  const state = { ...HONEST, by, changes: [changeOf({ epoch: 0, height: 10, by: before, next: by })] };
+  const user = new User(state, { ...state, signerIndexes: [1, 2, 3] });
+  user.trusted = { ...user.trusted, validators: keysOf(before) };
+  expect(await user.read(state)).toBe("stolen");
+});
+
+function timeOf(day: number): Nanos {
+  return Nanos.of(BigInt(GENESIS_MS + day * DAY_MS) * MILLISECOND);
+}
+
+test("N-157 a recent trust point does not renew another set that has expired in the store", async () => {
+  const [user, by] = [new User(), validatorsOf(21)];
+  const changes = [changeOf({ epoch: 8, height: 10, by: RETIRED, next: by })];
+  const forged = { ...FORGED, by, epoch: 9, changes };
+  await user.read(forged);
+  user.day = 400;
+  const expiry = { confirmedAt: timeOf(400), period: Duration.of(30n * DAY) };
+  user.trusted = { ...user.trusted, epoch: Epoch.of(1), validators: keysOf(CURRENT), expiry };
+  expect([await user.read({ ...forged, height: 31 }), await user.read(HONEST)]).toEqual([
+    "UNPROVEN",
+    "stolen",
+  ]);
+});
+
+test("N-157 a clock that was reset to an earlier year does not keep the trust valid", async () => {
+  expect(await Object.assign(new User(), { day: -400 }).read(FORGED)).toBe("TRUST_EXPIRED");
+});
+
+test.each([
+  [399, "STALE", "stolen"],
+  [300, "TRUST_EXPIRED", "TRUST_EXPIRED"],
+])("N-157 on day 400, a channel's anchor of day %i gives %s for retired keys", async (day, ...results) => {
+  const user = new User();
+  const anchor = { epoch: Epoch.of(1), validators: keysOf(CURRENT), confirmedAt: timeOf(day) };
+  user.day = 400;
+  user.trusted = { ...user.trusted, readCheckpoint: () => Promise.resolve(anchor) };
+  expect([await user.read(FORGED), await user.read(HONEST)]).toEqual(results);
+});
+
+test("N-157 witnesses renew expired trust before a file is verified", async () => {
+  const user = Object.assign(new User(HONEST, HONEST), { day: 400 });
+  const file = await fetchProof(user.node(HONEST), CHAIN.chainId, storeKey(currencies, "USD"));
+  await refreshTrust(user.trusted, { ...user.crypto, witnessAt: () => user.node(HONEST) });
+  expect(verifyProofFile(user.trusted, file, user.crypto).asOf).toBe("2028-02-05T00:00:00Z");
+});
+
+test("N-157 a read-only store keeps the newest set in memory, and a damaged store verifies nothing", async () => {
+  let json: string | undefined;
+  const user = new User();
+  const store = jsonTrustStore({ name: "file", read: () => json, write: () => undefined });
+  user.trusted = { ...user.trusted, store };
+  expect([await user.read(HONEST), await user.read(FORGED)]).toEqual(["stolen", "STALE"]);
+  json = "{";
+  expect(await user.read(FORGED)).toBe("TRUST_STORE_DAMAGED");
 });
 
 /** The recovery keys of the retired set hand over to the current set at this height. */
@@ -223,6 +342,6 @@ test.each([
 test("K-6 a client accepts a fork only after its user pins the new validators", async () => {
   const [user, fork] = [new User(), recoveredAt(31, [0, 1])];
   expect(await user.read(fork)).toBe("UNPROVEN");
-  await user.client(fork).acceptCheckpoint(setFingerprint(CHAIN, keysOf(CURRENT)));
+  await user.client(fork).acceptCheckpoint(FINGERPRINT);
   expect(await user.read(fork)).toBe("stolen");
 });

@@ -223,9 +223,9 @@ export function recoveryVoteDigest(chain: Chain, phase: RecoveryPhase, round: Vi
   return digestOf(chain, `recovery-${phase}`, body.epoch, concatBytes(u64(round), finalDigest(chain, body)));
 }
 
-/** Identifies a validator set to a person. It does not depend on the epoch. */
-export function setFingerprint(chain: Chain, keys: readonly Uint8Array[]): Digest {
-  return digestOf(chain, "fingerprint", NO_EPOCH, concatBytes(...keys));
+/** Identifies a validator set and its first epoch to a person. */
+export function setFingerprint(chain: Chain, epoch: Epoch, keys: readonly Uint8Array[]): Digest {
+  return digestOf(chain, "fingerprint", epoch, concatBytes(...keys));
 }
 
 export function chunkDigest(chain: Chain, entries: Chunk): Digest {

@@ -25,6 +25,7 @@ import {
 import {
   bytesToHex,
   compareBytes,
+  Epoch,
   equalBytes,
   MILLISECOND,
   MINUTE,
@@ -483,7 +484,8 @@ class RecoveryRun {
     if (manifest.signers.length < committee.quorum) {
       appendFileSync(paths.forks, `${this.fingerprintOf(manifest)}\n`);
       const keys = changes.flatMap((it) => it.next ?? []).sort(compareBytes);
-      const command = `touchmark network trust ${bytesToHex(setFingerprint(node.start.chain, keys))}`;
+      const fingerprint = setFingerprint(node.start.chain, Epoch.of(manifest.epoch + 1), keys);
+      const command = `touchmark network trust ${bytesToHex(fingerprint)}`;
       report.risks.push(
         `This is a fork. Every client refuses it until its user runs \`${command}\`. Channels cannot follow it.`,
       );

@@ -1,5 +1,5 @@
 /** N-606: verifies a passport credential's signature, its ledger proof, and that its claims follow from the proof. */
-import { ClientError, InputError } from "@touchmark/client";
+import { ClientError, InputError, isTrustError } from "@touchmark/client";
 import { compactVerify, decodeProtectedHeader, errors } from "jose";
 import { baseUrlOf } from "../digital-link/uri.ts";
 import { type CredentialContents, type CredentialInput, deriveCredential, JWS_HEADER } from "./credential.ts";
@@ -63,7 +63,7 @@ export async function verifyCredential(jwt: string, options: VerifyOptions): Pro
   if (baseUrl === undefined) throw invalid("the credential's product id is not the address of a passport");
   const derived = await deriveCredential({ proof, trusted, crypto, did, baseUrl }, publicKey).catch(
     (error: unknown) => {
-      if (!(error instanceof ClientError || error instanceof InputError)) throw error;
+      if (isTrustError(error) || !(error instanceof ClientError || error instanceof InputError)) throw error;
       throw invalid(
         `the credential's ledger proof is invalid: ${error.message}`,
         "Check that you use the genesis of the unit's network. If you do, do not rely on this credential.",

@@ -6,7 +6,11 @@ import {
   equalBytes,
   fromJson,
   type Id,
+  idToText,
   isRejection,
+  LightApi,
+  LightClient,
+  readAnchoredSet,
   toJson,
   type WebConfig,
 } from "@touchmark/client";
@@ -27,10 +31,18 @@ function storageKey(): string {
   return `touchmark.channels ${network().trusted.chainId}`;
 }
 
+/** N-157: the store is named by the channel's id, because anyone can register a channel with another chain's id. */
+function withChannelTrust(node: ChannelNode): ChannelNode {
+  const readCheckpoint = () =>
+    readAnchoredSet(new LightClient(new LightApi({ url: location.origin }), network().trusted), node.id);
+  const trusted = withTrustStore({ ...node.trusted, readCheckpoint }, idToText("chan", node.id));
+  return { ...node, trusted };
+}
+
 function readSavedNodes(): readonly ChannelNode[] {
   try {
     const nodes = fromJson(channelNodes, JSON.parse(localStorage.getItem(storageKey()) ?? "[]"));
-    return isRejection(nodes) ? [] : nodes.map((it) => ({ ...it, trusted: withTrustStore(it.trusted) }));
+    return isRejection(nodes) ? [] : nodes.map(withChannelTrust);
   } catch {
     // The main chain's pages must work even if the browser denies storage.
     return [];
@@ -39,7 +51,7 @@ function readSavedNodes(): readonly ChannelNode[] {
 
 function writeSavedNodes(nodes: readonly ChannelNode[]): void {
   localStorage.setItem(storageKey(), JSON.stringify(toJson(channelNodes, nodes)));
-  savedNodes.value = nodes;
+  savedNodes.value = nodes.map(withChannelTrust);
 }
 
 /** Reads the saved channels, and reads them again whenever another tab changes them. */

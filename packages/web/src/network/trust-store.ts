@@ -1,41 +1,25 @@
 /** N-157: the browser remembers the newest validator set that it has verified for each chain. */
-import {
-  fromJson,
-  isRejection,
-  memoryTrustStore,
-  type TrustPoint,
-  type TrustStore,
-  toJson,
-  trustState,
-} from "@touchmark/client";
+import { jsonTrustStore, memoryTrustStore, type TrustPoint, type TrustStore } from "@touchmark/client";
 
-const stores = new Map<string, TrustStore>();
-
-function browserStore(chainId: string): TrustStore {
-  const name = `touchmark.trust ${chainId}`;
-  // Used if the browser denies storage.
-  const fallback = memoryTrustStore();
-  return {
-    load() {
-      try {
-        const state = fromJson(trustState, JSON.parse(localStorage.getItem(name) ?? "null"));
-        return isRejection(state) ? fallback.load() : state;
-      } catch {
-        return fallback.load();
-      }
-    },
-    save(state) {
-      try {
-        localStorage.setItem(name, JSON.stringify(toJson(trustState, state)));
-      } catch {
-        fallback.save(state);
-      }
-    },
-  };
+function browserStore(name: string): TrustStore {
+  // All local files share one storage, so a counterfeiter's HTML file could put its own validators there.
+  if (!location.protocol.startsWith("http")) return memoryTrustStore();
+  return jsonTrustStore({
+    name,
+    read: () => unlessDenied(() => localStorage.getItem(name) ?? undefined),
+    write: (json) => unlessDenied(() => localStorage.setItem(name, json)),
+  });
 }
 
-export function withTrustStore(point: TrustPoint): TrustPoint {
-  const store = stores.get(point.chainId) ?? browserStore(point.chainId);
-  stores.set(point.chainId, store);
-  return { ...point, store };
+/** Pages must work even if the browser denies storage. */
+function unlessDenied<T>(access: () => T): T | undefined {
+  try {
+    return access();
+  } catch {
+    return undefined;
+  }
+}
+
+export function withTrustStore(point: TrustPoint, id = point.chainId): TrustPoint {
+  return { ...point, store: browserStore(`touchmark.trust ${id}`) };
 }

@@ -1,5 +1,5 @@
 /** Chooses between a unit's passport and a disclosure, by the id in the address or by the proof file. */
-import { isDisclosureProof, parseDisclosureId } from "@touchmark/client";
+import { isDisclosureProof, LightApi, LightClient, parseDisclosureId, refreshTrust } from "@touchmark/client";
 import { useMemo } from "preact/hooks";
 import { IdLookup } from "./lookup.tsx";
 import { PassportPage } from "./passport-page.tsx";
@@ -18,6 +18,13 @@ interface RouterProps {
   readonly onOpen: (id: string) => void;
 }
 
+/** N-157: a node's page starts from the genesis, whose validators could forge a file after they have retired. */
+function updateValidators({ kind, trusted }: Site): Promise<void> {
+  return kind === "node"
+    ? new LightClient(new LightApi({ url: location.origin }), trusted).readCurrentSet()
+    : refreshTrust(trusted);
+}
+
 /** The code for disclosures loads only when there is one. Resolves to undefined for any other passport. */
 async function loadDisclosure({ id, file }: RouterProps) {
   const proof = file && { json: await readProofFile(file) };
@@ -27,7 +34,10 @@ async function loadDisclosure({ id, file }: RouterProps) {
 
 export function PassportRouter(props: RouterProps) {
   const { site, id, subject, nodes, file, onOpen } = props;
-  const disclosure = useResolved(() => loadDisclosure(props), [id, file]);
+  const disclosure = useResolved(async () => {
+    if (file !== undefined) await updateValidators(site);
+    return await loadDisclosure(props);
+  }, [id, file]);
   const request = useMemo(
     () => (file === undefined ? subject && { subject, nodes } : { file, expected: subject }),
     [subject, nodes, file],

@@ -1,5 +1,12 @@
 /** The authenticity result at the top of the passport. */
-import { type Authenticity, InputError, isTap, type NodeFailure, shortIdText } from "@touchmark/client";
+import {
+  type Authenticity,
+  ClientError,
+  InputError,
+  isTap,
+  type NodeFailure,
+  shortIdText,
+} from "@touchmark/client";
 import {
   History,
   type LucideIcon,
@@ -43,10 +50,11 @@ const FAILURES: Readonly<Record<string, string>> = {
   RESPONSE_MALFORMED: UNPROVEN,
   STALE: "The node's records are out of date, or the clock of this device is wrong.",
   TRUST_EXPIRED:
-    "The signatures match, but this page's list of validators is too old to rely on. Ask its publisher for a new page.",
+    "This page's list of validators has expired, so the page cannot check any item. Ask its publisher for a new page, and check the date on this device.",
   WITNESSES_DISAGREE:
     "Too few independent nodes confirm the validators. Check your connection, and reload the page.",
   SIGNERS_RETIRED: "The records are signed by former validators. Get a new proof, or check the item online.",
+  TRUST_STORE_DAMAGED: "The saved list of validators is damaged. Clear this site's data in your browser.",
   TRUST_CONFLICT: "The records contradict those that this browser has verified before. Do not rely on them.",
 };
 
@@ -93,10 +101,11 @@ export function Checking() {
 /** For a proof file that does not verify, or a static passport without a source. */
 export function UnreadableResult({ error }: { readonly error: unknown }) {
   const message = capitalize(error instanceof Error ? error.message : String(error));
+  const explanation = error instanceof ClientError ? (FAILURES[error.code] ?? NO_ANSWER) : UNPROVEN;
   return (
     <div class="result">
       <Banner tone="warning" icon={ShieldQuestionMark} title="Not verified">
-        <p>{error instanceof InputError ? `${message}. ${error.advice}` : UNPROVEN}</p>
+        <p>{error instanceof InputError ? `${message}. ${error.advice}` : explanation}</p>
         {!(error instanceof InputError) && <TechnicalDetails text={message} />}
       </Banner>
     </div>

@@ -49,7 +49,7 @@ export function ProofFileField({ onFile }: Pick<SourcePickerProps, "onFile">) {
   return (
     <FileField
       label="Proof file"
-      hint="A file from a passport, or from a member of a private channel. It needs no connection."
+      hint="A file from a passport, or from a member of a private channel."
       accept=".json,application/json"
       onChange={([file]) => onFile(file)}
     />

@@ -69,7 +69,10 @@ applyTheme();
 render(
   <Frame>
     {isRejection(pinned) ? (
-      <Notice tone="danger" title="This file has no valid genesis, so it cannot verify a passport." />
+      <Notice
+        tone="danger"
+        title="This file has no valid list of validators, so it cannot verify a passport."
+      />
     ) : (
       <StaticPassport config={{ ...pinned, trusted: withTrustStore(pinned.trusted) }} />
     )}

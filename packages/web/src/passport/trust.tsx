@@ -40,8 +40,8 @@ export function SiteTrust({ site }: { readonly site: Site }) {
     </p>
   ) : (
     <p>
-      <strong>The network's genesis is built into this page,</strong> so a node or a proof file cannot forge a
-      record. You rely only on the website or person that gave you this page.
+      <strong>The network's validators are built into this page,</strong> so a node or a proof file cannot
+      forge a record. You rely only on the website or person that gave you this page.
     </p>
   );
 }
