@@ -11,6 +11,7 @@ import {
   op,
   revokeSession,
   type StepToSign,
+  Submitter,
   sessionCovers,
   sessionOfKey,
   WorkflowClient,
@@ -18,7 +19,7 @@ import {
   webCryptoSigner,
 } from "@touchmark/client";
 import { must } from "@touchmark/core";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
 import { ProvableNode, TRUSTED } from "../support/provable-node.ts";
 
@@ -118,4 +119,28 @@ test("the daily scope covers no step that needs the participant's key, and nothi
   await revokeSession(connect(), { session });
   expect(await activeIds()).not.toContainEqual(session);
   expect(sessionCovers(await state(), [node.transfer(1)])).toBe(false);
+});
+
+test("L-54 a step that is refused while deadlines move is reviewed and signed again, and executes once", async () => {
+  const { node, newSession, pay } = await start();
+  const { signer } = await newSession();
+  const before = node.balance;
+  const refuse: Submitter["submit"] = ({ txid }) =>
+    Promise.resolve({
+      kind: "failed",
+      txid,
+      code: "RESUMING",
+      title: undefined,
+      height: undefined,
+      isVerified: true,
+    });
+  // The client checks the outcome of the stored transaction a second time before it replaces it.
+  const submit = vi
+    .spyOn(Submitter.prototype, "submit")
+    .mockImplementationOnce(refuse)
+    .mockImplementationOnce(refuse);
+  onTestFinished(() => submit.mockRestore());
+  const seen: StepToSign[] = [];
+  await pay(7, preferring(signer, seen));
+  expect([seen.length, node.balance]).toEqual([2, before + 7]);
 });

@@ -161,3 +161,12 @@ test("N-650 a jump of the wall clock does not refill a budget", () => {
   network.clockError = DAY;
   expect(validator.check(body)).toMatchObject({ code: "BUDGET_EXCEEDED" });
 });
+
+test.each([10n, -10n])("N-650 a clock that was wrong by %d years leaves the budgets unchanged", (years) => {
+  const network = new Network();
+  const [validator, body] = [network.startValidator(), network.body("Cy", [ORDINARY], { bytes: LARGE })];
+  network.clockError = years * 365n * DAY;
+  expect(validator.charge(body, "client")).toMatchObject({ code: "OUTSIDE_WINDOW" });
+  network.clockError = 0n;
+  expect(flood(validator, body)).toBe(flood(network.startValidator(), body));
+});

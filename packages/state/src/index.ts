@@ -19,6 +19,7 @@ export { isEssentialBody } from "./engine/essential-operations.ts";
 export * from "./engine/genesis.ts";
 export * from "./engine/ledger-header.ts";
 export * from "./engine/module.ts";
+export { type BusinessTime, pausedUpTo, pauses } from "./engine/outages.ts";
 export { type ParkedTimer, parkedTimers, parking, parkingOf } from "./engine/parked-timers.ts";
 export { nameKey } from "./engine/participant-names.ts";
 export {
@@ -150,9 +151,7 @@ export { NO_REPUTATION, reputationOf } from "./modules/reputation/counters.ts";
 export { earlyBidBonus } from "./modules/rfqs/bonus.ts";
 export * from "./modules/rfqs/eligibility.ts";
 export { termsOfBid } from "./modules/rfqs/lifecycle.ts";
-
 export { bidCommitment } from "./modules/rfqs/module.ts";
-
 export {
   type ChipReading,
   type ChipResponse,
@@ -184,6 +183,7 @@ export {
 } from "./modules/unit-lifecycle/recalls.ts";
 export { type Holders, holdersOf, sealsOf } from "./modules/unit-lifecycle/transitions.ts";
 export { secondsUnmetered } from "./modules/unit-lifecycle/usage.ts";
+export { isClaimable } from "./modules/unit-lifecycle/warranties.ts";
 export * from "./records/all.ts";
 export { CUSTOM_EVENT_BYTES_MAX, isCustomNumber, routeOf } from "./records/custom.ts";
 export * from "./records/fields.ts";

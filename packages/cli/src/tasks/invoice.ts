@@ -51,7 +51,7 @@ export function addInvoiceTasks(program: Command, sessionOf: SessionOf): void {
     );
     const amount = text === undefined ? undefined : (await moneyOf(task, text, record.currency)).amount;
     const after = await payInvoice(client, { invoice: id, amount });
-    const due = await client.money(amountDue(after, client.now()), after.currency);
+    const due = await client.money(amountDue(after, await client.businessTime()), after.currency);
     task.done({
       message: isOwed(after) ? `Paid part of the invoice. ${due} is left.` : "Paid the invoice.",
       fields: { invoice: idToText("inv", id), status: after.status },

@@ -143,6 +143,12 @@ export const PROPOSAL_FORMS: readonly ProposalForm[] = [
     }),
   },
   {
+    usage: "pause-deadlines <duration>",
+    summary: "Pause every period for a response, while a bug prevents participants from responding",
+    example: "10d",
+    action: (_, [duration = ""]) => ({ kind: "timer.pause", duration: parsePeriod("<duration>", duration) }),
+  },
+  {
     usage: "retry-timers",
     summary: "Run every parked timer again. See `touchmark timer list`",
     example: "",

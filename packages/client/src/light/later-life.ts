@@ -19,7 +19,7 @@ export interface LaterLifeWork<Party> {
   readonly at: Nanos;
 }
 
-export interface LaterLifeWarranty<Party> extends Omit<Warranty, "warrantor" | "arbiters"> {
+export interface LaterLifeWarranty<Party> extends Omit<Warranty, "warrantor" | "arbiters" | "pausedBefore"> {
   readonly warrantor: Party;
   readonly arbiters: readonly Party[];
   /** How many of the warrantor's warranties, on any unit, have an unhonoured claim. */
@@ -51,7 +51,7 @@ export async function readLaterLife<Party>(
     const it = condition?.[label];
     return it === undefined ? [] : [{ ...it, label }];
   }).sort((a, b) => Number(b.at - a.at));
-  const describe = async (it: Warranty): Promise<LaterLifeWarranty<Party>> => {
+  const describe = async ({ pausedBefore: _, ...it }: Warranty): Promise<LaterLifeWarranty<Party>> => {
     const [warrantor, arbiters, warrantorUnhonoured = 0] = await Promise.all([
       partyOf(it.warrantor),
       Promise.all(it.arbiters.map(partyOf)),

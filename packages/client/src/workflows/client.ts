@@ -9,6 +9,7 @@ import {
   type StreamHasher,
 } from "@touchmark/core";
 import {
+  type BusinessTime,
   currencies,
   type Entity,
   isCurrencyCode,
@@ -20,6 +21,8 @@ import {
   type ParameterName,
   type ParameterValue,
   parameters,
+  pausedUpTo,
+  pauses,
   SINGLETON_KEY,
   sessions,
   type VersionSchedule,
@@ -132,6 +135,9 @@ const RESUMED = "This request was started earlier. The steps that were signed th
 /** The node that serves reads can be a moment behind the node that executed the last step. */
 const STALE_RETRIES_MAX = 20;
 const STALE_RETRY_MS = 100;
+/** L-54: the delay doubles with each retry, to about a minute in total. */
+const RESUMING_RETRIES_MAX = 7;
+const RESUMING_RETRY_MS = 500;
 const BUSY_WAIT_MS_MAX = 2_000;
 /** L-8: the refusals that a session key can get for a step that the participant's key may sign. */
 const SCOPE_REFUSALS: readonly (string | undefined)[] = [
@@ -279,6 +285,13 @@ export class WorkflowClient {
     return Nanos.of(BigInt(Date.now()) * MILLISECOND);
   }
 
+  /** L-54: the current time as late interest and warranty claims count it. */
+  async businessTime(): Promise<BusinessTime> {
+    const latest = await this.get(pauses, "business");
+    const now = this.now();
+    return { now, paused: pausedUpTo(latest, now) };
+  }
+
   /** The time that is this long from now. */
   after(duration: Duration): Nanos {
     return addNanos(this.now(), duration);
@@ -354,7 +367,7 @@ export class WorkflowClient {
     if (new TextDecoder().decode(first) !== request) throw new ClientError("IDEMPOTENCY_KEY_REUSED", key);
   }
 
-  private async submitStep(step: StepRequest, refusal?: string): Promise<StepReceipt> {
+  private async submitStep(step: StepRequest, refusal?: string, retries = 0): Promise<StepReceipt> {
     const { chainId, signal, submitter } = this;
     const { for: actor, timeoutMs, review } = this.options;
     const { outbox, key, signer } = step;
@@ -373,6 +386,11 @@ export class WorkflowClient {
     const outcome = await submitOnce({ outbox, submitter }, { key, ops: [], fingerprint: key, sign }, limits);
     if (outcome.isResent && !this.hasResumed) this.warn(RESUMED);
     this.hasResumed ||= outcome.isResent;
+    if (outcome.code === "RESUMING" && retries < RESUMING_RETRIES_MAX && isSafeToSignAgain(outcome)) {
+      this.progress({ message: "Waiting for the chain to extend its deadlines" });
+      await this.sleep(RESUMING_RETRY_MS * 2 ** retries);
+      return await this.submitStep(step, refusal, retries + 1);
+    }
     const mayTryOtherKey = chosen !== undefined && signer === undefined && refusal === undefined;
     if (mayTryOtherKey && SCOPE_REFUSALS.includes(outcome.code) && isSafeToSignAgain(outcome))
       return await this.submitStep(step, outcome.code);

@@ -91,7 +91,7 @@ export async function readInvoicePage(client: WorkflowClient, id: Id<"inv">): Pr
   return {
     invoice,
     title: await versionTitle(client, invoice.version),
-    due: amountDue(invoice, now),
+    due: amountDue(invoice, await client.businessTime()),
     parts,
     hiddenAmount: parts.reduce<number>((rest, it) => rest - it.record.amount, invoice.amount),
     notes: notes.filter((it) => it !== false),

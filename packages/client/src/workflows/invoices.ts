@@ -83,7 +83,7 @@ export async function payInvoice(client: WorkflowClient, input: InvoicePayment):
     const { debtor, status, currency, dueAt } = invoice;
     await requireActingAs(client, [debtor], "pay this invoice");
     requireStatus(`invoice ${shortId("inv", id)}`, status, ["OPEN", "DEFAULTED"], "Nothing is owed.");
-    const due = amountDue(invoice, client.now());
+    const due = amountDue(invoice, await client.businessTime());
     const amount = Amount.of(Math.min(input.amount ?? due, due));
     await requireFunds(client, amount, currency);
     const waits = status === "OPEN" && amount < due;

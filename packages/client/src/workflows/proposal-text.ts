@@ -43,6 +43,8 @@ export async function subjectOf(client: WorkflowClient, action: Action): Promise
       return `${action.version}`;
     case "timer.retry":
       return "timers";
+    case "timer.pause":
+      return "deadlines";
     case "timer.refund":
       return `timer-${action.parked}`;
     default:
@@ -111,6 +113,8 @@ export async function describeAction(client: WorkflowClient, action: Action): Pr
       return `Remove ${subject} from the list of arbiters`;
     case "timer.retry":
       return "Run every parked timer again";
+    case "timer.pause":
+      return `Pause every period for a response for ${formatParameter(action.duration)}`;
     case "timer.refund": {
       const timer = await client.get(parkedTimers, action.parked);
       const details = timer === undefined ? "" : ` (${timer.name} of ${parkedSubjects(timer)})`;

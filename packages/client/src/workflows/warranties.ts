@@ -1,6 +1,7 @@
 /** Warranty claims (RM-12 to RM-14). The other side and the warranty's arbiters can read every document. */
 import { equalBytes, type Id } from "@touchmark/core";
 import {
+  isClaimable,
   openWarrantyClaims,
   type Price,
   unitWarranties,
@@ -54,9 +55,13 @@ export async function claimableWarranties(
   client: WorkflowClient,
   unit: Id<"unit">,
 ): Promise<readonly Warranty[]> {
-  const [me, record] = await Promise.all([client.me(), client.get(unitWarranties, unit)]);
+  const [me, time, record] = await Promise.all([
+    client.me(),
+    client.businessTime(),
+    client.get(unitWarranties, unit),
+  ]);
   return (record?.warranties ?? [])
-    .filter((it) => client.now() <= it.until && !equalBytes(it.warrantor, me))
+    .filter((it) => isClaimable(it, time) && !equalBytes(it.warrantor, me))
     .toReversed();
 }
 

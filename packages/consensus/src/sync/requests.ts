@@ -1,8 +1,19 @@
-import { bytesToKey, type Digest, equalBytes, Height, Nanos, Seq, type Txid } from "@touchmark/core";
+import {
+  bytesToKey,
+  type Digest,
+  equalBytes,
+  Height,
+  MINUTE,
+  Nanos,
+  SECOND,
+  Seq,
+  type Txid,
+} from "@touchmark/core";
 import type { Lane } from "../lanes/lane.ts";
 import type { TransactionRecord } from "../order/transaction-table.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import { BATCH_IDS_MAX, type BatchId } from "../protocol/messages.ts";
+import { maxTime } from "../protocol/time.ts";
 import type { ReplicaContext, ReplicaState } from "../state/replica-state.ts";
 
 /** The time to wait for a response before trying the next peer. It doubles after each unsuccessful round. */
@@ -22,6 +33,9 @@ const SEND_GRANULARITY = 10_000_000n;
 const BODY_ATTEMPTS_MAX = 64;
 /** The limit on pending requests of one kind. Further requests are dropped until they are made again. */
 const PENDING_MAX = 4_096;
+/** S-2 (d): the rate and the burst at which one lane can make this replica store bodies that it does not sight. */
+const DECLINED_BYTES_PER_SECOND = 8_192n;
+const DECLINED_BURST = 15n * MINUTE;
 
 type RequestTarget =
   | { readonly kind: "batch"; readonly id: BatchId }
@@ -122,6 +136,8 @@ export class Requests {
   private earliest: bigint | undefined;
   /** When each list of missing bodies may be processed again. */
   private readonly nextScanAt = new WeakMap<readonly TransactionRecord[], bigint>();
+  /** For each lane, the time by which it has paid for the declined bodies that its sightings made this replica fetch. */
+  private readonly declinedUntil = new Map<string, bigint>();
 
   constructor(context: ReplicaContext) {
     this.context = context;
@@ -201,7 +217,35 @@ export class Requests {
 
   /** Y-1: frees the request's share of the limits at once, or they would throttle catch-up. */
   onBody(record: TransactionRecord | undefined): void {
-    if (record !== undefined && this.pending.size > 0) this.close(record);
+    if (record === undefined || this.pending.size === 0) return;
+    const request = this.pending.get(record);
+    if (request !== undefined) this.chargeLanes(request);
+    this.close(record);
+  }
+
+  /** S-2 (d): charges for a request that has ended. A missing body counts in full, because it can still arrive. */
+  private chargeLanes({ target, attempts }: PendingRequest): void {
+    if (target.kind !== "body" || attempts === 0 || target.record.isSighted) return;
+    const { now, params } = this.context.state;
+    const bytes = target.record.metadata?.bytes ?? params.transactionBytesMax;
+    const cost = (BigInt(bytes) * SECOND) / DECLINED_BYTES_PER_SECOND;
+    for (const lane of this.lanesPayingFor(target))
+      this.declinedUntil.set(lane, maxTime(this.declinedUntil.get(lane) ?? 0n, now) + cost);
+  }
+
+  /** The lanes that carry a requested body. Empty if a cut needs that body, or if f + 1 lanes carry it. */
+  private lanesPayingFor(target: RequestTarget): readonly string[] {
+    if (target.kind !== "body" || target.lane === undefined) return [];
+    const { carrierCount, carriers = [{ key: target.lane }] } = target.record;
+    return carrierCount > this.context.state.committee.f ? [] : carriers.map(({ key }) => bytesToKey(key));
+  }
+
+  /** S-2 (d): no sender's budget pays for a declined body, so a Byzantine lane could otherwise fill the WAL. */
+  private exceedsDeclinedLimit({ target, attempts }: PendingRequest): boolean {
+    if (attempts > 0) return false;
+    const limit = this.context.state.now + DECLINED_BURST;
+    const lanes = this.lanesPayingFor(target);
+    return lanes.length > 0 && lanes.every((it) => (this.declinedUntil.get(it) ?? 0n) > limit);
   }
 
   /** Y-1: requests these bodies immediately. Bodies of final blocks are no longer gossiped. */
@@ -319,7 +363,8 @@ export class Requests {
     for (const [key, it] of this.pending) {
       if (it.sendAt > now) continue;
       // A body that no peer serves is probably junk. It is requested again if a cut needs it.
-      if (this.isDone(it.target) || it.attempts >= attemptsMax(it)) {
+      if (this.isDone(it.target) || it.attempts >= attemptsMax(it) || this.exceedsDeclinedLimit(it)) {
+        this.chargeLanes(it);
         this.close(key);
         continue;
       }

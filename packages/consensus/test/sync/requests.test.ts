@@ -183,6 +183,51 @@ describe("transaction bodies", () => {
     expect(rig.fetched(150n * MS, sighted)).toBe(1_000);
   });
 
+  /** Lane 3 sights 200 bodies of the largest size. `end` decides what becomes of each request. */
+  function afterLargeBodies(end: (record: TransactionRecord, deliver: () => void) => void): Rig {
+    const rig = new Rig();
+    const records = recordsOf(rig, 200, 1);
+    for (const record of records) rig.requests.sightedBody(record, key(3));
+    expect(rig.fetched(150n * MS, records)).toBe(200);
+    for (const record of records)
+      end(record, () => {
+        const bytes = rig.state.params.transactionBytesMax;
+        rig.state.table.hold(record, { txid: record.txid, sender: key(3), validUntil: T0, bytes }, T0);
+        rig.requests.onBody(record);
+      });
+    rig.fetched(500n * MS, []);
+    return rig;
+  }
+
+  function isFetched(rig: Rig, lane: number, carrierCount: number): boolean {
+    const record = core.must(recordsOf(rig, 1, 10 * lane + carrierCount)[0], "record");
+    record.carrierCount = carrierCount;
+    rig.requests.sightedBody(record, key(lane));
+    return rig.fetched(rig.state.now - T0 + 150n * MS, [record]) > 0;
+  }
+
+  test("S-2 after many declined bodies, a lane's bodies are fetched only if f + 1 lanes carry them, or later", () => {
+    const rig = afterLargeBodies((_, deliver) => deliver());
+    expect([isFetched(rig, 3, 1), isFetched(rig, 3, 2), isFetched(rig, 2, 1)]).toEqual([false, true, true]);
+    rig.state.now = at(core.HOUR);
+    expect(isFetched(rig, 3, 1)).toBe(true);
+  });
+
+  test("S-2 a lane cannot avoid that limit by withholding bodies until their requests have ended", () => {
+    const rig = afterLargeBodies((record) => {
+      record.refCount = 0;
+    });
+    expect(isFetched(rig, 3, 1)).toBe(false);
+  });
+
+  test("S-2 fetched bodies that the replica sights do not count against their lane", () => {
+    const rig = afterLargeBodies((record, deliver) => {
+      record.isSighted = true;
+      deliver();
+    });
+    expect(isFetched(rig, 3, 1)).toBe(true);
+  });
+
   test("V-1 a request that has backed off is sent immediately once a cut needs the body", () => {
     const rig = new Rig();
     const [record] = recordsOf(rig, 1, 1);

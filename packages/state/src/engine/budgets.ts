@@ -12,7 +12,7 @@ import { PARAMETERS, parameters, STORAGE_LIMIT_FIELDS } from "../records/paramet
 import { keyspace, type StateView } from "../store/keyspace.ts";
 import { keyParties } from "../store/visibility.ts";
 import { type Charged, chargedSchema, isShared, KEYS_PER_SHARED_QUOTA, type Payer } from "./quota.ts";
-import { readValidatorSet } from "./validators.ts";
+import { readValidatorSet, type StateWriter } from "./validators.ts";
 
 const MIB = 1_024 * 1_024;
 
@@ -31,6 +31,9 @@ export const LEVEL_MAX: bigint = 2n * HOUR;
 /** A transaction can cause a block of its own, with a cut, a certificate and batches from every validator. */
 const BLOCK_BYTES = 2_048;
 const BLOCK_BYTES_PER_VALIDATOR = 1_024;
+
+/** An allowance for the record and the events of one run of a repeating timer, with their copies in the index. */
+const TIMER_OUTPUT_BYTES = 4_096;
 
 const budgetId = tuple({
   payer: chargedSchema,
@@ -107,7 +110,15 @@ function bytesPerDayOf(state: StateView, payer: Charged): number {
   return dailyBudgetOf(status, storageLimitOf(state, payer?.account, "dailyBudgetMiB"));
 }
 
-export function allowanceOf(state: StateView, payer: Charged, sender: Uint8Array): Allowance {
+function blockOverhead(state: StateView): number {
+  return BLOCK_BYTES + BLOCK_BYTES_PER_VALIDATOR * readValidatorSet(state).current.length;
+}
+
+export function allowanceOf(state: StateView, charged: Charged, sender: Uint8Array): Allowance {
+  // Anyone can create accounts that no registrar has verified, so they share the budget of unregistered keys.
+  const wasVerified =
+    charged !== undefined && state.get(participants, charged.account)?.memberSince !== undefined;
+  const payer = wasVerified ? charged : undefined;
   const bytesPerDay = bytesPerDayOf(state, payer);
   const regular: Budget[] = [{ id: { payer, isReserve: false, key: undefined }, bytesPerDay }];
   // ADR 39: one stolen key must not be able to stop the others.
@@ -119,7 +130,7 @@ export function allowanceOf(state: StateView, payer: Charged, sender: Uint8Array
   return {
     regular,
     reserve: { id: { payer, isReserve: true, key: undefined }, bytesPerDay: SMALL_BUDGET_BYTES },
-    overhead: BLOCK_BYTES + BLOCK_BYTES_PER_VALIDATOR * readValidatorSet(state).current.length,
+    overhead: blockOverhead(state),
   };
 }
 
@@ -141,4 +152,17 @@ export function levelOfBytes({ bytesPerDay }: Pick<Budget, "bytesPerDay">, bytes
 /** The level at `now` of a budget whose level reaches zero at `emptyAt`. */
 export function levelAt(emptyAt: bigint | undefined, now: bigint): bigint {
   return emptyAt === undefined || emptyAt < now ? 0n : emptyAt - now;
+}
+
+export function chargeBudget(state: StateWriter, budget: Budget, bytes: number, now: Nanos): void {
+  const emptyAt = now + levelAt(state.get(budgetUsage, budget.id), now) + levelOfBytes(budget, bytes);
+  state.put(budgetUsage, budget.id, emptyAt < Nanos.max ? Nanos.of(emptyAt) : Nanos.max);
+}
+
+/** A transaction pays for only one run of a timer. Each further run is charged to a participant's key. */
+export function chargeRepeatedTimer(state: StateWriter, account: Id<"acct">, now: Nanos): void {
+  const id = { payer: { account, by: "key" }, isReserve: false, key: undefined } as const;
+  // The small budget of a suspension would turn these charges into a debt that lasts long after it.
+  const bytesPerDay = storageLimitOf(state, account, "dailyBudgetMiB");
+  chargeBudget(state, { id, bytesPerDay }, blockOverhead(state) + TIMER_OUTPUT_BYTES, now);
 }

@@ -42,7 +42,7 @@ import {
   type TimerName,
   type Via,
 } from "./module.ts";
-import { outageBefore, totalOutage } from "./outages.ts";
+import { pausedUpTo, pauseScopeOf, pauses, totalPaused } from "./outages.ts";
 import { parkedTimers, removeTimer } from "./parked-timers.ts";
 import { EVENTS_MAX, refusalSchema, toRefusalRecord } from "./receipt.ts";
 import { COMMON_CODES, catchRefusal, Refusal, refuse } from "./refusal.ts";
@@ -232,22 +232,23 @@ export class RunContext implements Context {
     const isPast = due <= this.now;
     if (isPast && this.lateBy === undefined) refuse("DEADLINE_PASSED", { due, now: this.now });
     const value = { kind: timer.name, ...fields };
-    const { number, postpone } = this.registry.timer(timer.name);
+    const definition = this.registry.timer(timer.name);
+    const { number, postpone } = definition;
     if (this.isBeforeLatestVersion)
       this.assertActive(timer.name, "handler", number, versionOf(this.registry.timerSchema, value));
     this.addTimer(due, {
       timer: value,
-      outageBefore: postpone && outageBefore(this.overlay, this.now),
+      pausedBefore: postpone && pausedUpTo(this.overlay.get(pauses, pauseScopeOf(definition)), this.now),
       lateBy: isPast ? this.lateBy : undefined,
       parked: undefined,
     });
   }
 
-  /** L-54: sets a timer again that has been postponed for all outages so far. */
+  /** L-54: sets a timer again that has been postponed for all pauses so far. */
   moveTimer(timer: Named, due: Nanos): void {
     this.addTimer(due, {
       timer,
-      outageBefore: totalOutage(this.overlay),
+      pausedBefore: totalPaused(this.overlay, pauseScopeOf(this.registry.timer(timer.kind))),
       lateBy: undefined,
       parked: undefined,
     });

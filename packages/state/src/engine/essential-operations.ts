@@ -10,7 +10,11 @@ const ROUTINE_OPERATIONS: ReadonlySet<string> = new Set(["meter.submit", "channe
 /** The essential operations that are not always allowed, by purpose. */
 export const ESSENTIAL_OPERATIONS: ReadonlySet<string> = new Set([
   // Settlement and refunds.
+  "order.ship",
   "order.propose",
+  "rfq.choose",
+  "rfq.cancel",
+  "reward.approve",
   "receivable.redeem",
   "advance.repay",
   "advance.consent",
@@ -40,6 +44,7 @@ export const ESSENTIAL_OPERATIONS: ReadonlySet<string> = new Set([
   "unit.flag",
   // Revocation of keys.
   "participant.rotate",
+  "participant.setRecoveryKey",
   "participant.recover",
   "participant.recoverSecond",
   "session.revoke",

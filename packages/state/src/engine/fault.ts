@@ -13,8 +13,12 @@ export interface HandlerFault {
 /** L-51: stops the node even if a handler throws it. */
 export class FatalError extends AssertionFailed {}
 
-/** V8 and Node report these without an error class of their own. */
-const EXHAUSTION = /call stack size|allocation failed|failed to allocate|out of memory|ENOMEM/i;
+/**
+ * V8 and Node report these without an error class of their own. Only the start of a message counts, because other
+ * errors can quote a sender's text.
+ */
+const EXHAUSTION =
+  /^(?:Maximum call stack size|Array buffer allocation failed|Failed to allocate|Out of memory|ENOMEM|WebAssembly\.|Invalid regular expression: .*: (?:Stack overflow|Maximum call stack size exceeded)$)/i;
 
 /** L-51: exhaustion depends on the host, so another node could run the same handler to its end. */
 export function isFatal(thrown: unknown): boolean {

@@ -34,8 +34,8 @@ export interface TimerKey {
 
 export interface TimerEntry {
   readonly timer: Named;
-  /** L-54: the total length of outages when the timer was set. Undefined if the timer does not pause. */
-  readonly outageBefore: Duration | undefined;
+  /** L-54: the total length of pauses when the timer was set. Undefined if the timer does not pause. */
+  readonly pausedBefore: Duration | undefined;
   /** L-52: if a retried timer set this one in the past, how late that timer ran. */
   readonly lateBy: Duration | undefined;
   /** L-52: the timer's number in `parkedTimers`. */
@@ -120,7 +120,7 @@ export function createRegistry(modules: readonly Module[], laterVersions = LATER
   const timerSchema = schemaOf(timers);
   const timerEntry = tuple({
     timer: timerSchema,
-    outageBefore: optional(Duration.schema),
+    pausedBefore: optional(Duration.schema),
     lateBy: optional(Duration.schema),
     parked: optional(countSchema),
   });

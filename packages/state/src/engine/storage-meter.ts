@@ -1,14 +1,14 @@
 /** L-55, L-56: charges the bytes of one transaction to its sender's budgets and state quota. */
-import { encodeTo, Nanos, Writer } from "@touchmark/core";
+import { encodeTo, type Nanos, Writer } from "@touchmark/core";
 import type { Overlay } from "../store/overlay.ts";
 import {
   type Allowance,
   allowanceOf,
   type Budget,
   budgetUsage,
+  chargeBudget,
   LEVEL_MAX,
   levelAt,
-  levelOfBytes,
   selectBudgets,
   stateUsage,
   storageLimitOf,
@@ -76,7 +76,8 @@ export class StorageMeter {
 
   /** Charges the transaction, even if it was refused, because nodes store it all the same. */
   finish(): void {
-    for (const budget of this.budgets ?? this.allowance.regular) this.charge(budget, this.bytes);
+    for (const budget of this.budgets ?? this.allowance.regular)
+      chargeBudget(this.overlay, budget, this.bytes, this.now);
     this.overlay.commit();
   }
 
@@ -89,23 +90,14 @@ export class StorageMeter {
       // L-57: above the quota, the reserve limits how fast essential transactions add state.
       if (!isEssential(this.registry, this.transaction) || !this.isAvailable(allowance.reserve))
         return new Refusal("STATE_QUOTA", { used, max });
-      this.charge(allowance.reserve, growth);
+      chargeBudget(overlay, allowance.reserve, growth, this.now);
     }
     if (used + growth > 0) overlay.put(stateUsage, key, used + growth);
     else overlay.remove(stateUsage, key);
     return undefined;
   }
 
-  private levelOf({ id }: Budget): bigint {
-    return levelAt(this.overlay.get(budgetUsage, id), this.now);
-  }
-
-  private isAvailable(budget: Budget): boolean {
-    return this.levelOf(budget) <= LEVEL_MAX;
-  }
-
-  private charge(budget: Budget, bytes: number): void {
-    const emptyAt = this.now + this.levelOf(budget) + levelOfBytes(budget, bytes);
-    this.overlay.put(budgetUsage, budget.id, emptyAt < Nanos.max ? Nanos.of(emptyAt) : Nanos.max);
+  private isAvailable({ id }: Budget): boolean {
+    return levelAt(this.overlay.get(budgetUsage, id), this.now) <= LEVEL_MAX;
   }
 }

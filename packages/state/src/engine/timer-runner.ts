@@ -5,7 +5,7 @@ import type { Overlay } from "../store/overlay.ts";
 import { type Reader, readAll } from "../store/store.ts";
 import type { RunContext } from "./context.ts";
 import { ledgerHead } from "./ledger-header.ts";
-import { recordOutage, totalOutage } from "./outages.ts";
+import { PAUSE_SCOPES, pauseScopeOf, recordPause, totalPaused } from "./outages.ts";
 import { isRetrying, park, removeTimer, retryParkedTimers, takeNextRetry } from "./parked-timers.ts";
 import { type Receipt, toRefusalRecord } from "./receipt.ts";
 import type { Registry, TimerEntry, TimerKey } from "./registry.ts";
@@ -47,7 +47,7 @@ export class TimerRunner {
     this.now = previous ?? Nanos.of(0n);
     // Validators can timestamp transactions while they have no quorum, so only the times of blocks show a gap.
     if (previous !== undefined && time - previous > context.parameter("outageGap")) {
-      recordOutage(overlay, previous, time);
+      for (const scope of PAUSE_SCOPES) recordPause(overlay, scope, previous, time);
       this.toPostpone = this.queue.copy();
     }
     if (overlay.get(versions, SINGLETON_KEY)?.some((it) => it.from === context.height))
@@ -107,8 +107,10 @@ export class TimerRunner {
   };
 
   /** How far the timer has to be postponed. */
-  private delayOf({ outageBefore, lateBy = Duration.of(0n) }: TimerEntry): bigint {
-    return outageBefore === undefined ? 0n : totalOutage(this.deps.overlay) - outageBefore + lateBy;
+  private delayOf({ timer, pausedBefore, lateBy = Duration.of(0n) }: TimerEntry): bigint {
+    if (pausedBefore === undefined) return 0n;
+    const { overlay, registry } = this.deps;
+    return totalPaused(overlay, pauseScopeOf(registry.timer(timer.kind))) - pausedBefore + lateBy;
   }
 
   /** Removes the timer, and then postpones or runs it. `parkedAt` is set for a retry. */
@@ -121,6 +123,7 @@ export class TimerRunner {
     const delay = this.delayOf(entry);
     const isLate = parkedAt !== undefined || entry.lateBy !== undefined;
     const now = delay > 0n || (isLate && this.now > key.due) ? this.now : key.due;
+    const paused = totalPaused(overlay, "business");
     const mark = overlay.mark();
     context.begin(key.id, now, undefined, isLate && delay === 0n ? durationBetween(key.due, now) : undefined);
     context.beginOperation(0, definition.events);
@@ -132,9 +135,11 @@ export class TimerRunner {
     });
     if (refusal === undefined) this.applyChanges();
     else overlay.revert(mark);
+    // L-58: the timer has executed a proposal for a pause.
+    if (totalPaused(overlay, "business") > paused) this.toPostpone = this.queue.copy();
     // A deadline that has passed must not move in a later outage.
     if (refusal?.code === "HANDLER_FAULT")
-      park(overlay, registry, key, delay > 0n ? entry : { ...entry, outageBefore: undefined }, now);
+      park(overlay, registry, key, delay > 0n ? entry : { ...entry, pausedBefore: undefined }, now);
     overlay.commit();
     const outcome = {
       refusal: refusal && toRefusalRecord(refusal, undefined),

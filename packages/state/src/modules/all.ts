@@ -5,7 +5,7 @@ import { type CustomModule, checkCustomModules } from "../engine/custom-module.t
 import { chainSpace } from "../engine/genesis.ts";
 import { ledgerHead } from "../engine/ledger-header.ts";
 import type { Module, Operation } from "../engine/module.ts";
-import { lastOutage } from "../engine/outages.ts";
+import { pauses } from "../engine/outages.ts";
 import { parkedTimers, parking } from "../engine/parked-timers.ts";
 import { recent } from "../engine/recent-transactions.ts";
 import { createRegistry, type Registry, updateRegistry } from "../engine/registry.ts";
@@ -102,7 +102,7 @@ function keyspaceDefinitions(): readonly Keyspace<unknown, unknown>[] {
     budgetUsage,
     stateUsage,
     storageLimits,
-    lastOutage,
+    pauses,
     parkedTimers,
     parking,
     ...KEYSPACES.filter((it): it is Keyspace<unknown, unknown> => "visibility" in it),

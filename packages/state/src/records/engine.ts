@@ -18,7 +18,7 @@ export const ENGINE_KEYSPACES = {
   budgetUsage: 15,
   stateUsage: 16,
   storageLimits: 17,
-  lastOutage: 690,
+  pauses: 690,
   parkedTimers: 691,
   parking: 692,
 } as const;

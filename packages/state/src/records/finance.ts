@@ -113,6 +113,8 @@ const invoice = tuple({
   interest: Amount.schema,
   interestDays: countSchema,
   interestLeft: Amount.schema,
+  /** L-54: the total length of pauses before the default. Later pauses carry no interest. */
+  pausedBefore: Duration.schema,
   /** Everything that holders have been paid, including interest. */
   paid: Amount.schema,
   /** FI-10: set while holders can claim recourse. */

@@ -8,6 +8,7 @@ import {
   binary,
   boolean,
   concatBytes,
+  Duration,
   digestSchema,
   Epoch,
   encode,
@@ -75,6 +76,8 @@ export const ACTION_KINDS = {
   "timer.retry": [30, {}],
   /** L-53: `parked` is the number of a parked timer. */
   "timer.refund": [31, { parked: parkedNumber }],
+  /** L-58: pauses the periods for a response, for this long from the execution. */
+  "timer.pause": [33, { duration: Duration.schema }],
 } as const satisfies Kinds;
 
 export const actionSchema = variant(ACTION_KINDS);
@@ -120,6 +123,7 @@ export const ACTION_RULES: Readonly<Record<ActionKind, ActionRule>> = {
   "arbiter.remove": VETOABLE_RULE,
   "timer.retry": URGENT_RULE,
   "timer.refund": QUORUM_RULE,
+  "timer.pause": QUORUM_RULE,
 };
 
 const NO_TARGET = new Uint8Array(0);
@@ -147,6 +151,7 @@ function targetOf(action: Action): Uint8Array {
       return action.request.account;
     case "timer.refund":
       return encode(parkedNumber, action.parked);
+    case "timer.pause":
     case "timer.retry":
     case "version.activate":
     case "fundBps":

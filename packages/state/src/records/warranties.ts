@@ -62,7 +62,13 @@ export const warrantyFields = {
   fee: priceSchema,
   until: Nanos.schema,
 } as const;
-const warranty = tuple({ ...warrantyFields, from: Nanos.schema, isUnhonoured: boolean });
+const warranty = tuple({
+  ...warrantyFields,
+  from: Nanos.schema,
+  isUnhonoured: boolean,
+  /** L-54: the total length of pauses before `from`. */
+  pausedBefore: Duration.schema,
+});
 export type Warranty = ValueOf<typeof warranty>;
 
 const warranties = tuple({

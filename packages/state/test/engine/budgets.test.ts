@@ -1,4 +1,4 @@
-import { HOUR, MILLISECOND, MINUTE, must } from "@touchmark/core";
+import { DAY, HOUR, MILLISECOND, MINUTE, must, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { budgetUsage, stateUsage, storageLimits } from "../../src/engine/budgets.ts";
 import { ESSENTIAL_OPERATIONS } from "../../src/engine/essential-operations.ts";
@@ -10,6 +10,11 @@ import {
   createdId,
   later,
   machineRegistration,
+  newKey,
+  participantOf,
+  recoveryKey,
+  registration,
+  rotation,
   sendOk,
   sessionGrant,
 } from "../modules/identity/world.ts";
@@ -113,6 +118,17 @@ describe("daily budgets", () => {
     },
   );
 
+  test("L-55 self-registered accounts share one budget, until a registrar verifies them", () => {
+    const ledger = new Ledger();
+    ledger.plant(parameters, PARAMETERS.selfRegistration.number, { kind: "number", value: 1 });
+    sendOk(ledger, "first", registration(ledger, "first", undefined));
+    const second = createdId(ledger.send("second", registration(ledger, "second", undefined)), "participant");
+    flood(ledger, "first");
+    expect(send(ledger, "second", ["lot.merge"])).toBe("DAILY_BUDGET");
+    sendOk(ledger, "Reg", { kind: "participant.verify", participant: toId("acct", second) });
+    expect(send(ledger, "second", ["lot.merge"])).toBe("NOT_FOUND");
+  });
+
   test("L-55 governance raises one participant's budget, and cannot lower it below the parameter", () => {
     const ledger = new Ledger();
     const set = (name: string, dailyBudgetMiB: number) =>
@@ -203,12 +219,38 @@ describe("essential transactions", () => {
       "file.register",
       "recall.open",
       "rfq.reveal",
+      "rfq.choose",
+      "rfq.cancel",
+      "order.ship",
+      "participant.setRecoveryKey",
       "licence.revoke",
       "participant.object",
       "proposal.vote",
     ];
     expect(names.filter((name) => send(ledger, "Cy", [name]) === "DAILY_BUDGET")).toEqual([]);
     expect(codeOf(ledger.sendAny({ by: "Cy", ops: [{ kind: "session.revoke", session }] }))).toBe("ok");
+  });
+
+  test("L-57 a thief that uses up a budget, its reserve and the state quota cannot prevent the key's revocation", () => {
+    const ledger = new Ledger();
+    const cy = ledger.id("Cy");
+    sendOk(ledger, "Cy", recoveryKey(ledger, cy, "offline"));
+    ledger.wait(4n * DAY);
+    const session = createdId(ledger.send("Cy", sessionGrant(ledger, cy, "shop")), "session");
+    ledger.plant(stateUsage, { account: cy }, KIB * MIB);
+    flood(ledger, "shop", "pay.void");
+    sendOk(ledger, "Cy", { kind: "session.revoke", session: toId("sess", session) });
+    flood(ledger, "Cy", "pay.void");
+    sendOk(ledger, "offline", rotation(ledger, cy, "new"));
+  });
+
+  test("L-57 if a thief blocks the objection to its recovery key, a registrar's recovery discards that key", () => {
+    const ledger = new Ledger();
+    const cy = ledger.id("Cy");
+    sendOk(ledger, "Cy", recoveryKey(ledger, cy, "thief"));
+    flood(ledger, "Cy", "pay.void");
+    sendOk(ledger, "Reg", { kind: "participant.recover", participant: cy, ...newKey(ledger, cy, "new") });
+    expect(participantOf(ledger, cy).pendingRecoveryKey).toBeUndefined();
   });
 
   test("L-57 the reserve is small, and pays for no large, mixed or routine transaction", () => {

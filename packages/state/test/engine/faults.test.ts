@@ -70,6 +70,7 @@ const NOT_AN_AMOUNT = Number.NaN as Amount;
 const BUGS: Readonly<Record<string, Bug>> = {
   "an exception": throwing(new TypeError("a planted bug")),
   "a thrown string": throwing("a planted bug"),
+  "an exception that quotes a sender's text about exhaustion": () => void BigInt("out of memory"),
   "a division by zero": (ctx) => void (ctx.now / 0n),
   "an undeclared code": () => refuse("NOT_FROZEN"),
   "an exception in a dry run": (ctx) => void ctx.attempt(throwing(new Error("a planted bug")), "dryRun"),

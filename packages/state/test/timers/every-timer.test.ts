@@ -25,7 +25,7 @@ const NEVER_MOVED = [
     "file.requestEnds OPEN",
   ],
   ...["offer.ends", "lot.offerExpires", "unit.offerExpires", "design.offerExpires", "contract.offerExpires"],
-  ...["order.acceptanceEnds", "rfq.biddingEnds", "reward.ends", "contract.periodEnds"],
+  ...["order.acceptanceEnds", "rfq.biddingEnds", "contract.periodEnds"],
   ...["validator.joiningEnds", "evidence.depositEnds"],
 ];
 

@@ -3,6 +3,7 @@ import {
   addNanos,
   DAY,
   Duration,
+  Height,
   HOUR,
   type IdKind,
   MINUTE,
@@ -12,11 +13,13 @@ import {
   toId,
 } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { pauses } from "../../src/engine/outages.ts";
 import type { Op } from "../../src/modules/all.ts";
 import { orderOutcomes, orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
 import { rfqs } from "../../src/records/rfqs.ts";
 import { readAll } from "../../src/store/store.ts";
+import { enact, open, pass, statusOf } from "../modules/governance/support.ts";
 import { load } from "../stories/files.ts";
 import { playStory } from "../stories/run.ts";
 import { codeOf, type Ledger } from "../support/ledger.ts";
@@ -155,3 +158,42 @@ test.each([false, true])(
     expect(ledger.blocks.at(-1)?.nextTimerDue).toBe(hold.until + GAP);
   },
 );
+
+function pause(ledger: Ledger, duration: bigint): bigint {
+  expect(enact(ledger, { kind: "timer.pause", duration: Duration.of(duration) })).toBe("EXECUTED");
+  return must(ledger.view.get(pauses, "business"), "a pause").to;
+}
+
+test("L-58 a voted pause keeps a review window open, and overlapping pauses and outages count once", () => {
+  const { ledger, deliver, dispute, read } = shippedOrder();
+  ledger.send("Moe", deliver);
+  const until = must(read().until, "a deadline");
+  const end = pause(ledger, 10n * DAY);
+  pause(ledger, DAY);
+  outage(ledger, GAP);
+  expect(read().until).toBe(until + 10n * DAY);
+  outage(ledger, end + DAY - ledger.now);
+  expect(read().until).toBe(until + 11n * DAY);
+  expect(codeOf(ledger.send("Cy", dispute))).toBe("ok");
+  expect(violations(ledger)).toEqual([]);
+});
+
+test("L-58 a period that starts during a voted pause runs from its end", () => {
+  const { ledger, deliver, read } = shippedOrder();
+  const end = pause(ledger, 10n * DAY);
+  ledger.wait(DAY);
+  ledger.restart();
+  ledger.send("Moe", deliver);
+  expect(read().until).toBe(end + 3n * DAY);
+  expect(violations(ledger)).toEqual([]);
+});
+
+test("L-58 a voted pause does not delay the activation of a fix, and lasts at most 30 days", () => {
+  const { ledger } = shippedOrder();
+  const fix = pass(ledger, { kind: "version.activate", version: 2, height: Height.of(1_000_000) });
+  pause(ledger, 30n * DAY);
+  ledger.wait(7n * DAY);
+  expect(statusOf(ledger, fix)).toBe("EXECUTED");
+  const tooLong = { kind: "timer.pause", duration: Duration.of(31n * DAY) } as const;
+  expect(codeOf(open(ledger, "Reg", tooLong))).toBe("DEADLINE_OUT_OF_BOUNDS");
+});

@@ -21,7 +21,7 @@ import {
   validatorAction,
   type WorkflowClient,
 } from "@touchmark/client";
-import { type DurationText, inDays, parseOptionalDuration } from "../ui/duration-field.tsx";
+import { type DurationText, inDays, parseDuration, parseOptionalDuration } from "../ui/duration-field.tsx";
 
 /**
  * The form sets `fundBps` like any other parameter. A channel's members change with `touchmark channel add` and
@@ -44,6 +44,7 @@ export interface Draft {
   readonly operation: string;
   readonly recall: string;
   readonly parked: string;
+  readonly pause: DurationText;
   readonly version: string;
   readonly height: string;
   readonly dailyBudget: string;
@@ -67,6 +68,7 @@ export function emptyDraft(kind: ProposalKind): Draft {
     operation: "",
     recall: "",
     parked: "",
+    pause: inDays(""),
     version: "",
     height: "",
     dailyBudget: "",
@@ -95,6 +97,7 @@ export const KIND_LABELS: Readonly<Record<ProposalKind, string>> = {
   "kind.withdraw": "Disable an operation",
   "kind.restore": "Enable an operation",
   "version.activate": "Activate a ledger version",
+  "timer.pause": "Pause deadlines",
   "timer.retry": "Retry the parked timers",
   "timer.refund": "Refund a parked timer",
 };
@@ -163,6 +166,8 @@ async function actionOf(
       return { kind, operation: operationNamed(draft.operation) };
     case "recall.withdraw":
       return { kind, recall: await resolveRecall(client, draft.recall.trim()) };
+    case "timer.pause":
+      return { kind, duration: parseDuration("Pause for", draft.pause) };
     case "timer.retry":
       return { kind };
     case "timer.refund":

@@ -265,6 +265,18 @@ function RecallField({ draft, change }: FieldsProps) {
   );
 }
 
+function PauseField({ draft, change }: FieldsProps) {
+  return (
+    <DurationField
+      label="Pause for"
+      required
+      hint="Every period for a response pauses. The pause cannot be ended early."
+      value={draft.pause}
+      onChange={(pause) => change({ pause })}
+    />
+  );
+}
+
 function useParkedTimers() {
   const client = useClient();
   return valueOfLoad(useLoad(() => listParkedTimers(client), [client]));
@@ -315,6 +327,7 @@ export const PROPOSAL_FIELDS: Readonly<Record<ProposalKind, ComponentType<Fields
   "kind.withdraw": Operation,
   "kind.restore": Operation,
   "version.activate": VersionFields,
+  "timer.pause": PauseField,
   "timer.retry": ParkedTimerCount,
   "timer.refund": ParkedTimerField,
 };

@@ -1,5 +1,7 @@
 /** A running contract: its funds, the settlement of each period, the right of use, outages and termination. */
+
 import { Amount, Duration, durationBetween, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
+import { chargeRepeatedTimer } from "../../engine/budgets.ts";
 import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
@@ -164,6 +166,8 @@ export const periodEnds = timer({
     const { terms } = ctx.require(contracts, id);
     const account = { ...writeStatement(ctx, id), downtime: NO_DOWNTIME, terminationBy: undefined };
     if (account.settled < account.periods) {
+      // L-55: the provider pays, because `openObjectsMax` limits the number of its contracts.
+      chargeRepeatedTimer(ctx, terms.provider, ctx.now);
       const status = updateRightOfUse(ctx, id, terms, account);
       changeContract(ctx, id, { account, status, until: periodEnd(terms, account, account.settled + 1) });
       return;

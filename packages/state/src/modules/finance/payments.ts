@@ -2,9 +2,11 @@
  * FI-7 to FI-9: paying an invoice. The debtor pays into one pool and never deals with the holders. The pool is
  * paid out as soon as it covers the invoice, at maturity, and after every payment of an invoice in default.
  */
+
 import { Amount, addNanos, DAY, Duration, type Id, must, type Nanos } from "@touchmark/core";
 import { fromNow, requireActing } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
+import { businessTime } from "../../engine/outages.ts";
 import { check } from "../../engine/refusal.ts";
 import { split } from "../../engine/split.ts";
 import {
@@ -59,7 +61,7 @@ function lesserOf(a: number, b: number): Amount {
 /** FI-9: assigns interest to each receivable when it is charged, so the sizes of payments cannot skew it. */
 export function chargeInterest(ctx: Context, id: Id<"inv">): void {
   const invoice = ctx.require(invoices, id);
-  const { days, amount } = accruedInterest(invoice, ctx.now);
+  const { days, amount } = accruedInterest(invoice, businessTime(ctx, ctx.now));
   if (days === invoice.interestDays) return;
   const shares = partsOf(ctx, invoice).map((it) => ({ name: it, weight: it.record.unpaid }));
   for (const { name: part, amount: share } of split(amount, shares))
@@ -162,7 +164,7 @@ export const pay = operation({
     requireActing(ctx, debtor);
     check(status === "OPEN" || status === "DEFAULTED", "WRONG_STATUS", { status });
     check(amount > 0, "AMOUNT_ZERO");
-    const due = amountDue(invoice, ctx.now);
+    const due = amountDue(invoice, businessTime(ctx, ctx.now));
     chargeInterest(ctx, id);
     fundPool(ctx, id, lesserOf(amount, due));
     if (status === "DEFAULTED" || amount >= due) distributePool(ctx, id);
@@ -190,7 +192,10 @@ export const matures = timer({
       return;
     }
     const { free, frozen } = balanceOf(ctx, debtor, currency);
-    const collected = lesserOf(amountDue(invoice, ctx.now), frozen === undefined ? free : 0);
+    const collected = lesserOf(
+      amountDue(invoice, businessTime(ctx, ctx.now)),
+      frozen === undefined ? free : 0,
+    );
     if (collected > 0) fundPool(ctx, id, collected);
     distributePool(ctx, id);
     if (ctx.require(invoices, id).status === "OPEN") recordDefault(ctx, id);
@@ -218,7 +223,8 @@ function recordDefault(ctx: Context, id: Id<"inv">): void {
   // The second limit keeps the face value plus all interest within the range of an amount.
   const interestLeft = lesserOf(bpsOf(unpaid, lateInterest.capBps), Amount.max - amount);
   const recourseUntil = fromNow(ctx, "recourseTerm");
-  changeInvoice(ctx, id, { status: "DEFAULTED", interestLeft, recourseUntil });
+  const pausedBefore = businessTime(ctx, ctx.now).paused;
+  changeInvoice(ctx, id, { status: "DEFAULTED", interestLeft, pausedBefore, recourseUntil });
   ctx.setTimer(recourseEnds, recourseUntil, { invoice: id });
   const { defaults, overdue } = ctx.get(creditRecords, debtor) ?? NO_DEFAULTS;
   ctx.put(creditRecords, debtor, { defaults: defaults + 1, overdue: overdue + 1 });

@@ -8,8 +8,10 @@ import {
   addNanos,
   boolean,
   bytesToKey,
+  DAY,
   Duration,
   digestSchema,
+  durationToText,
   equalBytes,
   Height,
   type Id,
@@ -22,6 +24,7 @@ import {
 import { storageLimits } from "../../engine/budgets.ts";
 import { requireWithin } from "../../engine/checks.ts";
 import { type Context, type EventDefinition, event, operation, timer } from "../../engine/module.ts";
+import { recordPause } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { type Member, readMembers, readValidatorSet } from "../../engine/validators.ts";
 import { ACTIVATIONS_MAX, isWithdrawn, versions, withdrawn } from "../../engine/versions.ts";
@@ -182,6 +185,18 @@ function setStorageLimits(
   ctx.emit(storageSet, { participant, dailyBudgetMiB, stateQuotaMiB });
 }
 
+/** A pause cannot be ended early, so one mistaken vote must not hold everyone's money for long. */
+const PAUSE_MAX = Duration.of(30n * DAY);
+
+/** L-58: the engine then moves the timers, as after an outage. */
+function pauseDeadlines(ctx: Context, duration: Duration): void {
+  check(duration > 0n && duration <= PAUSE_MAX, "DEADLINE_OUT_OF_BOUNDS", {
+    field: "duration",
+    max: durationToText(PAUSE_MAX),
+  });
+  recordPause(ctx, "business", ctx.now, addNanos(ctx.now, duration));
+}
+
 const EXECUTION_EVENTS: readonly EventDefinition[] = [
   validatorAdmitted,
   validatorLeaving,
@@ -270,6 +285,8 @@ function execute(ctx: Context, action: Action): void {
       return addArbiter(ctx, action.participant);
     case "arbiter.remove":
       return removeArbiter(ctx, action.participant);
+    case "timer.pause":
+      return pauseDeadlines(ctx, action.duration);
     case "timer.retry":
       return retryTimers(ctx);
     case "timer.refund":

@@ -1,5 +1,5 @@
 /** Issuing invoices and storing receivables. Orders, advances and recourse claims all create invoices. */
-import { Amount, addNanos, type Duration, type Id } from "@touchmark/core";
+import { Amount, addNanos, Duration, type Id } from "@touchmark/core";
 import { includesId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
@@ -43,6 +43,7 @@ export function issueInvoice(ctx: Context, debt: Debt, period: Duration): Id<"in
     pooled: ZERO,
     interestDays: 0,
     interestLeft: ZERO,
+    pausedBefore: Duration.of(0n),
     recourseUntil: undefined,
     receivables: [receivable],
   });

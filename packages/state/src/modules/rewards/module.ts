@@ -127,6 +127,7 @@ const ends = timer({
   events: [ended],
   run: (ctx, { reward }) => endReward(ctx, reward),
   refund: (ctx, { reward }) => endReward(ctx, reward),
+  postpone: (ctx, { reward }, by) => postponeUntil(ctx, rewards, reward, by),
 });
 
 function endReward(ctx: Context, id: Id<"rwrd">): void {

@@ -3,6 +3,7 @@
 import { Amount, addNanos, type Duration, type Id, type Nanos } from "@touchmark/core";
 import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
+import { type BusinessTime, businessTime, withoutPauses } from "../../engine/outages.ts";
 import { designVersions } from "../../records/designs.ts";
 import { servicePlans } from "../../records/meters.ts";
 import type { Order } from "../../records/orders.ts";
@@ -14,27 +15,37 @@ import { warrantyStarted } from "./later-life-events.ts";
 
 type NewWarranty = Pick<Warranty, "basis" | "warrantor" | "arbiters" | "fee">;
 
+/** L-54: the owner can claim after `until` for as long as the chain was paused during the warranty. */
+export function isClaimable({ until, pausedBefore }: Warranty, time: BusinessTime): boolean {
+  return withoutPauses(time, pausedBefore) <= until;
+}
+
 /** Never refuses, because order settlement calls it. */
 export function startWarranty(ctx: Context, unit: Id<"unit">, term: Duration, terms: NewWarranty): void {
   const before = ctx.get(unitWarranties, unit);
   const started = { ...terms, number: (before?.issued ?? 0) + 1, until: addNanos(ctx.now, term) };
-  const kept = remainingWarranties(ctx, before?.warranties ?? [], started);
+  const time = businessTime(ctx, ctx.now);
+  const kept = remainingWarranties(time, before?.warranties ?? [], started);
   const isFull = terms.basis === "original" || terms.basis === "remanufactured";
   ctx.put(unitWarranties, unit, {
     issued: started.number,
     hasOriginalStarted: isFull || before?.hasOriginalStarted === true,
-    warranties: [...kept, { ...started, from: ctx.now, isUnhonoured: false }],
+    warranties: [...kept, { ...started, from: ctx.now, isUnhonoured: false, pausedBefore: time.paused }],
   });
   emitUnitEvent(ctx, warrantyStarted, { unit, ...started });
 }
 
 /** RM-11: a new warranty never shortens the unit's cover, so a cheap repair cannot release the maker. */
 function remainingWarranties(
-  ctx: Context,
+  time: BusinessTime,
   earlier: readonly Warranty[],
   { basis, until }: Pick<Warranty, "basis" | "until">,
 ): readonly Warranty[] {
-  const kept = earlier.filter((it) => (basis === "remanufactured" ? it.until > until : it.until >= ctx.now));
+  const kept = earlier.filter((it) =>
+    basis === "remanufactured"
+      ? it.until > withoutPauses({ ...time, now: until }, it.pausedBefore)
+      : isClaimable(it, time),
+  );
   if (kept.length < UNIT_WARRANTIES_MAX) return kept;
   // Repeated repairs must not push out the maker's or the remanufacturer's warranty.
   const partial = kept.filter((it) => it.basis === "reconditioned" || it.basis === "repaired");

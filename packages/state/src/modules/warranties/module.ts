@@ -8,10 +8,11 @@
  *
  * A claim is one of the claimant's open objects until its status is final, and has exactly one timer until then.
  */
+
 import { boolean, type Digest, digestSchema, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
 import { fromNow, requireActing } from "../../engine/checks.ts";
 import { type Context, type Module, operation, timer } from "../../engine/module.ts";
-import { postponeUntil } from "../../engine/outages.ts";
+import { businessTime, postponeUntil } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { countSchema } from "../../records/fields.ts";
 import { priceSchema } from "../../records/materials.ts";
@@ -51,6 +52,7 @@ import {
   claimReassigned,
 } from "../unit-lifecycle/later-life-events.ts";
 import { holdersOf, isEndOfLife } from "../unit-lifecycle/transitions.ts";
+import { isClaimable } from "../unit-lifecycle/warranties.ts";
 
 type Outcome = (typeof CLAIM_OUTCOMES)[number];
 
@@ -205,7 +207,7 @@ const claim = operation({
     requireActing(ctx, holdersOf(ctx, claimed).owner);
     check(!isEndOfLife(claimed), "WRONG_STATUS", { reason: "the unit is scrapped or retired" });
     const warranty = ctx.get(unitWarranties, unit)?.warranties.find((it) => it.number === number);
-    if (warranty === undefined || ctx.now > warranty.until) refuse("NO_WARRANTY");
+    if (warranty === undefined || !isClaimable(warranty, businessTime(ctx, ctx.now))) refuse("NO_WARRANTY");
     const { warrantor, arbiters, fee } = warranty;
     check(!equalBytes(warrantor, claimant), "SAME_PARTY");
     check(ctx.get(openWarrantyClaims, { unit, claimant }) === undefined, "DUPLICATE");

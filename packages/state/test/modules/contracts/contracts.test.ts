@@ -1,5 +1,6 @@
 import { DAY, HOUR, Nanos, SECOND } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { budgetUsage } from "../../../src/engine/budgets.ts";
 import { holds } from "../../../src/records/payments.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { change } from "../../refusals/cases.ts";
@@ -36,6 +37,16 @@ describe("billing", () => {
     it.mustSend("Mia", op("acceptReturn", id));
     expectClosed(id, "accepted", "Mia");
     expect(gains()).toEqual([400, -400, 0]);
+  });
+
+  test("L-55 each further period is charged to the provider's storage budget", () => {
+    it.passDeadline(it.started());
+    const id = {
+      payer: { account: it.ledger.id("Mia"), by: "key" },
+      isReserve: false,
+      key: undefined,
+    } as const;
+    expect(it.ledger.view.get(budgetUsage, id)).toBeGreaterThan(it.ledger.now);
   });
 
   test("SC-4 periods without readings cost the minimum, and late usage is spread over them", () => {

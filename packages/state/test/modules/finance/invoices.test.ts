@@ -1,5 +1,6 @@
 import { DAY, Duration, must, SECOND } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { businessTime } from "../../../src/engine/outages.ts";
 import { amountDue } from "../../../src/modules/finance/interest.ts";
 import { creditRecords, invoices, receivables } from "../../../src/records/finance.ts";
 import { orderOutcomes } from "../../../src/records/orders.ts";
@@ -11,6 +12,7 @@ import { freeze, pause } from "../../refusals/orders.ts";
 import { accountOf } from "../../support/accounts.ts";
 import { eventsOf } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
+import { outage } from "../../support/outage.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import { RfqFixture } from "../rfqs/rfq-fixture.ts";
@@ -22,7 +24,7 @@ function setUp() {
   const it = new FinanceFixture();
   const { invoice, receivable } = it.invoiced();
   const pay = (value: number) => it.mustSend("Cy", { kind: "invoice.pay", invoice, amount: amount(value) });
-  const due = () => amountDue(it.invoice(invoice), it.ledger.now);
+  const due = () => amountDue(it.invoice(invoice), businessTime(it.ledger.view, it.ledger.now));
   const record = (name: string) => it.ledger.view.get(creditRecords, it.ledger.id(name));
   return { it, invoice, receivable, pay, due, record };
 }
@@ -219,6 +221,17 @@ describe("payment", () => {
     expect(it.invoice(invoice)).toMatchObject({ status: "PAID", paid: SHARE + 500 });
     expect(record("Cy")).toEqual({ defaults: 1, overdue: 0 });
     it.expectInvariants();
+  });
+
+  test("FI-9 L-54 an outage after the default carries no interest, and an earlier one changes nothing", () => {
+    const { it, invoice, pay, due } = setUp();
+    outage(it.ledger, 2n * DAY);
+    it.defaulted(invoice, 3_485);
+    outage(it.ledger, 4n * DAY);
+    it.ledger.wait(DAY);
+    expect(due()).toBe(10_020);
+    pay(10_020);
+    expect(it.invoice(invoice).status).toBe("PAID");
   });
 
   test("FI-9 attack: tiny payments cannot divert one holder's interest to another", () => {

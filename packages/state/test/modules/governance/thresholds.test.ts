@@ -110,6 +110,7 @@ test("G-2 each action kind has the threshold, delay and veto rule listed in G-5"
     "kind.withdraw",
     "kind.restore",
     "timer.refund",
+    "timer.pause",
   ];
   const veto: ActionKind[] = ["fund.spend", "fundBps", "arbiter.add", "arbiter.remove"];
   const byThreshold = Object.entries(ACTION_RULES).filter(([, it]) => it.threshold === "quorum");

@@ -6,6 +6,8 @@ import { unhonouredWarranties, unitWarranties } from "../../../src/records/warra
 import { change, close, mergeLegalEntities } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
 import { arbiterName, endDraw } from "../../support/draws.ts";
+import { codeOf } from "../../support/ledger.ts";
+import { outage } from "../../support/outage.ts";
 import { YEAR } from "../certification/world.ts";
 import { OrderFixture } from "../orders/order-fixture.ts";
 import { digest, euro, LaterLifeFixture } from "./later-life-fixture.ts";
@@ -205,3 +207,19 @@ test("RM-14 silent arbiters cannot lock the stakes, even of frozen or suspended 
   it.ledger.wait(14n * DAY);
   expect([it.warrantyClaim(claim).status, ...it.free("Mia", "Cy")]).toEqual(["UNDECIDED", 9_900, 10_000]);
 });
+
+test.each([
+  [2n, 1n, "ok"],
+  [2n, 3n, "NO_WARRANTY"],
+  [-1n, 0n, "NO_WARRANTY"],
+])(
+  "RM-12 L-54 with %d days of warranty left before an outage, a claim %d days after it results in %s",
+  (left, after, code) => {
+    outage(it.ledger, 2n * DAY);
+    const unit = it.warranted();
+    it.ledger.wait(must(it.warrantiesOf(unit)[0], "a warranty").until - left * DAY - it.ledger.now);
+    outage(it.ledger, 4n * DAY);
+    it.ledger.wait(after * DAY);
+    expect(codeOf(it.send("Cy", it.claimOp(unit)))).toBe(code);
+  },
+);

@@ -1,4 +1,5 @@
 import { Amount, DAY, type Id } from "@touchmark/core";
+import { businessTime } from "../../../src/engine/outages.ts";
 import { ADVANCE_ORDER_STATUSES } from "../../../src/modules/finance/advances.ts";
 import { amountDue } from "../../../src/modules/finance/interest.ts";
 import type { financeModule } from "../../../src/modules/finance/module.ts";
@@ -41,7 +42,7 @@ function pay(world: World): WalkAction | undefined {
   const found = world.pickLikely(invoices, (it) => it.status === "OPEN" || it.status === "DEFAULTED");
   if (found === undefined) return undefined;
   const [invoice, record] = found;
-  const due = amountDue(record, world.now);
+  const due = amountDue(record, businessTime(world.store.view, world.now));
   const amount = world.chance(0.75) ? world.amountUpTo(Math.ceil(due / 4) + 1) : world.amountNear(due);
   return world.by(record.debtor, { kind: "invoice.pay", invoice, amount });
 }

@@ -1,4 +1,4 @@
-import { Epoch, Height, Seq, toTxid, View } from "@touchmark/core";
+import { DAY, Epoch, Height, Seq, toTxid, View } from "@touchmark/core";
 import type { Named } from "../../../src/engine/registry.ts";
 import { SAMPLE_AMOUNT, SAMPLE_TIME, type Samples, sampleDigest, sampleId } from "./sample.ts";
 
@@ -54,6 +54,7 @@ export const ACTION_SAMPLES: readonly Named[] = [
   { kind: "recall.withdraw", recall: sampleId("rcll", 1) },
   { kind: "timer.retry" },
   { kind: "timer.refund", parked: 3 },
+  { kind: "timer.pause", duration: DAY },
   {
     kind: "member.add",
     request: {
