@@ -12,7 +12,7 @@ const UPLOADS = /\/v1\/files\/[^/]+\/content/;
 
 const { actors } = await webDevnet();
 
-test("an encrypted upload resumes after a reload, and its owner grants access, sees the true reader and revokes it", async () => {
+test("an encrypted upload resumes after a reload, and its owner grants access, changes the key, sees the true reader and revokes it", async () => {
   const content = randomBytes(FILE_BYTES);
   const page = await visit("/files", "ben");
   const store = async (): Promise<void> => {
@@ -30,6 +30,7 @@ test("an encrypted upload resumes after a reload, and its owner grants access, s
   await page.getByText("This finished your earlier attempt").waitFor();
   await button(page, "Close").click();
   await submitForm(page, "Grant access", { Participant: "ivo" });
+  await press(page, "Encrypt again");
 
   await actAs(page, "ivo");
   expect((await downloaded(page, () => press(page, "Download"))).equals(content)).toBe(true);
