@@ -37,7 +37,7 @@ test("sim mutate finds a replica that forgets its view change", () => {
 });
 
 test("M-2 sim mutate finds a verifier that accepts a certificate with too few signers", () => {
-  const bug = mutateOne("protocol/verify.ts", "signers.length < committee.quorum", "false", 500);
+  const bug = mutateOne("protocol/verify.ts", "(signers.length < committee.quorum)", "(false)", 500);
   expect(bug).toMatch(/^found .*\(message-validity,/);
 });
 

@@ -9,16 +9,16 @@ module clock {
   // Each clock minus the real time.
   var error: int -> int
   var isConfirmed: int -> bool
-  var head: int -> int
+  var laneHead: int -> int
 
   action init = all {
     time' = 0,
     error' = CORRECT.mapBy(_ => 0),
     isConfirmed' = CORRECT.mapBy(_ => false),
-    head' = CORRECT.mapBy(_ => 0),
+    laneHead' = CORRECT.mapBy(_ => 0),
   }
 
-  action tick = all { time' = time + 1, error' = error, isConfirmed' = isConfirmed, head' = head }
+  action tick = all { time' = time + 1, error' = error, isConfirmed' = isConfirmed, laneHead' = laneHead }
 
   // A node follows its system clock only when it starts its replica, which is then unconfirmed.
   action restart(v: int, offset: int): bool = all {
@@ -26,7 +26,7 @@ module clock {
     time' = time,
     error' = error.set(v, offset),
     isConfirmed' = isConfirmed.set(v, false),
-    head' = head,
+    laneHead' = laneHead,
   }
 
   // The Byzantine validator agrees with every clock.
@@ -35,16 +35,16 @@ module clock {
     time' = time,
     error' = error,
     isConfirmed' = isConfirmed.set(v, true),
-    head' = head,
+    laneHead' = laneHead,
   }
 
   action sign(v: int): bool = all {
     isConfirmed.get(v),
-    time + error.get(v) > head.get(v),
+    time + error.get(v) > laneHead.get(v),
     time' = time,
     error' = error,
     isConfirmed' = isConfirmed,
-    head' = head.set(v, time + error.get(v)),
+    laneHead' = laneHead.set(v, time + error.get(v)),
   }
 
   action step = {
@@ -54,5 +54,5 @@ module clock {
   }
 
   // No correct lane is in the future, so neither is the horizon (C-2).
-  val safety = CORRECT.forall(it => head.get(it) <= time + TOLERANCE)
+  val safety = CORRECT.forall(it => laneHead.get(it) <= time + TOLERANCE)
 }

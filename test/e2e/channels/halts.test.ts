@@ -10,7 +10,7 @@ import {
   voteOnProposal,
   withdrawFromChannel,
 } from "@touchmark/client";
-import { Amount } from "@touchmark/core";
+import { Amount, bytesToHex } from "@touchmark/core";
 import { runNode } from "@touchmark/node";
 import {
   type Action,
@@ -151,7 +151,13 @@ test("K-7 after a recovery of the main chain, the CLI continues, and transfers w
   const { main, home } = network;
   const channel = await network.channel();
   const output = async (line: string) => (await network.touchmark(line)).out;
-  await expect.poll(() => output("validators --json"), POLL).toContain('"hasRecoveryKey":true');
+  const endorsers = async () => {
+    const { items } = await (await main.as("mia")).api.validators();
+    return items.filter((it) => it.record.recovery).map((it) => bytesToHex(it.key));
+  };
+  const [oldKey] = main.devnet.keys;
+  await expect.poll(endorsers, POLL).toEqual([oldKey]);
+  expect(await output("validators --json")).toContain('"hasRecoveryKey":true');
   expect(await network.touchmark("pay transfer max 1 EUR --as mia --yes")).toMatchObject({ code: 0 });
   const before = await balanceOf(channel, "max");
   await depositToChannel(await clientsOf("max"), { ...euros(50), mode: "send" });
@@ -161,7 +167,8 @@ test("K-7 after a recovery of the main chain, the CLI continues, and transfers w
   await recover(...quorum, "--retire-key").finally(() => clock.mockRestore());
   const { fingerprint } = await recover(...quorum);
   await network.startMain();
-  await pay(main, 1);
+  // The node endorses the recovery key again once it validates with its new key.
+  await expect.poll(async () => (await endorsers()).some((it) => it !== oldKey), POLL).toBe(true);
   expect(await network.touchmark("pay transfer max 2 EUR --as mia --yes")).toMatchObject({ code: 0 });
 
   const confirm = "channel confirm-recovery supply";

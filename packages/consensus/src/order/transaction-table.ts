@@ -67,8 +67,8 @@ export class TransactionTable {
   /** O-2: the recently ordered txids. The order engine maintains it. */
   readonly ordered: OrderedIndex;
 
-  constructor(hashSeed = 0) {
-    this.hash = new TxidHash(hashSeed);
+  constructor(hashSeed = 0, hashBits?: number) {
+    this.hash = new TxidHash(hashSeed, hashBits);
     this.ordered = new OrderedIndex(this.hash);
   }
 

@@ -10,9 +10,11 @@ const SEED_STEP = 0x9e37_79b9;
  */
 export class TxidHash {
   private readonly multipliers: Int32Array;
+  private readonly droppedBits: number;
 
   /** `seed` must be unknown to other nodes. It never affects the replica's effects. */
-  constructor(seed: number) {
+  constructor(seed: number, bits = 32) {
+    this.droppedBits = 32 - bits;
     this.multipliers = Int32Array.from({ length: WORDS }, (_, i) => mix(seed + Math.imul(i + 1, SEED_STEP)));
   }
 
@@ -23,7 +25,7 @@ export class TxidHash {
       const word = (bytes[start + 2 * i] ?? 0) | ((bytes[start + 2 * i + 1] ?? 0) << 8);
       sum = (sum + Math.imul(word, this.multipliers[i] ?? 0)) | 0;
     }
-    return mix(sum) | 1;
+    return mix(sum >> this.droppedBits) | 1;
   }
 }
 

@@ -46,6 +46,8 @@ export interface Params {
   readonly viewTimeoutMax: Duration;
   /** V-2, P-5: delays doubled by failures halve after this many delivered heights. */
   readonly backoffDecayHeights: number;
+  /** The size of the hash in tables of txids. The simulator lowers it to cause collisions. */
+  readonly txidHashBits: number;
   /** P-6: the retransmission interval. */
   readonly resendInterval: Duration;
   /** O-5: the minimum interval between proposals while an earlier one is still undelivered. */
@@ -103,6 +105,7 @@ export function defaultParams(n: number): Params {
     viewTimeout: SECOND,
     viewTimeoutMax: Duration.of(30n * SECOND),
     backoffDecayHeights: 100,
+    txidHashBits: 32,
     resendInterval: SECOND,
     proposalInterval: Duration.of(maxTime(20n * MILLISECOND, 2n * BigInt(n) * MILLISECOND)),
     window: 4,

@@ -71,7 +71,7 @@ export class ReplicaState {
     this.rules = rules;
     this.chain = config.chain;
     this.signer = config.signer;
-    this.table = new TransactionTable(hashSeed);
+    this.table = new TransactionTable(hashSeed, params.txidHashBits);
     this.now = genesis.time;
     const { publicKey } = config.signer;
     assert(isValidatorKey(publicKey), "a replica's key must be 32 bytes");

@@ -17,6 +17,7 @@ import { type Adversary, type AdversaryContext, isOutgoing, toEach } from "../wo
 const ATTEMPTS_PER_KIND = 6;
 const REMEMBERED_PER_KIND = 16;
 const UNSIGNED_SHARE = 0.15;
+const RECOVERY_SHARE = 0.15;
 
 /** A value inside a message, with a function that returns the message with another value in its place. */
 interface Field {
@@ -115,6 +116,12 @@ class Corrupter {
   /** Returns undefined if the wire format cannot express the result. */
   private corrupt(message: Message): Message | undefined {
     const { prng } = this.context;
+    // K-2: no running validator sends this field, so it cannot be copied from another message.
+    if (message.kind === "preprepare" && prng.chance(RECOVERY_SHARE)) {
+      const changes = [{ previous: this.context.key, next: undefined }];
+      const recovery = { statements: message.cut.parent, changes };
+      return this.signed({ ...message, cut: { ...message.cut, recovery } });
+    }
     const fields = allFieldsOf(toJson(messageSchema, message));
     // Choosing the name first gives a single field the same chance as one that a long list repeats.
     const field = prng.pick(prng.pick([...Map.groupBy(fields, (it) => it.name).values()]));

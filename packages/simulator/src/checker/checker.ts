@@ -6,6 +6,7 @@ import { boundedTime } from "./bounded-time.ts";
 import { deterministicOrder } from "./deterministic-order.ts";
 import { EvidenceIsReported } from "./evidence.ts";
 import { inclusion } from "./inclusion.ts";
+import { LaneCensorship } from "./lane-censorship.ts";
 import { laneIntegrity } from "./lane-integrity.ts";
 import { MessageValidity } from "./message-validity.ts";
 import { NoDoubleSign } from "./no-double-sign.ts";
@@ -83,6 +84,7 @@ function createProperties(log: RunLog): readonly Property[] {
     orderingLinearizabilityArrivals(log),
     boundedTime(log),
     inclusion(log),
+    new LaneCensorship(log),
     new AtMostOnce(log),
     validity(log),
     deterministicOrder(log),

@@ -13,6 +13,7 @@ export const PROPERTY_NAMES = [
   "ordering-linearizability-arrivals",
   "bounded-time",
   "inclusion",
+  "lane-censorship",
   "at-most-once",
   "validity",
   "deterministic-order",

@@ -231,6 +231,7 @@ class Voter {
   private unjustified(vote: Vote): string | undefined {
     const { knowledge } = this;
     if (vote.height <= this.finalHeight) return `although height ${this.finalHeight} is final`;
+    if (this.log.statements.cutOf(vote.digest)?.recovery !== undefined) return "that replaces validator keys";
     if (vote.kind === "prepare" && !knowledge.hasProposal(vote, vote.digest)) return "without a proposal";
     if (vote.kind === "commit" && !knowledge.isPrepared(vote, vote.digest))
       return "without a prepare certificate";

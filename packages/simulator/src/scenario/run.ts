@@ -210,6 +210,9 @@ export class ScenarioRun {
     const { plan, now } = cluster;
     for (const [host, jumps] of Map.groupBy([...this.clockJumps], (it) => it.host)) {
       const by = jumps.reduce((sum, it) => sum - it.by, 0);
+      // N-20: a node starts its replica again when a wrong clock is corrected. Healing restarts the host.
+      if (Math.abs(by) > toSimTime(plan.params.clockAheadMax))
+        cluster.apply({ kind: "crash", hosts: [host], at: now });
       if (by !== 0) this.jumpClock(host, by);
     }
     this.gate.heal();

@@ -67,6 +67,8 @@ export class Moves {
       [this.params.epochHeights < 100 ? 4 : 0, () => this.changeViewAtEpochEnd()],
       [2, () => this.crash(this.some(this.correct))],
       [1, () => this.leaveBehind()],
+      [1, () => this.hideLaneFromLeader()],
+      [2, () => this.submitAtOnce()],
       [1, () => this.slowDown()],
       [1, () => this.oddTransactions()],
       [this.prng.chance(0.3) ? 1 : 0, () => this.jumpClock()],
@@ -302,6 +304,21 @@ export class Moves {
     yield* this.repair();
   }
 
+  /** V-2: the leader keeps proposing, but without one lane. */
+  private *hideLaneFromLeader(): Statements {
+    const leader = this.states.view % this.run.cluster.plan.validators;
+    yield `drop batch from ${this.prng.pick(this.others([leader]))} to ${leader}, drop getBatches from ${leader}`;
+    yield* this.load(4, 700);
+    yield "run 2300 ms";
+  }
+
+  /** O-3: with exact clocks, transactions that reach two halves of the cluster at once get equal timestamps. */
+  private *submitAtOnce(): Statements {
+    const half = this.prng.shuffle(this.hosts).slice(0, Math.ceil(this.hosts.length / 2));
+    const count = this.prng.between(2, 8);
+    for (const hosts of [half, this.others(half)]) yield `submit ${count} A to ${hosts.join(" ")} every 1 us`;
+  }
+
   private *slowDown(): Statements {
     const part = this.prng.pick(["disk", "execution"]);
     yield `slow ${part} ${this.prng.pick([1, 3, 10, 40])} times at ${this.some().join(" ")}`;
@@ -343,6 +360,8 @@ export class Moves {
 
   /** S-7: a node also starts its replica again when its clock is corrected (N-20). */
   private *restartWithWrongClock(): Statements {
+    // Nothing can check the clock of a sole validator.
+    if (this.run.cluster.plan.validators === 1) return;
     const host = this.prng.pick(this.correct);
     const by = this.prng.pick([1, 60, 10_000]);
     for (const direction of this.prng.shuffle(["forward", "back"])) {

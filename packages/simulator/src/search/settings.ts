@@ -70,8 +70,9 @@ function* drawLimits(prng: Prng, window: number, hasShortLanes: boolean, prunes:
     prng.chance(share) ? [`set ${name} ${prng.between(min, max)} ${unit}`.trim()] : [];
   yield* maybe("idleInterval", 1, 5, "s");
   if (prng.chance(0.7)) yield `set batchInterval ${prng.between(15, 40)} ms`;
-  yield* maybe("blockTransactionsMax", 2, 16);
-  yield* maybe("laneAheadBatches", 8, 64);
+  yield* maybe("blockTransactionsMax", 1, prng.pick([3, 16]));
+  yield* maybe("txidHashBits", 1, 6);
+  yield* maybe("laneAheadBatches", 8, prng.pick([8, 64]));
   if (prng.chance(share)) yield `set batchBytesMax 1024, set laneAheadBytes ${prng.between(1_024, 4_096)}`;
   yield* maybe("backoffDecayHeights", 5, 20);
   yield* maybe("snapshotBytes", 4_096, 32_768);

@@ -7,7 +7,6 @@ import {
   type Params,
   type PrepareCertificate,
   type ViewChange,
-  validatorsHash,
   type WalRecord,
 } from "@touchmark/consensus";
 import { bytesToKey, type Digest, Duration, Height, MINUTE, must, Nanos, View } from "@touchmark/core";
@@ -143,7 +142,7 @@ function finalityOf(cut: Choices): FinalityCertificate | undefined {
   const block = { height: Height.of(cut.length), blockHash: blockHashOf(cut) };
   const state = {
     stateRoot: executedOf(block).stateRoot,
-    nextValidatorsHash: validatorsHash(CHAIN, EPOCH, COMMITTEE.keys),
+    nextValidatorsHash: undefined,
   };
   return { epoch: EPOCH, digest: digestOf(cut), ...block, ...state, liveHash: undefined, signers: SIGNERS };
 }

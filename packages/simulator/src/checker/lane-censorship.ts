@@ -1,0 +1,69 @@
+import type { Cut } from "@touchmark/consensus";
+import { bytesToKey, SECOND } from "@touchmark/core";
+import type { RunEvent, RunEventKind } from "../world/events.ts";
+import type { Property, PropertyName } from "./property.ts";
+import type { RunLog } from "./run-log.ts";
+
+/** P-9: the most that an overloaded host adds to the inclusion delay. */
+const GRACE_MAX = SECOND;
+
+/**
+ * V-2: a validator does not prepare a cut that ignores its own lane for longer than the inclusion delay. Only the
+ * first view is checked, because a failed view lengthens that delay. Runs that could fill a block are not checked.
+ */
+export class LaneCensorship implements Property {
+  readonly name: PropertyName = "lane-censorship";
+  readonly kinds: readonly RunEventKind[] = ["submitted", "received", "signed", "crashed", "clockSet"];
+  private readonly log: RunLog;
+  /** A restart or a step of the clock invalidates the times that a host has measured. */
+  private readonly exempt = new Set<number>();
+  /** When a host first received a proposal, by host and digest. */
+  private readonly arrivals = new Map<string, bigint>();
+  private readonly submitted = { count: 0, bytes: 0 };
+  private readonly violations: string[] = [];
+
+  constructor(log: RunLog) {
+    this.log = log;
+  }
+
+  observe(event: RunEvent): void {
+    const { host, at } = event;
+    if (event.kind === "crashed" || event.kind === "clockSet") this.exempt.add(host);
+    else if (event.kind === "submitted") {
+      this.submitted.count++;
+      this.submitted.bytes += event.bytes;
+    } else if (event.kind === "received" && event.message.kind === "preprepare") {
+      const name = `${host} ${this.log.statements.of(event.message)?.value}`;
+      if (!this.arrivals.has(name)) this.arrivals.set(name, at);
+    } else if (event.kind === "signed" && event.message.kind === "prepare") {
+      const { epoch, view, validator, digest } = event.message;
+      const cut = this.log.statements.cutOf(bytesToKey(digest));
+      const arrivedAt = this.arrivals.get(`${host} ${bytesToKey(digest)}`);
+      // Validator 0 leads the first view.
+      if (epoch === 0 && view === 0 && validator > 0 && cut !== undefined && arrivedAt !== undefined)
+        this.check(host, validator, cut, arrivedAt);
+    }
+  }
+
+  finish(): readonly string[] {
+    return this.violations;
+  }
+
+  private check(host: number, lane: number, cut: Cut, arrivedAt: bigint): void {
+    const { setup, hosts, statements, batches } = this.log;
+    const { blockTransactionsMax, blockBytesMax, liveMax, laneAheadBatches, inclusionDelay } = setup.params;
+    const { count, bytes } = this.submitted;
+    const key = hosts.correct(host)?.key;
+    const seq = cut.tips[lane]?.seq ?? 0;
+    const mayBeFull = count >= Math.min(blockTransactionsMax, liveMax / 2) || bytes >= blockBytesMax;
+    const advances = statements.cutOf(bytesToKey(cut.parent))?.tips[lane]?.seq !== seq;
+    if (key === undefined || this.exempt.has(host) || mayBeFull || advances || seq >= laneAheadBatches)
+      return;
+    const sentAt = batches.ownOf(key).find((it) => it.batch.seq === seq + 1)?.own.at;
+    // The second inclusion delay is time to offer the batch to the leader.
+    if (sentAt !== undefined && arrivedAt - sentAt > 2n * inclusionDelay + GRACE_MAX)
+      this.violations.push(
+        `host ${host} prepared height ${cut.height} without its batch ${seq + 1}, which it had sent at ${sentAt}`,
+      );
+  }
+}
