@@ -27,12 +27,14 @@ function saveFailure(
   { spec, out }: Options,
   run: SearchOptions,
 ): string {
-  console.error(`${violationText(first)}\nShrinking the scenario...`);
-  const { statements, violation } = shrink(lines, first, run);
-  const text = `# ${violation.property}: ${violation.detail.replaceAll("\n", " ")}\n${statements.join("\n")}\n`;
   const path = out ?? `out/sim/failure-${seed}.scenario`;
   mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, text);
+  console.error(`${violationText(first)}\nShrinking ${path}. Ctrl-C keeps the shortest version so far.`);
+  let text = "";
+  shrink(lines, first, run, ({ statements, violation }) => {
+    text = `# ${violation.property}: ${violation.detail.replaceAll("\n", " ")}\n${statements.join("\n")}\n`;
+    writeFileSync(path, text);
+  });
   const protocol = spec.protocol === DEFAULT_PROTOCOL ? "" : ` --protocol ${spec.protocol}`;
   const fault = spec.plantedFault === undefined ? "" : ` --planted-fault ${spec.plantedFault}`;
   console.error(

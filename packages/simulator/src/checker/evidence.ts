@@ -47,6 +47,7 @@ export class EvidenceIsReported implements Property {
     "halted",
     "adopted",
     "delivered",
+    "executed",
     "received",
     "sent",
     "replicaEvent",
@@ -71,6 +72,9 @@ export class EvidenceIsReported implements Property {
   }
 
   observe(event: RunEvent): void {
+    // E-1: replicas discard the batches of a suspended validator, so its lane counts as reported.
+    if (event.kind === "executed")
+      for (const key of event.executed.suspended) this.reported.add(bytesToKey(key));
     if (event.kind === "started") {
       this.received.delete(event.host);
       this.epochs.delete(event.host);

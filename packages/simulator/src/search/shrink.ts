@@ -23,15 +23,23 @@ function simplifications(statement: string): readonly string[] {
 }
 
 /** Removes and simplifies statements for as long as the scenario still violates the same property. */
-export function shrink(lines: readonly string[], violation: RunViolation, options: RunOptions): Failure {
+export function shrink(
+  lines: readonly string[],
+  violation: RunViolation,
+  options: RunOptions,
+  onProgress?: (best: Failure) => void,
+): Failure {
   let best: Failure = { statements: statementsOf(lines.join("\n")).map((it) => it.text), violation };
+  onProgress?.(best);
   let attempts = 0;
   const attempt = (statements: readonly string[]): boolean => {
     const scenario = parseScenario(statements.join("\n"));
     if (scenario instanceof ScenarioError || ++attempts > ATTEMPTS_MAX) return false;
     const found = runScenario(scenario, options).find((it) => it.property === violation.property);
-    if (found !== undefined) best = { statements, violation: found };
-    return found !== undefined;
+    if (found === undefined) return false;
+    best = { statements, violation: found };
+    onProgress?.(best);
+    return true;
   };
   for (let before: Failure | undefined; before !== best; ) {
     before = best;
