@@ -163,7 +163,7 @@ export class OpenChain {
     if (advances.reason !== undefined) return this.reject(open, advances.reason);
     const isRecovery = cut.recovery !== undefined;
     if (isRecovery && advances.farthest > 0) return this.reject(open, "K-2 TIPS");
-    const point = this.extend(parent, cut.height, advances.lanes, isRecovery);
+    const point = this.extend(parent, cut.height, advances.lanes, isRecovery ? cut.horizon : undefined);
     if (isRejection(point)) return this.reject(open, `C-2 ${point}`);
     if ("missing" in point) return { kind: "needsBodies", records: point.missing };
     // C-2: the horizon is determined by the tips. The leader cannot choose it.
@@ -185,10 +185,16 @@ export class OpenChain {
     parent: Parent,
     height: Height,
     lanes: readonly LaneAdvance[],
-    isRecovery = false,
+    recoveryHorizon?: Nanos,
   ): Extension {
     const { f } = this.state.committee;
-    return this.engine.extend(parent.point, { height, parentDigest: parent.digest, f, lanes, isRecovery });
+    return this.engine.extend(parent.point, {
+      height,
+      parentDigest: parent.digest,
+      f,
+      lanes,
+      recoveryHorizon,
+    });
   }
 
   private tooManyLive(point: OrderPoint): boolean {

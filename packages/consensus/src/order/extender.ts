@@ -82,11 +82,14 @@ export class Extender {
   ): PointResult | MissingBodies {
     const counting = lanes.filter(({ counts }) => counts).map(({ lane }) => lane);
     this.ranking.setUp(counting, advance.f, this.ignoredUpTo(from.horizon));
-    const ranked = this.ranking.rank(this.candidates(from, advance.f, lanes, sighted));
+    const isRecovery = advance.recoveryHorizon !== undefined;
+    const ranked = this.ranking.rank(isRecovery ? [] : this.candidates(from, advance.f, lanes, sighted));
     const job: OrderJob = { from, advance, tipsHorizon, step, ranked };
     const chosen = this.choose(job);
     if ("missing" in chosen) return chosen;
-    return this.result(job, chosen, lanes);
+    const result = this.result(job, chosen, lanes);
+    // K-2: a recovery cut ranks no transaction, so the next cut must rank all of them.
+    return isRecovery ? { ...result, f: undefined, timestamped: undefined } : result;
   }
 
   private ignoredUpTo(horizon: bigint): bigint {

@@ -125,11 +125,13 @@ export class OrderEngine {
     assert(isPoint(parent), "the point must come from an order engine");
     if (!this.isOpen(parent)) return reject("PARENT_GONE", { height: parent.height });
     assert(advance.height === parent.height + 1, "a cut's height must be its parent's height plus one");
-    const known = findChild(parent, advance);
+    const { recoveryHorizon } = advance;
+    const isRecovery = recoveryHorizon !== undefined;
+    // K-2: an ordinary cut can have the same tips as a recovery cut.
+    const known = isRecovery ? undefined : findChild(parent, advance);
     if (known !== undefined) return known;
     // C-2: the horizon must advance, unless the cut lets slower lanes catch up.
-    const { isRecovery = false } = advance;
-    const reached = isRecovery ? parent.horizon : horizonOf(advance.lanes, advance.f, this.rules);
+    const reached = recoveryHorizon ?? horizonOf(advance.lanes, advance.f, this.rules);
     const moves = this.rules.catchesUp && advance.lanes.some(({ batches }) => batches.length > 0);
     if (reached <= parent.horizon && !moves && !isRecovery) {
       return reject("HORIZON_NOT_LATER", { got: reached, parent: parent.horizon });

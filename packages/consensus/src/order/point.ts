@@ -38,8 +38,8 @@ export interface CutAdvance {
   readonly f: number;
   /** If a lane of the parent is missing here, its validator has left, and its sightings stop counting. */
   readonly lanes: readonly LaneAdvance[];
-  /** K-2: the cut keeps its parent's horizon, and orders nothing. */
-  readonly isRecovery?: boolean;
+  /** K-2: set for a recovery cut, which states its own horizon and orders nothing. */
+  readonly recoveryHorizon?: Nanos | undefined;
 }
 
 /** The immutable result of ordering the chain up to and including one cut. */
@@ -92,7 +92,7 @@ export type NewLane = Omit<PointLane, "live">;
 
 export interface PointResult extends Omit<OrderPoint, "liveAfter"> {
   readonly lanes: readonly PointLane[];
-  /** The value of f for this point's cut. Undefined at genesis and after loading a snapshot. */
+  /** The value of f for this point's cut. Undefined at genesis, after a snapshot and after a recovery. */
   readonly f: number | undefined;
   /** The unordered transactions that f + 1 lanes have sighted. Undefined if `f` is undefined. */
   readonly timestamped: readonly Entry[] | undefined;

@@ -67,9 +67,12 @@ export const laneBatchBody = tuple(laneBatchFields);
 export const laneBatch = tuple({ ...laneBatchFields, signature });
 export type LaneBatch = ValueOf<typeof laneBatch>;
 
+/** K-2: a new validator key, and its endorsement of the operator's recovery key (K-1). */
+const successor = tuple({ key: validatorKey, endorsement: signature });
+
 /** K-2: the validator keys that a recovery retires. A key without a successor leaves the set. */
 export const keyChanges = list(
-  tuple({ previous: validatorKey, next: optional(validatorKey) }),
+  tuple({ previous: validatorKey, next: optional(successor) }),
   1,
   VALIDATORS_MAX,
 );

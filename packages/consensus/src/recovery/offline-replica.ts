@@ -1,12 +1,14 @@
-import { assert, Height, isRejection, must, type SignatureVerifier, View } from "@touchmark/core";
+import { assert, Height, must, type Nanos, type SignatureVerifier } from "@touchmark/core";
+import type { OpenCut } from "../agreement/open-chain.ts";
 import type { Block, ExecutionResult } from "../protocol/block.ts";
 import type { Committee } from "../protocol/committee.ts";
-import type { Cut, FinalBody, Message, Recovery } from "../protocol/messages.ts";
+import type { Cut, FinalBody, Recovery } from "../protocol/messages.ts";
 import { RULES } from "../protocol/rules.ts";
 import { MessageVerifier } from "../protocol/verify.ts";
 import { Incarnation } from "../replica/replica.ts";
 import type { Effect, ReplicaConfig } from "../state/io.ts";
 import type { Checkpoint, WalEntry } from "../wal/records.ts";
+import { CollectedRecords, type Decision } from "./collected-records.ts";
 
 type Result = Omit<ExecutionResult, "admission">;
 
@@ -19,8 +21,6 @@ export interface OfflineHost {
   resultAt(height: Height): Result;
 }
 
-type Certificate = Extract<WalEntry, { readonly kind: "committed" | "finality" }>;
-
 const NO_ADMISSION = { accepts: () => false };
 
 /**
@@ -30,32 +30,26 @@ const NO_ADMISSION = { accepts: () => false };
 export class OfflineReplica {
   private readonly replica: Incarnation;
   private readonly host: OfflineHost;
-  private readonly messages: MessageVerifier;
-  /** Certificates of later epochs, which cannot be verified yet. */
-  private pending: readonly Certificate[];
-  /** The verified records. A WAL with the checkpoint and these records can deliver the same blocks. */
-  readonly records: WalEntry[];
+  private readonly collected: CollectedRecords;
+  /** The records that the delivered blocks needed. A WAL with these and the checkpoint delivers the same blocks. */
+  readonly records: WalEntry[] = [];
   /** The highest height that a valid certificate shows to be committed. */
-  certifiedHeight: Height;
+  certifiedHeight = 0;
   /** Why the replica stopped, if the records contradict each other or the ledger. */
   diagnosis: string | undefined;
 
-  /** Delivers no block above the height `until`. */
+  /** Delivers no block above the height that `limitOf` returns for its validators. */
   constructor(
     config: ReplicaConfig,
     start: { readonly checkpoint: Checkpoint | undefined; readonly records: readonly WalEntry[] },
     host: OfflineHost,
-    until: number = Height.max,
+    limitOf: (committee: Committee) => number = () => Height.max,
   ) {
     this.host = host;
-    this.messages = new MessageVerifier(config.chain, () => this.committee, host.verifier);
-    this.pending = start.records.filter((it) => it.kind === "committed" || it.kind === "finality");
-    this.records = start.records.filter(
-      (it) => it.kind === "body" || it.kind === "cut" || (it.kind === "batch" && this.isValid(it)),
-    );
-    this.replica = new Incarnation(config, RULES, { ...start, records: [...this.records] }, 0);
+    const messages = new MessageVerifier(config.chain, () => this.committee, host.verifier);
+    this.collected = new CollectedRecords(config.chain, messages, start.records);
+    this.replica = new Incarnation(config, RULES, { ...start, records: [] }, 0);
     const { state } = this.replica;
-    this.certifiedHeight = state.delivered.height;
     const recovered = {
       records: [],
       stateHeight: state.finalHeight,
@@ -63,7 +57,7 @@ export class OfflineReplica {
       observeOnly: true,
     };
     this.perform(this.replica.step({ kind: "start", now: state.now, recovered }));
-    while (this.addCertificates(until)) this.tick();
+    while (this.deliverEpoch(limitOf(this.committee)));
   }
 
   /** The validators of the next height. */
@@ -78,9 +72,9 @@ export class OfflineReplica {
 
   /**
    * K-2: delivers the recovery block after the last committed block, and returns what its manifest must
-   * sign. The host must not store that block yet. Can be called only once.
+   * sign. Its horizon is at least `resumeAt`. The host must not store that block yet. Can be called only once.
    */
-  recover(recovery: Recovery): { readonly cut: Cut; readonly body: FinalBody } {
+  recover(recovery: Recovery, resumeAt: Nanos): { readonly cut: Cut; readonly body: FinalBody } {
     const { state, lanes, open, instances } = this.replica;
     assert(
       this.uncertifiedEpochEnd === undefined,
@@ -92,19 +86,9 @@ export class OfflineReplica {
       const { seq, digest } = must(lanes.get(key), "a lane of the roster").settled;
       return { seq, digest };
     });
-    const cut = { height, parent, horizon, tips, recovery };
-    const { digest } = open.add(cut);
+    const cut = { height, parent, horizon: resumeAt > horizon ? resumeAt : horizon, tips, recovery };
     const instance = instances.at(height);
-    // A certificate whose data is lost may have decided another cut.
-    instance.finality = undefined;
-    instance.committed = {
-      kind: "committed",
-      epoch: this.committee.epoch,
-      view: View.min,
-      height,
-      digest,
-      signers: [],
-    };
+    instance.implied = open.add(cut).digest;
     this.tick();
     return { cut, body: must(instance.body, "the result of the recovery block") };
   }
@@ -115,31 +99,65 @@ export class OfflineReplica {
     return this.height === state.epochEnd ? instances.find(this.height)?.body : undefined;
   }
 
-  private isValid(message: Message): boolean {
-    return !isRejection(this.messages.verify(message));
+  /** Returns true if the next epoch has started. */
+  private deliverEpoch(limit: number): boolean {
+    const { epoch } = this.committee;
+    const decisions = this.collected.decisions(epoch, this.height);
+    this.certifiedHeight = Math.max(this.height, ...decisions.keys());
+    // The limit is for a recovery in progress. An earlier recovery's block is part of the chain.
+    const isRecovered = [...decisions.values()].some(
+      (it) => this.collected.cut(it.digest)?.recovery !== undefined,
+    );
+    while (this.committee.epoch === epoch) {
+      const next = decisions.get(this.height + 1);
+      if (next === undefined || (this.height >= limit && !isRecovered) || !this.deliver(next)) return false;
+    }
+    return true;
   }
 
-  /** Adds the certificates of the current epoch. Returns false if there were none. */
-  private addCertificates(until: number): boolean {
-    const { instances, delivery, state } = this.replica;
-    const { epoch } = this.committee;
-    const signed = (it: Certificate) => (it.kind === "committed" ? it.certificate : it.finality);
-    const current = this.pending.filter((it) => signed(it).epoch === epoch);
-    this.pending = this.pending.filter((it) => signed(it).epoch > epoch);
-    for (const record of current) {
-      const { height } = signed(record);
-      if (
-        height <= state.finalHeight ||
-        !this.isValid(record.kind === "committed" ? record.certificate : record)
-      )
-        continue;
-      this.records.push(record);
-      if (height > this.certifiedHeight) this.certifiedHeight = height;
-      if (height > until) continue;
-      if (record.kind === "committed") instances.at(height).committed = record.certificate;
-      else delivery.restoreFinality(record.finality);
+  /** Returns false if the block's data is incomplete, or if the replica has halted. */
+  private deliver({ digest, certificate }: Decision): boolean {
+    const { state, lanes, open, instances, delivery } = this.replica;
+    const cut = this.collected.cut(digest);
+    if (cut === undefined) return false;
+    const batches = state.roster.flatMap((key, i) => {
+      const { settled } = must(lanes.get(key), "a lane of the roster");
+      return this.collected.path(settled, cut.tips[i] ?? settled);
+    });
+    for (const batch of batches) lanes.add(batch, batch.epoch, state.now, true);
+    if (!this.addBodies(open.add(cut))) return false;
+    for (const batch of batches) this.records.push({ kind: "batch", batch });
+    this.records.push({ kind: "cut", epoch: this.committee.epoch, cut });
+    if (certificate !== undefined) this.records.push(certificate);
+    if (certificate?.kind === "finality") delivery.restoreFinality(certificate.finality);
+    instances.at(cut.height).implied = digest;
+    this.tick();
+    return this.height === cut.height && !state.halted;
+  }
+
+  /**
+   * Adds only the bodies that the cut needs, and returns false if data is missing. Each of these bodies has
+   * f + 1 sightings, so a correct validator has checked its signature. Any other body may be forged.
+   */
+  private addBodies(cut: OpenCut): boolean {
+    const { state, open } = this.replica;
+    for (;;) {
+      const evaluation = open.evaluate(cut);
+      // The replica halts with a diagnosis when it tries to deliver an invalid cut.
+      if (evaluation.kind !== "needsBodies")
+        return evaluation.kind === "ready" || evaluation.kind === "invalid";
+      const found = evaluation.records.flatMap((record) => {
+        const body = this.collected.body(record.txid);
+        return body === undefined ? [] : { record, body };
+      });
+      if (found.length === 0) return false;
+      // These bodies can fill the block, so that the missing ones are no longer needed.
+      cut.missing = undefined;
+      for (const { record, body } of found) {
+        state.table.hold(record, body.transaction, body.arrived);
+        this.records.push(body);
+      }
     }
-    return current.length > 0;
   }
 
   private tick(): void {

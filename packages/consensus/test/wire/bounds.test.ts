@@ -26,7 +26,7 @@ const many = <T>(count: number, item: T): T[] => new Array<T>(count).fill(item);
 function maxBytesByKind(): Readonly<Record<string, number>> {
   const [header, number, small, digest, signature] = [5, 9, 1, 37, 69];
   const tip = header + number + digest;
-  const keyChanges = header + digest + header + 31 * (header + 2 * digest);
+  const keyChanges = header + digest + header + 31 * (2 * header + 2 * digest + signature);
   const cut = header + number + digest + number + header + 41 * tip + keyChanges;
   const signers = header + 31 * (header + small + signature);
   const certificate = header + 3 * number + digest + signers;

@@ -237,7 +237,7 @@ class OrderAudit {
     this.mismatches.push(detail);
   }
 
-  private extend({ height, recovery }: Cut, paths: readonly LanePath[]) {
+  private extend({ height, horizon, recovery }: Cut, paths: readonly LanePath[]) {
     const used: TransactionRecord[] = [];
     const lanes = paths.map(({ batches, ...lane }) => {
       const sighted = batches.map(({ sightings }) => {
@@ -248,7 +248,13 @@ class OrderAudit {
       return { ...lane, batches: sighted };
     });
     const { f } = this.roster.committee;
-    const advance = { height, parentDigest: this.last.digest, f, lanes, isRecovery: recovery !== undefined };
+    const advance = {
+      height,
+      parentDigest: this.last.digest,
+      f,
+      lanes,
+      recoveryHorizon: recovery && horizon,
+    };
     const parent = this.engine.settled;
     let extension = this.engine.extend(parent, advance);
     while (!isRejection(extension) && "missing" in extension) {

@@ -40,7 +40,7 @@ import { importChunks, SnapshotFile, type StateChunks } from "./snapshot.ts";
 export class Replay {
   readonly state: StateStore;
   readonly store: LevelStore;
-  private readonly engine: Engine;
+  readonly engine: Engine;
 
   private constructor({ chain }: ChainGenesis, store: LevelStore, state: StateStore) {
     this.store = store;

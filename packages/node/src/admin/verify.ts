@@ -1,11 +1,19 @@
 /** `touchmark-node verify`: checks a stopped node's data by replaying its blocks. */
 
 import { availableParallelism } from "node:os";
-import { blockHash, Committee, type FinalityCertificate, MessageVerifier } from "@touchmark/consensus";
+import {
+  blockHash,
+  Committee,
+  type FinalityCertificate,
+  MessageVerifier,
+  type ValidatorKey,
+} from "@touchmark/consensus";
 import { bytesToHex, encode, equalBytes, Height, isRejection, must } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { type AppliedBlock, SINGLETON_KEY } from "@touchmark/state";
+import { equalKeyLists } from "../consensus/committees.ts";
 import { outcomeOf } from "../execution/block-executor.ts";
+import { consensusFieldsOf } from "../execution/block-records.ts";
 import { type ChainGenesis, toValidatorKeys } from "../execution/chain-genesis.ts";
 import {
   type BlockRecord,
@@ -80,7 +88,9 @@ export async function verifyChain(
     const senders = checkSignatures ? new SignatureChecker(start.chain.chainId) : undefined;
     try {
       const summary = await new ChainVerifier(chain, replay, senders).run(head.height, onProgress);
-      return { ...summary, difference: summary.difference ?? verifyStorage(chain, head.height) };
+      const detail = compareDigests("the root of the latest state", head.root, replay.state.head.root);
+      const inState = detail === undefined ? undefined : { height: head.height, detail };
+      return { ...summary, difference: summary.difference ?? inState ?? verifyStorage(chain, head.height) };
     } finally {
       await senders?.close();
       await replay.close();
@@ -99,6 +109,8 @@ class ChainVerifier {
   private transactions = 0;
   private certificates = 0;
   private certifiedTo: Height;
+  /** The set that must sign the next certificate. Only a certificate changes it, because blocks can be forged. */
+  private signers: readonly ValidatorKey[] | undefined;
 
   constructor(
     { start, source, blocks }: StoppedChain,
@@ -150,7 +162,11 @@ class ChainVerifier {
   private checkState(height: Height): string | undefined {
     const outcome = this.blocks.outcome(height) ?? readRecord(this.source, tables.adopted, height);
     if (outcome === undefined) return undefined;
-    return compareDigests("the state root", outcome.stateRoot, this.replay.state.head.root);
+    const { state, engine } = this.replay;
+    return (
+      compareDigests("the state root", outcome.stateRoot, state.head.root) ??
+      compareOutcomes(outcome, { ...outcome, ...consensusFieldsOf(engine.consensusState()) })
+    );
   }
 
   private check(block: BlockRecord, bodies: readonly Uint8Array[]): string | undefined {
@@ -160,6 +176,7 @@ class ChainVerifier {
     const mismatch = this.checkOrder(block, bodies);
     if (mismatch !== undefined) return mismatch;
     const applied = this.replay.apply(block, bodies);
+    this.signers ??= toValidatorKeys(applied.validators);
     this.transactions += bodies.length;
     const stored = [...this.blocks.encodedReceipts(height)];
     const receipt = applied.encodedReceipts.findIndex(
@@ -221,8 +238,12 @@ class ChainVerifier {
     return mismatch;
   }
 
-  private checkSigners(finality: FinalityCertificate, { validators }: AppliedBlock): string | undefined {
-    const committeeOf = () => new Committee(finality.epoch, toValidatorKeys(validators));
+  private checkSigners(finality: FinalityCertificate, applied: AppliedBlock): string | undefined {
+    const { validators, nextValidators } = consensusFieldsOf(applied);
+    if (!equalKeyLists(validators, this.signers ?? []))
+      return "the previous validator set did not certify the change to this one";
+    if (finality.nextValidatorsHash !== undefined) this.signers = nextValidators ?? validators;
+    const committeeOf = () => new Committee(finality.epoch, validators);
     const verifier = new MessageVerifier(this.start.chain, committeeOf, nativeVerifier);
     const result = verifier.verify({ kind: "finality", finality });
     return isRejection(result) ? `the certificate is not signed by the validator set: ${result}` : undefined;

@@ -21,7 +21,7 @@ import { webSettingsOf } from "../api/web-app.ts";
 import { NodeClock } from "../clock/clock.ts";
 import { ClockMonitor, queryChrony } from "../clock/clock-monitor.ts";
 import { splitList } from "../config/config.ts";
-import type { OpenedHome } from "../config/home.ts";
+import { type OpenedHome, readForks } from "../config/home.ts";
 import type { ConsensusLoop, LoopStart, ReplicaFactory } from "../consensus/loop.ts";
 import type { LoopListener } from "../consensus/ports.ts";
 import { loadProtocol } from "../consensus/protocol-file.ts";
@@ -191,7 +191,7 @@ export class TouchmarkNode {
     const createReplica = options.createReplica ?? (await loadProtocol(config["consensus.protocol"]));
     const { executor, resources, key } = this;
     const { signer, hasher } = holder;
-    const chain = { chainId: executor.chainId, hasher };
+    const chain = { chainId: executor.chainId, hasher, forks: readForks(paths) };
     const onFailure = (error: NodeError): void => this.fail(error);
     executor.onFailure = onFailure;
     const wal = resources.add(await Wal.open({ path: paths.wal, chain, onFailure, log: this.log }));

@@ -233,6 +233,7 @@ interface QuorumFlags extends NewKeyFlags {
   readonly keyPassphraseFile?: string;
   readonly retireKey?: true;
   readonly withoutAbsent?: true;
+  readonly exclude?: readonly string[];
   readonly acceptLoss?: true;
   readonly fork?: true;
   readonly round?: number;
@@ -248,6 +249,7 @@ async function quorum(run: Invocation, flags: QuorumFlags, { params = {} }: Node
     key: flags.key === undefined ? undefined : await RecoveryKey.read(flags.key, passphrase),
     retire: flags.retireKey && (() => run.newPassphrase(flags)),
     withoutAbsent: flags.withoutAbsent === true,
+    excluded: flags.exclude ?? [],
     acceptsLoss: flags.acceptLoss === true,
     isFork: flags.fork === true,
     round: flags.round,
@@ -300,6 +302,7 @@ function addRecoverCommands(run: Invocation, options: NodeOptions): void {
     )
     .option("--retire-key", "delete the validator key, and create a new one")
     .option("--without-absent", "continue without the operators that have not retired their keys")
+    .option("--exclude <keys...>", "treat the validators whose keys start with these digits as absent")
     .option("--accept-loss", "continue although a later block is known or claimed")
     .option(
       "--round <number>",

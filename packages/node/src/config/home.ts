@@ -68,6 +68,8 @@ export interface HomePaths {
   readonly blockedFiles: string;
   /** K-6: The fingerprints of the manifests that this node has accepted without a quorum, one per line. */
   readonly forks: string;
+  /** K-5: This node's copy of the valid files in the shared directory of a recovery. */
+  readonly recovery: string;
   readonly data: string;
   readonly files: string;
   readonly chain: string;
@@ -96,6 +98,7 @@ export function homePaths(home: string): HomePaths {
     apiKeys: at("config", "api_keys.json"),
     blockedFiles: at("config", "blocked_files.txt"),
     forks: at("config", "forks.txt"),
+    recovery: at("recovery"),
     data: at("data"),
     files: at("data", "files"),
     chain: at("data", "chain"),

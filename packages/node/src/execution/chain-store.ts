@@ -197,6 +197,10 @@ export class ChainStore implements ArchiveStore {
     this.store.write([recordWrite(tables.finalities, finality.height, finality)]);
   }
 
+  hasFinality(height: Height): boolean {
+    return readRecord(this.store, tables.finalities, height) !== undefined;
+  }
+
   /** N-44: stores the cut and the encoded batches of a final height. Store its certificate first. */
   archive(header: LaneHeader, batches: readonly Uint8Array[]): void {
     const { height } = header.cut;

@@ -1,17 +1,28 @@
 /** K-5: `touchmark-node recover import`. */
-import { cpSync, existsSync, renameSync, rmSync } from "node:fs";
+import { cpSync, existsSync, lstatSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { Committee, MessageVerifier } from "@touchmark/consensus";
-import { equalBytes, type Height, isRejection } from "@touchmark/core";
+import { type Checkpoint, Committee, MessageVerifier } from "@touchmark/consensus";
+import { type Height, isRejection } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
-import { latestCheckpoint, openStoppedChain } from "../admin/databases.ts";
-import { formatVerifySummary, type VerifyProgress, verifyChain } from "../admin/verify.ts";
-import { homePaths } from "../config/home.ts";
+import {
+  createCheckpointWal,
+  latestCheckpoint,
+  openStoppedChain,
+  type StoppedChain,
+} from "../admin/databases.ts";
+import { rollback } from "../admin/replay.ts";
+import {
+  formatVerifySummary,
+  type VerifyProgress,
+  type VerifySummary,
+  verifyChain,
+} from "../admin/verify.ts";
+import { type HomePaths, homePaths } from "../config/home.ts";
 import { readRecord, tables } from "../execution/tables.ts";
 import { syncDirectoryOf, syncTree } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { requireUnlocked } from "../storage/open-level.ts";
-import { refused } from "./stopped-node.ts";
+import { refused, StoppedNode } from "./stopped-node.ts";
 
 interface ImportOptions {
   readonly home: string;
@@ -21,31 +32,62 @@ interface ImportOptions {
   readonly onProgress: (progress: VerifyProgress) => void;
 }
 
-/** The checkpoint tells consensus who the validators are, so it must be the one that they signed. */
-async function verifyCheckpoint(home: string, height: Height): Promise<void> {
-  const { paths, start, source, blocks, close } = await openStoppedChain(home);
+/** Only the outcomes from the height `from` onwards have been verified. */
+function isCertified({ start, source, blocks }: StoppedChain, checkpoint: Checkpoint, from: Height): boolean {
+  const { finality, manifest } = checkpoint;
+  const outcome = blocks.outcome(finality.height) ?? readRecord(source, tables.adopted, finality.height);
+  if (outcome === undefined || finality.height < from) return false;
+  const { epoch, validators } = outcome;
+  const messages = new MessageVerifier(start.chain, () => new Committee(epoch, validators), nativeVerifier);
+  return !isRejection(
+    messages.verify({ kind: "snapshot", knownEpoch: epoch, changes: [], finality, manifest }),
+  );
+}
+
+/** A node trusts its WAL, so the WAL may keep only a checkpoint that the validators have signed. */
+async function keepOnlyCheckpoint(home: string, { from, certifiedTo }: VerifySummary): Promise<void> {
+  const chain = await openStoppedChain(home);
+  const { paths, start } = chain;
   try {
-    const checkpoint = await latestCheckpoint(paths.wal, start.chain, height);
-    if (checkpoint === undefined) return;
-    const { finality, digest } = checkpoint;
-    const outcome = blocks.outcome(finality.height) ?? readRecord(source, tables.adopted, finality.height);
-    const committeeOf = () => outcome && new Committee(outcome.epoch, outcome.validators);
-    const verified = new MessageVerifier(start.chain, committeeOf, nativeVerifier).verify({
-      kind: "finality",
-      finality,
-    });
-    if (isRejection(verified) || finality.liveHash === undefined || !equalBytes(finality.liveHash, digest))
-      throw refused("the validators did not sign the backup's checkpoint. Get another backup.");
+    const checkpoint = await latestCheckpoint(paths.wal, start.chain, certifiedTo);
+    if (checkpoint === undefined ? from > 0 : !isCertified(chain, checkpoint, from))
+      throw refused(
+        `the backup has no checkpoint from height ${from} onwards that the validators have signed. Get another backup, or an older snapshot.`,
+      );
+    rmSync(paths.wal, { recursive: true });
+    await createCheckpointWal(paths.wal, start.chain, checkpoint);
   } finally {
-    await close();
+    await chain.close();
   }
+}
+
+/** A link would let the supplier change the data after it has been verified. */
+function requireNoLink(path: string): true {
+  if (lstatSync(path).isSymbolicLink())
+    throw refused("a backup must not contain links. Get another backup.", path);
+  return true;
+}
+
+/** Removes everything from the copy that no certificate covers, and returns its height. */
+async function verifyCopy(copy: HomePaths, { backup, snapshot, onProgress }: ImportOptions): Promise<Height> {
+  const { home } = copy;
+  // N-395: opening the chain executes any unflushed blocks, so that must happen before the verification.
+  await (await StoppedNode.open(copy, false, {})).close();
+  const summary = await verifyChain({ home, snapshot, checkSignatures: false }, onProgress);
+  if (summary.difference !== undefined)
+    throw refused(`${formatVerifySummary(summary)}. Get another backup.`, backup);
+  await keepOnlyCheckpoint(home, summary);
+  const { certifiedTo } = summary;
+  if (certifiedTo < summary.to) await rollback({ home, to: certifiedTo, snapshot }, () => undefined);
+  return certifiedTo;
 }
 
 /**
  * Replaces a home's data with that of another operator's backup, after executing its blocks again. The home
  * keeps its configuration and keys. Its earlier data is moved aside.
  */
-export async function importBackup({ home, backup, snapshot, onProgress }: ImportOptions): Promise<Height> {
+export async function importBackup(options: ImportOptions): Promise<Height> {
+  const { home, backup } = options;
   const [paths, from] = [homePaths(home), homePaths(backup)];
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
   if (![from.chain, from.wal].every(existsSync) || existsSync(from.validatorKey))
@@ -61,17 +103,15 @@ export async function importBackup({ home, backup, snapshot, onProgress }: Impor
   try {
     cpSync(dirname(paths.config), dirname(copy.config), { recursive: true });
     for (const name of ["chain", "wal", "files"] as const)
-      if (existsSync(from[name])) cpSync(from[name], copy[name], { recursive: true });
-    const summary = await verifyChain({ home: copy.home, snapshot, checkSignatures: false }, onProgress);
-    if (summary.difference !== undefined)
-      throw refused(`${formatVerifySummary(summary)}. Get another backup.`, backup);
-    await verifyCheckpoint(copy.home, summary.to);
+      if (existsSync(from[name])) cpSync(from[name], copy[name], { recursive: true, filter: requireNoLink });
+    const height = await verifyCopy(copy, options);
     syncTree(copy.data);
-    if (existsSync(paths.chain)) renameSync(paths.data, `${paths.data}.replaced-${Date.now()}`);
+    if (existsSync(paths.data) && readdirSync(paths.data).length > 0)
+      renameSync(paths.data, `${paths.data}.replaced-${Date.now()}`);
     rmSync(paths.data, { recursive: true, force: true });
     renameSync(copy.data, paths.data);
     syncDirectoryOf(paths.data);
-    return summary.to;
+    return height;
   } finally {
     rmSync(copy.home, { recursive: true, force: true });
   }

@@ -7,7 +7,7 @@ import type {
   ValidatorIndex,
   ValidatorKey,
 } from "@touchmark/consensus";
-import { bytesToHex, concatBytes, equalBytes, must } from "@touchmark/core";
+import { bytesToHex, concatBytes, equalBytes, must, type Nanos } from "@touchmark/core";
 import { nativeIsRegistrableKey } from "@touchmark/core/native";
 import { chainDigest, keys, participants, type StateView, validators } from "@touchmark/state";
 import { type Statement, statementDigest } from "./shared-directory.ts";
@@ -23,7 +23,7 @@ export interface Operator {
   readonly statements: readonly Statement[];
 }
 
-const KEY_DIGITS = 8;
+const KEY_DIGITS = 16;
 
 /** Only the recovery keys in the ledger count, so a stolen validator key cannot endorse another. */
 export function operatorsOf(
@@ -36,10 +36,15 @@ export function operatorsOf(
   const usable = all.filter((it) => isUnused(it.nextKey)).sort((a, b) => Number(b.at - a.at));
   return committee.indexes.map((index) => {
     const key = committee.keyOf(index);
-    const { participant, recovery } = must(view.get(validators, key), "the record of a validator");
-    const name = [view.get(participants, participant)?.name, `(${bytesToHex(key).slice(0, KEY_DIGITS)})`];
+    // A replay also passes through earlier epochs, whose validators may have left.
+    const { participant, recovery } = view.get(validators, key) ?? {};
+    const name = [
+      participant && view.get(participants, participant)?.name,
+      `(${bytesToHex(key).slice(0, KEY_DIGITS)})`,
+    ];
     const statements = usable.filter(
-      (it) => recovery !== undefined && equalBytes(it.recoveryKey, recovery.key),
+      (it) =>
+        recovery !== undefined && equalBytes(it.recoveryKey, recovery.key) && equalBytes(it.validator, key),
     );
     return { index, key, name: name.join(" ").trim(), recovery, statements };
   });
@@ -56,20 +61,21 @@ export function operatorWithKey(
 export type Selection = readonly (Statement | undefined)[];
 
 /** Each operator's newest statement. A new key that two operators claim counts for neither. */
-export function newestStatements(operators: readonly Operator[]): Selection {
-  const newest = operators.map((it) => it.statements[0]);
+export function newestStatements(operators: readonly Operator[], excluded: readonly string[]): Selection {
+  const isExcluded = ({ key }: Operator) => excluded.some((it) => bytesToHex(key).startsWith(it));
+  const newest = operators.map((it) => (isExcluded(it) ? undefined : it.statements[0]));
   const claims = (key: Uint8Array) =>
     newest.filter((it) => it !== undefined && equalBytes(it.nextKey, key)).length;
   return newest.map((it) => (it !== undefined && claims(it.nextKey) === 1 ? it : undefined));
 }
 
-/** The statements that another operator's proposal must be based on. */
-export function statementsIn(operators: readonly Operator[], { changes }: Recovery): Selection {
-  return operators.map(({ key, statements }) => {
-    const next = changes.find((it) => equalBytes(it.previous, key))?.next;
-    const isUnique = changes.filter((it) => next && it.next && equalBytes(it.next, next)).length === 1;
-    return statements.find((it) => isUnique && next !== undefined && equalBytes(it.nextKey, next));
-  });
+/**
+ * K-5: when `quorum` operators had retired their keys. Enough of them are correct to have stopped the chain,
+ * and a faulty operator's later statement cannot postpone this time.
+ */
+export function stopTime(selection: Selection, quorum: number): Nanos {
+  const times = selection.flatMap((it) => it?.at ?? []).sort((a, b) => Number(a - b));
+  return must(times[quorum - 1], "a quorum of statements");
 }
 
 /** An operator without a statement keeps its key, unless this is a fork (K-6), which removes it. */
@@ -79,8 +85,9 @@ export function recoveryOf(
   selection: Selection,
   isFork: boolean,
 ): Recovery {
+  const successors = selection.map((it) => it && { key: it.nextKey, endorsement: it.endorsement });
   const changes = operators
-    .map(({ key }, i) => ({ previous: key, next: selection[i]?.nextKey }))
+    .map(({ key }, i) => ({ previous: key, next: successors[i] }))
     .filter((it) => isFork || it.next !== undefined);
   const digests = selection.flatMap((it) => (it === undefined ? [] : [statementDigest(chain, it)]));
   return { statements: chainDigest(chain, "recovery-statements", concatBytes(...digests)), changes };

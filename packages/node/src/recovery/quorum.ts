@@ -3,30 +3,27 @@
  * does every step that has become possible, and reports what is known, what could be lost and what to do next.
  */
 import { randomBytes } from "node:crypto";
-import { appendFileSync, existsSync, renameSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { readPublicKey, writeKeyFile } from "@touchmark/client/native";
 import {
   Committee,
   type Cut,
   castRecoveryVotes,
-  cutDigest,
+  endorsementDigest,
   type FinalBody,
   type FinalityCertificate,
-  finalDigest,
-  NEW_VOTER,
   type OfflineReplica,
   type Params,
-  preferredManifests,
-  type Recovery,
-  type RecoveryVote,
-  recoveryQuorums,
+  recoveryVoteDigest,
   setFingerprint,
 } from "@touchmark/consensus";
 import {
+  addNanos,
   bytesToHex,
   compareBytes,
   Epoch,
   equalBytes,
+  Height,
   MILLISECOND,
   MINUTE,
   must,
@@ -38,49 +35,50 @@ import {
 import { nativeSigner } from "@touchmark/core/native";
 import { SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
 import { readConfig } from "../config/config.ts";
-import { type HomePaths, homePaths, readGenesis } from "../config/home.ts";
+import { type HomePaths, homePaths, readForks, readGenesis } from "../config/home.ts";
 import { toValidatorKeys } from "../execution/chain-genesis.ts";
-import { syncDirectoryOf } from "../runtime/durable-file.ts";
+import { syncDirectoryOf, writePrivateFile } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
-import {
-  newestStatements,
-  type Operator,
-  operatorsOf,
-  operatorWithKey,
-  recoveryOf,
-  type Selection,
-  statementsIn,
-} from "./operators.ts";
+import { type Operator, operatorsOf, recoveryOf, stopTime } from "./operators.ts";
 import { addRecoveredPeers } from "./peers.ts";
 import type { RecoveryKey } from "./recovery-key.ts";
 import { RecoveryReport, riskOf } from "./report.ts";
-import { type Ballot, SharedDirectory } from "./shared-directory.ts";
+import {
+  type Ballot,
+  type ChainData,
+  EPOCH_END_ROUND,
+  SharedDirectory,
+  type Statement,
+  statementDigest,
+} from "./shared-directory.ts";
 import { refused, StoppedNode } from "./stopped-node.ts";
+import { type Proposal, Tally, type TallyOptions } from "./tally.ts";
 
-export interface QuorumOptions {
+export interface QuorumOptions extends TallyOptions {
   readonly home: string;
   readonly directory: string;
-  /** Undefined on a follower, which only supplies data and learns the new keys. */
-  readonly key: RecoveryKey | undefined;
   /** The operator's consent to delete its validator key. Returns the passphrase for the new key. */
   readonly retire: (() => string | undefined) | undefined;
   /** Vote although some operators have no statement. */
   readonly withoutAbsent: boolean;
   /** Vote although a later block is known or claimed. */
   readonly acceptsLoss: boolean;
-  readonly isFork: boolean;
-  readonly round: number | undefined;
   /** Replaces default consensus parameters, as for a running node. */
   readonly params: Partial<Params>;
 }
 
-type Vote = RecoveryVote & { readonly ballot: Ballot; readonly operator: Operator };
-type Quorum = { readonly round: number; readonly manifest: string; readonly votes: readonly Vote[] };
+/** An operator that runs the command. `homeKey` is the validator key that its home had when the run began. */
+interface Voter {
+  readonly operator: Operator;
+  readonly key: RecoveryKey;
+  readonly homeKey: Uint8Array;
+}
+
+/** "repeat" means that the run must open the node again and continue. */
+type Outcome = "repeat" | undefined;
 
 /** Statements may be dated this far ahead of the local clock. */
 const CLOCK_TOLERANCE = MINUTE;
-/** Votes that only certify the last block of an epoch cannot conflict, so they all use this round. */
-const EPOCH_END_ROUND = View.of(0);
 const AGAIN = "Then run this command again.";
 
 function now(): Nanos {
@@ -114,145 +112,146 @@ class RecoveryRun {
   private readonly options: QuorumOptions;
   private readonly paths: HomePaths;
   private readonly node: StoppedNode;
-  private readonly directory: SharedDirectory;
+  private readonly shared: SharedDirectory;
+  /** Anyone can delete shared files, so the home keeps a copy of those that the operator relies on. */
+  private readonly local: SharedDirectory;
   private readonly report = new RecoveryReport();
-  private committee: Committee;
-  private operators: readonly Operator[] = [];
+  /** Read once, so that a run checks and signs the same files. */
+  private readonly statements: Statement[];
+  private readonly ballots: Ballot[];
+  private tally: Tally;
 
   constructor(options: QuorumOptions, paths: HomePaths, node: StoppedNode) {
     this.options = options;
     this.paths = paths;
     this.node = node;
-    this.directory = new SharedDirectory(options.directory, node.start.chain);
+    mkdirSync(paths.recovery, { recursive: true, mode: 0o700 });
+    this.shared = new SharedDirectory(options.directory, node.start.chain);
+    this.local = new SharedDirectory(paths.recovery, node.start.chain);
+    const latest = now() + CLOCK_TOLERANCE;
+    this.statements = [...this.local.statements, ...this.shared.statements].filter((it) => it.at <= latest);
+    this.ballots = [...this.local.ballots, ...this.shared.ballots];
     const { epoch, current } = must(node.view.get(validatorSet, SINGLETON_KEY), "the validator set");
-    this.committee = new Committee(epoch, toValidatorKeys(current));
-    this.readOperators();
+    this.tally = this.tallyOf(new Committee(epoch, toValidatorKeys(current)));
   }
 
   finish(): RecoveryReport {
-    const { invalid } = this.directory;
+    const { invalid } = this.shared;
     if (invalid.size > 0)
       this.report.known.push(`These files are invalid, and were ignored: ${[...invalid].join(", ")}.`);
     return this.report;
   }
 
-  async advance(): Promise<"repeat" | undefined> {
-    const { node, directory, options, report } = this;
-    if (options.key === undefined) return this.advanceFollower();
+  async advance(): Promise<Outcome> {
+    const { node, options, report } = this;
+    const { key } = options;
+    if (key === undefined) return await this.advanceWithoutKey();
     if (node.height === 0 && !node.hasWal)
       return report.wait(
         "import",
         "This home has no blocks. Get a backup from another node, and run `touchmark recover import --backup DIR`.",
         AGAIN,
       );
-    const homeKey = await readPublicKey(this.paths.validatorKey);
-    const hasStatement = directory.statements.some(
-      (it) =>
-        equalBytes(it.nextKey, homeKey) && equalBytes(it.recoveryKey, options.key?.publicKey ?? homeKey),
-    );
-    if (hasStatement && (node.hasManifestFor(homeKey) || node.view.get(validators, homeKey) !== undefined))
-      return report.wait("complete", "This node has the manifest. Start it with `touchmark start`.");
-    const ownHeight = node.height;
-    directory.addData(node.data);
-    const replica = node.replay(directory.data, this.heightLimit());
-    this.committee = replica.committee;
-    this.readOperators();
-    const own = operatorWithKey(this.operators, options.key.publicKey);
-    if (own === undefined)
-      throw refused(
-        `no validator of epoch ${this.committee.epoch} has registered this recovery key. Check the key file. If this node's data is old, import a newer backup.`,
-      );
-    const { n, quorum, epoch } = this.committee;
-    report.known.push(
-      `Epoch ${epoch} has ${n} validators, and a recovery needs ${quorum}. You are ${own.name}.`,
-    );
-    report.known.push(`The highest committed block that this node can execute has height ${replica.height}.`);
-    if (!hasStatement && !(await this.retireKey(own, options.key, homeKey, ownHeight))) return undefined;
-    if (replica.uncertifiedEpochEnd !== undefined)
-      return this.certifyEpochEnd(options.key, replica.uncertifiedEpochEnd);
-    return await this.vote(own, options.key, replica);
-  }
-
-  private readOperators(): void {
-    const latest = now() + CLOCK_TOLERANCE;
-    const statements = this.directory.statements.filter((it) => it.at <= latest);
-    this.operators = operatorsOf(this.node.view, this.committee, statements);
-  }
-
-  /** The number of votes that decide. A fork needs every operator that takes part. */
-  private get quorum(): number {
-    const present = this.operators.filter((it) => it.statements.length > 0).length;
-    const { quorum } = this.committee;
-    return this.options.isFork ? Math.max(1, Math.min(quorum, present)) : quorum;
-  }
-
-  /** The valid votes of this epoch's operators. Votes of an earlier recovery name other keys, and are left out. */
-  private get votes(): readonly Vote[] {
-    return this.directory.ballots.flatMap((ballot) => {
-      const operator = operatorWithKey(this.operators, ballot.recoveryKey);
-      const isCurrent = ballot.cut?.recovery?.changes.every(
-        (it) => this.committee.indexOf(it.previous) !== undefined,
-      );
-      if (operator === undefined || isCurrent === false) return [];
-      const { phase, round, body } = ballot;
-      return [
-        { phase, round, manifest: this.fingerprintOf(body), validator: operator.index, ballot, operator },
-      ];
-    });
-  }
-
-  private fingerprintOf(body: FinalBody): string {
-    return bytesToHex(finalDigest(this.node.start.chain, body));
-  }
-
-  private cutOf(manifest: string): Cut | undefined {
-    return this.votes.find((it) => it.manifest === manifest && it.ballot.cut?.recovery !== undefined)?.ballot
-      .cut;
-  }
-
-  private get decided(): Quorum | undefined {
-    return recoveryQuorums(this.votes, "precommit", this.quorum).find(
-      (it) => this.cutOf(it.manifest) !== undefined,
-    );
-  }
-
-  /** A locked operator must stay able to sign its manifest, so it executes no block beyond it. */
-  private heightLimit(): number | undefined {
-    const { key, acceptsLoss } = this.options;
-    const own = key && operatorWithKey(this.operators, key.publicKey);
-    const lock = own && key?.voter(own.key).lock;
-    const [certified] = recoveryQuorums(this.votes, "prevote", this.quorum);
-    const isLocked = lock !== undefined && lock.round >= (certified?.round ?? 0);
-    const decided = acceptsLoss ? this.decided?.manifest : undefined;
-    const manifest = decided ?? (isLocked ? lock.manifest : undefined);
-    const cut = manifest === undefined ? undefined : this.cutOf(manifest);
-    return cut && cut.height - 1;
-  }
-
-  private advanceFollower(): undefined {
-    const { report, node } = this;
-    const decided = this.decided;
-    const changes = decided && this.cutOf(decided.manifest)?.recovery?.changes;
-    if (decided === undefined || changes === undefined) {
-      this.directory.addData(node.data);
-      report.done.push(`Added this node's data, up to height ${node.height}, to ${this.directory.path}.`);
+    const replica = this.replay();
+    if (this.isComplete()) {
+      for (const it of this.local.ballots) this.shared.addBallot(it);
       return report.wait(
-        "data",
-        "Give the new file to the operators, and wait until they have signed a manifest.",
-        AGAIN,
+        "complete",
+        "This node has the manifest. Start it with `touchmark start`.",
+        "If the chain has lost its quorum again, run this command with an empty directory.",
       );
     }
-    const height = must(this.cutOf(decided.manifest), "the decided cut").height;
-    if (
-      node.height >= height &&
-      node.view.get(validators, must(changes[0], "a change").previous) !== undefined
-    )
+    for (const data of [node.data, this.local.data]) this.shared.addData(data);
+    const { own: operator, committee } = this.tally;
+    const { n, quorum, epoch } = committee;
+    if (operator === undefined)
       throw refused(
-        `this node has executed height ${node.height}, but the manifest continues from height ${height - 1}. The recovery omits committed blocks. Tell the operators, and keep this node's data as evidence.`,
+        `no validator of epoch ${epoch} has registered this recovery key. Check the key file. If this node's data is old, import a newer backup.`,
       );
-    report.fingerprint = decided.manifest;
+    report.known.push(
+      `Epoch ${epoch} has ${n} validators, and a recovery needs ${quorum}. You are ${operator.name}.`,
+    );
+    report.known.push(`The highest committed block that this node can execute has height ${replica.height}.`);
+    const homeKey = await readPublicKey(this.paths.validatorKey);
+    const voter = { operator, key, homeKey };
+    const decided = this.tally.withQuorum("precommit");
+    if (decided !== undefined) return await this.follow(replica, decided);
+    const hasStatement = operator.statements.some((it) => equalBytes(it.nextKey, homeKey));
+    if (!hasStatement && !(await this.retireKey(voter))) return undefined;
+    if (replica.uncertifiedEpochEnd !== undefined)
+      return this.certifyEpochEnd(key, replica.uncertifiedEpochEnd);
+    return await this.vote(voter, replica);
+  }
+
+  private tallyOf(committee: Committee): Tally {
+    const operators = operatorsOf(this.node.view, committee, this.statements);
+    return new Tally(this.node.start.chain, committee, operators, this.ballots, this.options);
+  }
+
+  /** Counts the statements and votes again, and writes the valid ones to both directories. */
+  private update(committee = this.tally.committee): void {
+    this.tally = this.tallyOf(committee);
+    for (const directory of [this.local, this.shared]) {
+      for (const it of this.tally.operators.flatMap(({ statements }) => statements))
+        directory.addStatement(it);
+      for (const { ballot } of this.tally.votes) directory.addBallot(ballot);
+    }
+  }
+
+  private replay(): OfflineReplica {
+    const { node, local, shared } = this;
+    const { height } = node;
+    const replica = node.replay([local.data, shared.data], (it) => this.heightLimit(this.tallyOf(it)));
+    if (node.height > height) local.addData(node.verifiedData(replica));
+    this.update(replica.committee);
+    return replica;
+  }
+
+  /** An operator executes no block beyond a manifest that it may have to sign or install. */
+  private heightLimit(tally: Tally): number {
+    const { lock } = tally.voter;
+    const prevoted = lock !== undefined || this.options.acceptsLoss ? tally.withQuorum("prevote") : undefined;
+    const proposal = tally.withQuorum("precommit") ?? prevoted ?? (lock && tally.proposal(lock.manifest));
+    return proposal === undefined ? Height.max : proposal.height - 1;
+  }
+
+  /** Whether this node has the directory's manifest, and the operators have not begun another recovery. */
+  private isComplete(): boolean {
+    const { selection, committee } = this.tally;
+    const hasManifest = this.shared.ballots.some(
+      (it) => it.cut?.recovery !== undefined && this.node.hasBlock(it.body),
+    );
+    return hasManifest && selection.filter(Boolean).length <= committee.n - committee.quorum;
+  }
+
+  private async advanceWithoutKey(): Promise<Outcome> {
+    const { report, node, shared } = this;
+    const decided = this.tally.withQuorum("precommit");
+    if (decided !== undefined) {
+      if (!existsSync(this.paths.signed) || this.options.isFork) return this.addPeers(decided);
+      // A validator asks only its own set for blocks, so it cannot fetch the manifest from the new keys.
+      const replica = this.replay();
+      return this.isComplete() ? this.addPeers(decided) : await this.follow(replica, decided);
+    }
+    shared.addData(node.data);
+    report.done.push(`Added this node's data, up to height ${node.height}, to ${shared.path}.`);
+    return report.wait(
+      "data",
+      "Give the new file to the operators, and wait until they have signed a manifest.",
+      AGAIN,
+    );
+  }
+
+  /** A follower needs only the new keys, because it fetches the manifest from its peers. */
+  private addPeers({ height, manifest, recovery }: Proposal): undefined {
+    const { report, node } = this;
+    const hasManifest = this.ballots.some(
+      ({ body }) => this.tally.fingerprintOf(body) === manifest && node.hasBlock(body),
+    );
+    if (!hasManifest) this.requireNoBlocksAbove(Height.of(height - 1));
+    report.fingerprint = manifest;
     report.done.push(
-      `Added ${addRecoveredPeers(this.paths.config, changes)} peers with new keys to config.toml.`,
+      `Added ${addRecoveredPeers(this.paths.config, recovery.changes)} peers with new keys to config.toml.`,
     );
     return report.wait(
       "complete",
@@ -260,27 +259,29 @@ class RecoveryRun {
     );
   }
 
+  private requireNoBlocksAbove(height: Height): void {
+    if (this.node.hasBlocksAbove(height))
+      throw refused(
+        `the manifest continues from height ${height}, and omits blocks that this node has executed. Tell the operators, and keep this node's data as evidence. To give up those blocks, import the backup of a node that lacks them.`,
+      );
+  }
+
   /** Returns false if the operator has not consented. */
-  private async retireKey(
-    own: Operator,
-    key: RecoveryKey,
-    homeKey: Uint8Array,
-    height: StoppedNode["height"],
-  ) {
-    const { paths, report, options } = this;
+  private async retireKey({ operator, key, homeKey }: Voter): Promise<boolean> {
+    const { paths, report, options, node } = this;
     if (options.retire === undefined) {
       report.risks.push(
-        "The next step deletes this home's validator key. If the chain is still running, do not continue.",
+        "The next step deletes this home's validator key. If the chain is still running, or was just recovered, do not continue.",
       );
       report.wait(
         "retire",
-        `Agree with the other operators that more than ${this.committee.f} validators are lost.`,
+        `Agree with the other operators that more than ${this.tally.committee.f} validators are lost.`,
         "Then run this command again with --retire-key.",
       );
       return false;
     }
     const passphrase = options.retire();
-    const hasWal = equalBytes(homeKey, own.key) && existsSync(paths.signed) && this.node.hasWal;
+    const hasWal = equalBytes(homeKey, operator.key) && existsSync(paths.signed) && node.hasWal;
     const secret = secretKeyFromSeed("ed25519", randomBytes(32));
     const signer = nativeSigner(secret);
     const temporary = `${paths.validatorKey}.new`;
@@ -290,200 +291,206 @@ class RecoveryRun {
     renameSync(temporary, paths.validatorKey);
     rmSync(paths.signed, { force: true });
     syncDirectoryOf(paths.validatorKey);
-    const [nextKey] = toValidatorKeys([signer.publicKey]);
-    const statement = {
+    const { chain } = node.start;
+    const body = {
+      validator: operator.key,
       recoveryKey: key.publicKey,
-      nextKey: must(nextKey, "the new key"),
+      nextKey: must(toValidatorKeys([signer.publicKey])[0], "the new key"),
+      endorsement: signer.sign(endorsementDigest(chain, key.publicKey)),
       at: now(),
-      height,
+      height: node.height,
       hasWal,
     };
-    this.directory.addStatement(statement, key.signer, signer);
-    this.readOperators();
+    this.statements.push({ ...body, signature: key.signer.sign(statementDigest(chain, body)) });
+    this.update();
     report.done.push(
       "Deleted the old validator key, created a new one and signed your statement. Delete every other copy of the old key.",
     );
     return true;
   }
 
-  private manifestOf(body: FinalBody, { round, votes }: Quorum): FinalityCertificate {
-    const signers = votes.map(({ operator, ballot }) => ({
-      validator: operator.index,
-      signature: ballot.signature,
-    }));
-    const keys = votes.map(({ operator }) => must(operator.recovery, "the recovery key of a voter"));
-    return { ...body, signers, recovery: { round: View.of(round), keys } };
+  private sign(key: RecoveryKey, vote: Omit<Ballot, "recoveryKey" | "signature">): void {
+    const digest = recoveryVoteDigest(this.node.start.chain, vote.phase, vote.round, vote.body);
+    this.ballots.push({ ...vote, recoveryKey: key.publicKey, signature: key.signer.sign(digest) });
+    this.update();
   }
 
   /** K-5: the next epoch can start only from a certificate. A lost one would have signed the same result. */
-  private certifyEpochEnd(key: RecoveryKey, body: FinalBody): "repeat" | undefined {
-    const vote = {
-      phase: "precommit",
-      round: EPOCH_END_ROUND,
-      body,
-      cut: undefined,
-      recoveryKey: key.publicKey,
-    } as const;
-    this.directory.addBallot(vote, key.signer);
-    const quorums = recoveryQuorums(this.votes, "precommit", this.committee.quorum);
-    const quorum = quorums.find((it) => it.manifest === this.fingerprintOf(body));
-    if (quorum === undefined) {
+  private certifyEpochEnd(key: RecoveryKey, body: FinalBody): Outcome {
+    if (this.options.isFork && this.waitsForStatements()) return undefined;
+    this.sign(key, { phase: "precommit", round: EPOCH_END_ROUND, body, cut: undefined });
+    const finality = this.tally.certificateOf(body);
+    if (finality === undefined) {
       this.report.done.push(
         `Signed the result of height ${body.height}, which ends its epoch and had no certificate.`,
       );
-      return this.report.wait(
-        "votes",
-        `Wait until ${this.committee.quorum} operators have signed it.`,
-        AGAIN,
-      );
+      return this.report.wait("votes", `Wait until ${this.tally.quorum} operators have signed it.`, AGAIN);
     }
-    this.directory.addData({
-      records: [{ kind: "finality", finality: this.manifestOf(body, quorum) }],
-      bodies: [],
-    });
+    this.pinIfFork(finality);
+    const data: ChainData = { records: [{ kind: "finality", finality }], bodies: [] };
+    this.local.addData(data);
     return "repeat";
   }
 
-  /** The key changes of a proposed cut, if they follow from valid statements and continue this node's chain. */
-  private checked(cut: Cut | undefined, replica: OfflineReplica): Selection | undefined {
-    if (cut?.recovery === undefined || cut.height !== replica.height + 1) return undefined;
-    const { chain } = this.node.start;
-    const selection = statementsIn(this.operators, cut.recovery);
-    const expected = { ...cut, recovery: this.recoveryOf(selection) };
-    const { epoch } = this.committee;
-    const isSame = equalBytes(cutDigest(chain, epoch, cut), cutDigest(chain, epoch, expected));
-    return isSame && selection.filter(Boolean).length >= this.quorum ? selection : undefined;
-  }
-
-  private recoveryOf(selection: Selection): Recovery {
-    const isFork = selection.filter(Boolean).length < this.committee.quorum;
-    return recoveryOf(this.node.start.chain, this.operators, selection, isFork);
-  }
-
-  /** Reports why the operator must not vote for a manifest with these statements yet. */
-  private mustWait(selection: Selection, replica: OfflineReplica, isOwnProposal: boolean): boolean {
-    const { report, options, operators, committee } = this;
-    const statements = selection.filter((it) => it !== undefined);
-    const absent = operators.filter((_, i) => selection[i] === undefined).map((it) => it.name);
-    const claimed = Math.max(replica.certifiedHeight, this.node.height, ...statements.map((it) => it.height));
-    const remaining =
-      statements.reduce((max, { at }) => (at > max ? at : max), Nanos.min) + this.node.params.ttl - now();
-    report.known.push(
-      `${statements.length} of ${committee.n} operators have retired their keys.${absent.length > 0 ? ` Missing: ${absent.join(", ")}.` : ""}`,
+  private reportStatements({ height }: OfflineReplica): void {
+    const { known, risks } = this.report;
+    const { committee, operators, selection } = this.tally;
+    const absent = operators.filter((it) => selection[it.index] === undefined).map((it) => it.name);
+    known.push(
+      `${committee.n - absent.length} of ${committee.n} operators have retired their keys.${absent.length > 0 ? ` Missing: ${absent.join(", ")}.` : ""}`,
     );
-    report.risks.push(riskOf(committee, statements.filter((it) => it.hasWal).length, replica.height));
-    if (claimed > replica.height)
-      report.risks.push(
-        `A certificate or a statement names height ${claimed}, but the data after height ${replica.height} is missing.`,
-      );
-    if (statements.length < this.quorum)
-      report.wait("statements", `Wait until ${this.quorum} operators have retired their keys.`, AGAIN);
-    else if (absent.length > 0 && isOwnProposal && !options.withoutAbsent && !options.isFork)
-      report.wait(
+    for (const { name, statements } of operators) {
+      const count = new Set(statements.map((it) => bytesToHex(it.signature))).size;
+      if (count > 1) known.push(`${name} has signed ${count} statements. If it signs more, use --exclude.`);
+    }
+    risks.push(riskOf(committee, selection.filter((it) => it?.hasWal).length, height));
+  }
+
+  private waitsForStatements(): boolean {
+    const { selection, quorum } = this.tally;
+    if (selection.filter(Boolean).length < quorum)
+      this.report.wait("statements", `Wait until ${quorum} operators have retired their keys.`, AGAIN);
+    else if (selection.includes(undefined) && !this.options.withoutAbsent)
+      this.report.wait(
         "statements",
         "Wait for the missing operators, because they may hold a later block.",
         "To continue without them, run this command with --without-absent.",
-      );
-    else if (claimed > replica.height && !options.acceptsLoss)
-      report.wait(
-        "data",
-        "Import a backup of the node with the highest block, and get its files for the shared directory.",
-        "If nobody has that data, run this command with --accept-loss.",
-      );
-    else if (remaining > 0n)
-      report.wait(
-        "expiry",
-        `Wait ${(remaining + SECOND - 1n) / SECOND} seconds, until every transaction from before the stop has expired.`,
-        AGAIN,
       );
     else return false;
     return true;
   }
 
-  private async vote(own: Operator, key: RecoveryKey, replica: OfflineReplica): Promise<undefined> {
-    const { report, options, quorum } = this;
-    const voter = key.voter(own.key);
-    const { votes, decided } = this;
-    const round = options.round ?? this.currentRound(voter.round);
-    const preferred = decided ? [decided.manifest] : preferredManifests(voter, { round, quorum, votes });
-    const [supported] = preferred.flatMap((it) => [this.checked(this.cutOf(it), replica)].filter(Boolean));
-    if (decided !== undefined && supported === undefined) throw this.mismatch(decided, replica);
-    const selection = supported ?? newestStatements(this.operators);
-    if (this.mustWait(selection, replica, supported === undefined)) return undefined;
-    if (this.node.height > replica.height)
+  /** `claimants` are the operators whose unproven heights count. */
+  private waitsForData({ height, certifiedHeight }: OfflineReplica, claimants: readonly Operator[]): boolean {
+    const { report, tally, node, options } = this;
+    const proven = Math.max(certifiedHeight, node.height);
+    const losses = claimants.flatMap(({ name, index }) => {
+      const claimed = tally.selection[index]?.height ?? 0;
+      return claimed > proven
+        ? `${name} claims height ${claimed}, but nobody has supplied its certificate.`
+        : [];
+    });
+    if (proven > height)
+      losses.push(`Height ${proven} is committed, but the manifest continues from height ${height}.`);
+    report.risks.push(...losses);
+    if (losses.length === 0 || options.acceptsLoss) return false;
+    report.wait(
+      "data",
+      "Import a backup of the node with the highest block, and get its files for the shared directory.",
+      "If nobody has that data, or a quorum has already voted without it, run this command with --accept-loss.",
+    );
+    return true;
+  }
+
+  /** The recovery that follows from the statements. Undefined if the operator must wait. */
+  private propose(replica: OfflineReplica): Pick<Proposal, "recovery" | "horizon"> | undefined {
+    const { operators, selection, quorum, committee } = this.tally;
+    if (this.waitsForStatements() || this.waitsForData(replica, operators)) return undefined;
+    const horizon = addNanos(stopTime(selection, quorum), this.node.params.ttl);
+    const remaining = horizon - now();
+    if (remaining > 0n)
+      return this.report.wait(
+        "expiry",
+        `Wait ${(remaining + SECOND - 1n) / SECOND} seconds, until every transaction from before the stop has expired.`,
+        AGAIN,
+      );
+    return {
+      horizon,
+      recovery: recoveryOf(this.node.start.chain, operators, selection, quorum < committee.quorum),
+    };
+  }
+
+  private async vote({ operator, key }: Voter, replica: OfflineReplica): Promise<Outcome> {
+    const { report, tally } = this;
+    this.reportStatements(replica);
+    const supported = tally.preferred.find((it) => it.height === replica.height + 1);
+    if (supported !== undefined && this.waitsForData(replica, [])) return undefined;
+    const proposal = supported ?? this.propose(replica);
+    if (proposal === undefined) return undefined;
+    const { cut, body, manifest } = this.preview(replica, proposal);
+    const round = View.of(tally.round);
+    const { voter, phases } = castRecoveryVotes(tally.voter, operator.index, manifest, tally);
+    key.save(tally.set, voter);
+    for (const phase of phases) this.sign(key, { phase, round, body, cut });
+    if (phases.length > 0)
+      report.done.push(`Signed the ${phases.join(" and the ")} for the manifest in round ${round}.`);
+    const certificate = this.tally.certificateOf(body);
+    if (certificate === undefined) return this.reportVotes(manifest, cut);
+    return await this.install(replica, cut, certificate);
+  }
+
+  private preview(replica: OfflineReplica, { recovery, horizon }: Pick<Proposal, "recovery" | "horizon">) {
+    this.requireNoBlocksAbove(replica.height);
+    const { cut, body } = this.node.preview(replica, recovery, horizon);
+    const manifest = this.tally.fingerprintOf(body);
+    this.report.fingerprint = manifest;
+    return { cut, body, manifest };
+  }
+
+  /** Once a manifest is valid, a late operator gains nothing by retiring its key. */
+  private async follow(replica: OfflineReplica, decided: Proposal): Promise<Outcome> {
+    const { paths, node } = this;
+    const height = Height.of(decided.height - 1);
+    const hasSigned = existsSync(paths.signed);
+    // S-3: the installed WAL would hide the loss, and the key could sign a second batch with the same number.
+    const isWalLost = hasSigned
+      ? !node.hasWal
+      : node.view.get(validators, await readPublicKey(paths.validatorKey)) !== undefined;
+    if (isWalLost)
       throw refused(
-        `this node has executed a block that the manifest would omit. Run \`touchmark rollback --to ${replica.height}\` first.`,
+        "this home has a validator's key, but not its WAL. Create a new home, and import a backup.",
       );
-    const { cut, body } = this.node.preview(replica, this.recoveryOf(selection));
-    const manifest = this.fingerprintOf(body);
-    report.fingerprint = manifest;
-    if (decided !== undefined && decided.manifest !== manifest) throw this.mismatch(decided, replica);
-    if (decided === undefined) {
-      const cast = castRecoveryVotes(voter, own.index, manifest, { round, quorum, votes });
-      key.save(own.key, cast.voter);
-      for (const phase of cast.phases)
-        this.directory.addBallot(
-          { phase, round: View.of(round), body, cut, recoveryKey: key.publicKey },
-          key.signer,
-        );
-      if (cast.phases.length > 0)
-        report.done.push(`Signed the ${cast.phases.join(" and the ")} for the manifest in round ${round}.`);
-    }
-    const complete = recoveryQuorums(this.votes, "precommit", quorum).find((it) => it.manifest === manifest);
-    if (complete === undefined) return this.reportVotes(manifest, round);
-    return await this.install(replica, cut, this.manifestOf(body, complete));
-  }
-
-  /** The highest round that this operator, or more than f others, have voted in. */
-  private currentRound(own: number): number {
-    const highest = this.operators.map(({ index }) =>
-      Math.max(NEW_VOTER.round, ...this.votes.filter((it) => it.validator === index).map((it) => it.round)),
-    );
-    return Math.max(1, own, highest.sort((a, b) => b - a)[this.committee.f] ?? 0);
-  }
-
-  private mismatch({ manifest }: Quorum, replica: OfflineReplica): NodeError {
-    const from = must(this.cutOf(manifest), "the decided cut").height - 1;
-    if (from < replica.height)
-      return refused(
-        `the signed manifest continues from height ${from}, but height ${replica.height} is committed. Tell the other operators. To give up the later blocks, run \`touchmark rollback --to ${from}\`, and then this command with --accept-loss.`,
+    this.requireNoBlocksAbove(height);
+    const isReached = replica.height === height && replica.uncertifiedEpochEnd === undefined;
+    const block = isReached ? this.preview(replica, decided) : undefined;
+    const certificate = block && this.tally.certificateOf(block.body);
+    if (block === undefined || certificate === undefined)
+      throw refused(
+        `this node cannot reproduce the signed manifest after height ${height}. Get every file of the shared directory, or import a newer backup.`,
       );
-    return refused(
-      `this node cannot reproduce the signed manifest after height ${from}. Get every file of the shared directory, or import a newer backup.`,
-    );
+    return this.waitsForData(replica, []) ? undefined : await this.install(replica, block.cut, certificate);
   }
 
-  private reportVotes(manifest: string, round: number): undefined {
-    const { report, quorum } = this;
-    const inRound = this.votes.filter((it) => it.round === round);
-    const voters = (test: (vote: Vote) => boolean) =>
-      new Set(inRound.filter(test).map((it) => it.validator)).size;
-    const [prevotes, precommits] = (["prevote", "precommit"] as const).map((phase) =>
-      voters((it) => it.phase === phase && it.manifest === manifest),
+  private reportVotes(manifest: string, cut: Cut): undefined {
+    const { report, tally } = this;
+    const { quorum, round } = tally;
+    const inRound = tally.votes.filter((it) => it.round === round);
+    const [prevotes, precommits] = (["prevote", "precommit"] as const).map(
+      (phase) =>
+        new Set(
+          inRound.filter((it) => it.phase === phase && it.manifest === manifest).map((it) => it.validator),
+        ).size,
     );
     report.known.push(
       `In round ${round}, this manifest has ${prevotes} of ${quorum} prevotes and ${precommits} of ${quorum} precommits.`,
     );
-    const split = `Some operators voted for another manifest. If the round cannot finish, merge your directories, and all run this command with --round ${round + 1}.`;
-    return report.wait(
-      "votes",
-      "Share the new files, and wait until the other operators have run this command.",
-      AGAIN,
-      ...(voters((it) => it.manifest !== manifest) > 0 ? [split] : []),
-    );
+    const next = ["Share the new files, and wait until the other operators have run this command.", AGAIN];
+    if (tally.voter.prevote !== manifest || inRound.some((it) => it.manifest !== manifest))
+      next.push(
+        `Some operators voted for another manifest. If the round cannot finish, merge your directories, and all run this command with --round ${round + 1}.`,
+      );
+    if ((tally.withQuorum("prevote") ?? cut).height < cut.height)
+      next.push(
+        "A quorum has prevoted for a manifest that omits committed blocks. If no new round finishes, support it with --accept-loss.",
+      );
+    return report.wait("votes", ...next);
   }
 
-  private async install(
-    replica: OfflineReplica,
-    cut: Cut,
-    manifest: FinalityCertificate,
-  ): Promise<undefined> {
-    const { report, paths, committee, node } = this;
+  /** K-6: returns false if the certificate has a quorum. */
+  private pinIfFork(certificate: FinalityCertificate): boolean {
+    const { paths, tally } = this;
+    if (certificate.signers.length >= tally.committee.quorum) return false;
+    const pinned = new Set([...readForks(paths).map(bytesToHex), tally.fingerprintOf(certificate)]);
+    writePrivateFile(paths.forks, `${[...pinned].join("\n")}\n`);
+    return true;
+  }
+
+  private async install(replica: OfflineReplica, cut: Cut, manifest: FinalityCertificate): Promise<Outcome> {
+    const { report, paths, node } = this;
     const { changes } = must(cut.recovery, "the recovery of the manifest's cut");
+    const keys = changes.flatMap((it) => (it.next === undefined ? [] : [it.next.key])).sort(compareBytes);
     addRecoveredPeers(paths.config, changes);
-    if (manifest.signers.length < committee.quorum) {
-      appendFileSync(paths.forks, `${this.fingerprintOf(manifest)}\n`);
-      const keys = changes.flatMap((it) => it.next ?? []).sort(compareBytes);
+    if (this.pinIfFork(manifest)) {
       const fingerprint = setFingerprint(node.start.chain, Epoch.of(manifest.epoch + 1), keys);
       const command = `touchmark network trust ${bytesToHex(fingerprint)}`;
       report.risks.push(
@@ -491,6 +498,13 @@ class RecoveryRun {
       );
     }
     await node.install(replica, cut, manifest);
+    // N-64: a validator that keeps its key asks the set in its state, so it must execute the recovery block first.
+    if (existsSync(paths.signed)) return "repeat";
+    const homeKey = await readPublicKey(paths.validatorKey);
+    if (!keys.some((it) => equalBytes(it, homeKey)))
+      report.risks.push(
+        "The manifest does not name this home's key. When the chain runs again, replace your validator's key as after a lost disk.",
+      );
     report.done.push(`Installed the manifest, which ${manifest.signers.length} operators have signed.`);
     return report.wait(
       "complete",

@@ -1,9 +1,10 @@
 /** K-1, K-4: an operator's offline recovery key, and the record of what it has signed. */
-import { existsSync, readFileSync, renameSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { readKeyFile } from "@touchmark/client/native";
 import { isValidatorKey, NEW_VOTER, type RecoveryVoter, type ValidatorKey } from "@touchmark/consensus";
 import {
   bytesToHex,
+  type Digest,
   fromJson,
   isRejection,
   list,
@@ -16,16 +17,16 @@ import {
   View,
 } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
-import { syncDirectoryOf, writePrivateFile } from "../runtime/durable-file.ts";
+import { writePrivateFile } from "../runtime/durable-file.ts";
 import { refused } from "./stopped-node.ts";
 
 const hex = text(64, 64);
 const RECOVERIES_MAX = 1_024;
 
-/** One entry for each validator key that the recovery key has voted to retire. */
+/** One entry for each validator set that the recovery key has voted to replace, by the set's fingerprint. */
 const signedVotes = list(
   tuple({
-    validator: hex,
+    set: hex,
     round: View.schema,
     prevote: optional(hex),
     lock: optional(tuple({ round: View.schema, manifest: hex })),
@@ -51,23 +52,20 @@ export class RecoveryKey {
     return new RecoveryKey(path, signer, signer.publicKey);
   }
 
-  voter(validator: ValidatorKey): RecoveryVoter {
-    return this.entries().find((it) => it.validator === bytesToHex(validator)) ?? NEW_VOTER;
+  voter(set: Digest): RecoveryVoter {
+    return this.entries().find((it) => it.set === bytesToHex(set)) ?? NEW_VOTER;
   }
 
   /** Makes the state durable. Call it before publishing the votes. */
-  save(validator: ValidatorKey, { round, prevote, lock }: RecoveryVoter): void {
+  save(set: Digest, { round, prevote, lock }: RecoveryVoter): void {
     const entry = {
-      validator: bytesToHex(validator),
+      set: bytesToHex(set),
       round: View.of(round),
       prevote,
       lock: lock && { ...lock, round: View.of(lock.round) },
     };
-    const entries = [...this.entries().filter((it) => it.validator !== entry.validator), entry];
-    const temporary = `${this.votesPath}.${process.pid}.new`;
-    writePrivateFile(temporary, `${JSON.stringify(toJson(signedVotes, entries))}\n`);
-    renameSync(temporary, this.votesPath);
-    syncDirectoryOf(this.votesPath);
+    const entries = [...this.entries().filter((it) => it.set !== entry.set), entry];
+    writePrivateFile(this.votesPath, `${JSON.stringify(toJson(signedVotes, entries))}\n`);
   }
 
   private entries(): ValueOf<typeof signedVotes> {

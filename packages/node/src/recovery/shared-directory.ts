@@ -3,12 +3,14 @@
  * its files, so invalid ones are reported and skipped. A file's name is derived from its content, so copies of
  * the directory can be merged.
  */
-import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { randomUUID } from "node:crypto";
+import { lstatSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
   type Chain,
   cutDigest,
   cut as cutSchema,
+  endorsementDigest,
   finalBody,
   recoveryVoteDigest,
   validatorKey,
@@ -30,7 +32,6 @@ import {
   packList,
   type Schema,
   SIGNATURE_BYTES,
-  type Signer,
   toJson,
   tuple,
   unpackList,
@@ -39,14 +40,18 @@ import {
 } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import { chainDigest, choice } from "@touchmark/state";
-import { syncDirectoryOf, syncPath } from "../runtime/durable-file.ts";
+import { syncDirectoryOf } from "../runtime/durable-file.ts";
 
 const signatureSchema = binary(SIGNATURE_BYTES);
 
 const statementFields = {
+  /** The retired key. It stops the statement from being replayed in a later recovery. */
+  validator: validatorKey,
   recoveryKey: validatorKey,
   /** The validator key that replaces the retired one. */
   nextKey: validatorKey,
+  /** K-1: the new key's endorsement of the recovery key. It also proves possession of the new key. */
+  endorsement: signatureSchema,
   /** When the operator retired its key. */
   at: Nanos.schema,
   /** The highest block that the operator had executed. */
@@ -55,12 +60,8 @@ const statementFields = {
   hasWal: boolean,
 } as const;
 const statementBody = tuple(statementFields);
-/** An operator's declaration that it has retired its validator key. The new key also signs it. */
-const statement = tuple({
-  ...statementFields,
-  signature: signatureSchema,
-  nextKeySignature: signatureSchema,
-});
+/** An operator's declaration that it has retired its validator key. */
+const statement = tuple({ ...statementFields, signature: signatureSchema });
 export type Statement = ValueOf<typeof statement>;
 
 const ballot = tuple({
@@ -80,7 +81,13 @@ export interface ChainData {
   readonly bodies: readonly Uint8Array[];
 }
 
-const NAME_DIGITS = 16;
+/** Votes that only certify the last block of an epoch cannot conflict, so they all use this round. */
+export const EPOCH_END_ROUND = View.of(0);
+
+const NAME_DIGITS = 32;
+const JSON_BYTES_MAX = 64 * 1024;
+/** The largest file that Node can read at once. */
+const DATA_BYTES_MAX = 2 ** 31 - 1;
 
 export function statementDigest(chain: Chain, body: ValueOf<typeof statementBody>): Digest {
   return chainDigest(chain, "recovery-statement", encode(statementBody, body));
@@ -90,11 +97,17 @@ function isSigned(publicKey: Uint8Array, message: Digest, signature: Uint8Array)
   return nativeVerifier.verify({ algorithm: "ed25519", publicKey, message, signature });
 }
 
+/** Reading a pipe, or a link to a device, might never end. */
+function readRegularFile(path: string, bytesMax: number): Buffer | undefined {
+  const stats = lstatSync(path, { throwIfNoEntry: false });
+  return stats?.isFile() === true && stats.size <= bytesMax ? readFileSync(path) : undefined;
+}
+
 export class SharedDirectory {
   readonly path: string;
   private readonly chain: Chain;
   private readonly codec: WalCodec;
-  /** The names of the files that were skipped. */
+  /** The names of the files that were skipped, escaped for a terminal. */
   readonly invalid = new Set<string>();
 
   constructor(path: string, chain: Chain) {
@@ -108,13 +121,15 @@ export class SharedDirectory {
     return this.readJson("statement", statement, (it) => {
       const digest = statementDigest(this.chain, it);
       return (
-        isSigned(it.recoveryKey, digest, it.signature) && isSigned(it.nextKey, digest, it.nextKeySignature)
+        isSigned(it.recoveryKey, digest, it.signature) &&
+        isSigned(it.nextKey, endorsementDigest(this.chain, it.recoveryKey), it.endorsement)
       );
     });
   }
 
   get ballots(): readonly Ballot[] {
     return this.readJson("vote", ballot, ({ phase, round, body, cut, recoveryKey, signature }) => {
+      if ((cut?.recovery === undefined) !== (round === EPOCH_END_ROUND)) return false;
       if (cut !== undefined && !equalBytes(cutDigest(this.chain, body.epoch, cut), body.digest)) return false;
       return isSigned(recoveryKey, recoveryVoteDigest(this.chain, phase, round, body), signature);
     });
@@ -124,7 +139,7 @@ export class SharedDirectory {
   get data(): ChainData {
     const [records, bodies] = [new Map<string, WalEntry>(), new Map<string, Uint8Array>()];
     const nameOf = (bytes: Uint8Array) => bytesToHex(this.chain.hasher.sha256(bytes));
-    const files = this.read("data", (bytes) => {
+    const files = this.read("data", DATA_BYTES_MAX, (bytes) => {
       const [packedRecords, packedBodies] = (unpackList(bytes) ?? []).map(unpackList);
       const decoded = packedRecords && this.codec.decode(packedRecords, () => undefined);
       if (packedRecords === undefined || packedBodies === undefined || decoded === undefined)
@@ -139,15 +154,12 @@ export class SharedDirectory {
     return { records: [...records.values()], bodies: [...bodies.values()] };
   }
 
-  addStatement(body: ValueOf<typeof statementBody>, recoveryKey: Signer, nextKey: Signer): void {
-    const digest = statementDigest(this.chain, body);
-    const signatures = { signature: recoveryKey.sign(digest), nextKeySignature: nextKey.sign(digest) };
-    this.writeJson("statement", statement, { ...body, ...signatures });
+  addStatement(signed: Statement): void {
+    this.writeJson("statement", statement, signed);
   }
 
-  addBallot(vote: Omit<Ballot, "signature">, recoveryKey: Signer): void {
-    const digest = recoveryVoteDigest(this.chain, vote.phase, vote.round, vote.body);
-    this.writeJson("vote", ballot, { ...vote, signature: recoveryKey.sign(digest) });
+  addBallot(signed: Ballot): void {
+    this.writeJson("vote", ballot, signed);
   }
 
   addData({ records, bodies }: ChainData): void {
@@ -156,22 +168,23 @@ export class SharedDirectory {
   }
 
   private readJson<T>(kind: string, schema: Schema<T>, isValid: (value: T) => boolean): readonly T[] {
-    return this.read(kind, (bytes) => {
+    return this.read(kind, JSON_BYTES_MAX, (bytes) => {
       const value = fromJson(schema, JSON.parse(bytes.toString("utf8")));
       return !isRejection(value) && isValid(value) ? value : undefined;
     });
   }
 
-  private read<T>(kind: string, parse: (bytes: Buffer) => T | undefined): readonly T[] {
+  private read<T>(kind: string, bytesMax: number, parse: (bytes: Buffer) => T | undefined): readonly T[] {
     const names = readdirSync(this.path).filter((it) => it.startsWith(`${kind}-`));
     return names.sort().flatMap((name) => {
       try {
-        const value = parse(readFileSync(join(this.path, name)));
+        const bytes = readRegularFile(join(this.path, name), bytesMax);
+        const value = bytes && parse(bytes);
         if (value !== undefined) return [value];
       } catch {
         // An unreadable file must not stop the other operators' files from being used.
       }
-      this.invalid.add(name);
+      this.invalid.add(encodeURIComponent(name));
       return [];
     });
   }
@@ -182,9 +195,10 @@ export class SharedDirectory {
 
   private write(kind: string, extension: string, bytes: Uint8Array): void {
     const name = `${kind}-${bytesToHex(this.chain.hasher.sha256(bytes)).slice(0, NAME_DIGITS)}.${extension}`;
-    const [temporary, path] = [join(this.path, `.${name}.${process.pid}`), join(this.path, name)];
-    writeFileSync(temporary, bytes);
-    syncPath(temporary);
+    const [temporary, path] = [join(this.path, `.${randomUUID()}`), join(this.path, name)];
+    if (readRegularFile(path, bytes.length)?.equals(bytes) === true) return;
+    // An existing file could be a link to one of the operator's keys.
+    writeFileSync(temporary, bytes, { flag: "wx", flush: true });
     renameSync(temporary, path);
     syncDirectoryOf(path);
   }

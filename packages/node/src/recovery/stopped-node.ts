@@ -3,11 +3,14 @@ import { existsSync, renameSync, rmSync } from "node:fs";
 import {
   type Block,
   type Checkpoint,
+  type Committee,
   type Cut,
   defaultParams,
+  type FinalBody,
   type FinalityCertificate,
   OfflineReplica,
   type Params,
+  type Recovery,
   startingPoint,
   type WalEntry,
 } from "@touchmark/consensus";
@@ -34,6 +37,9 @@ import type { ChainData } from "./shared-directory.ts";
 
 const SHARED_KINDS: ReadonlySet<WalEntry["kind"]> = new Set(["batch", "cut", "committed", "finality"]);
 
+/** Other nodes may have stopped shortly before this node's checkpoint. A node further behind needs a backup. */
+const HEIGHTS_BEFORE_CHECKPOINT = 32;
+
 /** The offline replica signs nothing, so any key that owns no lane will do. */
 const OBSERVER = secretKeyFromSeed("ed25519", new Uint8Array(32));
 
@@ -59,7 +65,14 @@ export class StoppedNode {
     this.wal = wal;
     this.start = readHomeGenesis(paths);
     this.params = { ...defaultParams(this.start.genesis.validators.length), ...params };
-    const { checkpoint, records } = startingPoint({ records: wal.records, stateHeight: this.height });
+    // N-44: if a crash lost the archive before a checkpoint, the node must start from an earlier checkpoint.
+    const { store } = executor;
+    const isUnarchived = (height: Height) =>
+      height >= store.first && height <= store.height && store.block(height) === undefined;
+    const usable = wal.records.filter(
+      (it, i) => i === 0 || it.kind !== "checkpoint" || !isUnarchived(it.checkpoint.finality.height),
+    );
+    const { checkpoint, records } = startingPoint({ records: usable, stateHeight: this.height });
     this.checkpoint = checkpoint;
     this.entries = records;
   }
@@ -87,27 +100,29 @@ export class StoppedNode {
     return this.wal.records.length > 0;
   }
 
-  /** Whether the WAL has a manifest that makes this key a validator key. */
-  hasManifestFor(key: Uint8Array): boolean {
-    const isNamed = (it: WalEntry) =>
-      it.kind === "cut" &&
-      it.cut.recovery?.changes.some(({ next }) => next !== undefined && equalBytes(next, key));
-    const last = this.entries.findLast((it) => it.kind === "cut");
-    return last !== undefined && isNamed(last) === true;
+  hasBlock({ height, digest }: FinalBody): boolean {
+    const block = this.executor.store.blocks.block(height);
+    return block !== undefined && equalBytes(block.digest, digest);
   }
 
-  /** Everything that this node knows about the heights after its checkpoint. A backup has it only in its archive. */
+  /** Also true after a rollback, which keeps the certificates and cuts of final blocks. */
+  hasBlocksAbove(height: Height): boolean {
+    const { store } = this.executor;
+    const next = Height.of(height + 1);
+    return this.height > height || store.hasFinality(next) || store.block(next) !== undefined;
+  }
+
+  /** Everything that this node knows about its latest heights. A backup has it only in its archive. */
   get data(): ChainData {
     const { store } = this.executor;
+    const { checkpoint } = this;
     const records = this.entries.filter((it) => SHARED_KINDS.has(it.kind));
     const bodies = [...this.wal.bodies.values()];
-    for (
-      let height = this.height;
-      height > (this.checkpoint?.finality.height ?? 0);
-      height = Height.of(height - 1)
-    ) {
+    if (checkpoint !== undefined) records.push({ kind: "finality", finality: checkpoint.finality });
+    const first = Math.max(store.first, (checkpoint?.finality.height ?? 0) - HEIGHTS_BEFORE_CHECKPOINT);
+    for (let height = Height.of(first); height <= this.height; height = Height.of(height + 1)) {
       const archived = store.block(height);
-      if (archived === undefined || height < store.first) continue;
+      if (archived === undefined) continue;
       const { cut, finality, batches } = archived;
       records.push({ kind: "cut", epoch: store.outcome(height).epoch, cut }, { kind: "finality", finality });
       for (const batch of batches) records.push({ kind: "batch", batch });
@@ -116,31 +131,44 @@ export class StoppedNode {
     return { records, bodies };
   }
 
-  /** Executes every block up to `until` that the data shows to be committed. A recovery block is not stored. */
-  replay(data: ChainData, until?: number): OfflineReplica {
+  /** Executes the blocks that this node's data and the supplied data show to be committed. */
+  replay(supplied: readonly ChainData[], limitOf: (committee: Committee) => number): OfflineReplica {
+    const own = this.data;
     const { chain, genesis } = this.start;
     const { executor, params, checkpoint } = this;
     if (checkpoint === undefined && executor.store.first > 1)
       throw refused("this node has no WAL checkpoint. Replace its data with `recover import`.");
     const envelope = envelopeSchema(registry);
-    const bodies = data.bodies.flatMap((bytes): readonly WalEntry[] => {
-      // A txid is the hash of the bytes, and a block needs f + 1 lanes that have checked the signature.
-      const transaction = decodeTransaction(envelope, chain.hasher, bytes);
-      if (isRejection(transaction)) return [];
-      this.bodies.set(bytesToKey(transaction.txid), bytes);
-      return [{ kind: "body", transaction: toMetadata(transaction), arrived: Nanos.min }];
-    });
-    const records = [...bodies, ...data.records.filter((it) => SHARED_KINDS.has(it.kind))];
+    const bodies = [own, ...supplied]
+      .flatMap((it) => it.bodies)
+      .flatMap((bytes): readonly WalEntry[] => {
+        // A txid is the hash of the bytes, and a block needs f + 1 lanes that have checked the signature.
+        const transaction = decodeTransaction(envelope, chain.hasher, bytes);
+        if (isRejection(transaction)) return [];
+        this.bodies.set(bytesToKey(transaction.txid), bytes);
+        return [{ kind: "body", transaction: toMetadata(transaction), arrived: Nanos.min }];
+      });
+    // Only `install` may add a recovery block, because it also replaces the WAL and the peers' keys.
+    const isUsable = (it: WalEntry) =>
+      SHARED_KINDS.has(it.kind) && (it.kind !== "cut" || it.cut.recovery === undefined);
+    const records = [...bodies, ...own.records, ...supplied.flatMap((it) => it.records).filter(isUsable)];
     const host = {
       verifier: nativeVerifier,
       resultAt: (height: Height) => executor.store.outcome(height),
       execute: (block: Block) => this.execute(block),
     };
     const config = { chain, params, genesis, signer: nativeSigner(OBSERVER) };
-    const replica = new OfflineReplica(config, { checkpoint, records }, host, until);
-    executor.store.flush();
+    const replica = new OfflineReplica(config, { checkpoint, records }, host, limitOf);
     if (replica.diagnosis !== undefined) throw refused(replica.diagnosis);
+    for (const it of replica.records) if (it.kind === "finality") executor.store.storeFinality(it.finality);
+    executor.store.flush();
     return replica;
+  }
+
+  /** The records and bodies that the replayed blocks needed. */
+  verifiedData({ records }: OfflineReplica): ChainData {
+    const txids = records.filter((it) => it.kind === "body").map((it) => bytesToKey(it.transaction.txid));
+    return { records, bodies: txids.map((it) => must(this.bodies.get(it), "a body")) };
   }
 
   private execute(block: Block) {
@@ -150,27 +178,30 @@ export class StoppedNode {
   }
 
   /** The recovery block after the replayed blocks. Afterwards, only `install` and `close` may be called. */
-  preview(replica: OfflineReplica, recovery: NonNullable<Cut["recovery"]>) {
+  preview(replica: OfflineReplica, recovery: Recovery, resumeAt: Nanos) {
     this.isPreviewing = true;
-    return replica.recover(recovery);
+    return replica.recover(recovery, resumeAt);
   }
 
-  /** Replaces the WAL with one from which the node delivers the recovery block. It has no signed message. */
+  /** Replaces the WAL with one from which the node delivers the recovery block. A key that has signed keeps its records (S-3). */
   async install(replica: OfflineReplica, cut: Cut, manifest: FinalityCertificate): Promise<void> {
     const { wal } = this.paths;
     const { checkpoint } = this;
-    const isBefore = (it: WalEntry) =>
-      it.kind === "finality" ? it.finality.height < cut.height : it.kind !== "committed";
+    const keepsRecords = existsSync(this.paths.signed);
+    const isKept = (it: WalEntry) =>
+      keepsRecords && (it.kind !== "finality" || it.finality.height < cut.height);
+    const bodies = [...this.verifiedData(replica).bodies, ...(keepsRecords ? this.wal.bodies.values() : [])];
     const records = [
       ...(checkpoint === undefined
         ? []
         : [{ kind: "checkpoint", checkpoint: { ...checkpoint, retained: [] } } as const]),
-      ...replica.records.filter(isBefore),
+      ...replica.records,
+      ...this.entries.filter(isKept),
       { kind: "cut", epoch: manifest.epoch, cut } as const,
       { kind: "finality", finality: manifest } as const,
     ];
     for (const path of [`${wal}.new`, `${wal}.old`]) rmSync(path, { recursive: true, force: true });
-    await createWal(`${wal}.new`, this.start.chain, records, [...this.bodies.values()]);
+    await createWal(`${wal}.new`, this.start.chain, records, bodies);
     if (existsSync(wal)) renameSync(wal, `${wal}.old`);
     renameSync(`${wal}.new`, wal);
     syncDirectoryOf(wal);

@@ -10,6 +10,8 @@ import { verifyTransaction } from "./verify-transaction.ts";
 
 export interface VerifierOptions {
   readonly chainId: string;
+  /** K-6: the manifests that are accepted without a quorum. */
+  readonly forks?: readonly Uint8Array[];
   readonly threads: number;
   /** N-370: transactions that need a later ledger version are rejected. By default, none are. */
   readonly activeVersion?: () => number;
@@ -40,12 +42,18 @@ export class VerifierPool {
   private readonly chainId: string;
   private isClosed = false;
 
-  constructor({ chainId, threads, onFailure, activeVersion = () => SUPPORTED_VERSION }: VerifierOptions) {
+  constructor({
+    chainId,
+    forks = [],
+    threads,
+    onFailure,
+    activeVersion = () => SUPPORTED_VERSION,
+  }: VerifierOptions) {
     assert(threads >= 1, "the verifier pool needs at least one thread");
     this.chainId = chainId;
     this.onFailure = onFailure;
     this.activeVersion = activeVersion;
-    this.threads = Array.from({ length: threads }, () => this.startThread(chainId));
+    this.threads = Array.from({ length: threads }, () => this.startThread(chainId, forks));
   }
 
   /** N-62: one port per thread, to be transferred to the executor. */
@@ -91,9 +99,9 @@ export class VerifierPool {
     await Promise.all(this.threads.map((it) => stopWorker(it.worker)));
   }
 
-  private startThread(chainId: string): VerifierThread {
+  private startThread(chainId: string, forks: readonly Uint8Array[]): VerifierThread {
     const { port1, port2 } = new MessageChannel();
-    const data: VerifierThreadData = { chainId, executorPort: port1 };
+    const data: VerifierThreadData = { chainId, forks, executorPort: port1 };
     const worker = startWorker(new URL("./verifier-worker.ts", import.meta.url), "verifier", data, [port1]);
     worker.on("error", (cause) => this.fail(new NodeError(ORIGIN.code, { at: ORIGIN.at, cause })));
     const rpc = new WorkerRpc<VerifierApi>(worker, { handlers: {}, origin: ORIGIN });

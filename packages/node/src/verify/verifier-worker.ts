@@ -15,6 +15,7 @@ import { verifyTransaction } from "./verify-transaction.ts";
 
 export interface VerifierThreadData {
   readonly chainId: string;
+  readonly forks: readonly Uint8Array[];
   /** N-62: the port on which the executor shares signatures to verify. */
   readonly executorPort: MessagePort;
 }
@@ -24,7 +25,7 @@ export interface VerifierApi {
   verifyMessage: typeof verifyMessage;
 }
 
-const { chainId, executorPort }: VerifierThreadData = workerData;
+const { chainId, forks, executorPort }: VerifierThreadData = workerData;
 
 function verifyTransactions(packed: Uint8Array, activeVersion: number): VerifiedBatch {
   const bodies = must(unpackList(packed), "packed transactions");
@@ -37,7 +38,7 @@ function verifyMessage(
   committees: readonly { readonly epoch: number; readonly keys: readonly ValidatorKey[] }[],
 ): string | undefined {
   const byEpoch = new Map(committees.map(({ epoch, keys }) => [epoch, new Committee(Epoch.of(epoch), keys)]));
-  const chain = { chainId, hasher: nativeHasher };
+  const chain = { chainId, forks, hasher: nativeHasher };
   const verifier = new MessageVerifier(chain, (epoch) => byEpoch.get(epoch), nativeVerifier);
   const verified = verifier.verify(decodeTrusted(messageSchema, bytes));
   return isRejection(verified) ? verified.code : undefined;

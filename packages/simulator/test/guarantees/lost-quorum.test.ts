@@ -1,5 +1,5 @@
 import { type Cut, cutDigest, isValidatorIndex, voteDigest, type WalEntry } from "@touchmark/consensus";
-import { Epoch, Height, must, View, ZERO_DIGEST } from "@touchmark/core";
+import { Epoch, Height, must, Nanos, View, ZERO_DIGEST } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { TOUCHMARK } from "../../src/index.ts";
 import { parseScenario } from "../../src/scenario/parse.ts";
@@ -54,7 +54,7 @@ test("K-5 a block whose commit certificate lacks a quorum or repeats a signer is
   ]);
 });
 
-test("K-2 the recovery block is empty, keeps the horizon and ends the epoch", () => {
+test("K-2 the recovery block is empty, never lowers the horizon and ends the epoch", () => {
   const cluster = clusterAfter(
     "submit A to 0",
     "expect final 1 within 1 s",
@@ -64,7 +64,7 @@ test("K-2 the recovery block is empty, keeps the horizon and ends the epoch", ()
   );
   const { replica } = replayDisks(cluster, [0, 1]);
   const changes = [{ previous: cluster.world.keyAt(0), next: undefined }];
-  const { cut, body } = replica.recover({ statements: ZERO_DIGEST, changes });
+  const { cut, body } = replica.recover({ statements: ZERO_DIGEST, changes }, Nanos.min);
   const first = must(cluster.hosts[0], "a host")
     .disk.read()
     .find((it) => it.kind === "cut");

@@ -234,6 +234,8 @@ class Execution {
     this.readsLeft = TIMER_READS_MAX;
     this.overlay.evict();
     advanceEpoch(this.overlay, epoch);
+    // K-2: the operators checked the new keys against the parent's state, so no timer may run first.
+    if (block.keyChanges !== undefined) recoverValidators(this.overlay, block.keyChanges);
     this.runner.beginBlock(height, epoch, block.blockHash);
     this.context.validatesOutput = validatesOutput;
     this.timers.beginBlock(block.timersUntil);
@@ -247,7 +249,6 @@ class Execution {
     }
     if (block.timersUntil > clock) clock = block.timersUntil;
     this.runTimers((due) => due <= block.timersUntil);
-    if (block.keyChanges !== undefined) recoverValidators(this.overlay, block.keyChanges);
     return this.endBlock(block, clock);
   }
 

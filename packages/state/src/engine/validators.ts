@@ -219,7 +219,8 @@ export function advanceEpoch(state: StateWriter, epoch: Epoch): void {
 /** K-2: a validator key that a recovery retires. A key without a successor leaves the set. */
 export interface KeyChange {
   readonly previous: Uint8Array;
-  readonly next: Uint8Array | undefined;
+  /** The new key, and its endorsement of the operator's recovery key. */
+  readonly next: { readonly key: Uint8Array; readonly endorsement: Uint8Array } | undefined;
 }
 
 /** K-2: gives validators new keys. Each keeps its operator and status, so a recovery ends no suspension. */
@@ -232,7 +233,7 @@ export function recoverValidators(state: StateWriter, changes: readonly KeyChang
     state.remove(validators, previous);
     const { current, members, epoch } = readValidatorSet(state);
     const replaced = (all: readonly Uint8Array[]) =>
-      [...withoutId(all, previous), ...(next === undefined ? [] : [next])].sort(compareBytes);
+      [...withoutId(all, previous), ...(next === undefined ? [] : [next.key])].sort(compareBytes);
     state.put(validatorSet, SINGLETON_KEY, {
       epoch,
       current: replaced(current),
@@ -240,14 +241,15 @@ export function recoverValidators(state: StateWriter, changes: readonly KeyChang
       retired,
     });
     if (next === undefined) continue;
-    assert(state.get(keys, next) === undefined, "K-2: a new validator key must be unused");
-    state.put(keys, next, { kind: "validator", id: record.participant });
-    state.put(validators, next, { ...record, recovery: undefined, formerRecoveryKey: recoveryKeyOf(record) });
+    assert(state.get(keys, next.key) === undefined, "K-2: a new validator key must be unused");
+    state.put(keys, next.key, { kind: "validator", id: record.participant });
+    const recovery = record.recovery && { ...record.recovery, endorsement: next.endorsement };
+    state.put(validators, next.key, { ...record, recovery });
   }
 }
 
 /** K-1: the validator's recovery key, even if its current validator key has not endorsed it yet. */
-function recoveryKeyOf(record: ValidatorRecord | undefined): Uint8Array | undefined {
+export function recoveryKeyOf(record: ValidatorRecord | undefined): Uint8Array | undefined {
   return record?.recovery?.key ?? record?.formerRecoveryKey;
 }
 

@@ -207,8 +207,10 @@ const anchor = tuple({
   stateRoot: digestSchema,
   /** H-5: the anchored block's time. Until the first anchor, the time at which the channel opened. */
   time: Nanos.schema,
-  /** K-7: the members that have confirmed a recovery of the main chain, each with the next set's hash. */
-  confirmations: trailing(list(tuple({ member: acct, next: digestSchema }), 1, VALIDATORS_MAX)),
+  /** K-7: the members that have confirmed a recovery of the main chain, and the manifest that each sent. */
+  confirmations: trailing(
+    list(tuple({ member: acct, height: Height.schema, manifest: digestSchema }), 1, VALIDATORS_MAX),
+  ),
 });
 export type ChannelAnchor = ValueOf<typeof anchor>;
 export const channelAnchors = keyspace("channelAnchors", 410, channelId, anchor, "public");

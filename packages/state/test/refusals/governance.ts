@@ -275,6 +275,8 @@ const VALIDATORS = casesOf(setup, {
     ok: (it) => code(it, REG, recoveryKeyOp(it, REG, keyOf("offline"))),
     DUPLICATE: (it) =>
       code(it, REG, recoveryKeyOp(it, REG, keyOf("offline")), recoveryKeyOp(it, REG, keyOf("other"))),
+    KEY_USED: (it) =>
+      [REG, "validator of Cert"].map((by) => code(it, by, recoveryKeyOp(it, by, keyOf("offline")))),
     KEY_INVALID: (it) => code(it, REG, recoveryKeyOp(it, REG, new Uint8Array(32))),
     POSSESSION_UNPROVEN: (it) => code(it, REG, recoveryKeyOp(it, "Cy", keyOf("offline"))),
   },

@@ -17,7 +17,12 @@ export function signaturesIn({ certificate }: { readonly certificate: ChainCerti
 }
 
 export function requireSignedBy(ctx: Context, anchor: ChannelAnchor, certificate: ChainCertificate): void {
-  const isValid = certificate.epoch >= anchor.epoch && ctx.chain.certificates.isSigned(anchor, certificate);
+  // K-7: the recovered chain has not locked the money of a deposit in a block that the recovery omits.
+  const isOmitted =
+    certificate.recovery === undefined &&
+    anchor.confirmations?.some((it) => certificate.height >= it.height) === true;
+  const isValid =
+    !isOmitted && certificate.epoch >= anchor.epoch && ctx.chain.certificates.isSigned(anchor, certificate);
   check(isValid, "CERTIFICATE_INVALID", { epoch: certificate.epoch, anchoredEpoch: anchor.epoch });
 }
 

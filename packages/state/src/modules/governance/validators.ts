@@ -22,7 +22,7 @@ import {
   type SignedItem,
   variant,
 } from "@touchmark/core";
-import { includesId, requireActing } from "../../engine/checks.ts";
+import { includesId, isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, chainDigest, DEFAULT_VIA, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import {
@@ -31,6 +31,7 @@ import {
   markReady,
   readMembers,
   readValidatorSet,
+  recoveryKeyOf,
   removeValidator,
   suspendValidator,
   validators,
@@ -210,7 +211,7 @@ export const setRecoveryKey = operation({
   who: "A validator key",
   description:
     "Register the offline key that signs for this validator if the chain loses its quorum. A validator key can do this only once. Its node sends the operation by itself.",
-  codes: ["KEY_INVALID", "POSSESSION_UNPROVEN"],
+  codes: ["KEY_INVALID", "KEY_USED", "POSSESSION_UNPROVEN"],
   events: [recoveryKeySet],
   alwaysAllowed: true,
   by: ["validator"],
@@ -220,6 +221,9 @@ export const setRecoveryKey = operation({
     // K-1: an endorsement stays valid while its validator key is in the set, so a second one could not revoke it.
     check(record.recovery === undefined, "DUPLICATE");
     check(chain.isRegistrableKey("ed25519", recoveryKey), "KEY_INVALID");
+    // K-1: a recovery identifies each operator by its recovery key.
+    const others = readMembers(ctx).filter((it) => !equalBytes(it.participant, record.participant));
+    check(!others.some((it) => isSameId(recoveryKeyOf(it), recoveryKey)), "KEY_USED");
     const message = chainDigest(chain, "endorsement", recoveryKey);
     const item = { algorithm: "ed25519", publicKey: key, message, signature: endorsement } as const;
     check(chain.verifier.verify(item), "POSSESSION_UNPROVEN");

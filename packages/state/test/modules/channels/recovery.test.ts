@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
+import { anchor } from "../../../src/modules/channels/anchoring.ts";
 import { validatorSetOf } from "../../support/foreign-chain.ts";
+import { sessionGrant } from "../identity/world.ts";
 import { ChannelFixture, MainFixture } from "./channel-fixture.ts";
 
 const NEXT = ["v5", "v6"];
@@ -29,6 +31,32 @@ test("K-7 a channel refuses a manifest that omits a block from which it has acce
   it.mustSend("Cy", it.ops.receive(9, it.incoming("Reg", 5), { height: 50 }));
   const codes = [50, 51].map((height) => it.code("Reg", it.ops.follow(it.ops.recovery(NEXT, { height }))));
   expect(codes).toEqual(["RECOVERY_CONFLICT", "ok"]);
+});
+
+test("K-7 confirmations of two manifests with the same next validators are counted separately", () => {
+  const it = new ChannelFixture();
+  const { validators } = it.anchor;
+  for (const [i, member] of membersOf(it).entries())
+    it.mustSend(member, it.ops.follow(it.ops.recovery(NEXT, { height: 50 + (i % 2) })));
+  expect(it.anchor.validators).toEqual(validators);
+});
+
+test("K-7 a member's session key cannot confirm a manifest", () => {
+  const it = new ChannelFixture();
+  it.mustSend("Reg", {
+    ...sessionGrant(it.ledger, it.ledger.id("Reg"), "relayer"),
+    ops: [anchor.number],
+    limits: [],
+  });
+  expect(it.code("relayer", it.ops.anchor({ height: 49 }))).toBe("ok");
+  expect(it.code("relayer", it.ops.follow(it.ops.recovery(NEXT, { height: 50 })))).toBe("NOT_PERMITTED");
+});
+
+test("K-7 after the first confirmation, a channel refuses a deposit from a block that the manifest omits", () => {
+  const it = new ChannelFixture();
+  it.mustSend("Reg", it.ops.follow(it.ops.recovery(NEXT, { height: 50 })));
+  const codes = [50, 49].map((height) => it.relay(it.ops.receive(9, it.incoming("Reg", 5), { height })));
+  expect(codes).toEqual(["CERTIFICATE_INVALID", "ok"]);
 });
 
 test("K-7 a manifest's state proves no deposit, and the main chain follows no channel's manifest", () => {

@@ -1,0 +1,109 @@
+import { bytesToKey, type Digest, type Epoch, isRejection, type Txid } from "@touchmark/core";
+import type { Cut, LaneBatch, Message, Tip } from "../protocol/messages.ts";
+import { batchInfo, type Chain, cutDigest } from "../protocol/signing.ts";
+import type { MessageVerifier } from "../protocol/verify.ts";
+import type { WalEntry } from "../wal/records.ts";
+
+type Certificate = Extract<WalEntry, { readonly kind: "committed" | "finality" }>;
+type Body = Extract<WalEntry, { readonly kind: "body" }>;
+
+/** The digest of a committed cut. It has no certificate if it is final only through a later height. */
+export interface Decision {
+  readonly digest: Digest;
+  readonly certificate?: Certificate;
+}
+
+function signedPartOf(record: Certificate) {
+  return record.kind === "committed" ? record.certificate : record.finality;
+}
+
+/**
+ * K-5: WAL records from untrusted sources. Cuts, batches and bodies are found only by digest, starting from a
+ * valid certificate. Other records, and the order of the records, therefore have no effect.
+ */
+export class CollectedRecords {
+  private readonly messages: MessageVerifier;
+  private readonly certificates: readonly Certificate[];
+  private readonly cuts = new Map<string, Cut>();
+  private readonly bodies = new Map<string, Body>();
+  /** A batch's digest excludes its signature, so forged copies can have the same digest. */
+  private readonly batches: ReadonlyMap<string, readonly LaneBatch[]>;
+
+  constructor(chain: Chain, messages: MessageVerifier, records: readonly WalEntry[]) {
+    this.messages = messages;
+    // Finality certificates come last, so that they replace the commit certificates of their heights.
+    this.certificates = [
+      ...records.filter((it) => it.kind === "committed"),
+      ...records.filter((it) => it.kind === "finality"),
+    ];
+    const batches = records.flatMap((it) => (it.kind === "batch" ? it.batch : []));
+    this.batches = Map.groupBy(batches, (it) => batchInfo(chain, it).key);
+    for (const it of records) {
+      if (it.kind === "cut") this.cuts.set(bytesToKey(cutDigest(chain, it.epoch, it.cut)), it.cut);
+      if (it.kind === "body") this.bodies.set(bytesToKey(it.transaction.txid), it);
+    }
+  }
+
+  cut(digest: Digest): Cut | undefined {
+    return this.cuts.get(bytesToKey(digest));
+  }
+
+  body(txid: Txid): Body | undefined {
+    return this.bodies.get(bytesToKey(txid));
+  }
+
+  /** The batches of a lane after `from` and up to `to`, oldest first. Empty if one is missing. */
+  path(from: Tip, to: Tip): readonly LaneBatch[] {
+    const path: LaneBatch[] = [];
+    while (path.length < to.seq - from.seq) {
+      const copies = this.batches.get(bytesToKey(path.at(-1)?.prev ?? to.digest));
+      const found = copies?.find((batch) => this.isValid({ kind: "batch", batch }));
+      if (found === undefined) return [];
+      path.push(found);
+    }
+    return path.reverse();
+  }
+
+  /** The committed heights of an epoch above the height `after`. */
+  decisions(epoch: Epoch, after: number): ReadonlyMap<number, Decision> {
+    const valid = this.certificates.filter((it) => {
+      const signed = signedPartOf(it);
+      if (signed.epoch !== epoch || signed.height <= after) return false;
+      if (it.kind === "committed") return this.isValid(it.certificate);
+      // A manifest is no evidence of a lost block, so it counts only together with its cut.
+      return (
+        (it.finality.recovery === undefined || this.cut(signed.digest) !== undefined) && this.isValid(it)
+      );
+    });
+    // An earlier recovery may have given up certified blocks. Its manifest replaces their certificates.
+    const manifest = valid.find((it) => this.cut(signedPartOf(it).digest)?.recovery !== undefined);
+    const decisions = new Map<number, Decision>();
+    for (const certificate of valid) {
+      const { height, digest } = signedPartOf(certificate);
+      if (manifest === undefined || certificate === manifest || height < signedPartOf(manifest).height)
+        decisions.set(height, { digest, certificate });
+    }
+    this.addAncestors(decisions, after);
+    return decisions;
+  }
+
+  /** Y-1: a finality certificate also decides all lower heights. */
+  private addAncestors(decisions: Map<number, Decision>, after: number): void {
+    const visited = new Set<number>();
+    for (const { digest, certificate } of [...decisions.values()]) {
+      let cut = certificate?.kind === "finality" ? this.cut(digest) : undefined;
+      for (
+        ;
+        cut !== undefined && cut.height > after + 1 && !visited.has(cut.height);
+        cut = this.cut(cut.parent)
+      ) {
+        visited.add(cut.height);
+        if (!decisions.has(cut.height - 1)) decisions.set(cut.height - 1, { digest: cut.parent });
+      }
+    }
+  }
+
+  private isValid(message: Message): boolean {
+    return !isRejection(this.messages.verify(message));
+  }
+}
