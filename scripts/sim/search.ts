@@ -1,4 +1,5 @@
 import { availableParallelism } from "node:os";
+import { inspect } from "node:util";
 import { Worker } from "node:worker_threads";
 import type { RandomRun } from "@touchmark/simulator";
 import type { Mutant } from "./mutant.ts";
@@ -51,7 +52,7 @@ export async function search(
       onRun(run);
       if (run.violations.length > 0) resolve(run);
     });
-    worker.on("error", (cause) => reject(new WorkerFailure(`A worker failed: ${cause}`, { cause })));
+    worker.on("error", (cause) => reject(new WorkerFailure(`A worker failed: ${inspect(cause)}`, { cause })));
     worker.on("exit", () => {
       clearTimeout(silence);
       if (--running === 0) resolve(undefined);

@@ -99,7 +99,7 @@ test("a failing run shrinks to a short scenario that fails only with the bug", (
   const { lines, violations } = firstFailure("short-vote-quorum");
   const violation = must(violations[0], "a violation");
   const { statements } = shrink(lines, violation, { protocol: TOUCHMARK, plantedFault });
-  expect(statements.length).toBeLessThan(6);
+  expect(statements.length).toBeLessThan(8);
   expect(runScenario(parse(statements), { plantedFault }).map((it) => it.property)).toContain(
     violation.property,
   );

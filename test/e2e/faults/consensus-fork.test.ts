@@ -8,19 +8,15 @@ const TENDERMINT = join(import.meta.dirname, "../../../examples/consensus-fork/s
 
 test("M-3 four nodes run the Tendermint example, and a client proves its payments", async () => {
   const { PATH, NODE_COMPILE_CACHE } = process.env;
-  const flags = [
-    "--home",
-    scratchDirectory(),
-    "--port-base",
-    `${await claimPorts()}`,
-    "--protocol",
-    TENDERMINT,
-  ];
-  const { out, err } = await new TestUser(inject("runDirectory")).runIn(
-    { hasRealNodes: true, env: { PATH, NODE_COMPILE_CACHE } },
-    ...["devnet", ...flags, "--demo", "payments", "--exit"],
-  );
+  const network = ["--home", scratchDirectory(), "--port-base", `${await claimPorts()}`];
+  const devnet = (...flags: readonly string[]) =>
+    new TestUser(inject("runDirectory")).runIn(
+      { hasRealNodes: true, env: { PATH, NODE_COMPILE_CACHE } },
+      ...["devnet", ...network, ...flags, "--exit"],
+    );
+  const { out, err } = await devnet("--protocol", TENDERMINT, "--demo", "payments");
   expect(out + err).toContain("All 4 nodes agree on the order, the balances and the state root");
   // Tendermint has no lanes, so no payment has a validator's timestamp.
   expect(out + err).toMatch(/^alice to bob +\d+ +\d+ +\d+ +0 /m);
+  expect((await devnet()).err).toContain("written by another consensus protocol");
 });

@@ -147,6 +147,7 @@ async function runDevnet(
   });
   out.note(`Starting a local network of ${devnet.validators} validators.`);
   out.note(`  Chain id:   ${devnet.chainId}`, `  Directory:  ${directory}`);
+  if (protocol !== undefined) out.note(`  Protocol:   ${protocol}`);
   const nodes = new NodeProcesses(nodeIo, devnet);
   const actors = new Actors(devnet, AbortSignal.any([io.interrupted, nodes.failed]));
   const channel = new DevnetChannel(io, actors);

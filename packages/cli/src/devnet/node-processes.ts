@@ -11,13 +11,15 @@ const STARTUP_TIMEOUT_MS = 300_000;
 const POLL_INTERVAL_MS = 100;
 const STOP_TIMEOUT_MS = 60_000;
 const STATUS_TIMEOUT_MS = 2_000;
-const LOG_TAIL_CHARACTERS = 2_000;
+const LOG_TAIL_LINES = 30;
+/** Routine log entries, stack frames and empty lines do not explain an exit. */
+const ROUTINE_LINE = /^\{"level":"(?:debug|info|warn)"|^\s+at |^$/;
 /** Well below the age at which a light client rejects a block. */
 const BLOCK_AGE_MAX_MS = 60_000;
 
 /** A resumed node serves its last block until it finalises a new one. Light clients would fail with STALE. */
-function isStale({ horizon, halted }: StatusResponse): boolean {
-  if (horizon === undefined || halted !== undefined) return false;
+function isStale({ horizon }: StatusResponse): boolean {
+  if (horizon === undefined) return false;
   return Date.now() - Number(horizon / MILLISECOND) > BLOCK_AGE_MAX_MS;
 }
 
@@ -84,11 +86,12 @@ export class NodeProcesses {
   }
 
   private exitError(at: number, log: string, code: number | undefined): CliError {
-    const tail = readFileSync(log, "utf8").slice(-LOG_TAIL_CHARACTERS).trimEnd();
+    const tail = readFileSync(log, "utf8").split("\n").slice(-LOG_TAIL_LINES);
+    const reason = tail.filter((it) => !ROUTINE_LINE.test(it)).join(" ") || "it logged no error";
     return new CliError(
       "NODE_EXITED",
       EXIT.network,
-      `node ${at} exited unexpectedly (${code ?? "killed by a signal"}):\n${tail}`,
+      `node ${at} exited unexpectedly (${code ?? "killed by a signal"}): ${reason}`,
       `See its log: ${log}`,
     );
   }
@@ -99,6 +102,11 @@ export class NodeProcesses {
     const end = AbortSignal.any([signal, timeout, this.failed]);
     while (!end.aborted) {
       const all = await this.statuses();
+      const halted = all.find((it) => it?.halted !== undefined)?.halted;
+      if (halted !== undefined) {
+        const advice = `Use the same --protocol as at the first start, or delete ${this.devnet.directory}.`;
+        throw new CliError("NODE_HALTED", EXIT.network, `a node has halted: ${halted}`, advice);
+      }
       const isHealthy = (it: StatusResponse | undefined) =>
         it?.chainId === this.devnet.chainId && it.peers >= this.devnet.validators - 1 && !isStale(it);
       if (all.every(isHealthy)) {

@@ -75,9 +75,10 @@ class TimeCheck {
     const { early, late } = boundsOf(set, this.log.timestamps, bytesToKey(txid));
     // A sole validator can order a batch and crash before sending it, so the checker never sees that batch.
     if (early === undefined) return set.n > 1 ? "is based on too few correct timestamps" : undefined;
-    if (time < early) return `is below the lowest timestamp of correct validators, ${early}`;
+    if (time < early)
+      return `is too early: at most f validators can have received it before ${early}, and they could all be lying`;
     if (late === undefined || time <= late || time === lowerBound + 1n) return undefined;
-    return `is above the highest timestamp of correct validators, ${late}, by more than monotonicity requires`;
+    return `is too late: 2f + 1 correct validators had received it by ${late}`;
   }
 
   private report(height: number, detail: string): void {

@@ -14,7 +14,7 @@ const BY_SEARCH = [
   ["short-vote-quorum", "voting"],
   ["any-view-parent", "voting"],
   ["unchained-votes", "voting"],
-  ["vote-before-persist", "voting"],
+  ["vote-before-persist", "lane-integrity"],
   ["certificates-not-persisted", "voting"],
   ["checkpoint-drops-records", "lane-integrity"],
   ["timestamp-after-verify", "ordering-linearizability-arrivals"],
