@@ -167,8 +167,9 @@ test("K-7 after a recovery of the main chain, the CLI continues, and transfers w
   await recover(...quorum, "--retire-key").finally(() => clock.mockRestore());
   const { fingerprint } = await recover(...quorum);
   await network.startMain();
-  // The node endorses the recovery key again once it validates with its new key.
-  await expect.poll(async () => (await endorsers()).some((it) => it !== oldKey), POLL).toBe(true);
+  // The node reopens its API when its new key becomes a validator key. Only then can it order this transaction.
+  await expect.poll(() => pay(main, 1), POLL).toBe(1);
+  expect(await endorsers()).not.toContain(oldKey);
   expect(await network.touchmark("pay transfer max 2 EUR --as mia --yes")).toMatchObject({ code: 0 });
 
   const confirm = "channel confirm-recovery supply";

@@ -33,8 +33,7 @@ const CHANGES = [
 ];
 
 function source(by = FOURTH, signerIndexes?: readonly number[]): LightSource {
-  const value = utf8ToBytes("money");
-  const entries = [{ key: KEY, value }, headEntry(120, Date.UTC(2027, 0, 31))];
+  const entries = [{ key: KEY, value: utf8ToBytes("money") }, headEntry(120, Date.UTC(2027, 0, 31))];
   const { commitment, head, store } = StateStore.create(
     { ...CRYPTO, secret: newLedgerSecret() },
     new MemoryStore(),

@@ -173,6 +173,14 @@ class RecoveryRun {
     );
     report.known.push(`The highest committed block that this node can execute has height ${replica.height}.`);
     const homeKey = await readPublicKey(this.paths.validatorKey);
+    const owner = this.tally.operators.find(
+      (it) =>
+        equalBytes(it.key, homeKey) || it.statements.some(({ nextKey }) => equalBytes(nextKey, homeKey)),
+    );
+    if (owner !== undefined && owner.index !== operator.index)
+      throw refused(
+        `this home belongs to ${owner.name}, but the recovery key belongs to ${operator.name}. Check --home and --key.`,
+      );
     const voter = { operator, key, homeKey };
     const decided = this.tally.withQuorum("precommit");
     if (decided !== undefined) return await this.follow(replica, decided);
@@ -239,6 +247,7 @@ class RecoveryRun {
       "data",
       "Give the new file to the operators, and wait until they have signed a manifest.",
       AGAIN,
+      "If this node is a validator, add --key with your recovery key instead of waiting.",
     );
   }
 
@@ -275,7 +284,7 @@ class RecoveryRun {
       );
       report.wait(
         "retire",
-        `Agree with the other operators that more than ${this.tally.committee.f} validators are lost.`,
+        "Agree with the other operators that too many validators are lost for the chain to continue.",
         "Then run this command again with --retire-key.",
       );
       return false;
@@ -306,6 +315,8 @@ class RecoveryRun {
     report.done.push(
       "Deleted the old validator key, created a new one and signed your statement. Delete every other copy of the old key.",
     );
+    if (passphrase !== undefined)
+      report.done.push("The new key is encrypted. Start the node with the same passphrase.");
     return true;
   }
 
@@ -462,7 +473,7 @@ class RecoveryRun {
         ).size,
     );
     report.known.push(
-      `In round ${round}, this manifest has ${prevotes} of ${quorum} prevotes and ${precommits} of ${quorum} precommits.`,
+      `In round ${round}, this manifest has ${prevotes} prevotes and ${precommits} precommits. It needs ${quorum} of each.`,
     );
     const next = ["Share the new files, and wait until the other operators have run this command.", AGAIN];
     if (tally.voter.prevote !== manifest || inRound.some((it) => it.manifest !== manifest))

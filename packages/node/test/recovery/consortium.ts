@@ -119,7 +119,7 @@ export class Consortium {
     return (await createBackup(this.home(node), join(temporaryDirectory(), "backup"))).backup;
   }
 
-  import(node: number, backup: string): Promise<number> {
+  importBackup(node: number, backup: string): Promise<number> {
     return importBackup({ home: this.home(node), backup, snapshot: undefined, onProgress: () => undefined });
   }
 
@@ -127,7 +127,7 @@ export class Consortium {
   async rebuild(node: number, backup: string): Promise<number> {
     rmSync(this.home(node), { recursive: true });
     await generateKeyFile(homePaths(emptyHome(GENESIS, this.home(node))).validatorKey, undefined);
-    return await this.import(node, backup);
+    return await this.importBackup(node, backup);
   }
 
   async quorum(node: number, flags: Flags = {}) {

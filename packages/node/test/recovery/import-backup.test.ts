@@ -112,7 +112,7 @@ test("K-5 an import keeps only the checkpoint of the backup's WAL, and refuses a
 
 test("K-5 an import refuses a backup with a link, and a home whose key has signed", async () => {
   const { home, chain: path } = homePaths(await stopped.backup(0));
-  await expect(stopped.import(1, home)).rejects.toThrow("has signed messages");
+  await expect(stopped.importBackup(1, home)).rejects.toThrow("has signed messages");
   renameSync(path, `${path}.target`);
   symlinkSync(`${path}.target`, path);
   await expect(stopped.rebuild(3, home)).rejects.toThrow("must not contain links");

@@ -119,7 +119,7 @@ test("K-4 locked operators sign no second manifest, and the first needs --accept
   const flags = { round: 3, acceptsLoss: true };
   await rollback({ home: it.home(2), to: Height.of(HEIGHT), snapshot: undefined }, () => undefined);
   await expect(it.quorum(2, flags)).rejects.toThrow("omits blocks");
-  await it.import(2, await it.backup(0));
+  await it.importBackup(2, await it.backup(0));
   await it.finish(CORRECT, flags);
   const precommits = it.shared.ballots.filter(({ phase }) => phase === "precommit");
   expect(new Set(precommits.map(({ body }) => bytesToHex(body.digest))).size).toBe(1);
