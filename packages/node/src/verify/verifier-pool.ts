@@ -122,7 +122,7 @@ export class VerifierPool {
     thread.load += weight;
     call(thread.rpc).then((result) => {
       thread.load -= weight;
-      onResult(result);
+      if (!this.isClosed) onResult(result);
     }, this.fail);
   }
 

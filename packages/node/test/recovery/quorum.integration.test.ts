@@ -50,6 +50,12 @@ async function withHiddenPayment() {
   return { it, later, payment, reveal };
 }
 
+test("K-5 a home refuses another operator's recovery key, before and after it has retired its own key", async () => {
+  const it = await retired([0]);
+  for (const node of [0, 2])
+    await expect(it.quorum(1, { home: it.home(node) })).rejects.toThrow("this home belongs to");
+});
+
 test("K-5 a payment with a forged signature in the shared directory is not executed after the recovery", async () => {
   const it = await retired();
   const forged = builder.transfer("Ada", "Cy", 999, it.now).fill(0, -32);
