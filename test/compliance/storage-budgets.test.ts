@@ -134,7 +134,7 @@ test("N-650 a suspended participant has a small budget, and can still withdraw w
   expect(isAccepted(network.body("Cy", large))).toBe(false);
 });
 
-test("N-650 all unknown senders share one small budget, and are told to retry", () => {
+test("N-650 all unknown senders share one small budget, and get a retryable error", () => {
   const network = new Network();
   const validator = network.startValidator();
   expect(flood(validator, network.body("nobody", [ORDINARY], { bytes: LARGE })) * LARGE).toBeLessThan(

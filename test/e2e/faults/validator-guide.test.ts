@@ -84,13 +84,15 @@ function run({ cwd, env }: Organisation, script: string): Promise<string> {
   });
 }
 
-/** Waits until every node is connected to the other three. */
+/** Waits until every node is connected to the other three, and has the first block. */
 async function untilHealthy(all: readonly Organisation[]): Promise<void> {
   for (const { env } of all) {
     for (;;) {
       const response = await fetch(`${env["TOUCHMARK_NODE"]}/v1/status`).catch(() => undefined);
       const status: unknown = await response?.json();
-      if (typeof status === "object" && status !== null && "peers" in status && status.peers === 3) break;
+      const isConnected =
+        typeof status === "object" && status !== null && "peers" in status && status.peers === 3;
+      if (isConnected && "finalHeight" in status && Number(status.finalHeight) > 0) break;
       await new Promise((resolve) => setTimeout(resolve, 100));
     }
   }

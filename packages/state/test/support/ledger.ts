@@ -55,7 +55,7 @@ export interface Sent {
   readonly at?: Nanos;
   readonly validUntil?: Nanos;
   readonly chainId?: string;
-  /** The encoded size that the engine is told. */
+  /** The encoded size that is passed to the engine. */
   readonly bytes?: number;
 }
 
