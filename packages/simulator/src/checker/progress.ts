@@ -91,7 +91,7 @@ export class Progress implements Property {
       const at = guaranteed.guaranteedAt(transaction);
       if (at !== undefined) this.checkDelivery(transaction, stable, latest(at, healedAt), cutoff);
     }
-    const { within } = this.bound;
+    const within = this.bound.within + this.epochDelays(healedAt, Number.POSITIVE_INFINITY);
     this.violations.push(...findStalls(this.log, guaranteed, this.heights, { at: end.at, within, healedAt }));
     for (const host of stable) this.checkHeight(host, end.at - this.bound.lag);
     return this.violations;
@@ -103,11 +103,12 @@ export class Progress implements Property {
     guaranteedAt: bigint,
     cutoff: bigint,
   ): void {
-    if (guaranteedAt > cutoff) return;
-    const { clockErrorMax } = this.log.setup;
-    const until = guaranteedAt + this.bound.within;
-    if ((transaction.submitted?.validUntil ?? 0n) <= until + clockErrorMax) return;
     const height = this.heights.get(transaction.key) ?? Number.POSITIVE_INFINITY;
+    const from = guaranteedAt + this.epochDelays(guaranteedAt, height);
+    if (from > cutoff) return;
+    const { clockErrorMax } = this.log.setup;
+    const until = from + this.bound.within;
+    if ((transaction.submitted?.validUntil ?? 0n) <= until + clockErrorMax) return;
     for (const { number } of stable) {
       const at = this.log.deliveries.timeAt(number, height);
       const isPassed = this.reached(number) > height || this.log.deliveries.adoptedBy(number) >= height;
@@ -117,6 +118,15 @@ export class Progress implements Property {
         `${nameOfTransaction(transaction.key)}, guaranteed at ${guaranteedAt}, was due at host ${number} by ${until}: ${when}`,
       );
     }
+  }
+
+  /** E-1: each epoch starts at view 0. A backlog that spans several epochs waits for faulty leaders in each. */
+  private epochDelays(since: bigint, height: number): bigint {
+    const { deliveries, sets, setup } = this.log;
+    const busyEpochs = new Set<number>();
+    for (const { at, block } of deliveries.chain)
+      if (at >= since && block.height <= height && block.transactions.length > 0) busyEpochs.add(block.epoch);
+    return BigInt(Math.max(0, busyEpochs.size - 1) * sets.newest.f) * setup.params.viewTimeoutMax;
   }
 
   /** The host's highest height, counting heights that it skipped by adopting a snapshot. */
